@@ -1,5 +1,6 @@
 /** The keys of a partition's objects. They are in lower case, so that a directory on macOS or Windows can hold them. */
 import type { Uuid } from "@moldau/base";
+import type { Manifest } from "./manifest";
 
 export const MANIFESTS_PREFIX = "manifests/";
 export const SEGMENTS_PREFIX = "segments/";
@@ -11,7 +12,7 @@ export interface BucketPartition {
   readonly partition: number;
 }
 
-export type ObjectKind = "log" | "index" | "page";
+export type ObjectKind = "log" | "index" | "page" | "log-tail";
 
 const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
@@ -52,6 +53,23 @@ export function objectName(of: { baseOffset: number; claimNumber: number; random
 export function parseObjectName(text: string): { name: string; baseOffset: number; claimNumber: number } | undefined {
   const match = /(?:^|\/)((\d{20})-(\d+)-[0-9a-f]{8})(?:\.(?:log|index|page))?$/.exec(text);
   return match ? { name: match[1]!, baseOffset: Number(match[2]), claimNumber: Number(match[3]) } : undefined;
+}
+
+/**
+ * The longest tail that reaches beyond the manifest. A tail has the records after the last stable offset at a clean stop.
+ * No manifest lists it, because its transactions can still commit if the cluster starts again. Its name has its end offset.
+ */
+export function latestTail(
+  keys: Iterable<string>,
+  manifest: Pick<Manifest, "mode" | "endOffset">,
+): { key: string; endOffset: number } | undefined {
+  if (manifest.mode !== "tiered" && manifest.mode !== "copy") return undefined;
+  let latest: { key: string; endOffset: number } | undefined;
+  for (const key of keys) {
+    const endOffset = Number(/\/(\d{20})-\d+-[0-9a-f]{8}\.log-tail$/.exec(key)?.[1]);
+    if (endOffset > (latest ?? manifest).endOffset) latest = { key, endOffset };
+  }
+  return latest;
 }
 
 /** The partition that a manifest or an object belongs to; undefined for a key of another form. */

@@ -211,7 +211,7 @@ export function extentAt<T extends Extent>(extents: readonly T[], offset: number
   return found && found.baseOffset <= offset ? found : undefined;
 }
 
-export function epochAt({ epochs }: Manifest, offset: number): number | undefined {
+export function epochAt({ epochs }: Pick<Manifest, "epochs">, offset: number): number | undefined {
   return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch;
 }
 

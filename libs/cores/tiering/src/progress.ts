@@ -18,6 +18,8 @@ export interface PartitionProgress {
   readonly dataEndOffset: number;
   /** Where the manifest ended, as far as the broker knew. */
   readonly uploadedOffset?: number;
+  /** Where the tail ends, if the broker has uploaded one at its stop. */
+  readonly tailOffset?: number | undefined;
   /** Nothing was appended after this time. */
   readonly changedMs: number;
   /** Earlier ends, for a bucket that does not reach `endOffset`. */

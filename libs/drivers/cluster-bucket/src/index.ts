@@ -1,5 +1,5 @@
 export { BucketKeeper } from "./bucket-keeper";
-export { checkAccess, openBucket } from "./open-bucket";
+export { checkAccess, openBucket, requireOwner } from "./open-bucket";
 export { lastRestoreIn, lastRestoreOf, previewOf, withBucket } from "./read-bucket";
 export { reportText, type RestoreReport } from "./restore/report";
 export { bucketSettingsOf } from "./settings";
@@ -8,3 +8,4 @@ export { checkReportText } from "./repair/check-report";
 export { PartitionReader } from "./repair/partition-reader";
 export { rebuildIndex } from "./repair/rebuild-index";
 export { extendManifest, rebuildManifest, segmentsOf } from "./repair/rebuild-manifest";
+export { readTail, readTailChunk } from "./repair/tail";

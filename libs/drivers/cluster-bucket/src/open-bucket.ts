@@ -5,6 +5,7 @@ import type { Owner } from "./owner";
 import { findOwner } from "./repair/find-owner";
 
 const CHECK_MS = 3000;
+const REQUIRED_CHECK_MS = 30_000;
 
 /** Sends no request. @throws BucketError if a setting is invalid */
 export async function openBucket({ config }: { config: Pick<Config, "string"> }): Promise<ObjectStore> {
@@ -12,6 +13,21 @@ export async function openBucket({ config }: { config: Pick<Config, "string"> })
     return await openRemoteStorage(config);
   } catch (error) {
     throw error instanceof ObjectStoreError ? new BucketError(error.message) : error;
+  }
+}
+
+/** Like `checkAccess`, for a controller that must not start without the owner. It rejects if the store fails. */
+export async function requireOwner(store: ObjectStore): Promise<Owner | undefined> {
+  const deadline = new AbortController();
+  const expire = () => deadline.abort(new Error(`${store.location} did not respond within ${REQUIRED_CHECK_MS} ms`));
+  const timer = setTimeout(expire, REQUIRED_CHECK_MS);
+  try {
+    return (await findOwner(store, { signal: deadline.signal })).owner;
+  } catch (error) {
+    store.close();
+    throw error;
+  } finally {
+    clearTimeout(timer);
   }
 }
 

@@ -4,6 +4,8 @@ import type { FileSystemRules } from "./file-system-rules";
 export interface FileFacts {
   sizeBytes: number;
   modifiedMs: number;
+  /** Differs between a file and its copies, and stays the same when the file is written or renamed. */
+  identity: string;
 }
 
 export interface DirectoryEntry {

@@ -66,7 +66,7 @@ it("truncates a file to nothing, but not an empty one, which ext4 would then wri
   const longAgo = new Date(1_000_000_000_000);
   fs.futimesSync(descriptor, longAgo, longAgo);
   await nodeDisk.truncate(descriptor, 0);
-  expect(await nodeDisk.facts(path)).toEqual({ sizeBytes: 0, modifiedMs: longAgo.getTime() });
+  expect(await nodeDisk.facts(path)).toMatchObject({ sizeBytes: 0, modifiedMs: longAgo.getTime() });
   for (const sizeBytes of [5, 2, 0]) {
     await nodeDisk.truncate(descriptor, sizeBytes);
     expect(readFileSync(path)).toHaveLength(sizeBytes);

@@ -196,7 +196,9 @@ export const nodeDisk: Disk = {
 
   async facts(path) {
     const stats = await call<fs.Stats>((done) => fs.stat(path, done));
-    return { sizeBytes: stats.size, modifiedMs: Math.floor(stats.mtimeMs) };
+    // Inode numbers are reused.
+    const identity = `${stats.ino}-${Math.round(stats.birthtimeMs * 1000)}`;
+    return { sizeBytes: stats.size, modifiedMs: Math.floor(stats.mtimeMs), identity };
   },
 
   async list(path) {

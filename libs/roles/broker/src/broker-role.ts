@@ -71,7 +71,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     wasKilled: facts.previousIncarnationIds.length > 0,
     ...tieringOptions,
   });
-  await tiering.check();
+  await tiering.check(directories);
 
   // Set when the logs are open; a directory may fail before.
   let running: BrokerParts | undefined = undefined;
@@ -79,6 +79,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     if (event.type === "directoryOffline") onDirectoryOffline(context, event.directory, running);
   });
 
+  await tiering.markDisks(directories);
   // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
   await recordRunningIncarnation(context, store, {
     brokerEpoch: facts.previousNodeEpoch,

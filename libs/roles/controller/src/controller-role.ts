@@ -65,7 +65,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
   });
   // Only the beginning of a cluster needs it, so a damaged file does no harm afterwards.
   const formatted = await firstRecords(context, directory).catch((error: unknown) => error as Error);
-  const startBucketKeeper = await prepareBucket(context, bucketOptions);
+  const startBucketKeeper = await prepareBucket(context, { directory, ...bucketOptions });
   const lock = await lockDirectory(disk, directory);
   const quorum = await openQuorum(
     { ...context, disk },

@@ -2,7 +2,7 @@
 import { randomUuid } from "@moldau/base";
 import type { BucketKeeper, openBucket } from "@moldau/cluster-bucket";
 import { ConfigError } from "@moldau/config";
-import type { RoleContext } from "@moldau/host";
+import { checkCopiedDisks, markOriginalDisks, type RoleContext } from "@moldau/host";
 import type { MetadataRecord } from "@moldau/metadata";
 import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
 import type { MetadataLog } from "./metadata/metadata-log";
@@ -23,22 +23,25 @@ export interface BucketParts {
 
 /**
  * Loads the code and opens the store, unless tiered storage is off. The returned function starts the keeper without waiting.
- * @throws ConfigError, BucketError
+ * @throws ConfigError, BucketError, UsageError
  */
 export async function prepareBucket(
   context: RoleContext,
-  { openStore }: BucketOptions,
+  { openStore, directory }: BucketOptions & { directory: string },
 ): Promise<((parts: BucketParts) => BucketKeeper) | undefined> {
-  const { config, clock, random, telemetry } = context;
+  const { config, clock, disk, random, telemetry } = context;
   if (!config.boolean("remote.log.storage.system.enable")) {
     if (config.string("moldau.remote.storage.restore") === "false") return undefined;
     throw new ConfigError(
       "a restore needs the former cluster's bucket: set remote.log.storage.system.enable=true and moldau.remote.storage.url",
     );
   }
-  const { BucketKeeper, bucketSettingsOf, checkAccess, openBucket } = await import("@moldau/cluster-bucket");
+  const { BucketKeeper, bucketSettingsOf, checkAccess, openBucket, requireOwner } = await import("@moldau/cluster-bucket");
   const store = await (openStore ?? openBucket)(context);
-  const ownerAtStart = await checkAccess(store);
+  const node = { disk, role: "controller", directories: [directory] } as const;
+  let ownerAtStart = await checkAccess(store);
+  await checkCopiedDisks(node, async () => (ownerAtStart ??= await requireOwner(store)));
+  await markOriginalDisks(node);
   return ({ queue, metadata, identity, formatted, bootstrap }) => {
     const keeper = new BucketKeeper({
       store,

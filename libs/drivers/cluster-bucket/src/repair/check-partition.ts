@@ -18,6 +18,7 @@ import { type CheckOptions, type Finding, rebuiltOutcome } from "./finding";
 import { PartitionReader } from "./partition-reader";
 import { rebuildIndex } from "./rebuild-index";
 import { extendManifest, rebuildManifest, segmentsOf } from "./rebuild-manifest";
+import { readTail } from "./tail";
 
 export interface PartitionCheck extends CheckOptions {
   readonly partition: BucketPartition;
@@ -81,6 +82,12 @@ async function checkOnce(check: PartitionCheck): Promise<CheckedPartition> {
   if (rebuilt) {
     const defect = stored.defect ?? `lacks later segments, which end at offset ${rebuilt.endOffset}`;
     findings.unshift({ key, defect, outcome: written === undefined ? "repairable" : "repaired" });
+  }
+  const tail = check.readsRecords && (await readTail(reader, { manifest, before: undefined, name: "", nowMs: 0 }));
+  if (tail && !tail.ok) {
+    const abandons = check.action === "accept-loss";
+    if (abandons) await check.store.delete(tail.key, { signal: check.signal });
+    findings.push({ key: tail.key, defect: tail.defect, outcome: abandons ? "abandoned" : "lost" });
   }
   return { findings, losses, manifest, version, reader };
 }

@@ -12,19 +12,20 @@ export type LostEndFinder = (
   endOffset: number,
 ) => { key: string; defect: string } | undefined;
 
-/** The reports must have been read before the manifests. */
-export function lostEndFinder(reports: readonly ProgressReport[]): LostEndFinder {
+/** The reports must have been read before the manifests. `withTails` is for ends that include the partition's tail. */
+export function lostEndFinder(reports: readonly ProgressReport[], { withTails = false } = {}): LostEndFinder {
+  const endOf = (each?: PartitionProgress) => (withTails ? each?.tailOffset : undefined) ?? each?.uploadedOffset ?? 0;
   const latest = new Map<string, PartitionProgress>();
   for (const each of reports.flatMap(({ partitions }) => partitions)) {
     const key = manifestKey(bucketPartitionOf(each));
     const other = latest.get(key);
     const isLater =
-      !other || (each.leaderEpoch - other.leaderEpoch || (each.uploadedOffset ?? 0) - (other.uploadedOffset ?? 0)) > 0;
+      !other || (each.leaderEpoch - other.leaderEpoch || endOf(each) - endOf(other)) > 0;
     if (isLater) latest.set(key, each);
   }
   return (partition, endOffset) => {
     const key = manifestKey(partition);
-    const uploadedOffset = latest.get(key)?.uploadedOffset ?? 0;
+    const uploadedOffset = endOf(latest.get(key));
     if (endOffset >= uploadedOffset) return undefined;
     return {
       key,

@@ -99,8 +99,11 @@ export class PartitionReader {
   }
 
   /** Passes a listed segment to `accept` in pieces of whole batches. Returns false if it is malformed or not accepted. */
-  async scan(name: string, accept: (batches: Uint8Array) => boolean): Promise<boolean> {
-    const key = this.keyOf(name, "log");
+  scan(name: string, accept: (batches: Uint8Array) => boolean): Promise<boolean> {
+    return this.scanObject(this.keyOf(name, "log"), accept);
+  }
+
+  async scanObject(key: string, accept: (batches: Uint8Array) => boolean): Promise<boolean> {
     const listed = this.listing.get(key);
     if (!listed) return false;
     let rest: Buffer = Buffer.alloc(0);

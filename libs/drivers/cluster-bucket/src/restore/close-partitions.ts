@@ -106,11 +106,13 @@ export async function closePartitions(
     let closed: ClosedPartition;
     try {
       stored = await open(place, options);
+      await stored?.takeTail({ writes: options.generation !== undefined, nowMs });
       const index = await stored?.lastIndex();
       let problem = stored?.loss();
       // The leader of a copy has to download all of it, whereas a tiered partition serves its other segments.
       if (problem !== undefined && stored?.manifest.mode === "copy") throw new DamagedPartition(problem);
       const lostEnd = lostEndOf(bucketPartitionOf({ topicId: topic.id, partition }), stored?.manifest.endOffset ?? 0);
+      problem ??= stored?.tailLoss();
       problem ??= lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`;
       const correct = corrections.get(topic.name);
       const { report, found } = describe(place, stored?.manifest, index);

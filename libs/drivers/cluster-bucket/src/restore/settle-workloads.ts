@@ -23,6 +23,8 @@ export async function settleWorkloads(
   async function open(name: string, partition: number) {
     const stored = await StoredPartition.read({ store, signal, topic: image.topicsByName.get(name)!, partition });
     if (!stored) return undefined;
+    // Except in a preview, the tail is already a segment.
+    if (generation === undefined) await stored.takeTail({ writes: false, nowMs });
     const [index, stamp] = [await stored.lastIndex(), { manifest: stored.manifest, nowMs }];
     return { stored, index, stamp, markers: markersAfter(index, stamp) };
   }

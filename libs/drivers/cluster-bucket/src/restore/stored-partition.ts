@@ -1,6 +1,6 @@
 // One partition's manifest and segments, as a restore reads and changes them.
 import type { TopicImage } from "@moldau/metadata";
-import { type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import { type Body, type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { crc32c } from "@moldau/record-batch";
 import {
   type BucketPartition,
@@ -11,6 +11,8 @@ import {
   decodePage,
   encodeIndex,
   encodeManifest,
+  type IndexedSegment,
+  latestTail,
   type Manifest,
   manifestKey,
   MANIFESTS_PREFIX,
@@ -28,6 +30,7 @@ import {
 import { BucketError } from "../bucket-error";
 import { nameOf } from "../owner";
 import { type CheckedPartition, checkPartition } from "../repair/check-partition";
+import { readTail, type Tail } from "../repair/tail";
 import type { ClosingSegment } from "./closing-segment";
 
 /** An object of one partition is missing or corrupt. The other partitions can still be restored. */
@@ -47,6 +50,10 @@ const CHUNK_BYTES = 2 * 1024 * 1024;
 
 /** The methods throw DamagedPartition. */
 export class StoredPartition {
+  /** The last segment of `manifest`, if it exists only as a tail. */
+  private unwritten: Tail | undefined;
+  private lostTail: { key: string; defect: string } | undefined;
+
   private constructor(
     private readonly place: PartitionPlace,
     public manifest: Manifest,
@@ -124,8 +131,26 @@ export class StoredPartition {
     }
   }
 
+  /** Continues the manifest with the records that a clean stop has uploaded after an open transaction. */
+  async takeTail({ writes, nowMs }: { writes: boolean; nowMs: number }): Promise<void> {
+    const { manifest, checked } = this;
+    if (!checked || !latestTail(checked.reader.listing.keys(), manifest)) return;
+    const { store, signal } = this.place;
+    const tail = await readTail(checked.reader, { manifest, before: await this.lastIndex(), name: this.nextName(), nowMs });
+    if (!tail?.ok) return void (this.lostTail = tail);
+    const { key, position: offset } = tail.value;
+    if (writes) return this.extend(manifest, tail.value, store.read(key, { range: { offset }, signal }));
+    [this.manifest, this.unwritten] = [withSegment(manifest, tail.value), tail.value];
+  }
+
+  /** Names a tail that cannot be read. The records before it are not affected. */
+  tailLoss(): string | undefined {
+    return this.lostTail && `${nameOf(this.place.store, this.lostTail.key)} ${this.lostTail.defect}`;
+  }
+
   /** The index of the last segment, which has the state of the producers at the end. */
   async lastIndex(): Promise<SegmentIndex | undefined> {
+    if (this.unwritten) return this.unwritten.index;
     const { segments, pages } = this.manifest;
     const last =
       segments.at(-1) ?? (pages.length > 0 ? (await this.segmentsOfPage(pages.at(-1)!.name)).at(-1) : undefined);
@@ -143,9 +168,11 @@ export class StoredPartition {
   async *chunks(): AsyncGenerator<Uint8Array> {
     const { store, signal } = this.place;
     for (const { name } of await this.segments()) {
-      const key = objectKey(keysOf(this.place), name, "log");
-      for (const chunk of (await this.document(name, "index", decodeIndex)).chunks) {
-        const bytes = await store.get(key, { range: { offset: chunk.position, length: chunk.sizeBytes }, signal });
+      const tail = name === this.unwritten?.segment.name ? this.unwritten : undefined;
+      const key = tail?.key ?? objectKey(keysOf(this.place), name, "log");
+      for (const chunk of (tail?.index ?? (await this.document(name, "index", decodeIndex))).chunks) {
+        const range = { offset: (tail?.position ?? 0) + chunk.position, length: chunk.sizeBytes };
+        const bytes = await store.get(key, { range, signal });
         if (bytes && crc32c(bytes) === chunk.crc32c) yield bytes;
         else throw new DamagedPartition(`${nameOf(store, key)} ${bytes ? "is corrupt" : "is missing"}`);
       }
@@ -157,24 +184,30 @@ export class StoredPartition {
     { batches, endOffset, aborted }: ClosingSegment,
     { before, nowMs }: { before: SegmentIndex | undefined; nowMs: number },
   ): Promise<void> {
-    const { store, signal } = this.place;
-    const keys = keysOf(this.place);
-    const { endOffset: baseOffset, claim } = this.manifest;
-    const name = objectName({ baseOffset, claimNumber: claim.number, random: Math.random() });
     const bytes = Buffer.concat(batches);
     const indexer = new SegmentIndexer({
-      name,
-      baseOffset,
+      name: this.nextName(),
+      baseOffset: this.manifest.endOffset,
       producers: before?.producers ?? [],
       chunkBytes: CHUNK_BYTES,
       nowMs,
     });
     indexer.add(bytes);
-    const copy: Manifest = { ...this.manifest, mode: "copy" };
-    const indexed = indexer.finish({ endOffset, aborted });
-    await store.put(objectKey(keys, name, "log"), bytes, { signal });
-    await store.put(objectKey(keys, name, "index"), encodeIndex(withOrigin(indexed, copy)), { signal });
-    const manifest = withSegment(copy, indexed);
+    await this.extend({ ...this.manifest, mode: "copy" }, indexer.finish({ endOffset, aborted }), bytes);
+  }
+
+  private nextName(): string {
+    const { endOffset: baseOffset, claim } = this.manifest;
+    return objectName({ baseOffset, claimNumber: claim.number, random: Math.random() });
+  }
+
+  private async extend(before: Manifest, indexed: IndexedSegment, batches: Body): Promise<void> {
+    const { store, signal } = this.place;
+    const keys = keysOf(this.place);
+    const { name } = indexed.segment;
+    await store.put(objectKey(keys, name, "log"), batches, { signal });
+    await store.put(objectKey(keys, name, "index"), encodeIndex(withOrigin(indexed, before)), { signal });
+    const manifest = withSegment(before, indexed);
     const version = await store.swap(manifestKey(keys), encodeManifest(manifest), { expected: this.version, signal });
     if (version === undefined)
       throw new ObjectStoreError("unavailable", `${nameOf(store, manifestKey(keys))} was changed during the restore`);

@@ -48,6 +48,7 @@ export class MemoryDisk implements Disk {
   /** A write that would make all files larger than this fails with ENOSPC. */
   totalBytes = UNLIMITED_BYTES;
   #boots = 1;
+  #copies = 0;
   readonly counts = new Map<DiskOperation, number>();
   readonly system: OperatingSystem;
   readonly rules: FileSystemRules;
@@ -73,6 +74,7 @@ export class MemoryDisk implements Disk {
     const next = new MemoryDisk({ system: this.system });
     next.totalBytes = this.totalBytes;
     next.#boots = survival === "process" ? this.#boots : this.#boots + 1;
+    next.#copies = this.#copies;
     const survivors = new Map<MemoryFile, MemoryFile>();
     const survive = (file: MemoryFile): MemoryFile => {
       let survivor = survivors.get(file);
@@ -92,6 +94,15 @@ export class MemoryDisk implements Disk {
     next.#root = visit(this.#root);
     this.failing = () => "EIO";
     return next;
+  }
+
+  /** Copies the files as they are at this instant. A `snapshot` of the volume keeps their identities, unlike a `backup`. */
+  copy(kind: "backup" | "snapshot"): MemoryDisk {
+    const { failing } = this;
+    const copy = this.crash("process");
+    this.failing = failing;
+    if (kind === "backup") copy.#copies++;
+    return copy;
   }
 
   /** For tests that damage files. */
@@ -167,7 +178,7 @@ export class MemoryDisk implements Disk {
 
   async facts(path: string): Promise<FileFacts> {
     await this.#before("facts", path);
-    return { sizeBytes: this.#file("facts", path).size, modifiedMs: 0 };
+    return { sizeBytes: this.#file("facts", path).size, modifiedMs: 0, identity: String(this.#copies) };
   }
 
   async list(path: string): Promise<DirectoryEntry[]> {

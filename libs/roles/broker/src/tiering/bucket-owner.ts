@@ -5,7 +5,7 @@ import {
   isBucketAhead,
   type MetadataImage,
 } from "@moldau/metadata";
-import { Fenced, listObjects } from "./partition-objects";
+import { BucketAhead, Fenced, listObjects } from "./partition-objects";
 import type { Store } from "./store";
 
 /** Names the cluster that may write to the bucket. The controller writes it. */
@@ -37,7 +37,7 @@ export async function ownershipProblem(
         return new Fenced(`${stateKey} in ${location} is missing; the active controller replaces it`);
       }
       if (!isBucketAhead(owner.state, image)) return undefined;
-      return new Fenced(
+      return new BucketAhead(
         `${location} has newer metadata than this broker; if that lasts, see the log of the active controller`,
       );
     }
@@ -47,6 +47,11 @@ export async function ownershipProblem(
     const found = owner ? "belongs to another cluster" : `has no ${OWNER_KEY}`;
     return new Error(`${location} ${found}; check moldau.remote.storage.url, and the log of the active controller`);
   });
+}
+
+/** Rejects unless the store serves objects, which one with a disabled encryption key does not. */
+export function readOwner(store: Store, signal: AbortSignal): Promise<unknown> {
+  return store.call(signal, (objects, deadline) => objects.get(OWNER_KEY, { signal: deadline.signal }));
 }
 
 function decodeOwner(bytes: Buffer): (BucketClaim & { state?: BucketPosition & { key: string } }) | undefined {

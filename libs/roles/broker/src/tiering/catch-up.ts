@@ -1,4 +1,5 @@
 /** Makes a replica's log continue the records in the bucket. */
+import type { PartitionReader } from "@moldau/cluster-bucket";
 import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import {
   batchesOf,
@@ -9,11 +10,11 @@ import {
   readControlMarker,
 } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
-import { isCopyAhead, type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
+import { epochAt, isCopyAhead, latestTail, type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { beginDownload, endDownload } from "./download-marker";
 import type { LedPartition } from "./led-partition";
-import { DamagedObject, type PartitionObjects } from "./partition-objects";
+import { DamagedObject, type PartitionObjects, repairCode } from "./partition-objects";
 import type { RemoteSegments } from "./remote-segments";
 
 /**
@@ -21,7 +22,7 @@ import type { RemoteSegments } from "./remote-segments";
  * - none: after a clean election it has all committed records, so it does not wait for a store that may be down.
  * - optional: it is the only replica, and still has its log, which it flushed before each upload. So it leads even if
  *   the store fails. The controller reports an unclean election after each crash of such a replica. The same applies
- *   to a log that was already empty before a clean restart, and after a kill, which looks like a snapshot of the disk.
+ *   to a log that was already empty before a clean restart, and to each log after a kill, which looks like a snapshot of the disk.
  * - required: another replica may have uploaded records that it lacks, or it has lost its log.
  */
 export type CatchUp = "none" | "optional" | "required";
@@ -33,7 +34,8 @@ export function catchUpOf(
 ): CatchUp {
   const { leaderRecoveryState, leaderEpoch, isr, replicas } = image;
   const isUnclean = leaderRecoveryState === LeaderRecoveryState.RECOVERING;
-  if (!isUnclean && (leaderEpoch === 0 || isr.length > 1)) return "none";
+  if (!isUnclean && leaderEpoch === 0 && isNew) return "none";
+  if (!isUnclean && (leaderEpoch === 0 || isr.length > 1)) return mayBeSnapshot ? "optional" : "none";
   if (!isUnclean && !isNew && log.logEndOffset === 0) return "optional";
   // A catch-up may have been interrupted before its transaction markers, or during the download of a copy.
   const hasLog = settings.tier.isTiered
@@ -53,12 +55,16 @@ function hasOpenTransaction(replica: HostedPartition["replica"]): boolean {
  * bucket has other records than the log, the bucket's are kept, because consumers may have read them. The replica must
  * be a follower without a leader meanwhile.
  */
-export async function continueFromBucket(led: LedPartition, manifest: Manifest): Promise<void> {
+export async function continueFromBucket(led: LedPartition, manifest: Manifest, { isUnclean }: { isUnclean: boolean }): Promise<void> {
   const { hosted, objects, segments, shared } = led;
   const { logStartOffset, endOffset, mode } = manifest;
   const isReplaced =
     mode === "copy" ? isCopyAhead(manifest, hosted.log) : relationTo(manifest, hosted.log) !== "continues";
-  if (!isReplaced && hosted.log.logEndOffset > endOffset) return;
+  const isLonger = !isReplaced && hosted.log.logEndOffset > endOffset;
+  const reader = await objects.reader(shared.fetchQuota);
+  if (isReplaced || isUnclean) await shared.chores.run(() => reader.list());
+  const hasTail = (latestTail(reader.listing.keys(), manifest)?.endOffset ?? 0) > (isLonger ? hosted.log.logEndOffset : 0);
+  if (isLonger && !hasTail) return;
   let index: SegmentIndex | undefined;
   try {
     if (endOffset > logStartOffset)
@@ -75,8 +81,35 @@ export async function continueFromBucket(led: LedPartition, manifest: Manifest):
     if (mode === "copy" && index) await downloadCopy(led, manifest);
     else await inStep(led, () => hosted.restartAt(endOffset, index?.producers ?? []));
   }
-  if (index) await endTransactions(led, index);
+  const tail = hasTail ? await appendTail(led, reader, { manifest, before: index }) : undefined;
+  const last = tail ?? (isLonger ? undefined : index);
+  if (last) await endTransactions(led, last);
   await hosted.log.flush();
+}
+
+/** Appends what the log lacks of the records that a clean stop has uploaded after an open transaction. Returns their index. */
+async function appendTail(
+  led: LedPartition,
+  reader: PartitionReader,
+  place: { manifest: Manifest; before: SegmentIndex | undefined },
+): Promise<SegmentIndex | undefined> {
+  const { hosted, objects, shared } = led;
+  const { readTail, readTailChunk } = await repairCode();
+  const tail = await readTail(reader, { name: "", nowMs: shared.context.clock.nowMs(), ...place });
+  if (tail?.ok === false)
+    shared.report(await objects.damaged(tail), { doing: "continue from remote storage", partition: hosted.name });
+  if (!tail?.ok) return undefined;
+  const { logEndOffset } = hosted.log;
+  const last = logEndOffset - 1;
+  if (last >= place.manifest.endOffset && hosted.log.epochForOffset(last) !== epochAt(tail.value, last)) return undefined;
+  for (const chunk of tail.value.index.chunks.filter(({ endOffset }) => endOffset > logEndOffset)) {
+    const read = await readTailChunk(reader, tail.value, chunk);
+    if (!read.ok) throw await objects.damaged({ key: tail.key, defect: read.defect });
+    const { position } = [...batchesOf(read.value)].find(({ header }) => lastOffset(header) >= logEndOffset)!;
+    await inStep(led, () => append(led, read.value.subarray(position)));
+  }
+  await inStep(led, () => Promise.resolve(commitAll(hosted)));
+  return tail.value.index;
 }
 
 async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void> {

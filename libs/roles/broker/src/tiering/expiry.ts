@@ -1,5 +1,6 @@
 import {
   isOrphan,
+  latestTail,
   localStartAfterRetention,
   logStartAfterRetention,
   type Manifest,
@@ -102,6 +103,7 @@ export class Expiry {
     const referenced = new Set([
       ...segments.flatMap((each) => this.#keysOf(each)),
       ...this.#pageKeysBelow(manifest, Infinity),
+      latestTail(keys, manifest)?.key ?? "",
     ]);
     const holder = { claimNumber: manifest.claim.number, referenced };
     await shared.chores.run(() => objects.delete(keys.filter((key) => isOrphan(key, holder))));

@@ -30,7 +30,7 @@ export async function uploadLast(
   tasks: readonly LeaderTask[],
   { timeoutMs, consequence, mayContinue }: { mayContinue?: () => boolean; timeoutMs: number; consequence: string },
 ): Promise<void> {
-  const isLacking = ({ uploadedEndOffset, hosted }: LeaderTask) => uploadedEndOffset < hosted.log.logEndOffset;
+  const isLacking = ({ savedEndOffset, hosted }: LeaderTask) => savedEndOffset < hosted.log.logEndOffset;
   const finish = (some: readonly LeaderTask[]) => Promise.all(some.map((task) => task.finish()));
   const complete = tasks.filter((task) => !isLacking(task));
   const stop = () => tasks.forEach((task) => void task.stop());
@@ -41,11 +41,11 @@ export async function uploadLast(
   const lacking = tasks.filter((task) => isLacking(task) || task.hasLosses);
   const [first] = lacking;
   if (first) {
-    const isUndecided = first.uploadedEndOffset >= first.hosted.replica.lastStableOffset;
+    const isUncommitted = first.savedEndOffset >= first.hosted.replica.highWatermark;
     const cause =
       first.problem ??
-      (isUndecided
-        ? "a transaction is open, or records are not replicated"
+      (isUncommitted
+        ? "records are not replicated"
         : `the upload took more than ${timeoutMs} ms`);
     const partitions = lacking.slice(0, NAMED_PARTITIONS_MAX).map(({ hosted }) => hosted.name);
     context.telemetry.log.warn(

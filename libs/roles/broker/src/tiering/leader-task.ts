@@ -15,7 +15,7 @@ import { Expiry } from "./expiry";
 import type { LedPartition } from "./led-partition";
 import { sleep, within } from "./limits";
 import { ManifestWriter } from "./manifest-writer";
-import { Fenced, PartitionObjects } from "./partition-objects";
+import { BucketAhead, Fenced, PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";
 import { RemoteSegments } from "./remote-segments";
 import { type Inventory, Repairs } from "./repairs";
@@ -39,7 +39,13 @@ export interface TaskOptions {
   readonly leaderEpoch: number;
   /** Set if the replica must not lead before its log continues the bucket. See `CatchUp`. */
   readonly catchUp?:
-    | { readonly isOptional: boolean; readonly isOnlyReplica: boolean; readonly isUnclean: boolean; onDone(): void }
+    | {
+        readonly isOptional: boolean;
+        /** Whether a former leader may still upload records that this replica lacks. */
+        readonly needsFence: boolean;
+        readonly isUnclean: boolean;
+        onDone(): void;
+      }
     | undefined;
   /** Called when the replica must stop leading. */
   readonly onOutdated?: () => void;
@@ -67,6 +73,8 @@ export class LeaderTask {
   readonly mode: TaskMode;
   readonly leaderEpoch: number;
   readonly remote: RemoteLog;
+  /** Set if `finish` has uploaded a tail. */
+  tailOffset: number | undefined;
   readonly #led: LedPartition;
   readonly #uploader: Uploader;
   readonly #expiry: Expiry;
@@ -135,6 +143,11 @@ export class LeaderTask {
     return this.remote.manifest?.endOffset ?? this.#last?.uploadedEndOffset ?? 0;
   }
 
+  /** The bucket has the records below it, including those of the tail. */
+  get savedEndOffset(): number {
+    return this.tailOffset ?? this.uploadedEndOffset;
+  }
+
   /** Begins a round, unless one is running or it is too early. */
   runIfDue(): void {
     if (this.#running || this.isStopped || this.#state === "outdated" || this.#nowMs() < this.#dueMs) return;
@@ -175,19 +188,21 @@ export class LeaderTask {
     return { isRunning: isRunning && this.#state !== "outdated", missingOffsets };
   }
 
-  /** Uploads all stable records of a replica that no longer changes, and repairs the bucket. It retries until `stop`. */
+  /** Uploads all committed records of a replica that no longer changes, and repairs the bucket. It retries until `stop`. */
   async finish(): Promise<void> {
+    const { replica } = this.hosted;
     for (let attempt = 0; !this.isStopped; attempt++) {
       try {
         await this.hosted.whenIdle();
         await this.#prepare();
-        while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: this.#uploader.decidedOffset }));
+        while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: replica.highWatermark }));
+        if (this.#state === "active") this.tailOffset ??= await this.#uploader.uploadTail();
         await this.#repair({ readsLocal: false });
         this.#problem = undefined;
         return;
       } catch (error) {
         this.#problem = this.#report(error, "upload to remote storage");
-        if (!this.mayLead || this.uploadedEndOffset >= this.#uploader.decidedOffset) return;
+        if (!this.mayLead || this.savedEndOffset >= replica.highWatermark) return;
         await sleep(backoffMs(LAST_UPLOAD_BACKOFF, attempt, Math.random()));
       }
     }
@@ -263,25 +278,7 @@ export class LeaderTask {
   async #prepare(): Promise<void> {
     const { writer, hosted } = this.#led;
     if (this.#state === "catching-up") {
-      const claim = writer.claim().catch((error: unknown) => {
-        // The only replica has no former leader to fence, so it can continue from a store that rejects writes.
-        const isRejected = isFull(error) || !(isUnavailable(error) || error instanceof Fenced);
-        if (!isRejected || !this.#catchUp!.isOnlyReplica) throw error;
-        return this.#led.shared.requireCurrentDisks().then(() => writer.read());
-      });
-      // The next claim reports the failure.
-      const ifAvailable = () =>
-        within(
-          OPTIONAL_CATCH_UP_MS,
-          claim.catch(() => undefined),
-          undefined,
-        );
-      const manifest = await (this.#catchUp!.isOptional ? ifAvailable() : claim);
-      // Only an unclean election may discard acknowledged records.
-      if (manifest && !this.#catchUp!.isUnclean && hasReusedOffsets(manifest, hosted.log))
-        this.#stopPartition(manifest);
-      if (manifest) await this.#repairs.around(() => continueFromBucket(this.#led, writer.manifest!));
-      this.#hasCaughtUp = manifest !== undefined;
+      await this.#continueFromBucket();
       if (this.isStopped) return;
       this.#state = "unchecked";
       this.#catchUp!.onDone();
@@ -292,6 +289,30 @@ export class LeaderTask {
     if (this.#state !== "unchecked" || isUnused || !this.#led.isLeading()) return;
     await this.#check(await writer.claim());
     if (!this.isStopped) this.#state = "active";
+  }
+
+  async #continueFromBucket(): Promise<void> {
+    const { writer, hosted, shared } = this.#led;
+    const { isOptional, needsFence, isUnclean } = this.#catchUp!;
+    const claim = writer.claim().catch((error: unknown) => {
+      // Reading is enough to continue from a store that rejects writes.
+      const isRejected = isFull(error) || !(isUnavailable(error) || error instanceof Fenced);
+      if (!isRejected || needsFence) throw error;
+      return shared.requireCurrentDisks().then(() => writer.read());
+    });
+    // The next claim reports the failure.
+    const unlessAhead = (error: unknown) => (error instanceof BucketAhead ? Promise.reject(error) : undefined);
+    const manifest = await (isOptional ? within(OPTIONAL_CATCH_UP_MS, claim.catch(unlessAhead), undefined) : claim);
+    if (!manifest) return;
+    // Only an unclean election may discard acknowledged records.
+    if (!isUnclean && hasReusedOffsets(manifest, hosted.log)) this.#stopPartition(manifest);
+    const mayLead = isOptional && relationTo(manifest, hosted.log) === "continues";
+    try {
+      await this.#repairs.around(() => continueFromBucket(this.#led, writer.manifest!, { isUnclean }));
+      this.#hasCaughtUp = true;
+    } catch (error) {
+      if (!mayLead || !isUnavailable(error)) throw error;
+    }
   }
 
   async #check(manifest: Manifest): Promise<void> {

@@ -1,6 +1,6 @@
 import { Semaphore } from "@moldau/disk";
 import { type Claimant, claimed, fencingOf, type Manifest } from "@moldau/tiering";
-import { Fenced, type PartitionObjects, repairCode } from "./partition-objects";
+import { BucketAhead, Fenced, type PartitionObjects, repairCode } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 
 export interface ManifestOwner {
@@ -134,8 +134,10 @@ export class ManifestWriter {
   #claimedFrom(found: Manifest | undefined): Manifest {
     const claimant = this.#owner.claimant();
     const fencing = found && fencingOf(found, claimant);
-    if (fencing !== undefined) throw new Fenced(fencing);
-    return claimed(found, claimant);
+    if (fencing === undefined) return claimed(found, claimant);
+    const { generation, leaderEpoch } = found!.claim;
+    if (generation !== claimant.generation || leaderEpoch <= claimant.leaderEpoch) throw new Fenced(fencing);
+    throw new BucketAhead(`${fencing}; if the cluster runs on older disks, restore it from the bucket`);
   }
 
   async #write(manifest: Manifest, expected: string | null): Promise<Manifest> {

@@ -43,6 +43,9 @@ export class Fenced extends Error {
   override name = "Fenced";
 }
 
+/** The bucket proves that this broker's metadata are outdated, so its logs may be outdated too. */
+export class BucketAhead extends Fenced {}
+
 export interface VersionedManifest {
   readonly manifest: Manifest;
   readonly version: string;

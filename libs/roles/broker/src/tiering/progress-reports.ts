@@ -15,6 +15,7 @@ export class ProgressReports {
   readonly #partitions: Partitions;
   readonly #uploadedEndOf: (hosted: HostedPartition) => number;
   #samples = new Map<HostedPartition, EndSample[]>();
+  readonly #tails = new WeakMap<HostedPartition, number | undefined>();
   #running: Promise<void> | undefined;
   #dueMs = 0;
 
@@ -29,6 +30,10 @@ export class ProgressReports {
     if (this.#running || !observer.caughtUp || clock.monotonicMs() < this.#dueMs) return;
     this.#dueMs = clock.monotonicMs() + Math.max(INTERVAL_MS_MIN, config.number("remote.log.manager.task.interval.ms"));
     this.#running = this.#write({ isFinal: false }).finally(() => (this.#running = undefined));
+  }
+
+  noteTail(hosted: HostedPartition, endOffset: number | undefined): void {
+    this.#tails.set(hosted, endOffset);
   }
 
   /** Call this when the logs no longer change. */
@@ -76,6 +81,7 @@ export class ProgressReports {
         leaderEpoch: image.leaderEpoch,
         endOffset,
         uploadedOffset: this.#uploadedEndOf(hosted),
+        tailOffset: this.#tails.get(hosted),
         dataEndOffset: lastOffset < 0 ? endOffset : lastOffset + 1,
         changedMs: endOffset === 0 ? 0 : Math.floor(lastFile.modifiedMs),
         earlier: samples.filter((sample) => sample.endOffset < endOffset),

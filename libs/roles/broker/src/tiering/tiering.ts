@@ -1,5 +1,5 @@
 import { InvariantError, NO_NODE, timerMs, type Uuid } from "@moldau/base";
-import { type RoleContext, stopTimes } from "@moldau/host";
+import { checkCopiedDisks, markOriginalDisks, type NodeDirectories, type RoleContext, stopTimes } from "@moldau/host";
 import {
   bucketClaimOf,
   isActive,
@@ -13,6 +13,7 @@ import { StorageError } from "@moldau/segment-store";
 import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadDelayOf, uploadLagOf } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
+import { readOwner } from "./bucket-owner";
 import { BucketSweep } from "./bucket-sweep";
 import { catchUpOf, restartAtRemoteEnd } from "./catch-up";
 import { DiskGrowth } from "./disk-growth";
@@ -45,8 +46,9 @@ export class Tiering {
   readonly #partitions: Partitions;
   readonly #isEnabled: boolean;
   readonly #wasKilled: boolean;
-  /** The replicas that have led or followed since the start. */
-  readonly #hadLeader = new WeakSet<HostedPartition>();
+  #hasCopiedDisks = false;
+  /** The replicas that have been compared with the bucket since the start, or must catch up with a leader before they lead. */
+  readonly #current = new WeakSet<HostedPartition>();
   readonly #abort = new AbortController();
   readonly #shared: SharedTiering;
   readonly #sweep: BucketSweep;
@@ -78,15 +80,19 @@ export class Tiering {
 
   /**
    * Rejects settings, credentials or a store that cannot work. A store that is down, full or read-only does not prevent the
-   * start, because producers and readers of new data do not need it. It is checked before the first write.
+   * start, because producers and readers of new data do not need it. It is checked before the first write. Only a
+   * broker on a copy of its disks needs a readable store.
    */
-  async check(): Promise<void> {
+  async check(directories: readonly string[]): Promise<void> {
     const { config, telemetry } = this.#context;
     if (!this.#isEnabled && config.string("moldau.remote.storage.url") !== "") {
       telemetry.log.warn("moldau.remote.storage.url has no effect without remote.log.storage.system.enable=true");
     }
     if (!this.#isEnabled) return;
     const { store, signal } = this.#shared;
+    this.#hasCopiedDisks = await checkCopiedDisks(this.#nodeOf(directories), () =>
+      readOwner(store, signal).catch((error: unknown) => this.stop().then(() => Promise.reject(error as Error))),
+    );
     const checked = store.checked(signal).catch((error: unknown) => error as Error);
     const slow = new StoreTimeout(`no response within ${STARTUP_CHECK_MS} ms`);
     const failure = await within(STARTUP_CHECK_MS, checked, slow);
@@ -101,6 +107,10 @@ export class Tiering {
     }
     await this.stop();
     throw new Error(`cannot use moldau.remote.storage.url: ${failure.message}`, { cause: failure });
+  }
+
+  async markDisks(directories: readonly string[]): Promise<void> {
+    if (this.#isEnabled) await markOriginalDisks(this.#nodeOf(directories));
   }
 
   start(): void {
@@ -121,7 +131,7 @@ export class Tiering {
     for (let ms = 0; ms < HANDOVER_WAIT_MS && awaitsHandover(); ms += HANDOVER_POLL_MS) await sleep(HANDOVER_POLL_MS);
     const imageOf = ({ topicId, partition }: HostedPartition) => observer.image.partition(topicId, partition);
     const isAhead = (hosted: HostedPartition) =>
-      this.#handedOver?.has(hosted) === true && hosted.replica.lastStableOffset > this.#uploadedEnds.get(hosted)!;
+      this.#handedOver?.has(hosted) === true && hosted.replica.highWatermark > this.#uploadedEnds.get(hosted)!;
     const all = [...this.#partitions.all()];
     if (all.some((hosted) => isAhead(hosted) && imageOf(hosted)?.leader !== NO_NODE)) await sleep(SUCCESSOR_MS);
     const tasks = all.flatMap((hosted) => {
@@ -136,7 +146,10 @@ export class Tiering {
     const consequence = "keep the disks, or start the cluster and run moldau cluster upload";
     const ofDeletedTopics = within(timeoutMs, Promise.all(this.#deletedTopicUploads), undefined);
     await Promise.all([uploadLast(this.#shared, tasks, { timeoutMs, consequence }), ofDeletedTopics]);
-    for (const { hosted, uploadedEndOffset } of tasks) this.#uploadedEnds.set(hosted, uploadedEndOffset);
+    for (const { hosted, uploadedEndOffset, tailOffset } of tasks) {
+      this.#uploadedEnds.set(hosted, uploadedEndOffset);
+      this.#progress.noteTail(hosted, tailOffset);
+    }
   }
 
   /** Undefined unless this broker leads the partition. Nothing is due if its uploads are turned off. */
@@ -169,8 +182,9 @@ export class Tiering {
     const mode = leader === this.#context.nodeId ? (this.#modeOf(hosted) ?? (before && "disabled")) : undefined;
     if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return before.mayLead;
     void this.#end(hosted);
-    const mayBeSnapshot = this.#wasKilled && !this.#hadLeader.has(hosted);
-    if (leader !== NO_NODE) this.#hadLeader.add(hosted);
+    if (leader !== NO_NODE && ![...image.isr, ...image.elr].includes(this.#context.nodeId)) this.#current.add(hosted);
+    const isCopy = this.#hasCopiedDisks && !hosted.isNew && !this.#current.has(hosted);
+    const mayBeSnapshot = isCopy || (this.#wasKilled && !this.#current.has(hosted));
     if (mode === undefined || this.#abort.signal.aborted) return true;
     // No other broker can have led the partition in between.
     const continuesToLead = hosted.replica.isLeader && hosted.replica.leaderEpoch >= leaderEpoch - 1;
@@ -180,10 +194,10 @@ export class Tiering {
       need === "none"
         ? undefined
         : {
-            isOptional: need === "optional",
-            isOnlyReplica: image.replicas.length === 1,
+            isOptional: need === "optional" && !isCopy,
+            needsFence: need === "required" && image.replicas.length > 1,
             isUnclean: image.leaderRecoveryState === LeaderRecoveryState.RECOVERING,
-            onDone: assignAgain,
+            onDone: () => (this.#current.add(hosted), assignAgain()),
           };
     this.#begin(hosted, { mode, leaderEpoch, catchUp, onOutdated: assignAgain });
     return !catchUp;
@@ -275,6 +289,10 @@ export class Tiering {
       lag: uploadLagOf(uploadedEndOffset, log.files(), { delay, nowMs: this.#context.clock.nowMs() }),
       problem: task.problem,
     };
+  }
+
+  #nodeOf(directories: readonly string[]): NodeDirectories {
+    return { disk: this.#context.disk, role: "broker", directories };
   }
 
   /** A restore starts `__transaction_state` empty, so it needs no copy. */

@@ -5,6 +5,7 @@ import {
   encodeIndex,
   type IndexedSegment,
   type Manifest,
+  type ObjectKind,
   objectName,
   withOrigin,
   withoutExpired,
@@ -35,10 +36,30 @@ export interface SegmentUpload {
 
 /** Uploads the batches in [from, to) and their index, and verifies both. */
 export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload): Promise<IndexedSegment> {
-  const { hosted, objects, before, from, to, producers } = upload;
-  const { clock, random } = shared.context;
-  const name = upload.name ?? objectName({ baseOffset: from, claimNumber: before.claim.number, random: random.next() });
-  const nowMs = clock.nowMs();
+  const { hosted, objects, before, from } = upload;
+  const name = upload.name ?? nameFor(shared, before, from);
+  const indexed = await uploadBatches(shared, upload, { name, kind: "log" });
+  const index = withoutExpired(indexed.index, (producerId) => !hosted.replica.producers.has(producerId));
+  await objects.putDocument(name, "index", encodeIndex(withOrigin({ ...indexed, index }, before)));
+  return { ...indexed, index };
+}
+
+/** Uploads the batches in [from, to) as a tail, which has no index. See `latestTail`. */
+export async function uploadTail(shared: SharedTiering, upload: SegmentUpload): Promise<IndexedSegment> {
+  return uploadBatches(shared, upload, { name: nameFor(shared, upload.before, upload.to), kind: "log-tail" });
+}
+
+function nameFor({ context }: SharedTiering, { claim }: Manifest, offset: number): string {
+  return objectName({ baseOffset: offset, claimNumber: claim.number, random: context.random.next() });
+}
+
+async function uploadBatches(
+  shared: SharedTiering,
+  upload: SegmentUpload,
+  { name, kind }: { name: string; kind: ObjectKind },
+): Promise<IndexedSegment> {
+  const { hosted, objects, from, to, producers } = upload;
+  const nowMs = shared.context.clock.nowMs();
   // A power failure must not leave the log shorter than the bucket.
   await hosted.log.flushUpTo(to);
   // This is read first, because compaction removes an entry only together with its records.
@@ -68,7 +89,7 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
     deadline.restart();
   }
 
-  const key = objects.keyOf(name, "log");
+  const key = objects.keyOf(name, kind);
   const { lastBytes, ...indexed } = await objects.store.call(objects.signal, async (store, deadline) => {
     const { signal } = deadline;
     if (hasThread(store))
@@ -79,9 +100,7 @@ export async function uploadSegment(shared: SharedTiering, upload: SegmentUpload
   });
   const { sizeBytes } = indexed.segment;
   if (sizeBytes > 0) await objects.verifyEnd(key, { position: sizeBytes - lastBytes.length, bytes: lastBytes });
-  const index = withoutExpired(indexed.index, (producerId) => !hosted.replica.producers.has(producerId));
-  await objects.putDocument(name, "index", encodeIndex(withOrigin({ ...indexed, index }, before)));
-  return { ...indexed, index };
+  return indexed;
 }
 
 /** Only overlays and the stores of tests have none. */

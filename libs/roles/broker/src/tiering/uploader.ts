@@ -16,7 +16,7 @@ import {
 import { isPruned, type LedPartition, localLogOf } from "./led-partition";
 import { DamagedObject, Fenced } from "./partition-objects";
 import type { Repairs } from "./repairs";
-import { uploadSegment } from "./upload-segment";
+import { uploadSegment, uploadTail } from "./upload-segment";
 
 /** Carries out a leader's uploads, one at a time: first the objects, then the manifest. */
 export class Uploader {
@@ -33,10 +33,16 @@ export class Uploader {
     this.#led = led;
   }
 
-  /** No upload passes this offset. */
-  get decidedOffset(): number {
-    const { replica } = this.#led.hosted;
-    return this.#abortsOpen ? replica.highWatermark : replica.lastStableOffset;
+  /** Uploads the committed records that an open transaction keeps out of the manifest, and returns their end. */
+  async uploadTail(): Promise<number | undefined> {
+    const { shared, hosted, objects, writer } = this.#led;
+    const before = await writer.claim();
+    const [from, to] = [before.endOffset, hosted.replica.highWatermark];
+    if (from >= to) return undefined;
+    const upload = { hosted, objects, before, from, to, producers: [] };
+    const { segment } = await shared.uploads.run(() => uploadTail(shared, upload));
+    shared.counters.of(hosted.topic).copiedBytes.value += segment.sizeBytes;
+    return to;
   }
 
   /** Performs the upload that is due, and returns its kind. */

@@ -28,6 +28,11 @@ export interface Site {
 /** By node id. */
 export type Disks = ReadonlyMap<number, MemoryDisk>;
 
+/** Copies the disks at one instant. */
+export function copyOf(disks: Disks, kind: "backup" | "snapshot"): Disks {
+  return new Map([...disks].map(([nodeId, disk]) => [nodeId, disk.copy(kind)]));
+}
+
 const COORDINATOR = 101;
 const CLIENT = 901;
 /** Longer than the interval at which a controller checks the bucket. */
@@ -135,16 +140,8 @@ export class Cluster {
     return this.kill();
   }
 
-  /** Copies the disks of the running nodes at one instant. */
-  snapshot(): Disks {
-    return new Map(
-      this.#nodes.map(({ nodeId, disk }) => {
-        const { failing } = disk;
-        const copy = disk.crash("process");
-        disk.failing = failing;
-        return [nodeId, copy];
-      }),
-    );
+  get disks(): Disks {
+    return new Map(this.#nodes.map(({ nodeId, disk }) => [nodeId, disk]));
   }
 
   async kill(): Promise<Disks> {
@@ -152,6 +149,6 @@ export class Cluster {
     this.admin.client.kill();
     // Requests that are on their way to the store take effect.
     await this.sleep(50);
-    return new Map(this.#nodes.map(({ nodeId, disk }) => [nodeId, disk]));
+    return this.disks;
   }
 }

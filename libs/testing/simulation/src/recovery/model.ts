@@ -1,6 +1,6 @@
 /** What the clients were promised. It shares no code with the product. */
 
-export type RecoveryInvariant = "wrong-records" | "unavailable" | "unrepaired" | "unreported" | "bucket-changed";
+export type RecoveryInvariant = "wrong-records" | "wrong-schema" | "unavailable" | "unrepaired" | "unreported" | "bucket-changed";
 
 export class Violation extends Error {
   constructor(
@@ -46,6 +46,36 @@ export class ModelLog {
     const all = this.entries.toSorted((a, b) => a.offset - b.offset);
     const [expected, actual] = [all, read].map((each) => textOf(this.topic === "compacted" ? tableOf(each) : each));
     check(expected === actual, "wrong-records", `${this.topic}: expected ${expected}, but read ${actual}`);
+  }
+}
+
+/** Every schema id that a producer has received. Records and running producers may have it forever. */
+export class ModelSchemas {
+  readonly #meanings = new Map<number, string>();
+  /** The ids that the loss of all disks may take with it, and those that it has. */
+  readonly #unsafe = new Set<number>();
+  readonly #lost = new Set<number>();
+
+  add(id: number, schema: string): void {
+    check(!this.#meanings.has(id), "wrong-schema", `id ${id} means ${this.#meanings.get(id)} and ${schema}`);
+    this.#meanings.set(id, schema);
+    this.#unsafe.add(id);
+  }
+
+  noteSafe(): void {
+    this.#unsafe.clear();
+  }
+
+  noteRestore(): void {
+    for (const id of this.#unsafe) this.#lost.add(id);
+  }
+
+  compare(registered: ReadonlyMap<number, string>): void {
+    for (const [id, schema] of this.#meanings) {
+      const found = registered.get(id);
+      const isKept = found === schema || (found === undefined && this.#lost.has(id));
+      check(isKept, "wrong-schema", `id ${id} means ${found} instead of ${schema}`);
+    }
   }
 }
 

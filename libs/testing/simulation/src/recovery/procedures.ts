@@ -1,11 +1,13 @@
 // What operators do on a bad day, as the manual describes it, and what each procedure must achieve.
 import { lastRestoreOf } from "@moldau/cluster-bucket";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
-import { Cluster } from "./cluster";
+import { Cluster, copyOf } from "./cluster";
 import type { DamagedSegment } from "./damage";
 import type { Procedure, RecoveryEvent } from "./events";
 import { check, type Topic, TOPICS } from "./model";
+import { SCHEMAS_TOPIC } from "./registry";
 import {
+  acceptsRecord,
   committedOffset,
   configure,
   deleteRecords,
@@ -23,19 +25,21 @@ const TIERED = ["plain", "transactional"] as const;
 
 type Loss = DamagedSegment & { readonly topic: string; readonly isLocal: boolean };
 /** `damage` applies the event's damages, and returns the segment among them. */
-type Run = (scene: Scene, damage: () => Loss | undefined) => Promise<void>;
+type Run = (scene: Scene, damage: () => Loss | undefined, event: RecoveryEvent) => Promise<void>;
 
-export async function runEvent(scene: Scene, { kind, damages }: RecoveryEvent): Promise<void> {
+export async function runEvent(scene: Scene, event: RecoveryEvent): Promise<void> {
+  const { kind, damages } = event;
   const { random } = scene;
   await scene.write();
   await scene.cluster.sleep(random.pick([0, 0, 300, 1_500]));
-  const topic = random.pick([...TIERED, ...TIERED, "compacted", GROUP_METADATA_TOPIC]);
+  const topic = random.pick([...TIERED, ...TIERED, "compacted", SCHEMAS_TOPIC, GROUP_METADATA_TOPIC]);
   const [topicId, localOffset] = [scene.idOf(topic), await offsetOf(scene.cluster, topic, EARLIEST_LOCAL)];
-  await procedures[kind](scene, () => {
+  const damage = () => {
     const segment = scene.damage.apply(damages, { topicId, random });
     scene.site.note(`-- damage in ${topic} ${segment?.key ?? ""}`);
     return segment && { ...segment, topic, isLocal: segment.baseOffset >= localOffset };
-  });
+  };
+  await procedures[kind](scene, damage, event);
   // A consumer cannot pass abandoned offsets at the end of a log before it has a later record.
   await scene.write();
   await scene.compare();
@@ -65,10 +69,16 @@ const procedures: Record<Procedure, Run> = {
     await cluster.sleep(1_100);
   },
 
-  async restart(scene, damage) {
+  async restart(scene, damage, event) {
+    const end = await mayLeaveTransactionOpen(scene, event);
     const disks = await scene.stop();
     damage();
     await scene.start({ disks });
+    if (!end || scene.random.chance(0.6)) return end?.();
+    // What the clean stop has uploaded must also outlast the next leader.
+    await scene.cluster.sleep(2_000);
+    await scene.cluster.kill();
+    await restore(scene);
   },
 
   async crash(scene, damage) {
@@ -86,7 +96,8 @@ const procedures: Record<Procedure, Run> = {
     await scene.start({ disks });
   },
 
-  async restore(scene, damage) {
+  async restore(scene, damage, event) {
+    await mayLeaveTransactionOpen(scene, event);
     await scene.stop();
     const loss = damage();
     if (loss) await settle(scene, loss, { mayAbandon: true });
@@ -107,51 +118,57 @@ const procedures: Record<Procedure, Run> = {
     await restore(scene);
   },
 
-  async "older-disks"(scene, damage) {
+  async "older-disks"(scene, damage, event) {
     const { site, random } = scene;
-    let { older } = await saveAndContinue(scene);
+    const kind = random.pick(["backup", "snapshot"] as const);
+    let older = copyOf((await saveAndContinue(scene, event)).older, kind);
     damage();
     const before = fingerprint(scene);
+    site.store.failure = random.chance(0.5) ? random.pick(["down", "key-disabled"] as const) : undefined;
     // A supervisor restarts the nodes again and again.
-    for (let starts = 1 + random.below(3); starts > 0; starts--) {
-      site.store.failure = random.chance(0.4) ? "down" : undefined;
+    for (let starts = site.store.failure ? 1 + random.below(4) : 0; starts > 0; starts--) {
       const cluster = new Cluster(site, { disks: older });
-      await cluster.sleep(site.store.failure ? 4_000 : 0);
-      site.store.failure = undefined;
+      if (kind === "backup") await expectRejection(cluster, "is a copy");
+      // Without the store, nothing distinguishes a volume's snapshot from a restart, which must serve.
+      else await cluster.until("a record during the outage", () => acceptsRecord(cluster, "plain"));
+      if (kind === "snapshot" && starts === 1) {
+        site.store.failure = undefined;
+        const { message } = await cluster.until("the stop after the outage", () => cluster.failure);
+        check(message.includes("those records are only there"), "unreported", message);
+      }
+      older = await cluster.kill();
+    }
+    site.store.failure = undefined;
+    for (let starts = 1 + random.below(2); starts > 0; starts--) {
+      const cluster = new Cluster(site, { disks: older });
       await expectRejection(cluster, "is newer than this cluster's disks");
       older = await cluster.kill();
-      check(fingerprint(scene) === before, "bucket-changed", "a cluster on older disks has changed the bucket");
     }
+    check(fingerprint(scene) === before, "bucket-changed", "a cluster on older disks has changed the bucket");
     await restore(scene);
   },
 
-  async "older-brokers"(scene, damage) {
+  async "older-brokers"(scene, damage, event) {
     const localEnd = scene.logs.local.endOffset;
-    const { older, current } = await saveAndContinue(scene);
+    const { older, current } = await saveAndContinue(scene, event);
     damage();
     scene.logs.local.drop(localEnd);
+    const copies = [...copyOf(older, scene.random.pick(["backup", "snapshot"] as const))];
     await scene.start({
-      disks: new Map([...current, ...[...older].filter(([nodeId]) => scene.site.brokers.includes(nodeId))]),
+      disks: new Map([...current, ...copies.filter(([nodeId]) => scene.site.brokers.includes(nodeId))]),
     });
   },
 
   async snapshot(scene) {
-    const { cluster, logs } = scene;
+    const { cluster, logs, random } = scene;
     // The metadata comes to rest, so that only the logs of the snapshot are older.
     await cluster.sleep(1_100);
-    const [disks, localEnd] = [cluster.snapshot(), logs.local.endOffset];
+    const [disks, localEnd] = [copyOf(cluster.disks, random.pick(["backup", "snapshot"] as const)), logs.local.endOffset];
     await scene.write();
     await scene.upload();
     await cluster.kill();
     logs.local.drop(localEnd);
-    if (scene.site.brokers.length === 1) return scene.start({ disks });
-    // A leader with in-sync followers does not continue from the bucket. It must stop its partition, and name the remedy.
-    const restarted = (scene.cluster = new Cluster(scene.site, { disks }));
-    await restarted.sleep(10_000);
-    if (!(await remoteLogs(restarted)).some(({ remoteError }) => remoteError?.includes("the partition is stopped")))
-      return;
-    await restarted.kill();
-    await restore(scene);
+    await scene.start({ disks });
   },
 
   async "second-cluster"(scene, damage) {
@@ -193,7 +210,7 @@ const procedures: Record<Procedure, Run> = {
       const disks = await scene.stop();
       // Only the last index would have the outcome of that transaction.
       if (!isOpen) damage();
-      await scene.start({ disks });
+      await (random.chance(0.5) ? scene.start({ disks }) : restore(scene, { deleted: name }));
     }
     await scene.cluster.admin.createTopics([
       { name, partitions: -1, replicationFactor: -1, configs: [["moldau.undelete", "true"]] },
@@ -203,11 +220,12 @@ const procedures: Record<Procedure, Run> = {
 };
 
 /** A restore may lose only what was neither uploaded on request nor by a clean stop, and must report where it ends. */
-async function restore(scene: Scene): Promise<void> {
+async function restore(scene: Scene, { deleted = "" } = {}): Promise<void> {
   const isForced = scene.random.chance(0.8);
   await scene.start({ config: { ...RESTORE, "moldau.remote.storage.restore.force": String(isForced) } });
   const { partitions } = (await lastRestoreOf(scene.site.store.connect()))!;
-  for (const log of Object.values(scene.logs)) {
+  scene.schemas.noteRestore();
+  for (const log of Object.values(scene.logs).filter(({ topic }) => topic !== deleted)) {
     const { endOffset, problem } = partitions.find(({ topic }) => topic === log.topic)!;
     check(problem === undefined, "unrepaired", `the restore reports that ${problem}`);
     check(
@@ -228,11 +246,20 @@ async function restore(scene: Scene): Promise<void> {
   await scene.cluster.sleep(1_100);
 }
 
-async function saveAndContinue(scene: Scene) {
+async function saveAndContinue(scene: Scene, event: RecoveryEvent) {
   const older = await scene.stop();
   await scene.start({ disks: older });
   await scene.write();
+  await mayLeaveTransactionOpen(scene, event);
   return { older, current: await scene.stop() };
+}
+
+/** A transaction that overlaps the manifest's end has its outcome only in the last index, so it excludes damage. */
+async function mayLeaveTransactionOpen(scene: Scene, { damages }: RecoveryEvent) {
+  const { random } = scene;
+  if (random.chance(0.5)) return undefined;
+  const topic = random.pick(["transactional", "compacted"] as const);
+  return scene.writeAfterOpenTransaction(topic, { overlaps: damages.length === 0 });
 }
 
 /** The last copy of a segment is damaged. That must be reported, and both remedies must work. */
@@ -271,8 +298,12 @@ async function expectUnhealthy({ cluster }: Scene, topic: string): Promise<void>
   );
 }
 
+/** The cluster must stop with this text, and accept no record before. */
 async function expectRejection(cluster: Cluster, text: string): Promise<void> {
-  const { message } = await cluster.until(`a cluster's stop with "${text}"`, () => cluster.failure);
+  const { message } = await cluster.until(`a cluster's stop with "${text}"`, async () => {
+    check(!(await acceptsRecord(cluster, "plain")), "wrong-records", "a cluster that must stop has accepted a record");
+    return cluster.failure;
+  });
   check(message.includes(text), "unreported", message);
 }
 

@@ -1,6 +1,6 @@
 // The requests of the recovery test's client. Each topic has one partition.
 import { KafkaError, kafkaErrorName } from "@moldau/base";
-import type { LogDirReplica } from "@moldau/contracts";
+import type { AppendResult, LogDirReplica } from "@moldau/contracts";
 import { ConfigResourceType, GROUP_METADATA_TOPIC } from "@moldau/metadata";
 import {
   ApiKey,
@@ -10,7 +10,7 @@ import {
   writeOffsetCommitRequest,
   Writer,
 } from "@moldau/protocol";
-import { batchesOf, isControl, lastOffset, readRecords } from "@moldau/record-batch";
+import { batchesOf, buildBatch, isControl, lastOffset, readRecords } from "@moldau/record-batch";
 import { kafkaCall } from "../clients/admin";
 import { askCoordinator } from "../clients/ask-coordinator";
 import { readCommittedOffset } from "../clients/read-committed-offset";
@@ -51,13 +51,26 @@ function toLeader<R extends { errorCode: number }>(
   });
 }
 
-export async function append(cluster: Cluster, topic: string, batch: Uint8Array): Promise<number> {
-  const request = { acks: -1, timeoutMs: TIMEOUT_MS, transactionalId: "", produceVersion: 9, internal: false };
+function appending(batch: Uint8Array, acks: number): Send<AppendResult> {
+  const request = { acks, timeoutMs: TIMEOUT_MS, transactionalId: "", produceVersion: 9, internal: false };
   const unfenced = { leaderEpoch: -1, ownerEpoch: -1, claimOffset: -1 };
-  const result = await toLeader(cluster, topic, (broker, place, call) =>
-    broker.append({ ...request, partitions: [{ ...place, ...unfenced, records: new Uint8Array(batch) }] }, call),
+  return (broker, place, call) =>
+    broker.append({ ...request, partitions: [{ ...place, ...unfenced, records: new Uint8Array(batch) }] }, call);
+}
+
+export async function append(cluster: Cluster, topic: string, batch: Uint8Array): Promise<number> {
+  return (await toLeader(cluster, topic, appending(batch, -1))).baseOffset;
+}
+
+/** Sends one record, once. */
+export async function acceptsRecord({ admin: { client } }: Cluster, topic: string): Promise<boolean> {
+  const found = client.imageOf({ topic, partition: 0 });
+  if (!found || found.image.leader < 0) return false;
+  const send = appending(buildBatch({ records: [{ key: Buffer.of(0), value: null, timestamp: Date.now() }] }), 1);
+  return send(client.peers.broker(found.image.leader), { topicId: found.topicId, partition: 0 }, client.call(200)).then(
+    ({ partitions }) => partitions[0]!.errorCode === KafkaError.NONE,
+    () => false,
   );
-  return result.baseOffset;
 }
 
 export async function endTransaction(

@@ -4,7 +4,8 @@ import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
 import { Cluster, type Disks, type Site } from "./cluster";
 import { BucketDamage } from "./damage";
-import { check, type Entry, ModelLog, type Topic, TOPICS } from "./model";
+import { check, type Entry, ModelLog, ModelSchemas, type Topic, TOPICS } from "./model";
+import { registeredSchemas, registerSchema, SCHEMAS_TOPIC } from "./registry";
 import { append, commitOffset, committedOffset, endTransaction, readAll, remoteLogs, upload } from "./requests";
 
 const SMALL = { "internal.segment.bytes": "300", "file.delete.delay.ms": "0" };
@@ -20,12 +21,14 @@ const CONFIGS = {
   transactional: TIERED,
   compacted: COMPACTED,
   local: {},
+  [SCHEMAS_TOPIC]: { ...COMPACTED, "internal.segment.bytes": "1000" },
   [GROUP_METADATA_TOPIC]: COMPACTED,
 };
 
 /** The current cluster, its workload, and the model that it is compared with. */
 export class Scene {
   readonly logs = Object.fromEntries(TOPICS.map((topic) => [topic, new ModelLog(topic)])) as Record<Topic, ModelLog>;
+  readonly schemas = new ModelSchemas();
   readonly damage: BucketDamage;
   cluster: Cluster;
   random: SeededRandom;
@@ -77,6 +80,7 @@ export class Scene {
 
   async write(): Promise<void> {
     const { random, logs } = this;
+    if (random.chance(0.7)) await this.#registerSchema();
     for (const topic of ["plain", "compacted", "local"] as const) {
       for (let left = topic === "local" ? 1 : 1 + random.below(8); left > 0; left--)
         logs[topic].entries.push(...(await this.#append(topic)));
@@ -100,10 +104,25 @@ export class Scene {
     await commitOffset(this.cluster, this.commits.at(-1)!);
   }
 
-  /** Leaves a transaction open, which holds back the uploads of the record after it. */
-  async writeAfterOpenTransaction(topic: Topic): Promise<void> {
-    await this.#append(topic, { producerId: ++this.#serial, baseSequence: 0 });
+  /**
+   * Leaves a transaction open, which holds back the last stable offset, and returns how to end it. With `overlaps`, an
+   * earlier transaction ends after its beginning.
+   */
+  async writeAfterOpenTransaction(topic: Topic, { overlaps = false } = {}): Promise<() => Promise<void>> {
+    const begin = async () => {
+      const producerId = ++this.#serial;
+      const entries = await this.#append(topic, { producerId, baseSequence: 0 });
+      return async () => {
+        const commit = this.random.chance(0.5);
+        await endTransaction(this.cluster, topic, { producerId, commit });
+        if (commit) this.logs[topic].entries.push(...entries);
+      };
+    };
+    const endEarlier = overlaps ? await begin() : undefined;
+    const end = await begin();
+    await endEarlier?.();
     this.logs[topic].entries.push(...(await this.#append(topic)));
+    return end;
   }
 
   async compare(topics: readonly Topic[] = TOPICS): Promise<void> {
@@ -113,6 +132,7 @@ export class Scene {
       this.logs[topic].compare(read!);
       this.polled += read!.length;
     }
+    this.schemas.compare(await registeredSchemas(this.cluster));
     const offset = await committedOffset(this.cluster);
     check(
       offset === this.commits.at(-1),
@@ -144,6 +164,12 @@ export class Scene {
     );
   }
 
+  async #registerSchema(): Promise<void> {
+    const name = `s${++this.#serial}`;
+    const schema = JSON.stringify({ type: "fixed", name, size: 1 });
+    this.schemas.add(await registerSchema(this.cluster, { subject: name, schema }), schema);
+  }
+
   async #append(topic: Topic, transaction?: { producerId: number; baseSequence: number }): Promise<Entry[]> {
     const { random } = this;
     const drafts = Array.from({ length: 1 + random.below(2) }, () => ({
@@ -167,5 +193,6 @@ export class Scene {
   #noteSafe(): void {
     for (const log of Object.values(this.logs)) if (log.topic !== "local") log.safeOffset = log.endOffset;
     this.commits = this.commits.slice(-1);
+    this.schemas.noteSafe();
   }
 }
