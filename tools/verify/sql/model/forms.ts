@@ -1,0 +1,135 @@
+// Runs a query in each of its forms, through the HTTP API.
+import type { Admin } from "@moldau/client";
+import { readCommitted } from "../deployment/read-committed";
+import type { Query } from "./queries";
+import type { Rows } from "./reference";
+import type { Observed } from "./verdict";
+
+interface Item {
+  readonly header?: { schema: string };
+  readonly row?: { columns: unknown[]; tombstone?: boolean };
+  readonly warning?: string;
+  readonly errorMessage?: { message: string };
+}
+
+const isCompared = (column: string): boolean => /^C\d+$/.test(column);
+
+function post(url: string, ksql: string, signal?: AbortSignal): Promise<Response> {
+  const accept = url.endsWith("/query") ? "application/vnd.ksqlapi.delimited.v1" : "application/json";
+  const headers = { accept, "content-type": "application/json", "moldau-inline-warnings": "true" };
+  return fetch(url, { method: "POST", headers, body: JSON.stringify({ ksql }), ...(signal && { signal }) });
+}
+
+/** A finite or push query, and its rows so far. */
+export class TransientQuery {
+  readonly ended: Promise<void>;
+  private readonly rows = new Map<string | number, unknown[]>();
+  private readonly reports: string[] = [];
+  private readonly abort = new AbortController();
+  private error: string | undefined;
+
+  constructor(url: string, text: string, { upserts = false } = {}) {
+    this.ended = this.read(url, text, upserts).catch((error: Error) => void (this.error = error.message));
+  }
+
+  observed(): Observed {
+    return { results: { rows: [...this.rows.values()] }, reports: this.reports, error: this.error };
+  }
+
+  close(): void {
+    this.abort.abort();
+  }
+
+  private async read(url: string, text: string, upserts: boolean): Promise<void> {
+    const response = await post(`${url}/query`, `${text};`, this.abort.signal);
+    if (!response.ok) throw new Error(((await response.json()) as { message: string }).message);
+    if (response.headers.has("moldau-warning")) this.reports.push(response.headers.get("moldau-warning")!);
+    const keyColumns = upserts
+      ? (JSON.parse(response.headers.get("moldau-key-columns") ?? "null") as number[] | null)
+      : null;
+    let names: string[] = [];
+    let rest = "";
+    for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
+      const lines = (rest + chunk).split("\n");
+      rest = lines.pop()!;
+      for (const { header, row, warning, errorMessage } of lines
+        .filter(Boolean)
+        .map((line) => JSON.parse(line) as Item)) {
+        if (errorMessage) throw new Error(errorMessage.message);
+        if (warning) this.reports.push(warning);
+        if (header) names = header.schema.replace(/<.*?>/g, "").match(/(?<=`)\w+(?=`)/g)!;
+        if (row === undefined) continue;
+        const key = keyColumns ? JSON.stringify(keyColumns.map((index) => row.columns[index])) : this.rows.size;
+        if (row.tombstone) this.rows.delete(key);
+        else
+          this.rows.set(
+            key,
+            row.columns.filter((_, index) => isCompared(names[index]!)),
+          );
+      }
+    }
+  }
+}
+
+export async function runFinite(url: string, text: string): Promise<Observed> {
+  const query = new TransientQuery(url, text);
+  await query.ended;
+  return query.observed();
+}
+
+export class PersistentQuery {
+  private readonly warnings: string[] = [];
+  private error: string | undefined;
+
+  constructor(
+    private readonly name: string,
+    private readonly query: Query,
+  ) {}
+
+  statement({ replaces = false } = {}): string {
+    const { isTable, text, emit = "CHANGES" } = this.query;
+    const select = replaces ? text("persistent").replace(/ AS c\d+(?= FROM )/, "$&, 1 AS added") : text("persistent");
+    return `CREATE ${replaces ? "OR REPLACE " : ""}${isTable ? "TABLE" : "STREAM"} ${this.name} WITH (FORMAT = 'JSON') AS ${select} EMIT ${emit};`;
+  }
+
+  async create(url: string, options?: { replaces: boolean }): Promise<void> {
+    const response = await post(`${url}/ksql`, this.statement(options));
+    const body: unknown = await response.json();
+    if (!response.ok) this.error ??= (body as { message: string }).message;
+    else
+      for (const { warnings = [] } of body as { warnings?: { message: string }[] }[])
+        this.warnings.push(...warnings.map(({ message }) => message));
+  }
+
+  /** `processingLog` has the entries of all queries. Pull queries are the costly part, so they are optional. */
+  async observe(admin: Admin, processingLog: readonly string[], pullUrl: string | undefined): Promise<Observed> {
+    const reports = [...this.warnings, ...processingLog.filter((entry) => entry.includes(`_${this.name}_`))];
+    if (this.error !== undefined) return { results: {}, reports, error: this.error };
+    const results: Record<string, Rows> = { topic: await this.readTopic(admin) };
+    if (pullUrl === undefined || !this.query.isTable) return { results, reports };
+    const { lookup } = this.query;
+    for (const [name, where] of Object.entries({ scan: "", ...(lookup && { lookup: ` WHERE ${lookup}` }) })) {
+      const pulled = await runFinite(pullUrl, `SELECT * FROM ${this.name}${where}`);
+      if (pulled.error !== undefined) return { results, reports, error: `${name}: ${pulled.error}` };
+      results[name] = pulled.results["rows"]!;
+    }
+    return { results, reports };
+  }
+
+  private async readTopic(admin: Admin): Promise<Rows> {
+    const rows = new Map<string | number, unknown[]>();
+    for (const { partition, key, value } of await readCommitted(admin, this.name)) {
+      // Compaction removes earlier rows only within a partition.
+      const id = this.query.isTable ? `${partition} ${key?.toString("hex")}` : rows.size;
+      if (value === null) rows.delete(id);
+      else
+        rows.set(
+          id,
+          Object.entries(JSON.parse(value.toString()) as object).flatMap(([name, each]): unknown[] =>
+            isCompared(name) ? [each] : [],
+          ),
+        );
+    }
+    return [...rows.values()];
+  }
+}

@@ -1,0 +1,62 @@
+// npm run sql-model
+import { parseArgs } from "node:util";
+import { drawSeed, QUERIES_PER_SEED, type Result, runSeed, type SeedOptions } from "./run-seed";
+
+const HELP = `Compares random finite, push and persistent queries with DuckDB. Each seed has ${QUERIES_PER_SEED} queries.
+
+  npm run sql-model                                       100 seeds
+  npm run sql-model -- --from 200 --seeds 10
+  npm run sql-model -- --seed 17 --query 4                one query, with its sources and DuckDB's statement
+  npm run sql-model -- --seed 17 --query 4 --no-events    the same without restarts, pauses and other events
+  npm run sql-model -- --seed 17 --log                    with the log of the SQL servers`;
+
+function describe(seed: number, options: SeedOptions): void {
+  const { workload, checks } = drawSeed(seed, options);
+  console.table(workload.sources.map(({ phases, ...source }) => ({ ...source, rows: phases.flat().length })));
+  for (const { form, phase } of checks) console.log(`The ${form} form starts before phase ${phase}.`);
+  console.log(`DuckDB: ${checks[0]?.query.text([])}`);
+}
+
+async function main(seeds: readonly number[], options: SeedOptions): Promise<void> {
+  const totals = new Map([
+    ["equal", 0],
+    ["failed", 0],
+  ]);
+  let queries = 0;
+  for (const seed of seeds) {
+    if (options.only !== undefined) describe(seed, options);
+    const events = drawSeed(seed, options).workload.events.filter(Boolean).join(", ") || "no events";
+    const results = await runSeed(seed, options).catch((error: Error): Result[] => {
+      console.log(`npm run sql-model -- --seed ${seed}  # ${events}\n  ${error.stack}`);
+      totals.set("failed", totals.get("failed")! + 1);
+      return [];
+    });
+    for (const { number, query, form, verdict } of results) {
+      const outcome = verdict.outcome === "reported" ? `reported ${verdict.cause}` : verdict.outcome;
+      totals.set(outcome, (totals.get(outcome) ?? 0) + 1);
+      if (verdict.outcome !== "failed") continue;
+      console.log(
+        `npm run sql-model -- --seed ${seed} --query ${number}  # ${form}, ${query.kind}, ${events}\n  ${query.text(form)}\n    ${verdict.why}`,
+      );
+    }
+    queries += new Set(results.map(({ number }) => number)).size;
+    console.log(
+      `seed ${seed}, ${queries} queries: ${[...totals].map(([name, total]) => `${total} ${name}`).join(", ")}`,
+    );
+  }
+  process.exitCode = totals.get("failed") === 0 ? 0 : 1;
+}
+
+const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
+const { values } = parseArgs({
+  options: { from: text, seeds: text, seed: text, query: text, "no-events": flag, log: flag, help: flag },
+});
+const { seed, from = seed ?? "1", seeds = seed === undefined ? "100" : "1", query } = values;
+if (values.help || ![from, seeds, query ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
+  console.log(HELP);
+  process.exit(values.help ? 0 : 2);
+}
+void main(
+  Array.from({ length: Number(seeds) }, (_, index) => Number(from) + index),
+  { only: query === undefined ? undefined : Number(query), omitsEvents: values["no-events"], printsLog: values.log },
+);

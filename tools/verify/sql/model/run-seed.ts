@@ -1,0 +1,232 @@
+// One seed: a cluster, SQL servers in their own processes, the workload with its events, and the verdict on each form of each query.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { SeededRandom } from "@moldau/base";
+import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
+import { startLocalCluster, until } from "../../../support/cluster";
+import { readCommitted } from "../deployment/read-committed";
+import { ServerProcess } from "../deployment/server-process";
+import { PersistentQuery, runFinite, TransientQuery } from "./forms";
+import { SourceWriter } from "./producers";
+import { COPIES, Queries, type Query } from "./queries";
+import { COLUMNS, Reference } from "./reference";
+import type { Form } from "./sql-text";
+import { type Observed, type Verdict, verdictOf } from "./verdict";
+import { drawWorkload, type Event, PHASES, type Workload } from "./workload";
+
+export const QUERIES_PER_SEED = 50;
+
+export interface SeedOptions {
+  /** Runs only the query with this number. */
+  readonly only?: number | undefined;
+  readonly printsLog?: boolean | undefined;
+  readonly omitsEvents?: boolean | undefined;
+}
+
+export interface Result {
+  readonly number: number;
+  readonly query: Query;
+  readonly form: Form;
+  readonly verdict: Verdict;
+}
+
+/** One form of one query. */
+interface Check {
+  readonly number: number;
+  readonly query: Query;
+  readonly form: Form;
+  /** It starts before the writes of this phase, or after all of them. */
+  readonly phase: number;
+  push?: TransientQuery;
+  persistent?: PersistentQuery;
+  verdict?: Verdict;
+}
+
+/** A result that differs counts as wrong when no result has changed for this time. */
+const QUIET_MS = Number(process.env["SQL_MODEL_QUIET_MS"] ?? 45_000);
+const POLL_MS = 700;
+const CLUSTER = {
+  args: ["--no-sql", "--no-rest", "--no-connect", "--registry-port", "0"],
+  config: {
+    "group.initial.rebalance.delay.ms": 0,
+    "offsets.topic.num.partitions": 2,
+    "transaction.state.log.num.partitions": 2,
+  },
+};
+
+export function drawSeed(seed: number, { only, omitsEvents }: SeedOptions): { workload: Workload; checks: Check[] } {
+  const random = new SeededRandom(seed);
+  const workload = drawWorkload(random, Date.now());
+  const queries = new Queries(random, workload);
+  const checks = Array.from({ length: QUERIES_PER_SEED }, () => queries.draw()).flatMap((query, index) =>
+    query.forms.map((form) => ({ number: index + 1, query, form, phase: random.pick([0, 0, 1, PHASES]) })),
+  );
+  return {
+    workload: omitsEvents ? { ...workload, events: [] } : workload,
+    checks: checks.filter(({ number }) => only === undefined || number === only),
+  };
+}
+
+export async function runSeed(seed: number, options: SeedOptions = {}): Promise<Result[]> {
+  const { workload, checks } = drawSeed(seed, options);
+  const folder = mkdtempSync(join(tmpdir(), "moldau-sql-model-"));
+  const cluster = await startLocalCluster(CLUSTER);
+  const { bootstrap } = cluster;
+  const clients = {
+    admin: createAdmin({ bootstrap }),
+    producer: createProducer({ bootstrap }),
+    transactional: createTransactionalProducer({ bootstrap, transactionalId: "aborting" }),
+    registryUrl: await cluster.serviceUrl("registry"),
+  };
+  const reference = await Reference.open(workload.sources);
+  const servers: ServerProcess[] = [];
+  const addServer = async (): Promise<void> => {
+    const env = { KSQL_KSQL_SCHEMA_REGISTRY_URL: clients.registryUrl };
+    servers.push(await ServerProcess.start(bootstrap, join(folder, `${servers.length}`), env));
+  };
+  try {
+    await addServer();
+    const writers = workload.sources.map((source) => new SourceWriter(source, clients));
+    const run = new Run(checks, writers, servers[0]!, clients.admin, addServer);
+    await run.declare();
+    for (let phase = 0; phase < PHASES; phase++) await run.runPhase(phase, workload.events[phase]);
+    await run.start(PHASES);
+    await run.judge(reference);
+    return checks.map(({ number, query, form, verdict }) => ({ number, query, form, verdict: verdict! }));
+  } finally {
+    if (options.printsLog) for (const { program } of servers) console.log(program.output);
+    for (const { push } of checks) push?.close();
+    reference.close();
+    await Promise.all([clients.admin.close(), clients.producer.close(), clients.transactional.close()]);
+    await Promise.all([...servers.map(({ program }) => program.stop("SIGKILL")), cluster.stop("SIGKILL")]);
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+class Run {
+  constructor(
+    private readonly checks: readonly Check[],
+    private readonly writers: readonly SourceWriter[],
+    private readonly server: ServerProcess,
+    private readonly admin: Admin,
+    private readonly addServer: () => Promise<void>,
+  ) {}
+
+  async declare(): Promise<void> {
+    for (const writer of this.writers) await this.server.run(await writer.create());
+    for (const [copy, original] of Object.entries(COPIES)) {
+      const { isTable, keyEncoding } = this.writerOf(original).source;
+      const columns = [keyEncoding.endsWith("Object") ? "k" : "id", ...Object.keys(COLUMNS)].join(", ");
+      await this.server.run(`CREATE ${isTable ? "TABLE" : "STREAM"} ${copy} AS SELECT ${columns} FROM ${original};`);
+    }
+  }
+
+  async start(phase: number): Promise<void> {
+    for (const check of this.checks.filter((each) => each.phase === phase)) {
+      if (check.form === "push") this.openPush(check);
+      if (check.form !== "persistent") continue;
+      check.persistent = new PersistentQuery(`Q${check.number}`, check.query);
+      await check.persistent.create(this.server.url);
+    }
+  }
+
+  async runPhase(phase: number, event: Event | undefined): Promise<void> {
+    await this.start(phase);
+    const finish = await this.begin(event);
+    for (const isTable of [true, false]) {
+      for (const writer of this.writers) if (writer.source.isTable === isTable) await writer.write(phase);
+    }
+    await finish?.();
+    // The next event then meets queries that have state, and some that are still at work.
+    const written = this.writerOf("orders")
+      .source.phases.slice(0, phase + 1)
+      .flat()
+      .filter(({ isAborted }) => !isAborted);
+    await until(
+      "the copy of the orders is complete",
+      async () => (await readCommitted(this.admin, "COPIED_ORDERS")).length >= written.length,
+      { intervalMs: POLL_MS, timeoutMs: 2 * QUIET_MS },
+    );
+  }
+
+  /** Waits until every result is right, and then checks all of them once more, since a duplicate may come late. */
+  async judge(reference: Reference): Promise<void> {
+    let [previous, changedMs] = ["", performance.now()];
+    for (let open = this.checks; ; await delay(POLL_MS)) {
+      await this.judgeOnce(open, reference, false);
+      open = open.filter(({ verdict }) => verdict!.outcome === "failed");
+      if (open.length === 0) {
+        await this.judgeOnce(this.checks, reference, true);
+        open = this.checks.filter(({ verdict }) => verdict!.outcome === "failed");
+      }
+      const current = JSON.stringify(open.map(({ number, verdict }) => [number, verdict]));
+      if (current !== previous) [previous, changedMs] = [current, performance.now()];
+      if (open.length === 0) return;
+      if (performance.now() - changedMs > QUIET_MS) return this.judgeOnce(this.checks, reference, true);
+    }
+  }
+
+  private async judgeOnce(checks: readonly Check[], reference: Reference, pulls: boolean): Promise<void> {
+    const { url } = this.server;
+    const log = (await readCommitted(this.admin, "default_ksql_processing_log")).map(({ value }) => String(value));
+    for (const check of checks) {
+      const { query, form, push, persistent, verdict } = check;
+      const needsPull = pulls || (verdict?.outcome === "failed" && /^(scan|lookup):/.test(verdict.why));
+      const observed: Observed =
+        push?.observed() ??
+        (await (persistent?.observe(this.admin, log, needsPull ? url : undefined) ??
+          runFinite(url, query.text("finite"))));
+      check.verdict = await verdictOf(query, form, observed, reference);
+    }
+  }
+
+  /** Returns what ends the event, if it lasts while the phase is written. */
+  private async begin(event: Event | undefined): Promise<(() => Promise<void>) | void> {
+    switch (event) {
+      case undefined:
+        return;
+      case "restart":
+      case "kill":
+      case "loseState":
+        await this.server.program.stop(event === "restart" ? "SIGTERM" : "SIGKILL");
+        if (event === "loseState") this.server.deleteState();
+        return async () => {
+          await this.server.restart();
+          for (const check of this.checks) if (check.push) this.openPush(check);
+        };
+      case "pause":
+        await this.server.run("PAUSE ALL;");
+        return () => this.server.run("RESUME ALL;");
+      case "replace":
+        for (const { persistent } of this.checks) await persistent?.create(this.server.url, { replaces: true });
+        return;
+      case "secondServer":
+        return this.addServer();
+      case "morePartitions":
+        // The rows of a table's key would be in two partitions, which have no common order.
+        for (const writer of this.writers) if (!writer.source.isTable) await writer.addPartitions();
+        return;
+      case "newSchema":
+        for (const writer of this.writers) await writer.changeSchema();
+        return;
+      case "administer":
+        return this.cleanUpGroups();
+    }
+  }
+
+  /** What an operator's script does to groups that seem unused. The cluster rejects it for the others. */
+  private async cleanUpGroups(): Promise<void> {
+    for (const { id } of await this.admin.listGroups()) await this.admin.deleteGroup(id).catch(() => undefined);
+  }
+
+  private openPush(check: Check): void {
+    const { text, emit = "CHANGES", isTable } = check.query;
+    check.push = new TransientQuery(this.server.url, `${text("push")} EMIT ${emit}`, { upserts: isTable });
+  }
+
+  private writerOf(name: string): SourceWriter {
+    return this.writers.find(({ source }) => source.name === name)!;
+  }
+}

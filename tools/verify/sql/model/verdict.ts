@@ -1,0 +1,86 @@
+// Compares what one form of a query has returned with DuckDB's result.
+import type { Query } from "./queries";
+import type { Reference, Rows } from "./reference";
+import { type Departure, DEPARTURES, type Form } from "./sql-text";
+
+export interface Observed {
+  /** Each way to read the result: a persistent table has its topic, a scan and a lookup. */
+  readonly results: Readonly<Record<string, Rows>>;
+  /** Warnings, and entries of the processing log. */
+  readonly reports: readonly string[];
+  readonly error?: string | undefined;
+}
+
+export type Verdict =
+  { outcome: "equal" } | { outcome: "reported"; cause: string } | { outcome: "failed"; why: string };
+
+/** Sums of doubles depend on the order of their terms. */
+const isClose = (a: unknown, b: unknown): boolean =>
+  a === b ||
+  (typeof a === "number" && typeof b === "number" && Math.abs(a - b) <= 1e-9 * (1 + Math.min(Math.abs(a), 1e4)));
+const isSameRow = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.length === b.length && a.every((value, index) => isClose(value, b[index]));
+
+function differenceOf({ actual, expected }: { actual: Rows; expected: Rows }, isOrdered: boolean): string | undefined {
+  const missing = [...expected];
+  const extra = actual.filter((row) => {
+    const index = missing.findIndex((other) => isSameRow(row, other));
+    if (index >= 0) missing.splice(index, 1);
+    return index < 0;
+  });
+  const some = (rows: Rows) => `${rows.length} ${JSON.stringify(rows.slice(0, 3))}`;
+  if (missing.length + extra.length > 0)
+    return `of ${expected.length} rows, missing: ${some(missing)}, extra: ${some(extra)}`;
+  return isOrdered && !actual.every((row, index) => isSameRow(row, expected[index]!)) ? "the order differs" : undefined;
+}
+
+/** The smaller subsets come first. */
+function subsetsOf<T>(values: readonly T[]): T[][] {
+  const all = values.reduce<T[][]>((subsets, value) => subsets.flatMap((subset) => [subset, [...subset, value]]), [[]]);
+  return all.sort((a, b) => a.length - b.length);
+}
+
+/** The departures that can change the result of this form. The aggregates of finite queries have none. */
+function departuresOf(query: Query, form: Form): Departure[] {
+  const used = (Object.keys(DEPARTURES) as Departure[]).filter((each) => query.text([each]) !== query.text([]));
+  if (form === "finite") return used.filter((each) => each !== "aggregateOfNothing" && each !== "variance");
+  return query.countColumn === undefined ? used : [...used, "emptyGroup"];
+}
+
+export async function verdictOf(query: Query, form: Form, observed: Observed, reference: Reference): Promise<Verdict> {
+  const { results, reports, error } = observed;
+  const departures = departuresOf(query, form);
+  // A sample cannot know a field that only a few records have. The query must then name it.
+  const namesField =
+    query.kind.endsWith("topic") &&
+    /\bbonus\b/.test(query.text(form)) &&
+    /\bbonus\b/i.test(`${error} ${reports.join()}`);
+  if (error !== undefined) {
+    if (form === "finite" && departures.includes("overflow") && DEPARTURES.overflow.test(error))
+      return { outcome: "reported", cause: "overflow" };
+    return namesField ? { outcome: "reported", cause: "inference" } : { outcome: "failed", why: error };
+  }
+
+  async function differenceWith(followed: readonly Departure[]): Promise<string | undefined> {
+    const expected = await reference.rows(query.text(followed));
+    for (const [name, rows] of Object.entries(results)) {
+      const actual = followed.includes("emptyGroup") ? rows.filter((row) => row[query.countColumn!] !== 0) : rows;
+      const difference = differenceOf({ actual, expected }, query.isOrdered === true);
+      if (difference !== undefined) return `${name}: ${difference}`;
+    }
+    return undefined;
+  }
+
+  const isReported = (departure: Departure) => reports.some((report) => DEPARTURES[departure].test(report));
+  for (const followed of subsetsOf(departures)) {
+    if ((await differenceWith(followed)) !== undefined) continue;
+    if (followed.length === 0) return { outcome: "equal" };
+    const silent = followed.filter((departure) => !isReported(departure));
+    return silent.length === 0
+      ? { outcome: "reported", cause: followed[0]! }
+      : { outcome: "failed", why: `no report of ${silent.join(" and ")}` };
+  }
+  if (namesField) return { outcome: "reported", cause: "inference" };
+  const why = await differenceWith(departures.filter(isReported));
+  return { outcome: "failed", why: [why, ...[...new Set(reports)].slice(0, 3)].join("\n    ") };
+}
