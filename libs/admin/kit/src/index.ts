@@ -13,6 +13,7 @@ export * from "./replication-throttle";
 export * from "./session";
 export * from "./terminal/render";
 export * from "./terminal/terminal";
+export * from "./terminal/text-table";
 export * from "./terminal/times";
 export * from "./version";
 export { brokerLocations, placementProblem } from "./broker-locations";

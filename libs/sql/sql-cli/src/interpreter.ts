@@ -1,10 +1,9 @@
 // Runs statements one after another, and holds what a session consists of: its variables and properties.
 import { dirname, resolve } from "node:path";
-import type { Session } from "@moldau/admin-kit";
+import { printable, type Session } from "@moldau/admin-kit";
 import { parseStatement, splitScript, SqlError, type Statement, substituteVariables } from "@moldau/sql";
 import { entityText } from "./output/entities";
 import { printRows } from "./output/print-rows";
-import { printable } from "./output/text-table";
 import type { Entity, Request, SqlClient } from "./sql-client";
 
 const SCRIPT_DEPTH_MAX = 10;

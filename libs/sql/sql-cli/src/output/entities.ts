@@ -1,7 +1,6 @@
 // The results of statements other than queries, as text for people.
-import { fields } from "@moldau/admin-kit";
+import { fields, printable, tableText } from "@moldau/admin-kit";
 import type { Entity } from "../sql-client";
-import { printable, tableText } from "./text-table";
 
 type Item = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,4 @@
-import { type Output, plural } from "@moldau/admin-kit";
-import type { TextTable } from "./text-table";
+import { type Output, plural, type TextTable } from "@moldau/admin-kit";
 
 const REDRAW_MS = 100;
 /** The header, the status line and the cursor's line. */

@@ -1,10 +1,9 @@
 // Prints the rows of a query as they arrive.
-import { type Output, plural, type Session } from "@moldau/admin-kit";
+import { type Output, plural, printable, type Session, TextTable } from "@moldau/admin-kit";
 import { type Json, type JsonObject, printJson } from "@moldau/schema-language";
 import { type Query, tokensOf } from "@moldau/sql";
 import { parseItem, type QueryResponse } from "../sql-client";
 import { LiveTable } from "./live-table";
-import { printable, TextTable } from "./text-table";
 
 interface ResultRow {
   readonly values: readonly Json[];
