@@ -1,14 +1,14 @@
-// Bundles a thread's program, once for each process, and runs it.
+// Bundles the program of a thread or child process, once for each process that starts it, and runs it.
 const { mkdirSync, renameSync, statSync, writeFileSync } = require("node:fs");
 const { dirname, join } = require("node:path");
 const { threadId } = require("node:worker_threads");
 const { dependencies, devDependencies } = require("../../../package.json");
 
-const [name, source] = process.argv.slice(-2);
+const [name, source, startedAtMs] = process.argv.slice(-3);
 const bundle = join(__dirname, "dist", `${name}.cjs`);
 const builtMs = statSync(bundle, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-if (builtMs < Date.now() - 1000 * process.uptime()) {
+if (builtMs < Number(startedAtMs)) {
   // esbuild would otherwise leave a thread and a process behind.
   process.env.ESBUILD_WORKER_THREADS = "0";
   const { outputFiles } = require("esbuild").buildSync({

@@ -115,7 +115,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
       let admin: AdminServer | undefined;
       const services = new HttpServices({
         dataDir: options.dataDir,
-        sqlFunctions: options.sqlFunctions,
+        sql: options.sql,
         logDirs: configs.flatMap(({ plan, config }) => (plan.roles.includes("broker") ? config.list("log.dirs") : [])),
         log: telemetry.log,
         tracing: telemetry.tracing,

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { automaticProcessCount, clusterIdIn, type ClusterShape, splitOption, UsageError } from "@moldau/host";
+import type { SqlFlags } from "./http/http-services";
 import type { ConnectFlags } from "./http/open-connect";
 import type { ServiceFlags } from "./http/plan-services";
 
@@ -12,7 +13,7 @@ export interface UpArguments extends ClusterShape {
   detach: boolean;
   adminPort: number;
   http: ServiceFlags;
-  sqlFunctions: string | undefined;
+  sql: SqlFlags;
   connect: ConnectFlags;
   restart: "always" | "never";
   configFile: string | undefined;
@@ -114,6 +115,11 @@ export function upDefinition(): Command {
     )
     .option("--sql-functions <dir>", "folder with SQL functions in TypeScript or JavaScript", existingPath)
     .option(
+      "--sql-memory <MiB>",
+      "heap limit of the SQL server's process: a quarter of the memory, from 256 to 4096",
+      wholeNumber(64, 1_048_576),
+    )
+    .option(
       "--connect-port <p>",
       "port of Connect's REST API: 8083, or a free port if --port is changed",
       wholeNumber(0, 65535),
@@ -186,6 +192,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     sql: boolean;
     sqlPort?: number;
     sqlFunctions?: string;
+    sqlMemory?: number;
     connect: boolean;
     connectPort?: number;
     connectAllow?: string[];
@@ -227,7 +234,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       sql: given.sql && given.sqlPort,
       connect: given.connect && given.connectPort,
     },
-    sqlFunctions: given.sqlFunctions,
+    sql: { functionsDir: given.sqlFunctions, memoryMb: given.sqlMemory },
     connect: { allowedPaths: given.connectAllow, pluginPaths: given.connectPlugins, configFile: given.connectConfig },
     advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),
     racks: given.racks?.split(",").filter(Boolean) ?? [],

@@ -55,5 +55,4 @@ export {
 export { type NodeIdentity, identityOf, identityUri, alternativeNames, roleNames } from "@moldau/rpc";
 export { markProtected } from "./protection/earlier-data";
 export { nodeCertificateFiles } from "./protection/node-certificate";
-export { limitHeapGrowth } from "./process/gc-threshold";
 export { mergeMetrics } from "./process/merge-metrics";

@@ -1,1 +1,2 @@
-export * from "./start-thread";
+export { startProcess } from "./start-process";
+export { startThread, type ThreadProgram } from "./start-thread";

@@ -1,8 +1,14 @@
 import { join } from "node:path";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 
-/** The name of a bundle with the path of its source file, or JavaScript text. */
-export type ThreadProgram = { readonly bundle: string; readonly source: string } | { readonly code: string };
+/** The name of a bundle, and the path of its source file. */
+export interface Bundle {
+  readonly bundle: string;
+  readonly source: string;
+}
+
+/** A bundle, or JavaScript text. */
+export type ThreadProgram = Bundle | { readonly code: string };
 
 export function startThread(
   program: ThreadProgram,
@@ -11,6 +17,12 @@ export function startThread(
   // A thread does not need the options of this process, such as a TypeScript loader, and they cost time.
   const common = { execArgv: [], ...options };
   if ("code" in program) return new Worker(program.code, { eval: true, ...common });
-  if (!__filename.endsWith(".ts")) return new Worker(join(__dirname, `${program.bundle}.cjs`), common);
-  return new Worker(join(__dirname, "../run-source.cjs"), { argv: [program.bundle, program.source], ...common });
+  const { file, argv } = scriptOf(program);
+  return new Worker(file, { argv, ...common });
+}
+
+export function scriptOf({ bundle, source }: Bundle): { file: string; argv: string[] } {
+  if (!__filename.endsWith(".ts")) return { file: join(__dirname, `${bundle}.cjs`), argv: [] };
+  const startedAtMs = Date.now() - 1000 * process.uptime();
+  return { file: join(__dirname, "../run-source.cjs"), argv: [bundle, source, `${startedAtMs}`] };
 }

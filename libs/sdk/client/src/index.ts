@@ -16,6 +16,7 @@ export { type RetryTopics, type RetryTopicsOptions, retryTopics } from "./handli
 export { json, text, typed, typedProducer } from "./serialization";
 export { type EventLog, logEvents } from "./log-events";
 export { inTraceOf } from "./spans";
+export { createGroupHolder } from "./group-holder";
 export { joinGroup } from "./join-group";
 export { consumerProtocol } from "./consumer/consumer-protocol";
 export { createPartitionReaders } from "./consumer/partition-readers";

@@ -101,6 +101,7 @@ const rules: Readonly<Record<string, Rule>> = {
   acks,
   compression: word("none", "gzip", "snappy", "lz4", "zstd"),
   idempotent: flag,
+  allowAutoTopicCreation: flag,
   lingerMs: limit("milliseconds"),
   batchBytesMax: limit("bytes"),
   bufferBytesMax: limit("bytes"),

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import type { ClientOptions, OutgoingRecord } from "@moldau/client";
 import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-kit";
-import type { LogEntry } from "@moldau/sql";
+import type { LogEntry, Source } from "@moldau/sql";
 import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
 import type { RunningTopology } from "@moldau/streams";
 
@@ -41,6 +41,8 @@ export interface QueryHost {
   send(caller: Caller, record: OutgoingRecord): Promise<unknown>;
   /** Undefined if no running query materializes the table. */
   runningQueryOf(table: string): RunningTable | undefined;
+  /** Returns why a source may be out of date. @throws SqlError if a pull query must not read it */
+  checkFreshness(source: Source, isPull: boolean): string[];
   /** Whether the URL belongs to a server of this service, and may receive a caller's credentials. */
   isPeer(url: string): boolean | Promise<boolean>;
   /** Writes to the processing log. `topics` are those that the query reads. */

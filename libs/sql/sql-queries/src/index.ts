@@ -1,3 +1,6 @@
 export type { QueryHost, RunningTable } from "./host";
 export { TransientQueries } from "./transient-queries";
 export { LIMIT_KEYS } from "./settings";
+export { isHttp2, writeFrames } from "./http/frames";
+export { DELIMITED } from "./http/result-formats";
+export { drained } from "./http/result-stream";

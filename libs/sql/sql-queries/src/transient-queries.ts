@@ -146,6 +146,8 @@ export class TransientQueries {
     const sources = await resolveSources(statement, session);
     const topics = sources.map(({ topic }) => topic);
     await host.authorize(caller, "READ", topics);
+    const stale = sources.flatMap((source) => host.checkFreshness(source, !statement.emit));
+    if (stale.length > 0) addWarningHeader(response, stale.join(" "));
     const { authorization } = request.headers;
     const prepare = statement.emit ? preparePush : preparePull;
     const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));

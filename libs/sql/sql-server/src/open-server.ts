@@ -7,9 +7,10 @@ import {
   HttpError,
   NotLeader,
   rejectCrossSiteRequests,
+  type Route,
 } from "@moldau/services-kit";
 import { TransientQueries } from "@moldau/sql-queries";
-import { StreamsRuntime } from "@moldau/streams";
+import { StreamsRuntime, type StreamsWarning } from "@moldau/streams";
 import { CommandStore } from "./commands/command-store";
 import { errorBodyOf, httpErrorOf } from "./http/errors";
 import { StatementRoutes } from "./http/statement-routes";
@@ -18,7 +19,9 @@ import { loadFunctions } from "./load-functions";
 import { createMetrics } from "./metrics";
 import { type NodeOptions, type NodeSettings, withDefaults } from "./options";
 import { ClusterCleaner } from "./persistent/clean-up";
+import { startOneByOne } from "./persistent/probation";
 import { ProcessingLog } from "./persistent/processing-log";
+import { holderOfQueryGroups } from "./persistent/query-groups";
 import { QueryRunner } from "./persistent/query-runner";
 import { queryHostOf } from "./query-host";
 import { AclWatch } from "./security/acl-watch";
@@ -29,6 +32,7 @@ import { defineProcessingLog } from "./statements/run-command";
 
 export interface OpenSqlServer {
   readonly handle: Handler;
+  readonly routes: readonly Route[];
   /** Rejects when the server cannot continue. */
   readonly failed: Promise<never>;
   stop(): Promise<void>;
@@ -53,6 +57,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   if (store.election.isLeader) void takeOver(node);
   runner.reconcile();
   await runner.released();
+  if (settings.probation !== undefined) void startOneByOne(node, settings.probation);
 
   const metrics = createMetrics(node);
   const statements = new StatementRoutes(node, () => transient);
@@ -68,14 +73,16 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
     await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
     node.forwarder.close();
   };
+  const routes: Route[] = [
+    ...statements.routes,
+    ...transient.routes,
+    ...statusRoutes(node),
+    { method: "GET", path: "/metrics", handle: () => metrics.reply() },
+  ];
   return {
+    routes,
     handle: createHandler({
-      routes: [
-        ...statements.routes,
-        ...transient.routes,
-        ...statusRoutes(node),
-        { method: "GET", path: "/metrics", handle: () => metrics.reply() },
-      ],
+      routes,
       before(request, response) {
         rejectCrossSiteRequests(request, settings.names, settings.checksAllHosts);
         if (failure !== undefined) throw new HttpError(503, `This server has stopped: ${failure.message}`);
@@ -94,7 +101,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
 async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtime: StreamsRuntime }> {
   const { client, requiresAuthentication: required, subjectClaim } = settings;
   const functions = await loadFunctions(settings.functionsDir);
-  const runtime = createRuntime(settings);
+  const runtime = createRuntime(settings, (warning) => node.runner.onWarning(warning));
   const forwarder = await createForwarder(settings);
   const store = await runtime
     .start()
@@ -109,11 +116,12 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
   const processingLog = new ProcessingLog(settings, store.state);
   const acls = new AclWatch(store.admin);
   const { registry } = clients.own.ports;
-  const node = {
+  const groups = holderOfQueryGroups(settings);
+  const node: SqlNode = {
     settings,
     functions,
     store,
-    runner: new QueryRunner(store, acls, {
+    runner: new QueryRunner(store, acls, groups, {
       settings,
       runtime,
       functions,
@@ -121,7 +129,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
       processingLog,
       internalTopicConfigs,
     }),
-    cleaner: new ClusterCleaner(store, settings),
+    cleaner: new ClusterCleaner(store, groups, settings),
     processingLog,
     authenticator: createAuthenticator({ client, required, subjectClaim }),
     authorizer: new Authorizer(settings),
@@ -143,7 +151,7 @@ async function internalTopicConfigsOf({ admin, topic }: CommandStore): Promise<R
   return { "max.message.bytes": `${STATE_BYTES_MAX}`, ...(isKnown && { [key]: `${Number.MAX_SAFE_INTEGER}` }) };
 }
 
-function createRuntime(settings: NodeSettings): StreamsRuntime {
+function createRuntime(settings: NodeSettings, onWarning: (warning: StreamsWarning) => void): StreamsRuntime {
   const { client, prefix, stateDir, url, sessionTimeoutMs, heartbeatIntervalMs, runtime, log } = settings;
   return new StreamsRuntime({
     ...client,
@@ -155,12 +163,18 @@ function createRuntime(settings: NodeSettings): StreamsRuntime {
     applicationServer: url,
     sessionTimeoutMs,
     heartbeatIntervalMs,
-    onWarning: ({ applicationId, message }) => log("warn", `${applicationId}: ${message}`),
+    // A table's topic would return without compaction, and with the default number of partitions.
+    allowAutoTopicCreation: false,
+    onWarning(warning) {
+      log("warn", `${warning.applicationId}: ${warning.message}`);
+      onWarning(warning);
+    },
   });
 }
 
 /** The duties of a new leader. Its change is queued before those of the requests that have waited for the election. */
 async function takeOver(node: SqlNode): Promise<void> {
+  node.runner.reconcile();
   try {
     await node.store.change((append) => defineProcessingLog(node, append));
   } catch (error) {

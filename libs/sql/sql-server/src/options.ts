@@ -61,6 +61,20 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   subjectClaim?: string | undefined;
   /** Called with whether persistent queries are stored, after the start and whenever that changes. */
   onWork?: ((hasWork: boolean) => void) | undefined;
+  probation?: Probation | undefined;
+}
+
+/** Makes a server start its persistent queries one at a time, to find the one that crashes it. */
+export interface Probation {
+  /** A query that is paused first. */
+  readonly culprit?: Culprit | undefined;
+  /** Awaited before a query starts, and called with undefined after the last trial. */
+  readonly onTrial: (queryId: string | undefined) => Promise<unknown>;
+}
+
+export interface Culprit {
+  readonly queryId: string;
+  readonly reason: string;
 }
 
 export type NodeSettings = ReturnType<typeof withDefaults>;

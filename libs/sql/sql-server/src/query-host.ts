@@ -1,12 +1,14 @@
 import type { ServiceMetrics } from "@moldau/services-kit";
 import { materializerOf } from "@moldau/sql";
 import type { QueryHost } from "@moldau/sql-queries";
+import { Freshness } from "./persistent/freshness";
 import { sessionOf, type SqlNode } from "./sql-node";
 import { queryPropertiesOf } from "./statements/query-properties";
 
 /** The server as push and pull queries see it. `caughtUp` resolves when the commands that it has forwarded are applied. */
 export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: () => Promise<void>): QueryHost {
   const { settings, store, clients, runner } = node;
+  const freshness = new Freshness(store.state, runner);
   return {
     client: settings.client,
     registry: clients.own.ports.registry,
@@ -33,6 +35,10 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
       }
       const { materialization } = running.plan;
       return materialization && { materialization, topology: running.topology };
+    },
+    checkFreshness({ name, kind }, isPull) {
+      if (isPull && kind === "TABLE") freshness.requireTrusted(name);
+      return freshness.warningsOf(name);
     },
     isPeer: (url) => store.isServer(url),
     onRecordError: (entry, topics) => node.processingLog.write("transient", entry, topics),

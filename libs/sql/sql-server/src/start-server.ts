@@ -1,4 +1,12 @@
-import { type Endpoint, reachable, type RunningService, startService, unavailable, urlOf } from "@moldau/services-kit";
+import {
+  type Endpoint,
+  type Handler,
+  reachable,
+  type RunningService,
+  startService,
+  unavailable,
+  urlOf,
+} from "@moldau/services-kit";
 import { errorBodyOf } from "./http/errors";
 import { openSqlServer } from "./open-server";
 import type { NodeOptions } from "./options";
@@ -17,6 +25,14 @@ const GRACE_MS = 500;
 
 /** Serves ksqlDB's HTTP API, and runs this server's share of the persistent queries. */
 export function startSqlServer(options: SqlServerOptions): Promise<RunningSqlServer> {
+  return listenFor(options, (url) => openSqlServer({ ...options, url }));
+}
+
+/** `open` gets the URL at which the other servers reach this one. */
+export function listenFor(
+  options: SqlServerOptions,
+  open: (url: string) => Promise<{ handle: Handler; stop(): Promise<void> }>,
+): Promise<RunningService> {
   return startService({
     endpoints: [options, ...(options.alsoAt ?? [])],
     log: options.log,
@@ -24,7 +40,6 @@ export function startSqlServer(options: SqlServerOptions): Promise<RunningSqlSer
     requestMs: 0,
     streamsEndMs: GRACE_MS,
     starting: unavailable("The server is reading its command topic.", 50302, errorBodyOf),
-    open: ([own]) =>
-      openSqlServer({ ...options, url: options.url ?? urlOf({ ...own!, host: reachable(options.host) }) }),
+    open: ([own]) => open(options.url ?? urlOf({ ...own!, host: reachable(options.host) })),
   });
 }

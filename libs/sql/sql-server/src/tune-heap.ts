@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 
 /** How much the heap may grow between two full garbage collections. V8's own choice is up to 300. */
-export const HEAP_GROWTH_PERCENT = 50;
+const HEAP_GROWTH_PERCENT = 50;
 
 /**
  * For a process that runs a server. With many queries, records wait long enough to reach the old generation, and V8's

@@ -76,6 +76,7 @@ export type {
   ToTableOptions,
   UntilTimeLimit,
   UntilWindowCloses,
+  SkippedRecord,
   UntimelyRecord,
   ValueJoiner,
   VersionedStore,

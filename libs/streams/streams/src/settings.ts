@@ -64,6 +64,7 @@ const sharedRules = {
   heartbeatIntervalMs: atLeast(1),
   transactionTimeoutMs: atLeast(1),
   compression: oneOf("none", "gzip", "snappy", "lz4", "zstd"),
+  allowAutoTopicCreation: flag,
   rack: text,
   onWarning: callback,
 } satisfies Record<keyof SharedOptions, Rule>;
@@ -82,6 +83,7 @@ const topologyRules = {
   futureMsMax: atLeast(0),
   lateRecordTopic: name,
   onLateRecord: callback,
+  onSkippedRecord: callback,
   deadLetterTopic: name,
   onFailure: callback,
   onStateChange: callback,
@@ -151,6 +153,7 @@ function withDefaults(groupId: string, options: SharedOptions) {
     groupId,
     client,
     isExactlyOnce,
+    allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
     commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),
     cacheBytesMax: options.cacheBytesMax ?? 10 * MIB,

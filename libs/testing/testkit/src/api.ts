@@ -31,8 +31,8 @@ export interface TestClusterOptions extends Partial<Omit<ClusterShape, "split" |
   registry?: boolean;
   /** Also starts a REST proxy, at `restUrl`. It uses the registry if there is one. */
   rest?: boolean;
-  /** Also starts a SQL server, at `sqlUrl`. `functionsDir` is a folder with custom functions. */
-  sql?: boolean | { functionsDir?: string };
+  /** Also starts a SQL server, at `sqlUrl`. It runs in a child process, whose heap `memoryMb` limits. `functionsDir` is a folder with custom functions. */
+  sql?: boolean | { functionsDir?: string; memoryMb?: number };
   /** Also starts a Connect worker, at `connectUrl`. `config` has keys of the worker, such as `plugin.path`. */
   connect?: boolean | { config?: Readonly<Record<string, string>> };
 }

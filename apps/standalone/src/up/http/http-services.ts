@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
-import { isEveryAddress, limitHeapGrowth, UsageError } from "@moldau/host";
+import { isEveryAddress, UsageError } from "@moldau/host";
 import type { Log } from "@moldau/services-kit";
 import { type Logger, type Tracing, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
@@ -11,12 +11,16 @@ import { type ServiceName, serviceNames, type ServicePlan, services } from "./pl
 import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
 import { isRestoreUnfinished, StoredWork } from "./stored-work";
 
+export interface SqlFlags {
+  readonly functionsDir: string | undefined;
+  readonly memoryMb: number | undefined;
+}
+
 export interface ServiceEnvironment {
   readonly dataDir: string;
   /** The log directories of the brokers. */
   readonly logDirs?: readonly string[];
-  /** The folder of `--sql-functions`. */
-  readonly sqlFunctions?: string | undefined;
+  readonly sql?: SqlFlags;
   readonly log: Logger;
   readonly tracing?: Tracing;
   /** Resolves when the cluster is ready. */
@@ -152,23 +156,24 @@ export class HttpServices {
   }
 
   private async openSql(onWork: (hasWork: boolean) => void): Promise<Service> {
-    const { secure, dataDir, subjectClaim, sqlFunctions } = this.around;
-    const { HEAP_GROWTH_PERCENT, openSqlServer } = await import("@moldau/sql-server");
-    limitHeapGrowth(HEAP_GROWTH_PERCENT);
-    const client = await this.administrator("moldau-sql");
-    const { registry: url } = this.urls;
-    return openSqlServer({
-      client,
-      url: this.urls.sql!,
-      tls: secure?.tls,
-      subjectClaim,
-      nodeName: "moldau-up",
-      stateDir: join(dataDir, "sql"),
-      functionsDir: sqlFunctions,
-      registry: url === undefined ? undefined : { url, tls: client.tls },
-      ...this.telemetryOf("sql"),
-      onWork,
-    });
+    const { secure, dataDir, subjectClaim, sql } = this.around;
+    const { openIsolatedSqlServer } = await import("@moldau/sql-server");
+    const readOptions = async () => {
+      const client = await this.administrator("moldau-sql");
+      const at = (url: string | undefined) => (url === undefined ? undefined : { url, tls: client.tls });
+      return {
+        client,
+        url: this.urls.sql!,
+        tls: secure?.tls,
+        subjectClaim,
+        nodeName: "moldau-up",
+        stateDir: join(dataDir, "sql"),
+        functionsDir: sql?.functionsDir,
+        registry: at(this.urls.registry),
+      };
+    };
+    const limit = { memoryMb: sql?.memoryMb, memorySetting: "--sql-memory" };
+    return openIsolatedSqlServer(readOptions, { ...limit, ...this.telemetryOf("sql"), onWork });
   }
 
   private async openConnect(onWork: (hasWork: boolean) => void): Promise<Service> {

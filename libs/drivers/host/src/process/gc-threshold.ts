@@ -5,13 +5,6 @@ import { resourceLimits } from "./resource-limits";
 /** How much memory, buffers included, may be allocated between two full garbage collections. Larger values are no faster. */
 export const GC_THRESHOLD_BYTES = 64 * 1024 * 1024;
 
-let largeHeapPercent = 0;
-
-/** Limits the growth of a heap that is larger than the threshold. V8 would let it reach four times its live size. */
-export function limitHeapGrowth(percent: number): void {
-  largeHeapPercent = percent;
-}
-
 /**
  * Makes V8 run full garbage collections less often. V8 counts the memory of buffers against a limit that it derives from the size
  * of the heap alone: a process with a heap of 12 MB that moves 64 KB buffers, nearly all dead a millisecond later, has a full
@@ -28,7 +21,7 @@ export function raiseGcThreshold(): void {
   const thresholdBytes = Math.min(GC_THRESHOLD_BYTES, resourceLimits().memoryBytes / 8);
   let percent = -1;
   const follow = (): void => {
-    const wanted = heapGrowingPercent(getHeapStatistics().used_heap_size, thresholdBytes) || largeHeapPercent;
+    const wanted = heapGrowingPercent(getHeapStatistics().used_heap_size, thresholdBytes);
     // Ignores small changes.
     if (percent >= 0 && Math.abs(wanted - percent) * 10 < percent) return;
     percent = wanted;

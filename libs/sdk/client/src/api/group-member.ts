@@ -46,3 +46,24 @@ export interface GroupMember {
 }
 
 export type JoinGroup = (client: ClientOptions, protocol: GroupProtocol) => GroupMember;
+
+export interface GroupHolderOptions {
+  /** A holder with the same id takes a group over from its predecessor. */
+  groupInstanceId: string;
+  /** How long a group stays protected after its holder was killed. */
+  sessionTimeoutMs: number;
+  /** Called when a group cannot be joined. */
+  onError(groupId: string, error: Error): void;
+}
+
+export interface GroupHolder {
+  /**
+   * Joins the group in the background, with a subscription to the topics. Repeat the call regularly: it does nothing
+   * while the group is held, and joins again after the membership was lost.
+   */
+  hold(groupId: string, topics: readonly string[]): void;
+  /** Removes the member from the group, also if another holder has joined it. */
+  release(groupId: string): Promise<void>;
+  /** Leaves all groups. */
+  close(): Promise<void>;
+}

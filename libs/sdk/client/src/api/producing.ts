@@ -9,6 +9,8 @@ export interface ProducerOptions extends ClientOptions {
   compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | undefined;
   /** Enables the idempotent producer. Default: true. Requires acks=-1. */
   idempotent?: boolean | undefined;
+  /** Whether a broker with `auto.create.topics.enable` may create a missing topic with its defaults. Default: true. */
+  allowAutoTopicCreation?: boolean | undefined;
   /**
    * How long a record may wait to be batched with other records (`linger.ms`). By default it waits up to 5 ms, and only
    * while earlier records are in flight and less than 8 KB is buffered. A program that awaits each record therefore has

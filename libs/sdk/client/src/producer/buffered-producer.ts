@@ -59,6 +59,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   /** Ends the first of them when its time is over. */
   private queueTimer: NodeJS.Timeout | undefined;
   private readonly traceparent: () => string | undefined;
+  private readonly autoCreate: boolean;
   private readonly batchBytesMax: number;
   private readonly bufferBytesMax: number;
   /** Number of running flushes: records placed meanwhile do not linger. */
@@ -117,6 +118,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
       const what = "an idempotent producer needs acks=-1; set idempotent to false for other acks";
       throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
     }
+    this.autoCreate = options.allowAutoTopicCreation ?? true;
     this.batchBytesMax = options.batchBytesMax ?? BATCH_BYTES_MAX;
     this.bufferBytesMax = options.bufferBytesMax ?? BUFFER_BYTES_MAX;
     this.accumulator = new Accumulator({
@@ -387,7 +389,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   }
 
   private findTopic(topic: string, deadlineMs: number): Promise<TopicInfo> {
-    const found = this.cluster.retry(() => this.cluster.topicMetadata(topic, { autoCreate: true }), {
+    const found = this.cluster.retry(() => this.cluster.topicMetadata(topic, { autoCreate: this.autoCreate }), {
       deadlineMs,
       again: (error, number) =>
         error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),

@@ -51,7 +51,7 @@ export class CommandStore {
   private onFailure: ((error: Error) => void) | undefined;
 
   private constructor(private readonly settings: NodeSettings) {
-    this.producer = createProducer({ ...settings.client, lingerMs: 0 });
+    this.producer = createProducer({ ...settings.client, lingerMs: 0, allowAutoTopicCreation: false });
   }
 
   /** Resolves when all commands have been read. */

@@ -9,6 +9,8 @@ export interface StoredQuery extends PersistentQuery {
   readonly grants: readonly Grant[];
   /** The command that has created or last replaced the query. */
   readonly sequence: number;
+  /** Set while the query is paused by a restore, or by the server after crashes. */
+  readonly pauseReason?: string | undefined;
 }
 
 export interface CommandStatus {
@@ -27,6 +29,8 @@ export class ServiceState {
   readonly queries = new Map<string, StoredQuery>();
   /** The application ids of terminated queries, with the number of the command that has terminated each. */
   readonly terminated = new Map<string, number>();
+  /** The sources whose defining query was terminated, with the id of that query. */
+  readonly endedWriters = new Map<string, string>();
   /** The number of the last command that has terminated a query. */
   lastTermination = -1;
   /** The principals that have created the sources and types. */
@@ -50,18 +54,25 @@ export class ServiceState {
   private execute({ command, sequence, principal, applicationId, grants = [] }: CommandRecord): CommandStatus {
     const { catalog, message, started, stopped } = applyCommand(this.catalog, command);
     this.catalog = catalog;
-    for (const { id } of stopped) {
+    for (const { id, kind, sink } of stopped) {
+      if (kind === "CREATE") this.endedWriters.set(sink.name, id);
       this.terminated.set(this.queries.get(id)!.applicationId, sequence);
       this.queries.delete(id);
       this.lastTermination = sequence;
     }
     if (started !== undefined) {
-      this.queries.set(started.id, { ...started, applicationId: applicationId!, owner: principal, grants, sequence });
+      const stored = { ...started, applicationId: applicationId!, owner: principal, grants, sequence };
+      this.queries.set(started.id, { ...stored, pauseReason: this.queries.get(started.id)?.pauseReason });
+      this.endedWriters.delete(started.sink.name);
     }
     for (const [id, stored] of this.queries) {
       const { isPaused } = catalog.queries.get(id)!;
-      if (isPaused !== stored.isPaused) this.queries.set(id, { ...stored, isPaused });
+      const reason = command.kind === "controlQuery" && command.queryId === id ? command.reason : undefined;
+      const pauseReason = isPaused ? (reason ?? stored.pauseReason) : undefined;
+      if (isPaused === stored.isPaused && pauseReason === stored.pauseReason) continue;
+      this.queries.set(id, { ...stored, isPaused, pauseReason });
     }
+    for (const name of this.endedWriters.keys()) if (!catalog.sources.has(name)) this.endedWriters.delete(name);
     for (const kind of ["sources", "types"] as const) {
       const owners = this.owners[kind];
       for (const name of owners.keys()) if (!catalog[kind].has(name)) owners.delete(name);

@@ -1,6 +1,7 @@
 import { formatType } from "@moldau/rows";
 import type { Caller } from "@moldau/services-kit";
 import type { Source } from "@moldau/sql";
+import type { DropCounts } from "../persistent/drop-counts";
 import { collectStatus } from "../persistent/service-status";
 import type { SqlNode } from "../sql-node";
 
@@ -27,6 +28,7 @@ export interface QueryGraph {
     /** Input offsets that remain to be read. */
     lag: number;
     failedRecords: number;
+    droppedRecords: DropCounts;
   }[];
 }
 
@@ -48,10 +50,10 @@ export async function graphOf(node: SqlNode, caller: Caller, authorization: stri
       columns: columns.map(({ name, type, role }) => ({ name, type: formatType(type), isKey: role === "key" })),
     })),
     queries: queries.map(({ id, statement, sources, sink }) => {
-      const { state, errors, rate, lag, failedRecords } = statusOf(id);
+      const { state, errors, rate, lag, failedRecords, droppedRecords } = statusOf(id);
       const error = state === "ERROR" ? (errors.at(-1)?.errorMessage ?? null) : null;
       const reads = sources.map(({ name }) => name);
-      return { id, statement, reads, writes: sink.name, state, error, rate, lag, failedRecords };
+      return { id, statement, reads, writes: sink.name, state, error, rate, lag, failedRecords, droppedRecords };
     }),
   };
 }

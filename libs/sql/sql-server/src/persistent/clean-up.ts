@@ -1,5 +1,6 @@
 // Removes what terminated queries leave behind. It is repeated from the commands, so a crash only delays it.
 import { randomBytes } from "node:crypto";
+import type { GroupHolder } from "@moldau/client";
 import type { CommandStore } from "../commands/command-store";
 import type { NodeSettings } from "../options";
 
@@ -26,6 +27,7 @@ export class ClusterCleaner {
 
   constructor(
     private readonly store: CommandStore,
+    private readonly groups: GroupHolder,
     private readonly settings: NodeSettings,
   ) {}
 
@@ -66,7 +68,11 @@ export class ClusterCleaner {
       return terminatedAt !== undefined && terminatedAt <= released;
     };
     const [topics, groups] = await Promise.all([admin.listTopics(), admin.listGroups()]);
-    for (const { groupId } of groups) if (isLeftOver(groupId)) await admin.deleteGroup(groupId);
     for (const { name } of topics) if (isLeftOver(name)) await admin.deleteTopic(name);
+    for (const { groupId } of groups) {
+      if (!isLeftOver(groupId)) continue;
+      await this.groups.release(groupId);
+      await admin.deleteGroup(groupId);
+    }
   }
 }

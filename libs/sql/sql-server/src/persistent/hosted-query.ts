@@ -9,6 +9,7 @@ import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import { CACHE_BYTES, FUTURE_MS_MAX, STREAM_TIME, UPSTREAM_IDLE_MS } from "../statements/query-properties";
+import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { ProcessingLog } from "./processing-log";
 
 export interface QueryServices {
@@ -35,6 +36,8 @@ export interface QueryStatus {
   readonly processed: number;
   /** Errors that were written to the processing log. */
   readonly failedRecords: number;
+  /** The same errors by their reason. */
+  readonly droppedRecords: DropCounts;
   readonly restarts: number;
   readonly errors: readonly QueryError[];
 }
@@ -46,9 +49,16 @@ export interface RunningQuery {
   readonly startedAtMs: number;
 }
 
+const SKIPPED = {
+  key: "The row is skipped, because its key is NULL, and a table, a join or GROUP BY needs one.",
+  value: "The record is skipped, because it has no value, and a join or an aggregate needs one.",
+};
 const ERRORS_MAX = 10;
 /** Longer than the election of a new partition leader usually takes. */
 const STALL_MS_MAX = 10_000;
+/** A query is behind if it has more input left than both of these. */
+const BACKLOG = { records: 1_000, seconds: 10 };
+const BACKLOG_CHECK_MS = 250;
 
 export class HostedQuery {
   running: RunningQuery | undefined;
@@ -60,6 +70,10 @@ export class HostedQuery {
   private hasFailed = false;
   private restarts = 0;
   private failedRecords = 0;
+  private readonly dropped: Partial<Record<DropReason, number>> = {};
+  private measured = { atMs: -Infinity, backlog: 0 };
+  /** The topics for which the query commits offsets, since its last start. */
+  inputTopics: readonly string[] | undefined;
   private lastChange: Promise<void> = Promise.resolve();
 
   constructor(
@@ -102,9 +116,38 @@ export class HostedQuery {
 
   status(): QueryStatus {
     const { rate = 0, lag = 0, processed = 0 } = this.running?.topology.status() ?? {};
-    const { errors, restarts, failedRecords } = this;
-    const state = this.hasError ? "ERROR" : this.query.isPaused ? "PAUSED" : "RUNNING";
-    return { state, rate, lag, processed, failedRecords, restarts, errors };
+    const { restarts, failedRecords } = this;
+    const { isPaused, pauseReason } = this.query;
+    const state = this.hasError ? "ERROR" : isPaused ? "PAUSED" : "RUNNING";
+    const errors = [...this.errors];
+    if (pauseReason !== undefined) {
+      errors.push({ timestamp: Date.now(), errorMessage: `The query was paused: ${pauseReason}.`, type: "USER" });
+    }
+    return { state, rate, lag, processed, failedRecords, droppedRecords: { ...this.dropped }, restarts, errors };
+  }
+
+  /** The input that this server has yet to process, if a reader would notice the delay; otherwise 0. */
+  backlog(): number {
+    const atMs = performance.now();
+    // A status visits all tasks, which is too slow for each pull query.
+    if (atMs - this.measured.atMs < BACKLOG_CHECK_MS) return this.measured.backlog;
+    const { rate = 0, lag = 0 } = this.running?.topology.status() ?? {};
+    this.measured = { atMs, backlog: lag > Math.max(BACKLOG.records, BACKLOG.seconds * rate) ? lag : 0 };
+    return this.measured.backlog;
+  }
+
+  /** Reports a warning of the runtime that means that the result lacks input. */
+  onLoss(message: string): void {
+    this.remember(message, "UNKNOWN");
+    this.drop({ stage: "processing", message }, "lost_input");
+  }
+
+  private drop(entry: LogEntry, reason = reasonOf(entry)): void {
+    const { id, sources } = this.query;
+    this.failedRecords++;
+    this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;
+    const inputs = sources.map(({ topic }) => topic);
+    this.services.processingLog.write(id, { ...entry, reason }, inputs);
   }
 
   private converge(): void {
@@ -112,7 +155,11 @@ export class HostedQuery {
   }
 
   private async step(): Promise<void> {
-    const mayRun = (): boolean => !this.isTerminated && this.objection === undefined && this.waiting === undefined;
+    const mayRun = (): boolean =>
+      !this.isTerminated &&
+      this.objection === undefined &&
+      this.waiting === undefined &&
+      this.query.pauseReason === undefined;
     if (this.running !== undefined && (!mayRun() || this.running.query.sequence !== this.query.sequence)) {
       this.running = undefined;
       await this.services.runtime.remove(this.query.applicationId);
@@ -125,14 +172,11 @@ export class HostedQuery {
 
   private start(): RunningQuery {
     const { query } = this;
-    const { runtime, functions, registry, processingLog, settings, internalTopicConfigs } = this.services;
-    const inputs = query.sources.map(({ topic }) => topic);
-    const log = (entry: LogEntry): void => {
-      this.failedRecords++;
-      processingLog.write(query.id, entry, inputs);
-    };
+    const { runtime, functions, registry, settings, internalTopicConfigs } = this.services;
+    const log = (entry: LogEntry): void => this.drop(entry);
     const numberOf = (name: string) => (name in query.properties ? Number(query.properties[name]) : undefined);
     const plan = topologyOf(query, { functions, registry, log });
+    this.inputTopics = plan.topology.plan(query.applicationId).subtopologies.flatMap((each) => each.sourceTopics);
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
       replicationFactor: settings.queryReplicationFactor,
       internalTopicConfigs,
@@ -144,14 +188,10 @@ export class HostedQuery {
       futureMsMax: numberOf(FUTURE_MS_MAX),
       onLateRecord: ({ record, timestampMs, streamTimeMs }) => {
         const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. Lengthen the GRACE PERIOD to include such rows.`;
-        log({
-          stage: "processing",
-          message,
-          topic: record?.topic,
-          partition: record?.partition,
-          offset: record?.offset,
-        });
+        log({ stage: "processing", kind: "late", message, ...positionOf(record) });
       },
+      onSkippedRecord: ({ record, missing }) =>
+        log({ stage: "processing", kind: `null_${missing}`, message: SKIPPED[missing], ...positionOf(record) }),
       onFailure: failureHandler(log, query.properties),
       onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = false)),
       onError: (error) => void (this.running?.topology === topology && this.onFailed(error)),
@@ -183,8 +223,16 @@ export class HostedQuery {
 
   private report(errorMessage: string, type: QueryError["type"]): void {
     const { settings, processingLog } = this.services;
-    this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
+    this.remember(errorMessage, type);
     settings.log("warn", `the query ${this.query.id} has stopped: ${errorMessage}`);
     processingLog.write(this.query.id, { stage: "failure", message: errorMessage }, []);
   }
+
+  private remember(errorMessage: string, type: QueryError["type"]): void {
+    this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
+  }
+}
+
+function positionOf(record: Pick<LogEntry, "topic" | "partition" | "offset"> | undefined) {
+  return { topic: record?.topic, partition: record?.partition, offset: record?.offset };
 }

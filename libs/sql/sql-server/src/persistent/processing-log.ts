@@ -1,10 +1,11 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, createProducer, KafkaClientError, type Producer, type ProducerQueue } from "@moldau/client";
 import { type LogEntry, quoteName, quoteString } from "@moldau/sql";
 import type { ServiceState } from "../commands/service-state";
 import type { NodeSettings } from "../options";
+import type { DropReason } from "./drop-counts";
 
-/** The columns that ksqlDB's documentation gives the log, and the position of the record that has failed. */
+/** The columns that ksqlDB's documentation gives the log, the position of the record that has failed, and the reason. */
 const COLUMNS = `LOGGER STRING, LEVEL STRING, TIME BIGINT, MESSAGE STRUCT<
   TYPE INT,
   DESERIALIZATIONERROR STRUCT<TARGET STRING, ERRORMESSAGE STRING, RECORDB64 STRING, CAUSE ARRAY<STRING>, \`topic\` STRING>,
@@ -12,7 +13,7 @@ const COLUMNS = `LOGGER STRING, LEVEL STRING, TIME BIGINT, MESSAGE STRUCT<
   PRODUCTIONERROR STRUCT<ERRORMESSAGE STRING>,
   SERIALIZATIONERROR STRUCT<TARGET STRING, ERRORMESSAGE STRING, RECORD STRING, CAUSE ARRAY<STRING>, \`topic\` STRING>,
   KAFKASTREAMSTHREADERROR STRUCT<ERRORMESSAGE STRING, THREADNAME STRING, CAUSE ARRAY<STRING>>
->, QUERY_ID STRING, SOURCE_TOPIC STRING, SOURCE_PARTITION INT, SOURCE_OFFSET BIGINT`;
+>, QUERY_ID STRING, SOURCE_TOPIC STRING, SOURCE_PARTITION INT, SOURCE_OFFSET BIGINT, REASON STRING`;
 
 const kinds = {
   deserialization: { type: 0, field: "deserializationError" },
@@ -29,6 +30,8 @@ const RETENTION = { "retention.ms": `${7 * 24 * 3_600_000}`, "retention.bytes": 
 export class ProcessingLog {
   written = 0;
   lost = 0;
+  /** Whether a write has found the topic deleted since the last `createTopic`. */
+  isTopicMissing = false;
   private readonly producer: Producer & ProducerQueue;
   private hasWarned = false;
   private derived: { readonly sequence: number; readonly topics: ReadonlySet<string> } | undefined;
@@ -37,14 +40,22 @@ export class ProcessingLog {
       this.written++;
       this.hasWarned = false;
     },
-    onFailed: ({ message }: Error): void => this.lose(message),
+    onFailed: (error: Error): void => {
+      this.isTopicMissing ||= hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+      this.lose(error.message);
+    },
   };
 
   constructor(
     private readonly settings: NodeSettings,
     private readonly state: ServiceState,
   ) {
-    this.producer = createProducer({ ...settings.client, compression: "none", lingerMs: 20 });
+    this.producer = createProducer({
+      ...settings.client,
+      compression: "none",
+      lingerMs: 20,
+      allowAutoTopicCreation: false,
+    });
   }
 
   /** The statement that defines the stream over the log. */
@@ -57,6 +68,7 @@ export class ProcessingLog {
   /** The topic gets as many replicas as `commandTopic` has. */
   async createTopic(admin: Admin, commandTopic: string): Promise<void> {
     const name = this.settings.processingLogTopic;
+    this.isTopicMissing = false;
     if ((await admin.listTopics()).some((topic) => topic.name === name)) return;
     const replicationFactor = (await admin.describeTopics([commandTopic]))[0]!.partitions[0]!.replicas.length;
     await admin.createTopic({ name, partitions: 1, replicationFactor, configs: RETENTION }).catch((error: unknown) => {
@@ -67,11 +79,11 @@ export class ProcessingLog {
   /** `inputs` are the topics from which the failed record may have come. */
   write(
     queryId: string,
-    entry: Omit<LogEntry, "stage"> & { stage: keyof typeof kinds },
+    entry: Omit<LogEntry, "stage"> & { stage: keyof typeof kinds; reason?: DropReason },
     inputs: readonly string[],
   ): void {
     const { processingLogTopic } = this.settings;
-    const { stage, message, topic, partition, offset } = entry;
+    const { stage, message, topic, partition, offset, reason } = entry;
     // A query that fails on the log's own records would otherwise feed itself.
     if (inputs.some((input) => this.derivedTopics().has(input))) return;
     if (this.producer.pendingBytes > PENDING_BYTES_MAX) return this.lose("its buffer is full");
@@ -85,6 +97,7 @@ export class ProcessingLog {
       source_topic: topic,
       source_partition: partition,
       source_offset: offset,
+      reason,
     });
     try {
       this.producer.enqueue({ topic: processingLogTopic, value }, this.listener);

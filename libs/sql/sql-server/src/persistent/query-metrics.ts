@@ -21,6 +21,15 @@ export function addQueryMetrics(metrics: ServiceMetrics["registry"], runner: Que
   metrics.observedCounter("moldau_sql_query_errors_total", "Errors in single records.", ["query"], () =>
     byQuery("failedRecords"),
   );
+  metrics.observedCounter(
+    "moldau_sql_query_dropped_total",
+    "Records that were skipped, or that got a NULL or an incomplete value.",
+    ["query", "reason"],
+    () =>
+      current().flatMap(([id, { droppedRecords }]) =>
+        Object.entries(droppedRecords).map(([reason, count]) => [[id, reason], count] as const),
+      ),
+  );
   metrics.observedCounter("moldau_sql_query_restarts_total", "Restarts after a failure.", ["query"], () =>
     byQuery("restarts"),
   );

@@ -1,4 +1,6 @@
 import { timerMs } from "@moldau/base";
+import type { GroupHolder } from "@moldau/client";
+import type { StreamsWarning } from "@moldau/streams";
 import type { CommandStore } from "../commands/command-store";
 import type { AclWatch } from "../security/acl-watch";
 import { HostedQuery, type QueryServices, type QueryStatus } from "./hosted-query";
@@ -14,15 +16,20 @@ export class QueryRunner {
   private hasWork: boolean | undefined;
   private isReadingAcls = false;
   private isClosed = false;
+  /** During a probation, the only queries that may start. */
+  private admitted: Set<string> | undefined;
 
   constructor(
     private readonly store: CommandStore,
     private readonly acls: AclWatch,
+    private readonly groups: GroupHolder,
     private readonly services: QueryServices,
   ) {
+    this.admitted = services.settings.probation && new Set();
     this.checking = setInterval(() => {
       this.reconcile();
       void this.readAcls();
+      void this.repairProcessingLog();
     }, timerMs(services.settings.aclCheckIntervalMs)).unref();
   }
 
@@ -30,6 +37,7 @@ export class QueryRunner {
     if (this.isClosed) return;
     const { queries, terminated, sequence } = this.store.state;
     for (const query of queries.values()) {
+      if (this.admitted?.has(query.id) === false) continue;
       if (!this.acls.knows(query)) {
         void this.readAcls();
         continue;
@@ -38,6 +46,8 @@ export class QueryRunner {
       this.queries.set(query.id, hosted);
       hosted.update(query, this.acls.objectionTo(query));
     }
+    // A new query knows its repartition topics once it has started.
+    setImmediate(() => this.holdGroups());
     const gone = [...this.queries.values()].filter(({ query }) => !queries.has(query.id));
     for (const { query } of gone) this.queries.delete(query.id);
     if (this.releasedCount !== terminated.size || gone.length > 0) {
@@ -48,9 +58,24 @@ export class QueryRunner {
     if (this.hasWork !== queries.size > 0) this.services.settings.onWork?.((this.hasWork = queries.size > 0));
   }
 
+  admit(queryId: string): void {
+    this.admitted?.add(queryId);
+    this.reconcile();
+  }
+
+  admitAll(): void {
+    this.admitted = undefined;
+    this.reconcile();
+  }
+
   /** Resolves when this server has tried to write its record for the commands so far. */
   released(): Promise<void> {
     return this.lastRelease;
+  }
+
+  onWarning({ code, applicationId, message }: StreamsWarning): void {
+    if (code !== "OFFSET_RESET" && code !== "STATE_LOST") return;
+    [...this.queries.values()].find(({ query }) => query.applicationId === applicationId)?.onLoss(message);
   }
 
   statuses(): Record<string, QueryStatus> {
@@ -63,6 +88,23 @@ export class QueryRunner {
     clearInterval(this.checking);
     for (const hosted of this.queries.values()) hosted.abandon();
     await this.services.runtime.close();
+    await this.groups.close();
+  }
+
+  private holdGroups(): void {
+    if (!this.store.election.isLeader) return;
+    for (const { id, applicationId, sources } of this.store.state.queries.values()) {
+      this.groups.hold(applicationId, this.queries.get(id)?.inputTopics ?? sources.map(({ topic }) => topic));
+    }
+  }
+
+  /** The brokers would create a deleted log without its limits. */
+  private async repairProcessingLog(): Promise<void> {
+    const { processingLog, settings } = this.services;
+    if (!processingLog.isTopicMissing) return;
+    await processingLog
+      .createTopic(this.store.admin, this.store.topic)
+      .catch(({ message }: Error) => settings.log("warn", `cannot create the processing log: ${message}`));
   }
 
   private async release(sequence: number): Promise<void> {

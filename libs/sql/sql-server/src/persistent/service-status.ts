@@ -3,6 +3,7 @@ import type { Caller } from "@moldau/services-kit";
 import { topicsOfQuery } from "../security/authorizer";
 import type { SqlNode } from "../sql-node";
 import type { StatementContext } from "../statements/statement-context";
+import { sumOfDrops } from "./drop-counts";
 import type { QueryError, QueryStatus } from "./hosted-query";
 
 export const STATUS_PATH = "/internal/query-status";
@@ -54,6 +55,7 @@ export async function collectStatus({
       lag: sum(({ lag }) => lag),
       processed: sum(({ processed }) => processed),
       failedRecords: sum(({ failedRecords }) => failedRecords),
+      droppedRecords: sumOfDrops(all.map(({ droppedRecords }) => droppedRecords)),
       restarts: sum(({ restarts }) => restarts),
       errors: all.flatMap(({ errors }): readonly QueryError[] => errors).sort((a, b) => a.timestamp - b.timestamp),
     };

@@ -73,6 +73,11 @@ export class CallerClients {
 
 function clientsOf(client: ClientOptions, registry: RegistryClient | undefined): Clients {
   const admin = createAdmin(client);
-  const producer = createProducer({ ...client, lingerMs: 0, bufferBytesMax: PRODUCER_BYTES_MAX });
+  const producer = createProducer({
+    ...client,
+    lingerMs: 0,
+    bufferBytesMax: PRODUCER_BYTES_MAX,
+    allowAutoTopicCreation: false,
+  });
   return { admin, producer, registry, ports: kafkaPorts(admin, registry) };
 }

@@ -10,6 +10,7 @@ import {
   type StatementOf,
 } from "@moldau/sql";
 import type { StoredQuery } from "../commands/service-state";
+import { sumOfDrops } from "../persistent/drop-counts";
 import { collectStatus, type ServiceQueryStatus } from "../persistent/service-status";
 import { byName, fieldOf, queryInfoOf } from "./entities";
 import type { Entity, StatementContext } from "./statement-context";
@@ -112,9 +113,10 @@ function statisticsOf(statuses: readonly ServiceQueryStatus[]): { statistics: st
   if (statuses.length === 0) return { statistics: "", errorStats: "" };
   const sum = (field: "rate" | "processed" | "failedRecords"): number =>
     Math.round(statuses.reduce((total, status) => total + status[field], 0));
+  const drops = Object.entries(sumOfDrops(statuses.map(({ droppedRecords }) => droppedRecords)));
   return {
     statistics: `consumer-messages-per-sec: ${sum("rate")} consumer-total-messages: ${sum("processed")}`,
-    errorStats: `consumer-failed-messages: ${sum("failedRecords")}`,
+    errorStats: [["consumer-failed-messages", sum("failedRecords")], ...drops].map((each) => each.join(": ")).join(" "),
   };
 }
 

@@ -35,7 +35,7 @@ export function sourceInfoOf({ kind, name, topic, keyFormat, valueFormat, window
   };
 }
 
-export function queryInfoOf(query: StoredQuery, { state, hosts }: ServiceQueryStatus): object {
+export function queryInfoOf(query: StoredQuery, { state, hosts, droppedRecords }: ServiceQueryStatus): object {
   const statusCount: Record<string, number> = {};
   for (const each of Object.values(hosts)) statusCount[each] = (statusCount[each] ?? 0) + 1;
   const sinks = query.kind === "SOURCE" ? [] : [query.sink];
@@ -47,6 +47,7 @@ export function queryInfoOf(query: StoredQuery, { state, hosts }: ServiceQuerySt
     statusCount,
     queryType: "PERSISTENT",
     state,
+    droppedRecords,
   };
 }
 

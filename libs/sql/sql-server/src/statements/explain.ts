@@ -77,6 +77,7 @@ export function describePersistent(query: StoredQuery, status: ServiceQueryStatu
     ...describePlan(query, node),
     ksqlHostQueryStatus: status.hosts,
     queryErrors: status.errors,
+    droppedRecords: status.droppedRecords,
     consumerGroupId: query.applicationId,
     state: status.state,
     owner: query.owner,

@@ -31,6 +31,8 @@ export type CatalogChange =
       readonly kind: "controlQuery";
       readonly action: "PAUSE" | "RESUME" | "TERMINATE";
       readonly queryId?: string | undefined;
+      /** Why the server or a restore has paused the query: a clause without a full stop. */
+      readonly reason?: string | undefined;
     }
   /** IF EXISTS or IF NOT EXISTS left nothing to do. */
   | { readonly kind: "none"; readonly message: string };

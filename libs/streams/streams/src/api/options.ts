@@ -1,6 +1,6 @@
 // Public types for the options of KafkaStreams and StreamsRuntime.
 import type { ClientOptions, ProducerOptions } from "@moldau/client";
-import type { RecordFailure, UntimelyRecord } from "@moldau/topology";
+import type { RecordFailure, SkippedRecord, UntimelyRecord } from "@moldau/topology";
 import type { StreamsState, StreamsWarning } from "./status";
 
 /** Options that all topologies of a runtime share. */
@@ -36,6 +36,8 @@ export interface SharedOptions extends ClientOptions {
   transactionTimeoutMs?: number | undefined;
   /** For all records that the application writes. Default: "none". */
   compression?: ProducerOptions["compression"];
+  /** Whether a broker with `auto.create.topics.enable` may create a missing output topic with its defaults. Default: true. */
+  allowAutoTopicCreation?: boolean | undefined;
   /** The rack or zone of this instance, to fetch from the closest replica (KIP-392). */
   rack?: string | undefined;
   /** Receives problems after which processing continues. Default: `process.emitWarning`. */
@@ -80,6 +82,8 @@ export interface TopologyOptions {
   lateRecordTopic?: string | undefined;
   /** Called for each such record. */
   onLateRecord?: ((late: UntimelyRecord) => void) | undefined;
+  /** Called for each record that a step skips because it needs a key or a value, and the record has none. */
+  onSkippedRecord?: ((skipped: SkippedRecord) => void) | undefined;
   /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */
   deadLetterTopic?: string | undefined;
   /** Decides for each record that fails. Default: "continue" if there is a `deadLetterTopic`, otherwise "fail". */

@@ -219,7 +219,8 @@ export class Output {
     const { settings, timeouts } = this.services;
     // The runtime limits the buffer with `isFull`.
     const bufferBytesMax = Number.MAX_SAFE_INTEGER;
-    return { ...settings.client, compression: settings.compression, timeoutMs: timeouts.deliveryMs, bufferBytesMax };
+    const { client, compression, allowAutoTopicCreation } = settings;
+    return { ...client, compression, allowAutoTopicCreation, timeoutMs: timeouts.deliveryMs, bufferBytesMax };
   }
 }
 

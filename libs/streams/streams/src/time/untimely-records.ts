@@ -11,7 +11,7 @@ function describe({ record, timestampMs, streamTimeMs }: UntimelyRecord): string
   return `${subject} has the timestamp ${timestampMs}, and stream time is ${streamTimeMs}`;
 }
 
-/** Reports the records of one topology that are late, or ahead of time. */
+/** Reports the records of one topology that are late, ahead of time, or skipped. */
 export class UntimelyRecords {
   private readonly warnings = new Map<string, { atMs: number; count: number }>();
 
@@ -23,8 +23,8 @@ export class UntimelyRecords {
   /** `write` adds a dead letter to the task's transaction. */
   taskOptions(
     write: (topic: string, failure: RecordFailure) => void,
-  ): Pick<TaskOptions, "futureMsMax" | "onLate" | "onAhead"> {
-    const { streamTime, futureMsMax, lateRecordTopic, onLateRecord } = this.options;
+  ): Pick<TaskOptions, "futureMsMax" | "onLate" | "onAhead" | "onSkipped"> {
+    const { streamTime, futureMsMax, lateRecordTopic, onLateRecord, onSkippedRecord } = this.options;
     const remedy =
       lateRecordTopic === undefined
         ? "Lengthen the grace period, or set lateRecordTopic to keep such records."
@@ -44,6 +44,13 @@ export class UntimelyRecords {
           this.report("LISTENER", late, () => `onLateRecord threw ${String(error)}.`);
         }
       },
+      onSkipped: (skipped) => {
+        try {
+          onSkippedRecord?.(skipped);
+        } catch (error) {
+          this.report("LISTENER", skipped, () => `onSkippedRecord threw ${String(error)}.`);
+        }
+      },
       onAhead: (ahead) => {
         const advice = "It is processed, but closes no window. Check the clock of its producer, or raise futureMsMax.";
         this.report("FUTURE_TIMESTAMP", ahead, () => `A record is ahead of time: ${describe(ahead)}. ${advice}`);
@@ -51,7 +58,7 @@ export class UntimelyRecords {
     };
   }
 
-  private report(code: StreamsWarning["code"], { step }: UntimelyRecord, message: () => string): void {
+  private report(code: StreamsWarning["code"], { step }: { step: string }, message: () => string): void {
     const kind = `${code} ${step}`;
     const last = this.warnings.get(kind);
     const atMs = performance.now();

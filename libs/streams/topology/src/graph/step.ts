@@ -23,6 +23,8 @@ export interface TaskContext extends RecordScope {
   readonly counters: { droppedInvalid: number };
   /** Counts and reports that the current record has come too late for a step. */
   dropLate(step: string, timestampMs: number): void;
+  /** Counts and reports that a step skips the current record. */
+  dropNull(step: string, missing: "key" | "value"): void;
   /** Whether a timestamp is too far ahead of the clock and of stream time to be believed. */
   isFuture(timestampMs: number): boolean;
   /** Whether the readers of a repartition topic merge its writers by time. */

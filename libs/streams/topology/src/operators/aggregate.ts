@@ -18,7 +18,7 @@ export function streamAggregate({ initializer, aggregator, store, oldValues }: A
   return (step) => {
     const writer = new TableWriter(step, store, oldValues);
     return (key, input, recordMs, headers) => {
-      if (key === null || input === null) return void step.task.counters.droppedInvalid++;
+      if (key === null || input === null) return step.task.dropNull(step.label, key === null ? "key" : "value");
       const id = writer.store.idOf(key);
       const old = writer.get(id);
       const oldValue = old ? old.value : synchronous(initializer());

@@ -54,7 +54,7 @@ export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats }: Forei
       const send = (foreignKey: unknown, instruction: number) =>
         forward(foreignKey, { instruction, ...shared } satisfies Subscription, timestampMs, headers);
       if (newKey === null && !isLeft) {
-        if (newValue !== null) task.counters.droppedInvalid++;
+        if (newValue !== null) task.dropNull(label, "key");
         if (hasMoved) send(oldKey, Instruction.deleteAndRespond);
         return;
       }

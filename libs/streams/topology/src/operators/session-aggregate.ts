@@ -19,7 +19,7 @@ export function sessionAggregate(
     const { store } = writer;
     const { task, label } = step;
     return (key, input, recordMs, headers) => {
-      if (key === null) return void task.counters.droppedInvalid++;
+      if (key === null) return task.dropNull(label, "key");
       const storeKey = store.keys.storeKey(key);
       const closeMs = advanceTime(streamTime, recordMs, task) - closing.graceMs;
       try {

@@ -44,7 +44,7 @@ class SlidingAggregate {
   process(key: unknown, value: unknown, timeMs: number, headers: readonly Header[]): void {
     const { writer, streamTime, finals } = this.windows;
     const { task, label } = this.step;
-    if (key === null || value === null) return void task.counters.droppedInvalid++;
+    if (key === null || value === null) return task.dropNull(label, key === null ? "key" : "value");
     const input = { key, storeKey: writer.store.keys.storeKey(key), value, timeMs, headers };
     this.closeMs = advanceTime(streamTime, timeMs, task) - this.definition.graceMs;
     if (timeMs + this.sizeMs < this.closeMs) return task.dropLate(label, timeMs);

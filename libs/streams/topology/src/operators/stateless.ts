@@ -77,11 +77,11 @@ export function split(branches: readonly Branch[]): Operator {
 
 /** Drops records without a key before a repartition topic, unless a later join accepts them. */
 export function dropNullKeys(keepsNullKeys: () => boolean): Operator {
-  return ({ forward, task }) =>
+  return ({ forward, task, label }) =>
     keepsNullKeys()
       ? forward
       : (key, value, timestampMs, headers) => {
-          if (key === null) task.counters.droppedInvalid++;
+          if (key === null) task.dropNull(label, "key");
           else forward(key, value, timestampMs, headers);
         };
 }

@@ -68,7 +68,8 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
       if (unmatched) step.onWatermark((timeMs) => emitClosed(step, advanceTime(streamTime, timeMs, task), NO_HEADERS));
       return (key, value, timestampMs, headers) => {
         advanceTime(streamTime, timestampMs, task);
-        if (value === null || (key === null && !isOuter)) return void task.counters.droppedInvalid++;
+        if (value === null || (key === null && !isOuter))
+          return task.dropNull(step.label, value === null ? "value" : "key");
         if (key === null) return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
         if (timestampMs === streamTime.value && unmatched?.isDue(isLeft, timestampMs))
           emitClosed(step, timestampMs, headers);

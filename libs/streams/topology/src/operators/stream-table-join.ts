@@ -83,13 +83,13 @@ export function streamTableJoin({ table, joiner, isLeft, keyOf, buffer }: Stream
     const lookup = table.open(task);
     const join: Receiver = (key, value, timestampMs, headers) => {
       const tableKey = keyOf ? synchronous(keyOf(key, value)) : key;
-      if (tableKey === null && !isLeft) return void task.counters.droppedInvalid++;
+      if (tableKey === null && !isLeft) return task.dropNull(step.label, "key");
       const found = tableKey === null ? null : lookup(tableKey, timestampMs);
       if (found || isLeft) forward(key, synchronous(joiner(value, found && found.value, key)), timestampMs, headers);
     };
     const receiver = buffer ? delayed(step, buffer, join) : join;
     return (key, value, timestampMs, headers) => {
-      if (value === null) task.counters.droppedInvalid++;
+      if (value === null) task.dropNull(step.label, "value");
       else receiver(key, value, timestampMs, headers);
     };
   };

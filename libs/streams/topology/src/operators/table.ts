@@ -14,7 +14,7 @@ export function tableSource(store: Definition | undefined, oldValues: OldValues)
   return (step) => {
     const writer = store && new TableWriter(step, store, oldValues);
     return (key, value, timestampMs, headers) => {
-      if (key === null) return void step.task.counters.droppedInvalid++;
+      if (key === null) return step.task.dropNull(step.label, "key");
       if (!writer) return step.forward(key, change(value, null), timestampMs, headers);
       const id = writer.store.idOf(key);
       const oldValue = writer.needsOldValue ? (writer.get(id)?.value ?? null) : null;

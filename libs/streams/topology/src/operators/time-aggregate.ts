@@ -40,7 +40,7 @@ export function timeAggregate(aggregation: WindowedAggregation<WindowRecords>, w
     const { task, label } = step;
     const windowIds = new WindowIds(writer.store, windows);
     return (key, input, recordMs, headers) => {
-      if (key === null) return void task.counters.droppedInvalid++;
+      if (key === null) return task.dropNull(label, "key");
       const storeKey = writer.store.keys.storeKey(key);
       const closeMs = advanceTime(streamTime, recordMs, task) - graceMs;
       try {

@@ -26,6 +26,14 @@ export interface RecordFailure {
   readonly error: unknown;
 }
 
+/** A record without the key or the value that a step needs. */
+export interface SkippedRecord {
+  readonly step: string;
+  /** What the task has read, which may be a record of a repartition topic; undefined for the output of a punctuator. */
+  readonly record: InputRecord | undefined;
+  readonly missing: "key" | "value";
+}
+
 /** A record whose timestamp is too far from stream time. */
 export interface UntimelyRecord {
   readonly step: string;
@@ -71,6 +79,7 @@ export interface TaskOptions {
   /** Whether the tables before a window, or before the table of a stream's join, forward every update, instead of caching it as in Java. */
   readonly forwardsEagerly?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
+  readonly onSkipped?: ((skipped: SkippedRecord) => void) | undefined;
   readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;
   /** From the metadata of the committed offsets. */
   readonly committed?: readonly TaskPosition[] | undefined;

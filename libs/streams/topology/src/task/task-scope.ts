@@ -80,6 +80,11 @@ export class TaskScope implements TaskContext {
     this.options.onLate?.({ step, record, timestampMs, streamTimeMs });
   }
 
+  dropNull(step: string, missing: "key" | "value"): void {
+    this.counters.droppedInvalid++;
+    this.options.onSkipped?.({ step, record: this.record, missing });
+  }
+
   reportAhead(step: string, timestampMs: number): void {
     this.options.onAhead?.({ step, record: this.record, timestampMs, streamTimeMs: this.streamTimeMs });
   }

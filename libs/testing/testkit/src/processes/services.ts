@@ -19,6 +19,8 @@ interface Service {
   close(): Promise<void>;
 }
 
+type SqlOptions = Exclude<TestClusterOptions["sql"], boolean | undefined>;
+
 const LISTENER = { host: "127.0.0.1", port: 0 };
 
 /** The HTTP services of a test cluster. Each is loaded only if it is enabled. */
@@ -68,9 +70,10 @@ async function startRest({ client: { sasl, ...client }, registry }: Around): Pro
   });
 }
 
-async function startSql(around: Around, dataDir: string, { functionsDir }: { functionsDir?: string }) {
-  const { startSqlServer } = await import("@moldau/sql-server");
-  return startSqlServer({ ...around, ...LISTENER, stateDir: join(dataDir, "sql"), functionsDir });
+async function startSql(around: Around, dataDir: string, { functionsDir, memoryMb }: SqlOptions) {
+  const { startIsolatedSqlServer } = await import("@moldau/sql-server");
+  const options = { ...around, ...LISTENER, stateDir: join(dataDir, "sql"), functionsDir };
+  return startIsolatedSqlServer(options, { memoryMb, memorySetting: "sql.memoryMb" });
 }
 
 async function startConnect({ client, registry }: Around, { config }: { config?: Readonly<Record<string, string>> }) {

@@ -1,0 +1,101 @@
+// Routine operations on the cluster beside running queries, and what the queries report.
+import { KafkaError } from "@moldau/client";
+import { eventually } from "@moldau/e2e-support";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+const fixture = new Fixture({ config: { "auto.create.topics.enable": "true" } });
+let url: string;
+let sql: SqlCaller;
+
+beforeAll(async () => {
+  ({ url } = await fixture.start("a"));
+  sql = new SqlCaller(url);
+  await sql.run(`
+    CREATE STREAM sales (shop STRING, n INT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');
+    CREATE STREAM copied AS SELECT * FROM sales;
+    CREATE TABLE totals AS SELECT shop, SUM(n) AS n FROM copied GROUP BY shop;
+    CREATE TABLE direct AS SELECT shop, SUM(n) AS n FROM sales GROUP BY shop;
+    INSERT INTO sales VALUES ('a', 10);`);
+});
+
+const expectTotal = (table: string, n: number) =>
+  eventually(async () => expect(await sql.rows(`SELECT n FROM ${table};`)).toEqual([[n]]));
+async function warningOf(query: string): Promise<string | undefined> {
+  const response = await fetch(`${url}/query-stream`, { method: "POST", body: JSON.stringify({ sql: query }) });
+  await response.text();
+  return response.headers.get("moldau-warning") ?? undefined;
+}
+
+it("follows added partitions", async () => {
+  await expectTotal("direct", 10);
+  await fixture.admin.createPartitions("sales", 2);
+  await eventually(() => fixture.producer.send({ topic: "sales", partition: 1, value: '{"shop":"a","n":5}' }));
+  await expectTotal("direct", 15);
+  await expectTotal("totals", 15);
+});
+
+it("keeps the cluster from deleting or changing the offsets of a query", async () => {
+  const { admin } = fixture;
+  const { groupId } = (await admin.listGroups()).find((group) => group.groupId.includes("DIRECT"))!;
+  await eventually(async () => expect(await admin.describeGroups([groupId])).toMatchObject([{ state: "Stable" }]));
+  await expect(admin.deleteGroup(groupId)).rejects.toMatchObject({ code: KafkaError.NON_EMPTY_GROUP });
+  const offsets = await admin.committedOffsets(groupId);
+  expect(new Set(offsets.map(({ topic }) => topic)).size).toBe(2);
+  for (const { topic, partition } of offsets) {
+    await expect(admin.commitOffsets(groupId, [{ topic, partition, offset: 0 }])).rejects.toThrow();
+    expect(await admin.deleteOffsets(groupId, [{ topic, partition }])).toMatchObject([
+      { error: { code: KafkaError.GROUP_SUBSCRIBED_TO_TOPIC } },
+    ]);
+  }
+});
+
+it("warns of a table whose query, or a query before it, is paused or terminated", async () => {
+  expect(await warningOf("SELECT * FROM totals;")).toBeUndefined();
+  const { id } = await sql.writerOf("COPIED");
+  await sql.run(`PAUSE ${id};`);
+  expect(await warningOf("SELECT * FROM totals;")).toContain(`TOTALS may be out of date: the query ${id} is paused.`);
+  await sql.run(`RESUME ${id};`);
+  expect(await warningOf("SELECT * FROM totals;")).toBeUndefined();
+  await sql.run(`TERMINATE ${id};`);
+  expect(await warningOf("SELECT * FROM totals;")).toContain(`${id} was terminated`);
+});
+
+it("does not recreate a deleted output topic, and warns of the failed query", async () => {
+  await sql.run("CREATE STREAM relay AS SELECT * FROM sales; CREATE STREAM onward AS SELECT * FROM relay;");
+  await sql.rows("SELECT * FROM onward EMIT CHANGES LIMIT 2;");
+  await fixture.admin.deleteTopic("RELAY");
+  await sql.run("INSERT INTO sales VALUES ('a', 1);");
+  const { id } = await sql.writerOf("RELAY");
+  await eventually(async () => expect(await warningOf("SELECT * FROM onward;")).toContain(`${id} has failed`));
+  expect((await sql.send("INSERT INTO relay VALUES ('a', 1);")).status).not.toBe(200);
+  await expectTotal("direct", 16);
+  expect(await fixture.topics()).not.toContain("RELAY");
+  await sql.run("DROP STREAM onward; DROP STREAM relay;");
+});
+
+it("reports each dropped record in the status, the processing log and a metric", async () => {
+  await sql.run(`
+    CREATE STREAM clicks (page STRING KEY, ts BIGINT, n INT)
+      WITH (kafka_topic='clicks', partitions=1, value_format='JSON', timestamp='ts');
+    CREATE TABLE views AS SELECT page, SUM(10 / n) AS total FROM clicks
+      WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY page;`);
+  const click = (key: string | null, ts: number, n = 1) => ({ topic: "clicks", key, value: JSON.stringify({ ts, n }) });
+  const undecodable = { topic: "clicks", key: "a", value: "{" };
+  await fixture.producer.send([
+    click("a", 9_000),
+    click("a", 1_000),
+    click(null, 9_000),
+    undecodable,
+    click("a", 9_000, 0),
+  ]);
+  const droppedRecords = { late: 1, null_key: 1, undecodable: 1, expression: 1 };
+  await eventually(async () => expect(await sql.writerOf("VIEWS")).toMatchObject({ droppedRecords }));
+  const { id } = await sql.writerOf("VIEWS");
+  const logged = await sql.rows(
+    `SELECT reason FROM ksql_processing_log WHERE query_id = '${id}' EMIT CHANGES LIMIT 4;`,
+  );
+  expect(logged.flat().sort()).toEqual(Object.keys(droppedRecords).sort());
+  expect((await sql.request("GET /metrics")).text).toContain(
+    `moldau_sql_query_dropped_total{query="${id}",reason="null_key"} 1`,
+  );
+});

@@ -1,0 +1,29 @@
+// What the host and the server's process send each other.
+import type { Log, Route } from "@moldau/services-kit";
+import type { NodeOptions, Probation } from "../options";
+
+/** The options that can be copied to another process, so `client` must not contain functions. */
+export type PortableOptions = Omit<NodeOptions, "log" | "tracing" | "onWork" | "probation">;
+
+export type HostMessage =
+  | {
+      readonly kind: "start";
+      readonly options: PortableOptions;
+      readonly secret: string;
+      /** Set after repeated crashes. */
+      readonly probation: Pick<Probation, "culprit"> | undefined;
+    }
+  | { readonly kind: "stop" };
+
+export type ServerMessage =
+  | { readonly kind: "ready"; readonly port: number; readonly routes: readonly Pick<Route, "method" | "path">[] }
+  | { readonly kind: "alive"; readonly residentBytes: number }
+  | { readonly kind: "log"; readonly entry: Parameters<Log> }
+  | { readonly kind: "work"; readonly hasWork: boolean }
+  | { readonly kind: "trial"; readonly queryId: string | undefined }
+  | { readonly kind: "failed"; readonly message: string };
+
+export const HEARTBEAT_MS = 1_000;
+
+/** Of a relayed request: the secret, the caller's address, and the address that the caller has connected to. */
+export const RELAY_HEADER = "moldau-relay";

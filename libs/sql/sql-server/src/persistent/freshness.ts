@@ -1,0 +1,63 @@
+// Whether the streams and tables that persistent queries write are up to date, as far as this server knows.
+import { quoteName, SqlError } from "@moldau/sql";
+import type { ServiceState, StoredQuery } from "../commands/service-state";
+import type { QueryRunner } from "./query-runner";
+
+const WARNINGS_MAX = 3;
+
+export class Freshness {
+  private writers: { readonly sequence: number; readonly bySink: Map<string, StoredQuery[]> } | undefined;
+
+  constructor(
+    private readonly state: ServiceState,
+    private readonly runner: Pick<QueryRunner, "queries">,
+  ) {}
+
+  /** @throws SqlError if the server or a restore has stopped the query of a table, so that its state may be wrong */
+  requireTrusted(table: string): void {
+    const { id, pauseReason } = this.writersOf(table).find((query) => query.pauseReason !== undefined) ?? {};
+    if (id === undefined) return;
+    throw new SqlError(
+      `${quoteName(table)} cannot be read, because its query ${id} was paused: ${pauseReason}. ` +
+        `Drop the table and create it again, or run RESUME ${quoteName(id)}; to continue with its state.`,
+    );
+  }
+
+  /** A source is also out of date if one from which it is derived is. */
+  warningsOf(source: string): string[] {
+    const problems: string[] = [];
+    const upstream = new Set([source]);
+    for (const name of upstream) {
+      const ended = this.state.endedWriters.get(name);
+      if (ended !== undefined) problems.push(`the query ${ended} was terminated.`);
+      for (const query of this.writersOf(name)) {
+        const problem = this.problemOf(query);
+        if (problem !== undefined) problems.push(`the query ${query.id} ${problem}`);
+        for (const each of query.sources) upstream.add(each.name);
+      }
+    }
+    return problems.slice(0, WARNINGS_MAX).map((problem) => `${quoteName(source)} may be out of date: ${problem}`);
+  }
+
+  private problemOf({ id, isPaused, pauseReason }: StoredQuery): string | undefined {
+    if (pauseReason !== undefined) return `was paused: ${pauseReason}.`;
+    if (isPaused) return `is paused. Run RESUME ${quoteName(id)}; to continue.`;
+    const hosted = this.runner.queries.get(id);
+    if (hosted === undefined) return "has not started yet.";
+    // The error itself can quote records that the caller may not read.
+    if (hosted.hasError) return `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.`;
+    const backlog = hosted.backlog();
+    return backlog > 0 ? `is about ${backlog} records behind its input.` : undefined;
+  }
+
+  private writersOf(source: string): readonly StoredQuery[] {
+    const { sequence, queries } = this.state;
+    if (this.writers?.sequence !== sequence) {
+      const bySink = new Map<string, StoredQuery[]>();
+      for (const query of queries.values())
+        bySink.set(query.sink.name, [...(bySink.get(query.sink.name) ?? []), query]);
+      this.writers = { sequence, bySink };
+    }
+    return this.writers.bySink.get(source) ?? [];
+  }
+}
