@@ -23,6 +23,11 @@ export class FailureDomains {
     }
   }
 
+  /** The widest domain of a broker: its rack, or its machine if it has none. */
+  rackOf(nodeId: number): string | undefined {
+    return this.domains.get(nodeId)?.rack;
+  }
+
   /** How much a broker shares with the other brokers among `replicas`. Lower is safer, and 0 means nothing. */
   overlap(nodeId: number, replicas: readonly number[]): number {
     const own = this.domains.get(nodeId);

@@ -11,7 +11,7 @@ export interface PlacementRequest {
  * Spreads replicas over racks, and leaders over brokers. The first replicas rotate over the racks, and in each rack over its brokers.
  * The other replicas go to the other racks first. After as many partitions as there are active brokers, everything is shuffled, so
  * that the same sets of replicas do not repeat. Inactive brokers are used only if there are too few active ones, and never for the
- * first replica. Source: Kafka's StripedReplicaPlacer (KIP-455, KIP-631). Without racks, machines that run several brokers count as
+ * first replica. Source: Kafka's StripedReplicaPlacer (KIP-455, KIP-631). Without racks, machines count as
  * racks, and replicas within a rack go to different machines, which Kafka does not do.
  */
 export function placeReplicas(
@@ -19,7 +19,11 @@ export function placeReplicas(
   request: PlacementRequest,
   random: Random,
 ): { assignments: NodeId[][] } | { error: ApiError } {
-  const racks = new Racks(image, random);
+  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker"));
+  const domains = new FailureDomains(
+    brokers.map(({ nodeId, rack, endpoints }) => ({ nodeId, rack, machine: endpoints.get("RPC")?.host })),
+  );
+  const racks = new Racks(brokers, domains, random);
   const { replicationFactor } = request;
   const refuse = (message: string) => ({ error: apiError(KafkaError.INVALID_REPLICATION_FACTOR, message) });
   if (racks.total < replicationFactor) {
@@ -34,16 +38,10 @@ export function placeReplicas(
   }
   const assignments: NodeId[][] = [];
   for (let index = 0; index < request.partitions; index++) assignments.push(racks.place(replicationFactor));
-  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker"));
-  const locations = brokers.map(({ nodeId, rack, endpoints }) => ({
-    nodeId,
-    rack,
-    machine: endpoints.get("RPC")?.host,
-  }));
   const active = brokers.filter(isActive).map(({ nodeId }) => nodeId);
   // Ties go to the first candidate, which must differ from topic to topic.
   const first = active.indexOf(assignments[0]?.[0] ?? -1);
-  new FailureDomains(locations).spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
+  domains.spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
   return { assignments };
 }
 
@@ -88,19 +86,6 @@ class Ring {
   }
 }
 
-/**
- * The machine of each broker, where some machine runs several. A broker without a rack counts as being in its machine's, so that the
- * replicas of a partition do not fail together. The machine is known by the address for other nodes.
- */
-function hostsAsRacks(nodes: readonly NodeRegistration[]): ReadonlyMap<NodeId, string> {
-  const hosts = new Map<NodeId, string>();
-  for (const { nodeId, endpoints } of nodes) {
-    const host = endpoints.get("RPC")?.host;
-    if (host !== undefined) hosts.set(nodeId, host);
-  }
-  return new Set(hosts.values()).size < hosts.size ? hosts : new Map();
-}
-
 interface Rack {
   active: Ring;
   inactive: Ring;
@@ -114,14 +99,16 @@ class Racks {
   private offset = 0;
 
   constructor(
-    image: MetadataImage,
+    nodes: readonly NodeRegistration[],
+    domains: FailureDomains,
     private readonly random: Random,
   ) {
     const byName = new Map<string, Rack>();
-    const nodes = [...image.brokers.values()].filter((node) => hasRole(node, "broker"));
-    const hosts = hostsAsRacks(nodes);
-    for (const node of nodes.sort((a, b) => a.nodeId - b.nodeId)) {
-      const name = node.rack ?? hosts.get(node.nodeId) ?? "";
+    const ids = nodes.map(({ nodeId }) => nodeId);
+    // Where no brokers fail together, those without a rack rotate as one, as in Kafka.
+    const hasSharedDomain = ids.some((id) => domains.overlap(id, ids) > 0);
+    for (const node of nodes.toSorted((a, b) => a.nodeId - b.nodeId)) {
+      const name = hasSharedDomain || node.rack !== null ? domains.rackOf(node.nodeId)! : "";
       let rack = byName.get(name);
       if (rack === undefined) byName.set(name, (rack = { active: new Ring([]), inactive: new Ring([]) }));
       (isActive(node) ? rack.active : rack.inactive).nodes.push(node.nodeId);
