@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { launcher, Program } from "./program";
 
 export interface LocalClusterOptions {
+  readonly readyTimeoutMs?: number;
   /** Further arguments of `moldau up`, such as `["--split", "--brokers", "3"]`. */
   readonly args?: readonly string[];
   /** Configuration keys, passed with `-o`. */
@@ -48,7 +49,10 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
     return status;
   };
   try {
-    const [, bootstrap, adminUrl] = await program.printed(/^moldau ready: bootstrap=(\S+) admin=(\S+)\s/m);
+    const [, bootstrap, adminUrl] = await program.printed(
+      /^moldau ready: bootstrap=(\S+) admin=(\S+)\s/m,
+      options.readyTimeoutMs,
+    );
     return {
       bootstrap: bootstrap!.split(","),
       adminUrl: adminUrl!,

@@ -39,6 +39,8 @@ export class Platform {
     const files = join(site.directory, "files");
     mkdirSync(files, { recursive: true });
     const cluster = await startLocalCluster({
+      // A restore watches the bucket of release 2e6674d7 for 100 seconds.
+      readyTimeoutMs: 180_000,
       data,
       args: [
         ...site.options,

@@ -4,8 +4,8 @@ import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
 import { BucketError } from "../bucket-error";
-import { decodeDocument, encodeDocument } from "../documents";
-import { isSameClaim, type Owner, OWNER_KEY, readOwner } from "../owner";
+import { DamagedDocument, decodeDocument, encodeDocument } from "../documents";
+import { isSameClaim, type Owner, OWNER_KEY, readOwner, swapOwner } from "../owner";
 import { FORCE_KEY, OVERLAY_KEY } from "../settings";
 
 const HEARTBEAT_KEY = "cluster/heartbeat";
@@ -13,6 +13,8 @@ const INTERVAL_MS_MIN = 2000;
 const INTERVAL_MS_MAX = 10_000;
 /** A restore looks twice in each interval, so the owner may miss one heartbeat. */
 const SILENT_LOOKS = 5;
+/** A controller of release 2e6674d7 sends no heartbeats, and reads the owner once a minute. */
+const PROBE_MS = 70_000;
 
 interface Heartbeat {
   readonly atMs: number;
@@ -47,19 +49,55 @@ export async function sendHeartbeats(store: ObjectStore, options: HeartbeatOptio
 
 /** Resolves when the bucket has not changed for 2.5 heartbeat intervals. @throws BucketError if its owner is running */
 export async function requireStopped(store: ObjectStore, owner: Owner, { signal }: CallOptions): Promise<void> {
-  const intervalMs = intervalOf(await store.get(HEARTBEAT_KEY, { signal }));
+  const heartbeat = await store.get(HEARTBEAT_KEY, { signal });
+  const isEarlierRelease = heartbeat === undefined && owner.state?.term === undefined;
+  const isRunning =
+    (await isWritten(store, { intervalMs: intervalOf(heartbeat), signal })) ||
+    (isEarlierRelease && (await respondsToProbe(store, { signal })));
+  if (!isRunning) return;
+  throw new BucketError(
+    `cluster ${owner.clusterId} is still writing to ${store.location}, so nothing was restored or changed. ` +
+      `To rehearse a restore, add --read-only (${OVERLAY_KEY}). To replace that cluster, stop it, or add --force (${FORCE_KEY}=true)`,
+  );
+}
+
+async function isWritten(
+  store: ObjectStore,
+  { intervalMs, signal }: CallOptions & { intervalMs: number },
+): Promise<boolean> {
   let before = await fingerprintOf(store, { signal });
   // One change proves nothing, because the last request of a lost cluster can take effect late.
   for (let silentLooks = 0, changes = 0; changes < 2;) {
     await pause(intervalMs / 2, signal);
     const now = await fingerprintOf(store, { signal });
     if (now !== before) [before, silentLooks, changes] = [now, 0, changes + 1];
-    else if (++silentLooks === SILENT_LOOKS) return;
+    else if (++silentLooks === SILENT_LOOKS) return false;
   }
-  throw new BucketError(
-    `cluster ${owner.clusterId} is still writing to ${store.location}, so nothing was restored or changed. ` +
-      `To rehearse a restore, add --read-only (${OVERLAY_KEY}). To replace that cluster, stop it, or add --force (${FORCE_KEY}=true)`,
-  );
+  return true;
+}
+
+/**
+ * Makes the state look one offset older than it is, so that an idle controller uploads it again. The pointer keeps its key
+ * and its hash, so an interrupted probe does no harm.
+ */
+async function respondsToProbe(store: ObjectStore, { signal }: CallOptions): Promise<boolean> {
+  const read = () =>
+    readOwner(store, { signal }).catch((error: unknown) => {
+      if (!(error instanceof DamagedDocument)) throw error;
+      return undefined;
+    });
+  const former = await read();
+  const state = former?.owner.state;
+  // That release never replaces a damaged owner.
+  if (!state) return false;
+  const next = { ...former.owner, state: { ...state, offset: state.offset - 1 } };
+  if (!(await swapOwner(store, { former, next, signal }))) return true;
+  for (let waitedMs = 0; ; waitedMs += INTERVAL_MS_MIN) {
+    await pause(INTERVAL_MS_MIN, signal);
+    const probed = await read();
+    if (probed?.owner.state?.offset !== next.state.offset) return true;
+    if (waitedMs >= PROBE_MS) return !(await swapOwner(store, { former: probed, next: former.owner, signal }));
+  }
 }
 
 /** The manifests reveal brokers that run without a controller, and releases that send no heartbeats. */
