@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -23,6 +23,7 @@ const config = {
   "moldau.remote.storage.encryption.key": "a key for this test only",
   "moldau.log.remote.upload.interval.ms": "50",
   "remote.log.manager.task.interval.ms": "50",
+  "moldau.remote.storage.deleted.topic.retention.ms": "3600000",
   "offsets.topic.num.partitions": "1",
   "transaction.state.log.num.partitions": "1",
 };
@@ -66,6 +67,22 @@ async function read({ bootstrap }: TestCluster, topic: string, count: number): P
   return lines;
 }
 
+/** Returns the topic's folder in the bucket. */
+async function createAndDelete({ bootstrap }: TestCluster, admin: Admin, name: string): Promise<string> {
+  await admin.createTopic({ name, configs: { "remote.storage.enable": "true" } });
+  await using producer = createProducer({ bootstrap });
+  await producer.send({ topic: name, value: name });
+  const [topic] = await admin.describeTopics([name]);
+  const folder = join(bucket, "segments", Buffer.from(topic!.topicId, "base64url").toString("hex"));
+  await admin.deleteTopic(name);
+  await until(() => hasSegments(folder));
+  return folder;
+}
+
+function hasSegments(folder: string): boolean {
+  return existsSync(folder) && readdirSync(folder, { recursive: true }).some((name) => String(name).endsWith(".index"));
+}
+
 async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
   await admin.createTopic({ name: "orders", replicationFactor: 2, configs: { "remote.storage.enable": "true" } });
   await admin.createTopic({ name: "prices", replicationFactor: 2, configs: { "cleanup.policy": "compact" } });
@@ -91,6 +108,8 @@ async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
 it("restores a cluster from its bucket onto fewer brokers, and fences the former cluster", async () => {
   const former = await start(2);
   await using formerAdmin = createAdmin({ bootstrap: former.bootstrap });
+  await createAndDelete(former, formerAdmin, "wanted");
+  const unwanted = await createAndDelete(former, formerAdmin, "unwanted");
   await fill(former, formerAdmin);
   await until(async () => {
     const preview = await previewOf(loadConfig({ overrides: new Map(Object.entries(config)) }));
@@ -130,6 +149,22 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
     orders: 1,
     local: 0,
   });
+
+  // The grace periods continue.
+  await admin.createTopic({ name: "wanted", configs: { "moldau.undelete": "true" } });
+  expect(await read(restored, "wanted", 1)).toEqual(["0 wanted"]);
+  expect(hasSegments(unwanted)).toBe(true);
+  await admin.alterConfigs({ type: "broker", name: "" }, { "moldau.remote.storage.deleted.topic.retention.ms": "0" });
+  await until(() => !hasSegments(unwanted));
+
+  // Like a Java application, a consumer does not look for the marker.
+  await admin.createTopic({ name: "counter-stopped-by-restore" });
+  await using member = createConsumer({ bootstrap: restored.bootstrap, groupId: "counter", groupProtocol: "classic" });
+  const consume = async () => {
+    await member.subscribe(["orders"]);
+    while ((await member.poll(100)).length === 0);
+  };
+  await expect(consume()).rejects.toThrow(/authoriz/i);
 
   await using formerProducer = createProducer({ bootstrap: former.bootstrap });
   await formerProducer.send({ topic: "orders", value: "to the former cluster" });

@@ -42,7 +42,7 @@ export async function reviewQueries(cluster: RestoredCluster, topic: string, fin
   const broken = queries.filter((query) => problems.has(query));
   const pauses = broken
     .filter(({ isPaused }) => !isPaused)
-    .map(({ id }, index) => pauseRecord(id, nextSequence + index));
+    .map((query, index) => pauseRecord(query.id, { problem: problems.get(query)!, sequence: nextSequence + index }));
   const serviceId = COMMAND_TOPIC.exec(topic)![1]!;
   if (pauses.length > 0) findings.appends.set(topic, pauses);
   if (broken.length > 0) findings.rebuilds.push({ serviceId, script: rebuildScript(serviceId, broken) });
@@ -78,11 +78,13 @@ function dependsOn(query: PersistentQuery, { kind, sink }: PersistentQuery): boo
   );
 }
 
-function pauseRecord(queryId: string, sequence: number): TextRecord {
+/** Pull queries on the query's table fail with the reason. */
+function pauseRecord(queryId: string, { problem, sequence }: { problem: string; sequence: number }): TextRecord {
   const command: Command = {
     kind: "controlQuery",
     action: "PAUSE",
     queryId,
+    reason: `a restore found that ${problem}`,
     version: 1,
     statement: `PAUSE ${quoteName(queryId)};`,
   };

@@ -16,6 +16,7 @@ import {
   GROUP_AUTHORIZATION_FAILED,
   mayUseGroup,
   READ,
+  restoreHoldOf,
 } from "./api";
 
 const nullNameSince = 7;
@@ -23,7 +24,7 @@ const nullNameSince = 7;
 export const joinGroup: ApiHandler = async (call, context, signal) => {
   const { shards, random } = context;
   const body = decode(call, readJoinGroupRequest);
-  if (!mayUseGroup(call, context, READ, body.groupId)) {
+  if (!mayUseGroup(call, context, READ, body.groupId) || restoreHoldOf(context, body.groupId) !== undefined) {
     const protocolName = noName(call.apiVersion);
     const refused = { errorCode: GROUP_AUTHORIZATION_FAILED, generationId: -1, protocolName };
     return encode(call, writeJoinGroupResponse, refused);

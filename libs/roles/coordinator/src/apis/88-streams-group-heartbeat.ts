@@ -16,6 +16,7 @@ import {
   GROUP_AUTHORIZATION_FAILED,
   mayUseGroup,
   READ,
+  restoreHoldOf,
   TOPIC_AUTHORIZATION_FAILED,
   topicRights,
 } from "./api";
@@ -34,6 +35,8 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   const disabled = context.whyNoStreamsGroups();
   if (disabled !== undefined) return reject(KafkaError.UNSUPPORTED_VERSION, disabled);
   if (!mayUseGroup(call, context, READ, body.groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
+  const hold = restoreHoldOf(context, body.groupId);
+  if (hold !== undefined) return reject(GROUP_AUTHORIZATION_FAILED, hold);
   const topics = topicsOfTopology(body.topology?.subtopologies ?? []);
   const problem = topicsProblem(topics);
   if (problem !== undefined) return reject(KafkaError.STREAMS_INVALID_TOPOLOGY, problem);
