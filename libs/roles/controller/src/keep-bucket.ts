@@ -36,7 +36,8 @@ export async function prepareBucket(
       "a restore needs the former cluster's bucket: set remote.log.storage.system.enable=true and moldau.remote.storage.url",
     );
   }
-  const { BucketKeeper, bucketSettingsOf, checkAccess, openBucket, requireOwner } = await import("@moldau/cluster-bucket");
+  const { BucketKeeper, bucketSettingsOf, checkAccess, openBucket, requireOwner } =
+    await import("@moldau/cluster-bucket");
   const store = await (openStore ?? openBucket)(context);
   const node = { disk, role: "controller", directories: [directory] } as const;
   let ownerAtStart = await checkAccess(store);

@@ -128,6 +128,7 @@ describeWithMinio("a platform", (minio) => {
     assert((await restored.register("refunds")) > lostId);
     assert.equal(await restored.register("payments"), 1);
     assert.match(await restored.shell("moldau sql -e 'SHOW QUERIES'"), new RegExp(`${CLICKS}.*PAUSED`));
+    await assert.rejects(restored.shell("moldau sql -e 'SELECT * FROM all_clicks'"), /restore/);
     await assert.rejects(restored.runCounter(30), /A restore has stopped counter/);
     await repair(restored, report, "second");
     await expectCounting(restored, 30);
@@ -137,14 +138,7 @@ describeWithMinio("a platform", (minio) => {
 
   test("after a clean stop of separate processes, everything agrees", async () => {
     const site = siteOf(new Bucket(minio(), "stop"));
-    // The last uploads have a time limit, which must not depend on the speed of this machine.
-    const production = await Platform.start(site, [
-      "--split",
-      "--brokers",
-      "2",
-      "-o",
-      "moldau.shutdown.timeout.ms=55000",
-    ]);
+    const production = await Platform.start(site, ["--split", "--brokers", "2"]);
     await production.fill().finally(() => production.cluster.stop());
     await using restored = await Platform.start(site, ["--restore"]);
     const report = await reportOf(restored, "bucket report", site);
@@ -189,6 +183,7 @@ describeWithMinio("a platform", (minio) => {
           ),
         SLOWLY,
       );
+      await assert.rejects(Platform.start(site, ["--restore"]), /is still writing/);
       await former.cluster.stop();
 
       async function accept(platform: Platform, report: Report): Promise<void> {

@@ -19,8 +19,7 @@ export function lostEndFinder(reports: readonly ProgressReport[], { withTails = 
   for (const each of reports.flatMap(({ partitions }) => partitions)) {
     const key = manifestKey(bucketPartitionOf(each));
     const other = latest.get(key);
-    const isLater =
-      !other || (each.leaderEpoch - other.leaderEpoch || endOf(each) - endOf(other)) > 0;
+    const isLater = !other || (each.leaderEpoch - other.leaderEpoch || endOf(each) - endOf(other)) > 0;
     if (isLater) latest.set(key, each);
   }
   return (partition, endOffset) => {

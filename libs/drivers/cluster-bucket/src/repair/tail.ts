@@ -67,9 +67,17 @@ export async function readTail(
     outcome === "commit" ? producer.currentTxnFirstOffset : [],
   );
   const open = asAborted(index.producers, endOffset).filter((each) => !committed.includes(each.firstOffset));
-  return { key, ok: true, value: { key, position, ...scanned, index: { ...index, aborted: [...index.aborted, ...open] } } };
+  return {
+    key,
+    ok: true,
+    value: { key, position, ...scanned, index: { ...index, aborted: [...index.aborted, ...open] } },
+  };
 }
 
-export function readTailChunk(reader: PartitionReader, { key, position }: Tail, chunk: Chunk): Promise<Decoded<Buffer>> {
+export function readTailChunk(
+  reader: PartitionReader,
+  { key, position }: Tail,
+  chunk: Chunk,
+): Promise<Decoded<Buffer>> {
   return reader.get(key, { offset: position + chunk.position, length: chunk.sizeBytes });
 }

@@ -136,7 +136,12 @@ export class StoredPartition {
     const { manifest, checked } = this;
     if (!checked || !latestTail(checked.reader.listing.keys(), manifest)) return;
     const { store, signal } = this.place;
-    const tail = await readTail(checked.reader, { manifest, before: await this.lastIndex(), name: this.nextName(), nowMs });
+    const tail = await readTail(checked.reader, {
+      manifest,
+      before: await this.lastIndex(),
+      name: this.nextName(),
+      nowMs,
+    });
     if (!tail?.ok) return void (this.lostTail = tail);
     const { key, position: offset } = tail.value;
     if (writes) return this.extend(manifest, tail.value, store.read(key, { range: { offset }, signal }));

@@ -12,6 +12,8 @@ export interface StopTimes {
   readonly handoverMs: number;
   /** How long a broker uploads to tiered storage after its handover, which takes its full time only without a controller. */
   readonly uploadMs: number;
+  /** While the store responds, uploads may continue until this time after the beginning of the stop. */
+  readonly lastUploadMs: number;
   /** The time over which a gateway closes the connections of its clients. */
   readonly clientsMs: number;
   /** How long a standalone gateway, which has nothing to flush, may take to send its clients to the others. */
@@ -26,6 +28,7 @@ export function stopTimes(config: Pick<Config, "number">): StopTimes {
     shareJobsMs: 0.2 * timeoutMs,
     handoverMs: 0.4 * timeoutMs,
     uploadMs: 0.4 * timeoutMs,
+    lastUploadMs: 0.7 * timeoutMs,
     clientsMs: 0.3 * timeoutMs,
     gatewayMs: 0.75 * timeoutMs,
   };

@@ -10,7 +10,15 @@ import {
   readControlMarker,
 } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
-import { epochAt, isCopyAhead, latestTail, type Manifest, openTransactionsOf, relationTo, type SegmentIndex } from "@moldau/tiering";
+import {
+  epochAt,
+  isCopyAhead,
+  latestTail,
+  type Manifest,
+  openTransactionsOf,
+  relationTo,
+  type SegmentIndex,
+} from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { beginDownload, endDownload } from "./download-marker";
 import type { LedPartition } from "./led-partition";
@@ -55,7 +63,11 @@ function hasOpenTransaction(replica: HostedPartition["replica"]): boolean {
  * bucket has other records than the log, the bucket's are kept, because consumers may have read them. The replica must
  * be a follower without a leader meanwhile.
  */
-export async function continueFromBucket(led: LedPartition, manifest: Manifest, { isUnclean }: { isUnclean: boolean }): Promise<void> {
+export async function continueFromBucket(
+  led: LedPartition,
+  manifest: Manifest,
+  { isUnclean }: { isUnclean: boolean },
+): Promise<void> {
   const { hosted, objects, segments, shared } = led;
   const { logStartOffset, endOffset, mode } = manifest;
   const isReplaced =
@@ -63,7 +75,8 @@ export async function continueFromBucket(led: LedPartition, manifest: Manifest, 
   const isLonger = !isReplaced && hosted.log.logEndOffset > endOffset;
   const reader = await objects.reader(shared.fetchQuota);
   if (isReplaced || isUnclean) await shared.chores.run(() => reader.list());
-  const hasTail = (latestTail(reader.listing.keys(), manifest)?.endOffset ?? 0) > (isLonger ? hosted.log.logEndOffset : 0);
+  const hasTail =
+    (latestTail(reader.listing.keys(), manifest)?.endOffset ?? 0) > (isLonger ? hosted.log.logEndOffset : 0);
   if (isLonger && !hasTail) return;
   let index: SegmentIndex | undefined;
   try {
@@ -101,7 +114,8 @@ async function appendTail(
   if (!tail?.ok) return undefined;
   const { logEndOffset } = hosted.log;
   const last = logEndOffset - 1;
-  if (last >= place.manifest.endOffset && hosted.log.epochForOffset(last) !== epochAt(tail.value, last)) return undefined;
+  if (last >= place.manifest.endOffset && hosted.log.epochForOffset(last) !== epochAt(tail.value, last))
+    return undefined;
   for (const chunk of tail.value.index.chunks.filter(({ endOffset }) => endOffset > logEndOffset)) {
     const read = await readTailChunk(reader, tail.value, chunk);
     if (!read.ok) throw await objects.damaged({ key: tail.key, defect: read.defect });

@@ -2,7 +2,7 @@
 import { NO_NODE, type NodeId, offAbort, onAbort } from "@moldau/base";
 import { LeaderRecoveryState, type PartitionImage } from "@moldau/metadata";
 import type { LeaderTask } from "./leader-task";
-import { within } from "./limits";
+import { withinExtended } from "./limits";
 import type { SharedTiering } from "./shared";
 
 const NAMED_PARTITIONS_MAX = 10;
@@ -28,25 +28,25 @@ export function isStalled({ leader, isr, leaderRecoveryState }: PartitionImage, 
 export async function uploadLast(
   { context, signal }: SharedTiering,
   tasks: readonly LeaderTask[],
-  { timeoutMs, consequence, mayContinue }: { mayContinue?: () => boolean; timeoutMs: number; consequence: string },
+  {
+    timeoutMs,
+    consequence,
+    extensionMs,
+  }: { extensionMs: (lacking: LeaderTask[]) => number; timeoutMs: number; consequence: string },
 ): Promise<void> {
   const isLacking = ({ savedEndOffset, hosted }: LeaderTask) => savedEndOffset < hosted.log.logEndOffset;
-  const finish = (some: readonly LeaderTask[]) => Promise.all(some.map((task) => task.finish()));
-  const complete = tasks.filter((task) => !isLacking(task));
+  const finish = (some: readonly LeaderTask[], options: { repairs: boolean }) =>
+    Promise.all(some.map((task) => task.finish(options)));
   const stop = () => tasks.forEach((task) => void task.stop());
   onAbort(signal, stop);
-  const finished = finish(tasks.filter(isLacking)).then(() => finish(complete));
-  while (!(await within(timeoutMs, finished, undefined)) && mayContinue?.());
+  const finished = finish(tasks.filter(isLacking), { repairs: false }).then(() => finish(tasks, { repairs: true }));
+  await withinExtended(timeoutMs, finished, () => extensionMs(tasks.filter(isLacking)));
   offAbort(signal, stop);
   const lacking = tasks.filter((task) => isLacking(task) || task.hasLosses);
   const [first] = lacking;
   if (first) {
     const isUncommitted = first.savedEndOffset >= first.hosted.replica.highWatermark;
-    const cause =
-      first.problem ??
-      (isUncommitted
-        ? "records are not replicated"
-        : `the upload took more than ${timeoutMs} ms`);
+    const cause = first.problem ?? (isUncommitted ? "records are not replicated" : "the time for the upload is over");
     const partitions = lacking.slice(0, NAMED_PARTITIONS_MAX).map(({ hosted }) => hosted.name);
     context.telemetry.log.warn(
       { partitions, count: lacking.length },

@@ -188,8 +188,8 @@ export class LeaderTask {
     return { isRunning: isRunning && this.#state !== "outdated", missingOffsets };
   }
 
-  /** Uploads all committed records of a replica that no longer changes, and repairs the bucket. It retries until `stop`. */
-  async finish(): Promise<void> {
+  /** Uploads all committed records of a replica that no longer changes. It retries until `stop`. */
+  async finish({ repairs }: { repairs: boolean }): Promise<void> {
     const { replica } = this.hosted;
     for (let attempt = 0; !this.isStopped; attempt++) {
       try {
@@ -197,7 +197,7 @@ export class LeaderTask {
         await this.#prepare();
         while (await this.#uploader.uploadNext({ mayRoll: false, urgentOffset: replica.highWatermark }));
         if (this.#state === "active") this.tailOffset ??= await this.#uploader.uploadTail();
-        await this.#repair({ readsLocal: false });
+        if (repairs) await this.#repair({ readsLocal: false });
         this.#problem = undefined;
         return;
       } catch (error) {

@@ -62,6 +62,16 @@ export class ByteQuota {
   }
 }
 
+/** Waits for `work` for `timeoutMs`, and then for as long as `extensionMs` returns more time. */
+export async function withinExtended(
+  timeoutMs: number,
+  work: Promise<unknown>,
+  extensionMs: () => number,
+): Promise<void> {
+  const done = work.then(() => true);
+  for (let waitMs = timeoutMs; waitMs > 0 && !(await within(waitMs, done, false));) waitMs = extensionMs();
+}
+
 /** Waits for `work` at most `timeoutMs`, and returns `otherwise` after that. The work itself continues. */
 export async function within<T, U>(timeoutMs: number, work: Promise<T>, otherwise: U): Promise<T | U> {
   let timer: NodeJS.Timeout | undefined;

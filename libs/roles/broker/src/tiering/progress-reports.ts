@@ -1,11 +1,11 @@
 import { NO_NODE } from "@moldau/base";
-import { stopTimes } from "@moldau/host";
 import { bucketClaimOf } from "@moldau/metadata";
 import { encodeProgress, type EndSample, type PartitionProgress, progressPrefix, usefulSamples } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
-import { within } from "./limits";
+import { withinExtended } from "./limits";
 import type { SharedTiering } from "./shared";
+import type { StopDeadline } from "./stop-deadline";
 
 const INTERVAL_MS_MIN = 1000;
 
@@ -37,9 +37,10 @@ export class ProgressReports {
   }
 
   /** Call this when the logs no longer change. */
-  async finish(): Promise<void> {
+  async finish(deadline: StopDeadline): Promise<void> {
     const written = Promise.resolve(this.#running).then(() => this.#write({ isFinal: true }));
-    await within(stopTimes(this.#shared.context.config).uploadMs / 4, written, undefined);
+    const { uploadMs, lastUploadMs } = deadline.times;
+    await withinExtended(uploadMs / 4, written, () => deadline.extensionMs(lastUploadMs + uploadMs / 4));
   }
 
   async #write({ isFinal }: { isFinal: boolean }): Promise<void> {

@@ -47,6 +47,8 @@ export interface Deadline {
 }
 
 export class Store {
+  /** Counts the calls that have succeeded. */
+  responses = 0;
   readonly #open: () => Promise<OpenedStore>;
   readonly #timeoutMs: number;
   /** Why the store must not be used at the moment. */
@@ -81,7 +83,9 @@ export class Store {
     restart();
     onAbort(signal, abort);
     try {
-      return await work(objects, { signal: controller.signal, suspend, restart });
+      const result = await work(objects, { signal: controller.signal, suspend, restart });
+      this.responses++;
+      return result;
     } finally {
       suspend();
       offAbort(signal, abort);

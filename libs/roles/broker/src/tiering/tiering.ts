@@ -1,5 +1,5 @@
 import { InvariantError, NO_NODE, timerMs, type Uuid } from "@moldau/base";
-import { checkCopiedDisks, markOriginalDisks, type NodeDirectories, type RoleContext, stopTimes } from "@moldau/host";
+import { checkCopiedDisks, markOriginalDisks, type NodeDirectories, type RoleContext } from "@moldau/host";
 import {
   bucketClaimOf,
   isActive,
@@ -24,6 +24,7 @@ import { listObjects, PartitionObjects } from "./partition-objects";
 import { ProgressReports } from "./progress-reports";
 import { RemoteSegments } from "./remote-segments";
 import { createSharedTiering, type SharedTiering, type TieringOptions } from "./shared";
+import { StopDeadline } from "./stop-deadline";
 import { isUnavailable, StoreTimeout, UnsafeStore } from "./store";
 import { type RemoteFacts, tieringGauges } from "./tiering-metrics";
 
@@ -60,6 +61,7 @@ export class Tiering {
   readonly #stopGauges: () => void;
   /** Set from the start of a shutdown: the partitions that this broker has led since. */
   #handedOver: Set<HostedPartition> | undefined;
+  #deadline: StopDeadline | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(context: RoleContext, partitions: Partitions, options: TieringOptions & { wasKilled: boolean }) {
@@ -119,12 +121,14 @@ export class Tiering {
 
   noteShutdown(): void {
     this.#handedOver ??= new Set();
+    this.#beginStop();
   }
 
   /** Uploads what the bucket lacks of the partitions that no other broker takes over. Roles must no longer change. */
   async uploadBeforeStop(): Promise<void> {
     const { config, observer, nodeId } = this.#context;
     if (!this.#isEnabled || !config.boolean("moldau.remote.storage.upload.on.shutdown")) return;
+    const deadline = this.#beginStop();
     // The controller's response to the shutdown can arrive before the metadata with the new leaders.
     const awaitsHandover = () =>
       config.boolean("controlled.shutdown.enable") && isActive(observer.image.brokers.get(nodeId));
@@ -142,10 +146,12 @@ export class Tiering {
         (isAhead(hosted) && isStalled(image, hosted.settings.partition.minInsyncReplicas));
       return isNeeded ? (this.#lastTask(hosted, image.leaderEpoch) ?? []) : [];
     });
-    const timeoutMs = stopTimes(config).uploadMs;
+    const { uploadMs: timeoutMs, lastUploadMs } = deadline.times;
+    const extensionMs = (lacking: LeaderTask[]) =>
+      lacking.some(({ problem }) => problem === undefined) ? deadline.extensionMs(lastUploadMs) : 0;
     const consequence = "keep the disks, or start the cluster and run moldau cluster upload";
     const ofDeletedTopics = within(timeoutMs, Promise.all(this.#deletedTopicUploads), undefined);
-    await Promise.all([uploadLast(this.#shared, tasks, { timeoutMs, consequence }), ofDeletedTopics]);
+    await Promise.all([uploadLast(this.#shared, tasks, { timeoutMs, extensionMs, consequence }), ofDeletedTopics]);
     for (const { hosted, uploadedEndOffset, tailOffset } of tasks) {
       this.#uploadedEnds.set(hosted, uploadedEndOffset);
       this.#progress.noteTail(hosted, tailOffset);
@@ -164,7 +170,7 @@ export class Tiering {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
-    if (this.#isEnabled && this.#timer) await this.#progress.finish();
+    if (this.#isEnabled && this.#timer) await this.#progress.finish(this.#beginStop());
     this.#abort.abort(new Error("the broker is stopping"));
     this.#stopGauges();
     await Promise.all([...this.#tasks.keys()].map((hosted) => this.#end(hosted)));
@@ -225,9 +231,10 @@ export class Tiering {
     if (!task) return undefined;
     const options = {
       timeoutMs: DELETED_TOPIC_UPLOAD_MS,
-      mayContinue: () => {
+      extensionMs: () => {
         const { image } = this.#context.observer;
-        return isRetainedTopic(image, hosted.topicId) && !image.topicsByName.has(hosted.topic);
+        const mayContinue = isRetainedTopic(image, hosted.topicId) && !image.topicsByName.has(hosted.topic);
+        return mayContinue ? DELETED_TOPIC_UPLOAD_MS : 0;
       },
       consequence: "moldau topic undelete will not bring them back",
     };
@@ -289,6 +296,10 @@ export class Tiering {
       lag: uploadLagOf(uploadedEndOffset, log.files(), { delay, nowMs: this.#context.clock.nowMs() }),
       problem: task.problem,
     };
+  }
+
+  #beginStop(): StopDeadline {
+    return (this.#deadline ??= new StopDeadline(this.#context, this.#shared.store));
   }
 
   #nodeOf(directories: readonly string[]): NodeDirectories {

@@ -1,6 +1,7 @@
 /** What the clients were promised. It shares no code with the product. */
 
-export type RecoveryInvariant = "wrong-records" | "wrong-schema" | "unavailable" | "unrepaired" | "unreported" | "bucket-changed";
+export type RecoveryInvariant =
+  "wrong-records" | "wrong-schema" | "unavailable" | "unrepaired" | "unreported" | "bucket-changed";
 
 export class Violation extends Error {
   constructor(

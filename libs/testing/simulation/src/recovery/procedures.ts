@@ -163,7 +163,10 @@ const procedures: Record<Procedure, Run> = {
     const { cluster, logs, random } = scene;
     // The metadata comes to rest, so that only the logs of the snapshot are older.
     await cluster.sleep(1_100);
-    const [disks, localEnd] = [copyOf(cluster.disks, random.pick(["backup", "snapshot"] as const)), logs.local.endOffset];
+    const [disks, localEnd] = [
+      copyOf(cluster.disks, random.pick(["backup", "snapshot"] as const)),
+      logs.local.endOffset,
+    ];
     await scene.write();
     await scene.upload();
     await cluster.kill();
