@@ -133,15 +133,16 @@ export class Expressions {
     ]);
   }
 
-  /** Standard SQL has the exact product or an error. DuckDB computes the former. */
+  /** Standard SQL has the exact product or an error. An expression that fails is NULL in Moldau, and ksqlDB wraps. */
   private overflow(): Sql {
     if (!this.random.chance(0.15)) return this.integer(1);
     const value = this.column("quantity");
     const exact = sql`(${value}::BIGINT * 200000000)`;
-    const duckdb = departing("overflow", {
+    const wrapped = departing("wrapping", {
       standard: exact,
       imitation: sql`((${exact} + 2147483648) % 4294967296 - 2147483648)`,
     });
+    const duckdb = departing("overflow", { standard: wrapped, imitation: sql`TRY_CAST(${exact} AS INT)` });
     return spelled({ moldau: sql`(${value} * 200000000)`, duckdb });
   }
 

@@ -120,12 +120,12 @@ export class PersistentQuery {
     const rows = new Map<string | number, unknown[]>();
     for (const { partition, key, value } of await readCommitted(admin, this.name)) {
       // Compaction removes earlier rows only within a partition.
-      const id = this.query.isTable ? `${partition} ${key?.toString("hex")}` : rows.size;
+      const id = this.query.isTable ? `${partition} ${key?.join()}` : rows.size;
       if (value === null) rows.delete(id);
       else
         rows.set(
           id,
-          Object.entries(JSON.parse(value.toString()) as object).flatMap(([name, each]): unknown[] =>
+          Object.entries(JSON.parse(Buffer.from(value).toString()) as object).flatMap(([name, each]): unknown[] =>
             isCompared(name) ? [each] : [],
           ),
         );

@@ -218,7 +218,8 @@ class Run {
 
   /** What an operator's script does to groups that seem unused. The cluster rejects it for the others. */
   private async cleanUpGroups(): Promise<void> {
-    for (const { id } of await this.admin.listGroups()) await this.admin.deleteGroup(id).catch(() => undefined);
+    for (const { groupId } of await this.admin.listGroups())
+      await this.admin.deleteGroup(groupId).catch(() => undefined);
   }
 
   private openPush(check: Check): void {

@@ -7,7 +7,8 @@
 export const DEPARTURES = {
   comparisonWithNull: /NULL/,
   concatenationWithNull: /CONCAT|\|\|/,
-  overflow: /overflow|wrap/i,
+  overflow: /overflow|out of range/i,
+  wrapping: /overflow|wrap/i,
   aggregateOfNothing: /AVG|SUM/,
   variance: /STDDEV_SAMP/,
   nullKey: /NULL.*(GROUP BY|key|join)|(GROUP BY|key|join).*NULL/is,
