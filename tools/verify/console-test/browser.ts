@@ -22,10 +22,8 @@ export function findChromium(): string | undefined {
     .find((path) => existsSync(path));
 }
 
-/** One tab, and the count of the checks that were made in it. */
+/** One tab. */
 export class Tester {
-  passed = 0;
-  failed = 0;
   private origin = "";
   private readonly faults: string[] = [];
 
@@ -59,20 +57,16 @@ export class Tester {
     });
   }
 
-  /** `run` may return a remark for its line. */
+  /** One step of a test. `run` may return a remark for its line. */
   async check(name: string, run: () => Promise<string | void>): Promise<void> {
     try {
       const remark = await run();
       assert.deepEqual(this.faults.splice(0), []);
       assert.equal(await this.page.locator("main b, main img[src=x]").count(), 0, "a text has become markup");
       console.log(`ok     ${remark ? `${name.padEnd(24)} ${remark}` : name}`);
-      this.passed++;
     } catch (error) {
       const shown = (await this.page.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 600);
-      console.log(
-        `FAILED ${name}\n${(error as Error).stack}\n${this.faults.splice(0).join("\n")}\nthe page shows: ${shown}`,
-      );
-      this.failed++;
+      throw new Error([name, ...this.faults.splice(0), `The page shows: ${shown}`].join("\n"), { cause: error });
     }
   }
 

@@ -1,4 +1,4 @@
-// How the parts of the test report.
+// How the parts of the suite report their steps from inside a sandbox.
 import { join } from "node:path";
 import { has, monotonicMs } from "../chaos/cluster/machine";
 
@@ -16,9 +16,15 @@ export async function check(name: string, run: () => Promise<string | void>): Pr
   }
 }
 
-/** Whether the programs are on the PATH; says SKIPPED if not. */
+/** The reason to skip a check, if any of the programs is not on the PATH. */
+export function missing(...programs: string[]): string | undefined {
+  const absent = programs.filter((program) => !has(program));
+  return absent.length > 0 ? `needs ${absent.join(", ")}` : undefined;
+}
+
+/** Whether the programs are on the PATH. It prints SKIPPED if not. */
 export function available(name: string, ...programs: string[]): boolean {
-  const missing = programs.filter((program) => !has(program));
-  if (missing.length > 0) console.log(`SKIPPED ${name}: needs ${missing.join(", ")}`);
-  return missing.length === 0;
+  const reason = missing(...programs);
+  if (reason) console.log(`SKIPPED ${name}: ${reason}`);
+  return reason === undefined;
 }

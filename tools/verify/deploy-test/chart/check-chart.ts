@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { check, describeUnless } from "../../../support/suites";
 import { sh } from "../../chaos/cluster/machine";
-import { available, check, root } from "../check";
+import { missing, root } from "../check";
 import type { Manifest, Objects } from "../kubernetes/objects";
 import { checkConsistency } from "./consistency";
 import { goldenOf } from "./golden";
@@ -26,10 +27,10 @@ const refused: Record<string, RegExp> = {
   "pods.env[0].name=UV_THREADPOOL_SIZE,pods.env[0].value=8": /UV_THREADPOOL_SIZE in quotes/,
 };
 
-export async function checkChart(work: string, { update }: { update: boolean }): Promise<void> {
+export function checkChart(work: string, { update }: { update: boolean }): void {
   const cases = readdirSync(join(__dirname, "cases")).map((file) => basename(file, ".yaml"));
   const renders = new Map<string, Objects>();
-  await check("chart: lint and render", async () => {
+  check("lint and render", async () => {
     for (const name of cases) {
       const values = ["--values", valuesOf(name), "--set", "security.certificates=secrets"];
       await sh("helm", "lint", "--strict", "--kube-version", supported[0], chart, ...values);
@@ -42,7 +43,7 @@ export async function checkChart(work: string, { update }: { update: boolean }):
     );
     return cases.join(", ");
   });
-  await check("chart: golden renders", async () => {
+  check("golden renders", async () => {
     for (const name of cases) {
       const file = join(__dirname, "goldens", `${name}.txt`);
       const golden = goldenOf(renders.get(name)!, name === "default" ? undefined : renders.get("default"));
@@ -53,8 +54,8 @@ export async function checkChart(work: string, { update }: { update: boolean }):
       );
     }
   });
-  await check("chart: selectors, ports, policies and configuration fit", async () => renders.forEach(checkConsistency));
-  await check("chart: wrong values are refused", async () => {
+  check("selectors, ports, policies and configuration fit", async () => renders.forEach(checkConsistency));
+  check("wrong values are refused", async () => {
     for (const [values, message] of Object.entries(refused)) {
       const said = await render("default", "--set", values).then(() => "accepted", String);
       assert.match(said.replace(values, ""), message);
@@ -63,15 +64,16 @@ export async function checkChart(work: string, { update }: { update: boolean }):
     writeFileSync(rounded, "config: { log.retention.ms: 9223372036854775807 }");
     await assert.rejects(render("default", "--values", rounded), /rounds the value of log.retention.ms/);
   });
-  if (!available("chart: strict validation", "kubernetes-validate")) return;
-  await check(`chart: strict validation for Kubernetes ${supported.join(" and ")}`, async () => {
-    const isBuiltIn = ({ apiVersion }: Manifest) => !/^(cert-manager|gateway|monitoring)\./.test(apiVersion);
-    const manifests = [...renders.values()].flatMap((objects) => objects.list().filter(isBuiltIn));
-    const distinct = [...new Set(manifests.map((manifest) => JSON.stringify(manifest)))];
-    const file = join(work, "manifests.yaml");
-    writeFileSync(file, distinct.join("\n---\n"));
-    const versions = supported.flatMap((version) => ["-k", version]);
-    execFileSync("kubernetes-validate", ["--strict", "--quiet", ...versions, file], { stdio: "inherit" });
-    return `${distinct.length} objects`;
+  describeUnless(missing("kubernetes-validate"))("kubernetes-validate", () => {
+    check(`strict validation for Kubernetes ${supported.join(" and ")}`, async () => {
+      const isBuiltIn = ({ apiVersion }: Manifest) => !/^(cert-manager|gateway|monitoring)\./.test(apiVersion);
+      const manifests = [...renders.values()].flatMap((objects) => objects.list().filter(isBuiltIn));
+      const distinct = [...new Set(manifests.map((manifest) => JSON.stringify(manifest)))];
+      const file = join(work, "manifests.yaml");
+      writeFileSync(file, distinct.join("\n---\n"));
+      const versions = supported.flatMap((version) => ["-k", version]);
+      execFileSync("kubernetes-validate", ["--strict", "--quiet", ...versions, file], { stdio: "inherit" });
+      return `${distinct.length} objects`;
+    });
   });
 }

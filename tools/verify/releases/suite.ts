@@ -1,8 +1,7 @@
 // `npm run releases`: checks that what worked with a release still works with this checkout.
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import assert from "node:assert/strict";
 import { Command, Option } from "commander";
+import { check, describeUnless, temporaryFolder } from "../../support/suites";
 import { compareNames, type Comparison, type Explanation, isExplained } from "./comparison";
 import { compareConfigKeys } from "./config-keys";
 import explained from "./explained.json";
@@ -59,33 +58,23 @@ function onceForEachTree<T>(read: (tree: Tree) => T): (tree: Tree) => T {
   return (tree) => results.get(tree) ?? results.set(tree, read(tree)).get(tree)!;
 }
 
-async function main(scratch: string): Promise<number> {
-  const checks = checksOf(checkoutTree(), scratch);
-  const total = { passed: 0, failed: 0, skipped: 0 };
-  for (const release of options.release) {
-    if (!hasCommit(release)) {
-      console.log(`SKIPPED ${release}: this clone has no such commit; run git fetch --unshallow`);
-      total.skipped += options.only.length;
-      continue;
-    }
-    const tree = releaseTree(release, scratch);
-    for (const kind of options.only) {
-      if (kind === "values" && entryOf(tree, "serdes") === undefined) continue;
-      const { checked, breaks } = await checks[kind](tree);
-      const reasons = (explained as Explanation[]).filter((each) => each.release === release && each.kind === kind);
-      const unexplained = breaks.filter((line) => !isExplained(line, reasons));
-      const isOk = unexplained.length === 0 && checked > 0;
-      const counts = `${checked} checked, ${breaks.length - unexplained.length} explained, ${unexplained.length} broken`;
-      console.log(`${isOk ? "ok    " : "FAILED"} ${release} ${kind}: ${counts}`);
-      for (const line of unexplained) console.log(`         ${line}`);
-      total[isOk ? "passed" : "failed"]++;
-    }
-  }
-  console.log(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
-  return total.failed === 0 ? 0 : 1;
-}
+const scratch = temporaryFolder("releases");
+const checks = checksOf(checkoutTree(), scratch);
 
-const scratch = realpathSync(mkdtempSync(join(tmpdir(), "moldau-releases-")));
-void main(scratch)
-  .then((status) => (process.exitCode = status))
-  .finally(() => rmSync(scratch, { recursive: true, force: true }));
+for (const release of options.release) {
+  describeUnless(!hasCommit(release) && "this clone has no such commit; run git fetch --unshallow")(release, () => {
+    let tree: Tree;
+    beforeAll(() => void (tree = releaseTree(release, scratch)));
+    for (const kind of options.only) {
+      check(kind, async () => {
+        if (kind === "values" && entryOf(tree, "serdes") === undefined) return "This release has no serializers.";
+        const { checked, breaks } = await checks[kind](tree);
+        const reasons = (explained as Explanation[]).filter((each) => each.release === release && each.kind === kind);
+        const unexplained = breaks.filter((line) => !isExplained(line, reasons));
+        assert(unexplained.length === 0, `${unexplained.length} of ${checked} are broken:\n${unexplained.join("\n")}`);
+        assert(checked > 0, "Nothing was compared.");
+        return `${release} ${kind}: ${checked} checked, ${breaks.length} explained, 0 broken`;
+      });
+    }
+  });
+}

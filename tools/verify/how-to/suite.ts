@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { argumentsOf, check, describeUnless, isBrief } from "../../support/suites";
 import { missingLine, stepsOf } from "./page";
 import { Skipped } from "./programs";
 import { events, scenes } from "./scenes";
@@ -19,42 +19,28 @@ Runs the commands of the pages in docs/how-to against real processes on loopback
 Example:
   npm run how-to -- add-a-broker --verbose`;
 
-async function main(): Promise<number> {
-  const flag = { type: "boolean" } as const;
-  const { values, positionals } = parseArgs({
-    options: { brief: flag, verbose: flag, help: flag },
-    allowPositionals: true,
-  });
-  if (values.help || process.platform !== "linux") {
-    console.log(values.help ? USAGE : "SKIPPED how-to: it needs Linux");
-    return 0;
-  }
-  const unknown = positionals.find((page) => !(page in scenes));
-  if (unknown) throw new Error(`there is no page ${unknown}; --help lists them`);
-  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
-  const verdicts = [];
-  for (const page of positionals.length > 0 ? positionals : values.brief ? BRIEF : Object.keys(scenes)) {
-    console.log(`\n${page}`);
-    verdicts.push(await tryPage(page, values.verbose));
-  }
-  console.log(`\n${verdicts.join("\n")}`);
-  return verdicts.some((verdict) => verdict.startsWith("FAILED")) ? 1 : 0;
-}
+const { values, positionals } = argumentsOf(USAGE, { verbose: { type: "boolean" } }, Object.keys(scenes));
 
-async function tryPage(page: string, verbose = false): Promise<string> {
+describeUnless(process.platform !== "linux" && "it needs Linux")("how-to", () => {
+  for (const page of positionals.length > 0 ? positionals : isBrief ? BRIEF : Object.keys(scenes)) {
+    check(page, () => tryPage(page));
+  }
+});
+
+async function tryPage(page: string): Promise<string> {
   const site = await Site.create(mkdtempSync(join(tmpdir(), "moldau-how-to-")));
   process.once("exit", () => void site.close());
-  let verdict: string;
+  let outcome: string;
   try {
-    verdict = `passed  ${page}: ${await scenes[page]!(site, () => follow(site, page, verbose))}`;
+    outcome = await scenes[page]!(site, () => follow(site, page, values.verbose === true));
   } catch (error) {
-    if (!(error instanceof Skipped)) return `FAILED  ${page}, logs in ${site.directory}: ${(error as Error).message}`;
-    verdict = `SKIPPED ${page}: ${error.message}`;
+    if (!(error instanceof Skipped)) throw new Error(`The logs are in ${site.directory}.`, { cause: error });
+    outcome = `SKIPPED ${page}: ${error.message}`;
   } finally {
     await site.close();
   }
   rmSync(site.directory, { recursive: true });
-  return verdict;
+  return outcome;
 }
 
 async function follow(site: Site, page: string, verbose: boolean): Promise<void> {
@@ -71,11 +57,3 @@ async function follow(site: Site, page: string, verbose: boolean): Promise<void>
     if (missing) throw new Error(`the page shows "${missing}", and ${step.line} printed:\n${output}`);
   }
 }
-
-main().then(
-  (status) => process.exit(status),
-  (error: Error) => {
-    console.error(`how-to: ${error.message}`);
-    process.exit(1);
-  },
-);

@@ -1,0 +1,159 @@
+// Installs the package into empty projects, as a user would, and uses it there.
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { argumentsOf, check, isBrief } from "../../support/suites";
+import { bundledClient, bundledTestkit, openTelemetry } from "./bundles";
+import {
+  type Check,
+  commands,
+  connect,
+  jest,
+  lateModules,
+  olderTypes,
+  processes,
+  programs,
+  serdes,
+  sql,
+  size,
+  speed,
+  types,
+  vitest,
+} from "./checks";
+import { endAll, type Place, run } from "./command";
+import { nestExample, nestPackages, serviceExamples } from "./examples";
+import { toolchain, withBun, withNpm, withPnpm } from "./installers";
+import { compileStreamsExamples, ordersExample, testDriver, wordCountExample } from "./streams";
+import { testingGuide } from "./testing-guide";
+
+const help = `Packs this repository, installs it into empty projects, and uses it there: the command, the client from programs of both module
+systems, the declarations, and a cluster in a test.
+
+  npm run package-test -- [options]
+
+  --brief        the tarball only, with this Node only
+  --node LIST    versions of Node (default: 20,22,24,26)
+  --git LIST     only these installations from git: npm, pnpm, bun, and clone for npm ci in a clone
+  --keep         keep the projects, and print where they are
+`;
+
+const { values } = argumentsOf(help, {
+  node: { type: "string", default: "20,22,24,26" },
+  git: { type: "string" },
+  keep: { type: "boolean", default: false },
+});
+
+const root = join(__dirname, "../../..");
+const work = mkdtempSync(join(tmpdir(), "moldau-package-"));
+const here: Place = { folder: work, node: process.execPath };
+const ownVersion = process.versions.node.split(".")[0]!;
+/** What a user's tests need. Vitest 3 is the last one for Node 20. */
+const testTools = ["@types/node@20", "jest@30", "kafkajs@2", "typescript@6", "vitest@3"];
+
+/** Installs a package as the only one of a project, then runs the checks there. */
+function inProject(name: string, version: string, install: () => Check, checks: Check[]): void {
+  describe(name, () => {
+    let place: Place | undefined;
+    beforeAll(async () => {
+      const node = await nodeOf(version);
+      if (node === undefined) return;
+      place = { folder: join(work, name.toLowerCase().replace(/\W+/g, "-")), node };
+      mkdirSync(place.folder);
+      writeFileSync(join(place.folder, "package.json"), "{}\n");
+      console.log(`${name}: ${(await install().run(place)) ?? "installed"}`);
+      cpSync(join(__dirname, "project"), place.folder, { recursive: true });
+      cpSync(join(root, "docs/examples"), join(place.folder, "examples"), { recursive: true });
+      for (const kind of ["cts", "mts"]) cpSync(join(place.folder, "typed.ts"), join(place.folder, `typed.${kind}`));
+    });
+    for (const each of checks) check(each.what, async () => (place ? each.run(place) : `SKIPPED Node ${version}`));
+  });
+}
+
+/** The path of this version's `node`, from the packages that hold Node's binaries; undefined if it cannot be had. */
+async function nodeOf(version: string): Promise<string | undefined> {
+  if (version === ownVersion) return process.execPath;
+  const system = process.platform === "win32" ? "win" : process.platform;
+  const name = `node-${system}-${process.arch}`;
+  const folder = join(work, `node-${version}`);
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), "{}\n");
+  try {
+    await run({ ...here, folder }, "npm", ["install", `${name}@${version}`]);
+    const node = join(folder, "node_modules", name, "bin", process.platform === "win32" ? "node.exe" : "node");
+    await run({ ...here, folder }, node, ["--version"]);
+    return node;
+  } catch (error) {
+    console.log(`SKIPPED  Node ${version}: ${(error as Error).message.split("\n")[0]}`);
+    return undefined;
+  }
+}
+
+function fromTarball(): void {
+  beforeAll(async () => {
+    await run({ ...here, folder: root }, "npm", ["pack", "--pack-destination", work]);
+    writeFileSync(join(work, "package.json"), "{}\n");
+    await run(here, "npm", ["install", ...testTools, ...(isBrief ? [] : nestPackages)]);
+  });
+  const install = () =>
+    withNpm(
+      join(
+        work,
+        readdirSync(work).find((name) => name.endsWith(".tgz"))!,
+      ),
+    );
+
+  const all = [
+    size,
+    lateModules,
+    commands,
+    programs,
+    serdes,
+    sql,
+    connect,
+    types,
+    jest,
+    vitest,
+    testingGuide,
+    bundledClient,
+    bundledTestkit,
+  ];
+  const once = [
+    speed,
+    serviceExamples,
+    compileStreamsExamples,
+    wordCountExample({ judgesTime: !isBrief }),
+    ordersExample,
+  ];
+  if (!isBrief) once.push(testDriver, nestExample, processes, olderTypes);
+  for (const version of isBrief ? [ownVersion] : values.node.split(",")) {
+    inProject(`Node ${version}`, version, install, version === ownVersion ? [...all, ...once, openTelemetry] : all);
+  }
+}
+
+function fromGit(): void {
+  const clone = join(work, "clone");
+  beforeAll(() => run(here, "git", ["clone", "--quiet", root, clone]));
+  const url = `git+${pathToFileURL(clone).href}`;
+  const uses = [commands, programs];
+  const installations: Record<string, () => void> = {
+    npm: () => inProject("with npm", ownVersion, () => withNpm(url), [size, ...uses]),
+    pnpm: () => inProject("with pnpm", ownVersion, () => withPnpm(url), uses),
+    bun: () => inProject("with Bun", ownVersion, () => withBun(url), uses),
+    clone: () => describe("as a clone", () => check(toolchain.what, () => toolchain.run({ ...here, folder: clone }))),
+  };
+  for (const name of values.git?.split(",") ?? Object.keys(installations)) {
+    if (!Object.hasOwn(installations, name))
+      throw new Error(`--git ${name}: choose from ${Object.keys(installations).join(", ")}`);
+    installations[name]!();
+  }
+}
+
+if (values.git === undefined) describe("the tarball", fromTarball);
+if (values.git !== undefined || !isBrief) describe("the git URL", fromGit);
+
+process.once("exit", () => {
+  endAll();
+  if (values.keep) console.log(`The projects are in ${work}`);
+  else rmSync(work, { recursive: true, force: true });
+});
