@@ -6,6 +6,7 @@ import {
   compileAssignment,
   type Name,
   NO_SPAN,
+  pullContext,
   quoteName,
   resolverOf,
   type Source,
@@ -74,7 +75,7 @@ export async function recordOfValues(statement: StatementOf<"insertValues">, ses
       values[names.length]?.at ?? target.at,
     );
   }
-  const { functions, environment } = contextOf(session);
+  const { functions, environment } = pullContext(contextOf(session));
   const onError = (error: ValueError) => {
     throw error;
   };

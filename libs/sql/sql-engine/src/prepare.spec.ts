@@ -9,9 +9,9 @@ describe("an invalid statement", () => {
   it.each([
     ["CREATE STREAM s AS SELECT id, §itme FROM orders", "Did you mean ITEM?"],
     ["CREATE STREAM s AS SELECT id, §UCASEE(item) FROM orders", "Did you mean UCASE?"],
-    ["CREATE STREAM s AS SELECT id, §UPPER(item) FROM orders", "Did you mean UCASE?"],
+    ["CREATE STREAM s AS SELECT id, §NVL(item) FROM orders", "Did you mean IFNULL?"],
     ['CREATE STREAM s AS SELECT * FROM orders WHERE item = §"coffee"', "a string needs single quotes"],
-    [`CREATE STREAM s (a §FLOAT) WITH (${JSON_TOPIC})`, "Did you mean DOUBLE?"],
+    [`CREATE STREAM s (a §FLOAT64) WITH (${JSON_TOPIC})`, "Did you mean DOUBLE?"],
     [`CREATE TABLE t (a INT) WITH (${JSON_TOPIC}, §key='a')`, "Declare the column with KEY or PRIMARY KEY"],
     ["CREATE STREAM s AS SELECT * FROM §ordrs", "Did you mean ORDERS?"],
     ["CREATE STREAM s WITH (§partitons=1) AS SELECT * FROM orders", "Did you mean PARTITIONS?"],

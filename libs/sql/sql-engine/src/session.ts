@@ -3,6 +3,7 @@ import type { DataType } from "@moldau/rows";
 import type { Catalog, Environment, FunctionRegistry, LogEntry, PlanContext, Properties } from "@moldau/sql";
 import type { Ports, RegistryPort } from "./ports";
 import { rowSerde } from "./row-serde";
+import { tolerantSerde } from "./tolerant-serde";
 
 /** What a statement is interpreted against. */
 export interface Session {
@@ -12,6 +13,8 @@ export interface Session {
   readonly properties?: Properties | undefined;
   /** The processing log. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
+  /** Receives the warnings about a statement while it is planned, possibly several times each. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 const environment: Environment = {
@@ -37,7 +40,7 @@ function warnOnce(log: (entry: LogEntry) => void, topic: string): (message: stri
 }
 
 export function planContext(
-  { functions, log, properties = {} }: Pick<Session, "functions" | "log" | "properties">,
+  { functions, log, warn, properties = {} }: Pick<Session, "functions" | "log" | "warn" | "properties">,
   types: ReadonlyMap<string, DataType>,
   registry: RegistryPort | undefined,
 ): PlanContext {
@@ -45,8 +48,16 @@ export function planContext(
     functions,
     log,
     types,
-    environment: { ...environment, properties: new Map(Object.entries(properties)) },
-    serdeOf: (source, role, columns) => rowSerde(source, role, columns, registry, log && warnOnce(log, source.topic)),
+    environment: {
+      ...environment,
+      properties: new Map(Object.entries(properties)),
+      warn,
+      report: (message, kind) => log?.({ stage: "processing", message, kind, isKept: kind === undefined }),
+    },
+    serdeOf(source, role, columns, used) {
+      const onMisfit = log && warnOnce(log, source.topic);
+      return tolerantSerde({ source, role, columns, used }, (read) => rowSerde(source, role, read, registry, onMisfit));
+    },
   };
 }
 

@@ -13,7 +13,8 @@ import {
 } from "@moldau/sql";
 import { type InputRecord, isPromise } from "@moldau/topology";
 import type { RegistryPort } from "./ports";
-import { canSkipColumns, rowSerde } from "./row-serde";
+import { canSkipColumns, type Role, rowSerde } from "./row-serde";
+import { tolerantSerde } from "./tolerant-serde";
 
 export interface SourceRecord {
   /** In the order of `rowFieldsOf`. */
@@ -30,14 +31,16 @@ export interface SourceCodec {
   read(record: InputRecord): SourceRecord | Promise<SourceRecord>;
 }
 
-/** Value columns that are not in `used` may be NULL, and a value that does not fit them is then no error. */
+/** Columns that are not in `used` may be NULL, and a value that does not fit them is then no error. */
 export function sourceCodec(source: Source, registry?: RegistryPort, used?: ReadonlySet<string>): SourceCodec {
   const { topic } = source;
   const columns = decodedColumns(source, used);
   let misfit: string | undefined;
   const warn = (message: string) => void (misfit ??= message);
-  const keys = withWindow(rowSerde(source, "key", columnsOf(source, "key"), registry, warn), source.window);
-  const values = rowSerde(source, "value", columns, registry, warn);
+  const serdeOf = (role: Role, fields: readonly Field[]) =>
+    tolerantSerde({ source, role, columns: fields, used }, (read) => rowSerde(source, role, read, registry, warn));
+  const keys = withWindow(serdeOf("key", columnsOf(source, "key")), source.window);
+  const values = serdeOf("value", columns);
   const rowOf = recordReader(rowFieldsOf(source).map(({ name }) => fieldReader(source, columns, name)));
   const timestampOf = source.timestamp && timestampReader(source, columns, source.timestamp);
   const combine = (key: Key, value: Row | null, record: InputRecord): SourceRecord => ({

@@ -12,7 +12,10 @@ export interface Limits {
 }
 
 export interface QuerySettings {
-  readonly startsAtEarliest: boolean;
+  /** Undefined unless it is set: streams are then read from their end, and tables from their beginning. */
+  readonly start: "earliest" | "latest" | undefined;
+  /** For the results of a push query. */
+  readonly cacheBytesMax: number | undefined;
   readonly allowsTableScan: boolean;
   readonly allowsRangeScan: boolean;
   readonly allowsStreams: boolean;
@@ -49,8 +52,10 @@ export function limitsOf(properties: Properties): Limits {
 /** The properties are those of the server and the request together, after `QueryHost.acceptProperties`. */
 export function querySettingsOf(properties: Properties = {}): QuerySettings {
   const isEnabled = (feature: string) => properties[`ksql.query.pull.${feature}.enabled`] !== "false";
+  const cacheBytes = properties["cache.max.bytes.buffering"];
   return {
-    startsAtEarliest: properties["auto.offset.reset"] === "earliest",
+    start: properties["auto.offset.reset"] as QuerySettings["start"],
+    cacheBytesMax: cacheBytes === undefined ? undefined : Number(cacheBytes),
     allowsTableScan: isEnabled("table.scan"),
     allowsRangeScan: isEnabled("range.scan"),
     allowsStreams: isEnabled("stream"),

@@ -6,6 +6,7 @@ import { BodyBudget, type Caller, type Exchange, HttpError, Reply, type Route } 
 import {
   abbreviate,
   parseStatement,
+  pullContext,
   rowFieldsOf,
   sourceNamesOf,
   sourceOf,
@@ -153,7 +154,13 @@ export class TransientQueries {
     const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));
     const query = prepare(
       statement,
-      { caller, authorization, session: { ...session, log: errors.log }, settings, sources },
+      {
+        caller,
+        authorization,
+        session: { ...session, log: errors.log, warn: (message) => errors.note(message) },
+        settings,
+        sources,
+      },
       services,
     );
     const formatOf = (id: string) => {
@@ -169,12 +176,13 @@ export class TransientQueries {
     const caller = await host.authenticate(request);
     const { sql, partition } = await this.bodies.withBody(request, parseTableRowsRequest);
     const statement = parseStatement(sql);
-    if (statement.kind !== "query") throw new HttpError(400, "The statement must be a query.");
+    if (statement.kind !== "query" || !statement.from)
+      throw new HttpError(400, "The statement must be a query on a table.");
     const session = await this.session(caller, {});
     const source = session.catalog.sources.get(statement.from.name.text);
     if (source === undefined) throw new HttpError(503, "this server does not know the table yet");
     await host.authorize(caller, "READ", [source.topic]);
-    const scan = scanOf(statement, source, contextOf(this.withLog(session, [source.topic])));
+    const scan = scanOf(statement, source, pullContext(contextOf(this.withLog(session, [source.topic]))));
     const columns = rowFieldsOf(source);
     const execute = (run: QueryRun) => readLocalPartition(scan, partition, host, run);
     const query = { kind: "pull", idPrefix: "FORWARDED", columns, hasFinalMessage: false, execute } as const;
@@ -215,6 +223,7 @@ export class TransientQueries {
       const warn = (): void => result.warn(run.errors.takeWarning());
       // A push query may never end.
       if (query.kind === "push") run.errors.onFirst = warn;
+      warn();
       if (limit > 0) await query.execute(run);
       control.signal.throwIfAborted();
       warn();

@@ -1,15 +1,20 @@
-// SELECT without EMIT: source rows → WHERE → projection or groups → ORDER BY → LIMIT.
+// SELECT without EMIT: source rows → WHERE → projection or groups → DISTINCT → ORDER BY → OFFSET and LIMIT.
 import type { Row } from "@moldau/rows";
 import {
   type Access,
   descendantsOf,
   isSimpleSelect,
-  planAccess,
   planGrouping,
+  pullContext,
   type Query,
+  type QueryContext,
   RowSorter,
+  SeenValues,
   type Source,
   SqlError,
+  USE_DUCKDB,
+  usedColumnsOf,
+  withStandardOperators,
 } from "@moldau/sql";
 import { contextOf } from "@moldau/sql-engine";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
@@ -17,39 +22,40 @@ import { decoding } from "../reads/decode";
 import type { QueryRun } from "../running/query-run";
 import { selectionOf, withWindowKeys } from "../selection";
 import type { QuerySettings } from "../settings";
+import { ONE_ROW, overOneRow } from "./one-row";
 import { type Producer, type RowScan, type RowVisitor, scanOf } from "./row-scan";
 import { readStores } from "./store-rows";
-import { windowedAggregate } from "./windowed-aggregate";
 
-export function preparePull(query: Query, request: QueryRequest, services: Services): PreparedQuery {
-  const source = request.sources[0]!;
-  checkClauses(query, source, request.settings);
-  const producer = (query.window ? windowedAggregate : selection)(query, request, services);
+export function preparePull(written: Query, request: QueryRequest, services: Services): PreparedQuery {
+  const standard = withStandardOperators(written);
+  const [query, source] = written.from ? [standard, request.sources[0]!] : overOneRow(standard);
+  if (written.from) checkClauses(query, source, request.settings);
+  const context = pullContext(contextOf(request.session));
+  const scan = scanOf(query, source, context);
   const isTable = source.kind === "TABLE";
+  if (isTable) checkScan(scan.access, query, source, request.settings);
+  const used = usedColumnsOf(query, source, context);
+  const producer = producerOf(query, source, context, (run, visit) =>
+    written.from
+      ? readRows({ ...scan, used }, request, services, run, visit)
+      : run.forEach([ONE_ROW].filter(scan.matches), visit),
+  );
   return {
     kind: "pull",
     idPrefix: "QUERY",
     columns: withWindowKeys(producer.columns).map(({ name, type, isKey }) => ({ name, type, isKey: isKey && isTable })),
     hasFinalMessage: !isTable,
-    execute: (run) =>
-      producer.sortKeys.length === 0 ? producer.produce(run, (row) => run.emit(row)) : sorted(producer, query, run),
+    execute: (run) => execute(query.distinct ? distinct(producer) : producer, query, run),
   };
 }
 
-function selection(query: Query, request: QueryRequest, services: Services): Producer {
-  const source = request.sources[0]!;
-  const context = contextOf(request.session);
-  const read = (scan: RowScan) => {
-    if (source.kind === "TABLE") checkScan(scan.access, query, source, request.settings);
-    return (run: QueryRun, visit: RowVisitor) => readRows(scan, request, services, run, visit);
-  };
+/** `rows` produces the source rows that match WHERE. */
+function producerOf(query: Query, source: Source, context: QueryContext, rows: Producer["produce"]): Producer {
   if (isSimpleSelect(query, context.functions)) {
-    const { columns, sortKeys, matches, project } = selectionOf(query, source, context);
-    const rows = read({ query, source, matches, access: planAccess(query, source, context) });
+    const { columns, sortKeys, project } = selectionOf(query, source, context);
     return { columns, sortKeys, produce: (run, visit) => rows(run, (row) => visitAll(project(row), run, visit)) };
   }
   const grouping = planGrouping(query, source, context);
-  const rows = read(scanOf(query, source, context));
   return {
     ...grouping,
     async produce(run, visit) {
@@ -60,12 +66,22 @@ function selection(query: Query, request: QueryRequest, services: Services): Pro
   };
 }
 
+function distinct(producer: Producer): Producer {
+  return {
+    ...producer,
+    produce(run, visit) {
+      const seen = new SeenValues(run.memory);
+      return producer.produce(run, (row) => (seen.add(row) ? visit(row) : undefined));
+    },
+  };
+}
+
 function visitAll(rows: readonly Row[], run: QueryRun, visit: RowVisitor): ReturnType<RowVisitor> {
   return rows.length === 1 ? visit(rows[0]!) : run.forEach(rows, visit);
 }
 
 async function readRows(scan: RowScan, request: QueryRequest, services: Services, run: QueryRun, visit: RowVisitor) {
-  const { source, access, matches } = scan;
+  const { source, access, matches, used } = scan;
   const { host, reader, tables } = services;
   if (source.kind === "TABLE") {
     const isMaterialized = host.runningQueryOf(source.name) !== undefined;
@@ -74,30 +90,30 @@ async function readRows(scan: RowScan, request: QueryRequest, services: Services
   const spans = await reader.spansOf(source.topic, { start: "earliest", ...access });
   const each = decoding(
     source,
-    { host, errors: run.errors, properties: request.session.properties },
+    { host, errors: run.errors, used, properties: request.session.properties },
     ({ row, isTombstone }) => (!isTombstone && matches(row) ? visit(row) : undefined),
   );
   await reader.scan(spans, run, each);
 }
 
-async function sorted(producer: Producer, { limit = Infinity }: Query, run: QueryRun): Promise<void> {
-  const sorter = new RowSorter(producer.sortKeys, limit, run.memory);
+async function execute(producer: Producer, { limit = Infinity, offset = 0 }: Query, run: QueryRun): Promise<void> {
+  let skipped = 0;
+  const emit = (row: Row) => (skipped++ < offset ? undefined : run.emit(row));
+  if (producer.sortKeys.length === 0) return producer.produce(run, emit);
+  const sorter = new RowSorter(producer.sortKeys, offset + limit, run.memory);
   await producer.produce(run, (row) => {
     sorter.add(row);
     return sorter.hasExcess ? run.complete(sorter.sort()) : undefined;
   });
-  await run.forEach(await run.complete(sorter.sort()), (row) => run.emit(row.slice(0, producer.columns.length)));
+  await run.forEach(await run.complete(sorter.sort()), (row) => emit(row.slice(0, producer.columns.length)));
 }
 
 function checkClauses(query: Query, source: Source, settings: QuerySettings): void {
-  const [unsupported] = [
-    ...query.joins.map(({ at }) => ({ clause: "JOIN", at })),
-    ...query.partitionBy.map(({ at }) => ({ clause: "PARTITION BY", at })),
-    ...(query.window && source.kind === "TABLE" ? [{ clause: "WINDOW on a table", at: query.window.at }] : []),
-  ];
-  if (unsupported) {
-    const message = `Pull queries do not support ${unsupported.clause}. Add EMIT CHANGES for a push query.`;
-    throw new SqlError(message, unsupported.at);
+  const [join, partitionKey] = [query.joins[0], query.partitionBy[0]];
+  if (join)
+    throw new SqlError(`Pull queries do not support JOIN. ${USE_DUCKDB} For a push query, add EMIT CHANGES.`, join.at);
+  if (partitionKey) {
+    throw new SqlError("Pull queries do not support PARTITION BY. Add EMIT CHANGES for a push query.", partitionKey.at);
   }
   if (query.limit !== undefined && !settings.allowsLimit)
     throw disabled("LIMIT in a pull query", "limit.clause", query);

@@ -18,6 +18,8 @@ export interface RowScan {
   readonly query: Query;
   readonly source: Source;
   readonly access: Access;
+  /** The columns that the query reads. By default, it reads all. */
+  readonly used?: ReadonlySet<string>;
   matches(row: Row): boolean;
 }
 
@@ -26,10 +28,17 @@ export interface Producer extends SelectShape {
   produce(run: QueryRun, visit: RowVisitor): Promise<void>;
 }
 
-/** `SELECT * FROM … WHERE …`, without the query's other clauses. */
+/** `SELECT ROWTIME FROM … WHERE …`, without the query's other clauses. */
 export function filterOf({ from, where, at }: Query): Query {
   const none = { joins: [], groupBy: [], partitionBy: [], orderBy: [] };
-  return { kind: "query", select: [{ kind: "all", at }], from, where, at, ...none };
+  return {
+    kind: "query",
+    select: [{ kind: "expression", expression: { kind: "column", name: "ROWTIME", at }, at }],
+    from,
+    where,
+    at,
+    ...none,
+  };
 }
 
 export function scanOf(query: Query, source: Source, context: QueryContext): RowScan {

@@ -1,13 +1,14 @@
 // Pull queries on a table that no query materializes. The first one copies the table's topic into memory, and each
 // later one reads only what has been added. A table that is too large for that is read in full by every query.
 import type { Row, Value } from "@moldau/rows";
-import { bytesOfValue, compareValues, identityOf, type Source, sortInSteps } from "@moldau/sql";
+import { bytesOfValue, columnsOf, compareValues, copyValue, identityOf, type Source, sortInSteps } from "@moldau/sql";
 import type { SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { PartitionSpan } from "../reads/cursor";
 import { decoding } from "../reads/decode";
 import type { TopicReader } from "../reads/topic-reader";
 import type { QueryRun } from "../running/query-run";
+import { RecordErrors } from "../running/record-errors";
 import type { RowScan, RowVisitor } from "./row-scan";
 
 const IDLE_MS = 5 * 60_000;
@@ -33,12 +34,16 @@ class TableRows {
   apply({ key, row, isTombstone }: SourceRecord): number {
     if (key === null) return 0;
     const identity = identityOf(key);
-    const entry = this.entries.get(identity) ?? { key, rows: [] };
+    const entry = this.entries.get(identity) ?? { key: copyValue(key), rows: [] };
     const isSame = (other: Row) => !this.source.window || (other.at(-2) === row.at(-2) && other.at(-1) === row.at(-1));
     const index = entry.rows.findLastIndex(isSame);
-    const sizeOf = (each: Row | undefined) => (each ? ENTRY_BYTES + bytesOfValue([identity, each]) : 0);
+    const sizeOf = (each: Row | undefined) => (each ? ENTRY_BYTES + bytesOfValue([identity, key, each]) : 0);
     const change = (isTombstone ? 0 : sizeOf(row)) - sizeOf(entry.rows[index]);
-    entry.rows = entry.rows.toSpliced(index < 0 ? entry.rows.length : index, 1, ...(isTombstone ? [] : [row]));
+    entry.rows = entry.rows.toSpliced(
+      index < 0 ? entry.rows.length : index,
+      1,
+      ...(isTombstone ? [] : [copyValue(row)]),
+    );
     if (entry.rows.length === 0) this.entries.delete(identity);
     else if (!this.entries.has(identity)) {
       this.entries.set(identity, entry);
@@ -85,12 +90,14 @@ interface Copy {
   /** By partition: the next offset to apply. */
   readonly offsets: Map<number, number>;
   usedMs: number;
+  /** Every query that reads the copy reports them. */
+  readonly errors: RecordErrors;
 }
 
 class TooLarge extends Error {}
 
 export class TableCache {
-  /** By the table's name; the least recently used comes first. */
+  /** By the table's name and the columns of the copy; the least recently used comes first. */
   private readonly copies = new Map<string, Copy>();
   private readonly timer = setInterval(() => this.expire(), IDLE_MS).unref();
 
@@ -108,10 +115,15 @@ export class TableCache {
 
   /** The result includes every record that was committed before the call. */
   async read(scan: RowScan, run: QueryRun, visit: RowVisitor): Promise<void> {
-    const { source } = scan;
+    const { source, used } = scan;
     const spans = await this.reader.spansOf(source.topic, { start: "earliest" });
-    const rows = (await this.update(source, spans, run)) ?? (await this.matchingRows(scan, spans, run));
-    await rows.read(scan, run, visit);
+    let copy = await this.update(source, undefined, spans, run);
+    // A record that has failed may be valid in the columns that this query reads.
+    const readsAll = columnsOf(source, "value").every(({ name }) => used?.has(name) ?? true);
+    if (copy?.errors.hasSkipped && !readsAll) copy = await this.update(source, used, spans, run);
+    const rows = copy?.rows;
+    if (rows) run.errors.include(copy!.errors);
+    await (rows ?? (await this.matchingRows(scan, spans, run))).read(scan, run, visit);
   }
 
   close(): void {
@@ -120,13 +132,18 @@ export class TableCache {
   }
 
   /** Queries update a copy side by side. Each record is applied by the first one that reaches it. */
-  private async update(source: Source, spans: readonly PartitionSpan[], run: QueryRun): Promise<TableRows | undefined> {
-    const copy = this.copyOf(source, spans[0]!.topicId);
+  private async update(
+    source: Source,
+    used: RowScan["used"],
+    spans: readonly PartitionSpan[],
+    run: QueryRun,
+  ): Promise<Copy | undefined> {
+    const copy = this.copyOf(source, used, spans[0]!.topicId);
     const { rows, offsets } = copy;
     if (rows === undefined) return undefined;
     const missing = spans.map((span) => ({ ...span, from: Math.max(span.from, offsets.get(span.partition) ?? 0) }));
-    if (missing.every(({ from, to }) => from >= to)) return rows;
-    const apply = decoding(source, { host: this.host, errors: run.errors }, (decoded, { partition, offset }) => {
+    if (missing.every(({ from, to }) => from >= to)) return copy;
+    const apply = decoding(source, { host: this.host, errors: copy.errors, used }, (decoded, { partition, offset }) => {
       if (offset < (offsets.get(partition) ?? 0)) return;
       offsets.set(partition, offset + 1);
       if (rows.apply(decoded) > 0) this.makeRoom(copy);
@@ -138,28 +155,31 @@ export class TableCache {
       throw error;
     }
     for (const { partition, to } of missing) offsets.set(partition, Math.max(to, offsets.get(partition) ?? 0));
-    return rows;
+    return copy;
   }
 
   /** Keeps only the rows that match WHERE, in the query's own memory. */
-  private async matchingRows({ source, matches }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
+  private async matchingRows({ source, matches, used }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
     const rows = new TableRows(source);
-    const apply = decoding(source, { host: this.host, errors: run.errors }, ({ key, row, isTombstone }) =>
+    const apply = decoding(source, { host: this.host, errors: run.errors, used }, ({ key, row, isTombstone }) =>
       run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) })),
     );
     await this.reader.scan(spans, run, apply);
     return rows;
   }
 
-  private copyOf(source: Source, topicId: string): Copy {
+  private copyOf(source: Source, used: RowScan["used"], topicId: string): Copy {
+    const name = JSON.stringify([source.name, used && [...used].sort()]);
     const origin = `${topicId} ${JSON.stringify(source)}`;
-    const known = this.copies.get(source.name);
+    const known = this.copies.get(name);
     const copy =
-      known?.origin === origin ? known : { origin, rows: new TableRows(source), offsets: new Map(), usedMs: 0 };
+      known?.origin === origin
+        ? known
+        : { origin, rows: new TableRows(source), offsets: new Map(), usedMs: 0, errors: new RecordErrors() };
     // A table that was too large is tried again when its entry has expired.
     if (copy.rows) copy.usedMs = performance.now();
-    this.copies.delete(source.name);
-    this.copies.set(source.name, copy);
+    this.copies.delete(name);
+    this.copies.set(name, copy);
     return copy;
   }
 

@@ -12,6 +12,8 @@ import {
 } from "@moldau/topology";
 import type { QueryRun } from "../running/query-run";
 
+type Handlers = Pick<TaskOptions, "onFailure" | "onLate">;
+
 /** An estimate of the objects around a key and a value. */
 const ENTRY_BYTES = 192;
 
@@ -30,16 +32,16 @@ export class MemoryTask {
   /** A task reports errors of its stores as its own, so the limit is applied between records. */
   private readonly uncharged = { bytes: 0 };
 
-  static async start(topology: Topology, memory: Memory, onFailure: TaskOptions["onFailure"]): Promise<MemoryTask> {
+  static async start(topology: Topology, memory: Memory, handlers: Handlers): Promise<MemoryTask> {
     const plan = topology.plan("transient", { singleTask: true });
     await Promise.all(plan.prepareSerdes());
-    return new MemoryTask(plan.subtopologies[0]!, memory, onFailure);
+    return new MemoryTask(plan.subtopologies[0]!, memory, handlers);
   }
 
   private constructor(
     plan: ReturnType<Topology["plan"]>["subtopologies"][number],
     private readonly memory: Memory,
-    onFailure: TaskOptions["onFailure"],
+    handlers: Handlers,
   ) {
     this.inputs = new Set(plan.sourceTopics);
     this.task = plan.createTask(
@@ -50,7 +52,7 @@ export class MemoryTask {
         partitionCount: () => 1,
         wake: () => this.wake?.(),
       },
-      { cacheBytesMax: 0, idleMsMax: -1, onFailure },
+      { cacheBytesMax: 0, idleMsMax: -1, ...handlers },
     );
   }
 
@@ -106,7 +108,8 @@ class MeasuredStore extends MemoryStore {
 
   override put(key: StoreKey, value: Uint8Array): void {
     this.total.bytes += bytesOf(key, value) - bytesOf(key, this.get(key));
-    super.put(key, value);
+    // A view would keep its whole fetch, or its whole pool of buffers, alive.
+    super.put(key, value.length < value.buffer.byteLength ? Buffer.from(new Uint8Array(value).buffer) : value);
   }
 
   override delete(key: StoreKey): void {

@@ -1,15 +1,14 @@
 // SELECT … EMIT CHANGES and EMIT FINAL.
-import type { Value } from "@moldau/rows";
 import {
-  bytesOfValue,
   columnsOf,
-  identityOf,
   isSimpleSelect,
   planAccess,
   type Query,
+  SeenValues,
   type SelectShape,
   type Source,
   SqlError,
+  usedColumnsOf,
 } from "@moldau/sql";
 import { contextOf, failureHandler, planSelect } from "@moldau/sql-engine";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
@@ -18,6 +17,7 @@ import type { RecordVisitor } from "../reads/topic-reader";
 import type { QueryRun } from "../running/query-run";
 import { selectionOf, withWindowKeys } from "../selection";
 import { MemoryTask } from "./memory-task";
+import { PushResults } from "./push-results";
 
 export function preparePush(query: Query, request: QueryRequest, services: Services): PreparedQuery {
   const [sortKey] = query.orderBy;
@@ -28,7 +28,7 @@ export function preparePush(query: Query, request: QueryRequest, services: Servi
   return {
     kind: "push",
     // Clients of ksqlDB recognize the queries that share the end of a topic by this prefix.
-    idPrefix: isSimple && !request.settings.startsAtEarliest ? "SCALABLE_PUSH_QUERY" : "TRANSIENT",
+    idPrefix: isSimple && request.settings.start !== "earliest" ? "SCALABLE_PUSH_QUERY" : "TRANSIENT",
     columns: columns.map(({ name, type }) => ({ name, type })),
     keyColumns: keyColumns.length === keyCount ? keyColumns : undefined,
     hasFinalMessage: true,
@@ -45,66 +45,84 @@ function keyCountOf(source: Source): number | undefined {
   return source.kind === "TABLE" ? columnsOf(source, "key").length + (source.window ? 2 : 0) : undefined;
 }
 
+/** As in ksqlDB, a query on tables alone starts with their rows, unless `auto.offset.reset` is set. */
+function startOf({ sources, settings }: QueryRequest): "earliest" | "latest" {
+  return settings.start ?? (sources.every(({ kind }) => kind === "TABLE") ? "earliest" : "latest");
+}
+
+function resultsOf({ distinct = false }: Query, request: QueryRequest, run: QueryRun): PushResults {
+  const { start, cacheBytesMax } = request.settings;
+  const startsWithRows = start === undefined && startOf(request) === "earliest";
+  return new PushResults(run, { isDistinct: distinct, cacheBytesMax, startsWithRows });
+}
+
 /** A filter and a projection need no topology. */
-function selection(
-  query: Query,
-  { session, sources, settings }: QueryRequest,
-  { reader, host, recent }: Services,
-): Plan {
-  const source = sources[0]!;
+function selection(query: Query, request: QueryRequest, { reader, host, recent }: Services): Plan {
+  const { session } = request;
+  const source = request.sources[0]!;
   const context = contextOf(session);
   const { columns, matches, project, keyOnly } = selectionOf(query, source, context);
-  const start = settings.startsAtEarliest ? "earliest" : "latest";
+  const used = usedColumnsOf(query, source, context);
   const time = source.kind === "STREAM" ? planAccess(query, source, context).time : undefined;
   const execute = async (run: QueryRun): Promise<void> => {
-    const visible = source.kind === "TABLE" && query.where ? new VisibleKeys(run) : undefined;
+    const results = resultsOf(query, request, run);
+    // The keys of a filtered table that the client has received, and for which it needs a tombstone later.
+    const visible = query.where && new SeenValues(run.memory);
     const visit = decoding(
       source,
-      { host, errors: run.errors, recent, properties: session.properties },
+      { host, errors: run.errors, recent, used, properties: session.properties },
       ({ row, key, isTombstone }) => {
-        if (source.kind === "STREAM" ? isTombstone : key === null) return;
         const isMatch = !isTombstone && matches(row);
-        const wasVisible = visible?.update([key, source.window ? row.slice(-2) : null], isMatch) ?? true;
-        if (isMatch) for (const result of project(row)) run.emit(result);
-        else if (source.kind === "TABLE" && wasVisible) run.emit(keyOnly(row), true);
+        if (source.kind === "STREAM") {
+          if (isMatch) for (const result of project(row)) results.append(result);
+          return results.settle();
+        }
+        const rowKey = [key, source.window ? row.slice(-2) : null];
+        if (isMatch) {
+          visible?.add(rowKey);
+          for (const result of project(row)) results.update(rowKey, result, false);
+        } else if (visible?.delete(rowKey) ?? true) results.update(rowKey, keyOnly(row), true);
+        return results.settle();
       },
     );
-    await reader.follow(await reader.spansOf(source.topic, { start, time }), run, visit);
+    await reader.follow(
+      await reader.spansOf(source.topic, { start: startOf(request), time }),
+      run,
+      visit,
+      results.onCaughtUp,
+    );
   };
   return { columns, keyCount: keyCountOf(source), execute };
 }
 
-/** The keys of a filtered table that the client has received, and for which it needs a tombstone later. */
-class VisibleKeys {
-  private readonly keys = new Set<Value>();
-
-  constructor(private readonly run: QueryRun) {}
-
-  /** Returns whether the key was visible before. */
-  update(key: Value, isVisible: boolean): boolean {
-    const identity = identityOf(key);
-    const wasVisible = this.keys.has(identity);
-    if (isVisible) this.keys.add(identity);
-    else this.keys.delete(identity);
-    this.run.memory.charge((Number(isVisible) - Number(wasVisible)) * bytesOfValue([identity]));
-    return wasVisible;
-  }
-}
-
-function stateful(query: Query, { session, sources, settings }: QueryRequest, { reader, host }: Services): Plan {
+function stateful(query: Query, request: QueryRequest, { reader, host }: Services): Plan {
+  const { session, sources } = request;
   const plan = planSelect(query, [...sources], { ...session, ports: { ...session.ports, registry: host.registry } });
   const execute = async (run: QueryRun): Promise<void> => {
-    const start = settings.startsAtEarliest ? "earliest" : "latest";
+    const start = startOf(request);
     const spansOf = async (topics: readonly string[], from: typeof start) =>
       (await Promise.all([...new Set(topics)].map((topic) => reader.spansOf(topic, { start: from })))).flat();
     const topics = sources.map(({ topic }) => topic);
     const spans = await spansOf(topics, start);
+    const results = resultsOf(query, request, run);
     let isLoading = true;
-    const topology = plan.topology(({ row, isTombstone }) => (isLoading ? undefined : run.emit(row, isTombstone)));
-    const onFailure = failureHandler((entry) => session.log?.(entry), session.properties);
-    const task = await MemoryTask.start(topology, run.memory, onFailure);
+    const topology = plan.topology(({ row, isTombstone, key, window }) => {
+      if (isLoading) return;
+      if (plan.resultKind === "STREAM") results.append(row);
+      else results.update([key, window ? [window.startMs, window.endMs] : null], row, isTombstone);
+    });
+    const task = await MemoryTask.start(topology, run.memory, {
+      onFailure: failureHandler((entry) => session.log?.(entry), session.properties),
+      onLate: ({ timestampMs, streamTimeMs }) => {
+        const message =
+          `A record was dropped, because it is ${streamTimeMs - timestampMs} ms behind the newest one, and its window has closed. ` +
+          "Set a longer GRACE PERIOD.";
+        session.log?.({ stage: "processing", kind: "late", message });
+      },
+    });
     try {
-      const visit: RecordVisitor = (record) => task.process(record, run);
+      const visit: RecordVisitor = (record) =>
+        task.process(record, run)?.then(() => results.settle()) ?? results.settle();
       if (start === "latest") {
         // Joins and aggregates need the whole of a table, although the client receives only the changes from here on.
         const tables = sources.filter(({ kind }) => kind === "TABLE").map(({ topic }) => topic);
@@ -115,7 +133,7 @@ function stateful(query: Query, { session, sources, settings }: QueryRequest, { 
         await reader.scan(contents, run, visit);
       }
       isLoading = false;
-      await reader.follow(spans, run, visit);
+      await reader.follow(spans, run, visit, results.onCaughtUp);
     } finally {
       task.close();
     }

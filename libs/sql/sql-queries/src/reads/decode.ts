@@ -11,18 +11,20 @@ const NO_KEY = "a row of a table needs a key";
 
 interface DecodingOptions extends Pick<Session, "properties"> {
   readonly host: Pick<QueryHost, "registry" | "onRecordError">;
-  readonly errors: RecordErrors;
+  readonly errors: Pick<RecordErrors, "count" | "note">;
   readonly recent?: RecentRows;
+  /** The columns that the query reads. The others may be NULL, and cannot make a record fail. */
+  readonly used?: ReadonlySet<string> | undefined;
 }
 
 /** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the properties forbid that. */
 export function decoding(
   source: Source,
-  { host, errors, recent, properties = {} }: DecodingOptions,
+  { host, errors, recent, used, properties = {} }: DecodingOptions,
   visit: (decoded: SourceRecord, record: IncomingRecord) => ReturnType<RecordVisitor>,
 ): RecordVisitor {
-  const codec = sourceCodec(source, host.registry);
-  const definition = recent ? JSON.stringify(source) : "";
+  const codec = sourceCodec(source, host.registry, used);
+  const definition = recent ? JSON.stringify([source, used && [...used].sort()]) : "";
   const entryOf = (message: string, { topic, partition, offset }: IncomingRecord) =>
     ({ stage: "deserialization", message, topic, partition, offset }) as const;
   const lacksKey = ({ key }: SourceRecord) => key === null && source.kind === "TABLE";

@@ -6,11 +6,8 @@ import { bytesOf } from "./shared-reads";
 /** The size of the records in one generation. Their rows can be several times larger. */
 const GENERATION_BYTES = 1024 * 1024;
 
-interface Decoded {
-  /** The definition of the stream or table, because several can have one topic. */
-  readonly definition: string;
-  readonly result: SourceRecord | ValueError;
-}
+/** By the definition of the stream or table and the columns that were read, because queries on one topic can differ in both. */
+type Decoded = Map<string, SourceRecord | ValueError>;
 
 /** The rows of the records that were decoded last, so that the push queries on a source decode each record once. */
 export class RecentRows {
@@ -19,13 +16,12 @@ export class RecentRows {
   private bytes = 0;
 
   get(record: IncomingRecord, definition: string): SourceRecord | ValueError | undefined {
-    const known = this.young.get(record) ?? this.old.get(record);
-    return known?.definition === definition ? known.result : undefined;
+    return this.young.get(record)?.get(definition) ?? this.old.get(record)?.get(definition);
   }
 
   set(record: IncomingRecord, definition: string, result: SourceRecord | ValueError): void {
     if (this.bytes > GENERATION_BYTES) [this.old, this.young, this.bytes] = [this.young, new Map(), 0];
-    this.young.set(record, { definition, result });
+    this.young.set(record, (this.young.get(record) ?? (new Map() as Decoded)).set(definition, result));
     this.bytes += bytesOf(record);
   }
 }

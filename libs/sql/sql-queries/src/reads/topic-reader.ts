@@ -62,11 +62,22 @@ export class TopicReader {
   }
 
   /** Reads until the query has enough rows, or is ended. The spans must cover all partitions of their topics. */
-  follow(spans: readonly PartitionSpan[], run: QueryRun, visit: RecordVisitor): Promise<void> {
-    return this.read(spans, true, run, visit);
+  follow(
+    spans: readonly PartitionSpan[],
+    run: QueryRun,
+    visit: RecordVisitor,
+    onCaughtUp?: () => Promise<void> | undefined,
+  ): Promise<void> {
+    return this.read(spans, true, run, visit, onCaughtUp);
   }
 
-  private async read(spans: readonly PartitionSpan[], follows: boolean, run: QueryRun, visit: RecordVisitor) {
+  private async read(
+    spans: readonly PartitionSpan[],
+    follows: boolean,
+    run: QueryRun,
+    visit: RecordVisitor,
+    onCaughtUp?: () => Promise<void> | undefined,
+  ) {
     const fetchBytes = Math.max(FETCH_BYTES_MIN, Math.min(FETCH_BYTES_MAX, (QUERY_FETCH_BYTES / spans.length) | 0));
     let hasNews = false;
     let resume: (() => void) | undefined;
@@ -94,6 +105,8 @@ export class TopicReader {
           if (run.isDue) await run.pause(release);
         } else if (cursors.every(({ state }) => state === "ended")) return;
         else {
+          if (cursors.every(({ state }) => state === "atTail")) await onCaughtUp?.();
+          if (run.isSatisfied) return;
           if (follows) await run.flush(release);
           if (!hasNews) await new Promise<void>((resolve) => (resume = resolve));
           await run.pause(release);

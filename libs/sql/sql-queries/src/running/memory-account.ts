@@ -11,6 +11,10 @@ export class MemoryAccount implements Memory {
     private readonly limits: Limits,
   ) {}
 
+  get bytesMax(): number {
+    return this.limits.queryBytesMax;
+  }
+
   charge(bytes: number): void {
     this.bytes += bytes;
     this.total.bytes += bytes;
@@ -20,7 +24,8 @@ export class MemoryAccount implements Memory {
       throw new HttpError(
         400,
         `The query needs more than ${queryBytesMax} bytes for its sort, groups or state. Narrow it with WHERE or ` +
-          `LIMIT, make it a persistent query with CREATE TABLE AS SELECT, or raise ${LIMIT_KEYS.queryBytesMax}.`,
+          `LIMIT, make it a persistent query with CREATE TABLE AS SELECT, or raise ${LIMIT_KEYS.queryBytesMax}. ` +
+          'For data larger than memory, use moldau query "SELECT …", which runs DuckDB on your own machine.',
       );
     }
     if (this.total.bytes > totalBytesMax) {

@@ -1,7 +1,7 @@
 import type { LogEntry } from "@moldau/sql";
 
 const REASON_LENGTH_MAX = 300;
-const NOTES_MAX = 3;
+const NOTES_MAX = 12;
 
 /** The errors in the records of one query. Without a warning, its caller would take the result for complete. */
 export class RecordErrors {
@@ -22,7 +22,7 @@ export class RecordErrors {
 
   /** For an error that is already in the processing log. */
   readonly count = (entry: LogEntry): void => {
-    if (entry.isKept) return this.note(entry.message);
+    if (entry.isKept && entry.stage === "deserialization") return this.note(entry.message);
     this.total++;
     if (this.first !== undefined) return;
     this.first = describe(entry);
@@ -35,6 +35,17 @@ export class RecordErrors {
     this.notes.add(message);
     this.unreportedNotes.push(message);
     this.onFirst?.();
+  }
+
+  get hasSkipped(): boolean {
+    return this.total > 0;
+  }
+
+  /** Adds the errors of records that were read before this query. */
+  include(earlier: RecordErrors): void {
+    this.total += earlier.total;
+    this.first ??= earlier.first;
+    for (const message of earlier.notes) this.note(message);
   }
 
   /** Undefined if there has been no error or note since the last call. */
@@ -50,8 +61,9 @@ export class RecordErrors {
   }
 }
 
-function describe({ stage, message, topic, partition, offset }: LogEntry): string {
+function describe({ stage, kind, isKept, message, topic, partition, offset }: LogEntry): string {
   const reason = message.slice(0, REASON_LENGTH_MAX).replace(/\.?$/, ".");
+  if (isKept === true || kind !== undefined) return reason;
   if (stage !== "deserialization") return `A row was skipped, or has NULL instead of a value: ${reason}`;
   const record = offset === undefined ? "A record" : `The record at offset ${offset} of ${topic}-${partition}`;
   return `${record} was skipped: ${reason}`;

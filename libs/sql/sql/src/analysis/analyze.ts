@@ -2,6 +2,7 @@
 import { claimColumnName, isWindowColumn, PSEUDO_COLUMNS, type Source, WINDOW_COLUMNS } from "../catalog";
 import { compileExpression, type Scope } from "../expressions";
 import type { FunctionDefinition, FunctionRegistry } from "../functions";
+import { DEPARTURES } from "../functions/departures";
 import {
   abbreviate,
   type Call,
@@ -11,9 +12,11 @@ import {
   type SortKey,
   type SourceKind,
   SqlError,
+  type Window,
 } from "../syntax";
 import { columnsIn, idOf, type Input, inputsOf, qualify } from "./inputs";
 import { analyzeJoins, type Joins, type KeyColumn } from "./joins";
+import { References } from "./references";
 import { type Selected, selectListOf } from "./select-list";
 
 /** All expressions have qualified columns. */
@@ -48,8 +51,7 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
   const afterGrouping = (expression: Expression) => qualify(expression, inputs, [...joined, ...bounds]);
 
   const partitionBy = partitionKeysOf(query.partitionBy.map(beforeGrouping));
-  const grouped = distinctKeys("GROUP BY", query.groupBy.map(afterGrouping));
-  const having = query.having && afterGrouping(query.having);
+
   const selected = selectListOf(query.select, {
     inputs,
     isPersistent,
@@ -58,17 +60,25 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
     qualify: afterGrouping,
     typeOf: (expression) => compileExpression(expression, typingScope(inputs, language)).type,
   });
-  const orderBy = query.orderBy.map((key) => ({ ...key, expression: sortExpressionOf(key, selected, afterGrouping) }));
+  const isPull = !isPersistent && query.emit === undefined;
+  const references = new References(selected, inputs, afterGrouping);
+  const groupKeys = references.groupKeys(
+    query.groupBy,
+    (each) => callsIn([each], "AGGREGATE", language.functions).length > 0,
+  );
+  const grouped = isPull ? withoutRepetitions(groupKeys) : distinctKeys("GROUP BY", groupKeys);
+  const having = query.having && references.withAliases(query.having);
+  const orderBy = query.orderBy.map((key) => ({ ...key, expression: references.sortKey(key.expression) }));
   const results = [...selected, ...orderBy].map(({ expression }) => expression);
   const aggregates = callsIn(having ? [...results, having] : results, "AGGREGATE", language.functions);
-  const groupBy = grouped.length > 0 || aggregates.length > 0 ? grouped : undefined;
+  const groupBy = grouped.length > 0 || aggregates.length > 0 || (isPull && having) ? grouped : undefined;
   const analysis: Analysis = {
     query,
     inputs,
     joins,
     where: query.where && beforeGrouping(query.where),
     partitionBy,
-    tableFunctions: callsIn(results, "TABLE", language.functions),
+    tableFunctions: callsIn(isPull ? [...results, ...grouped] : results, "TABLE", language.functions),
     groupBy,
     aggregates,
     having,
@@ -78,6 +88,14 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
     resultKind: groupBy ? "TABLE" : inputs[0]!.source.kind,
   };
   checkClauses(analysis);
+  if (!isPull && groupBy?.length && !having && inputs[0]!.source.kind === "TABLE")
+    language.environment.warn?.(DEPARTURES.emptyGroup);
+  if (query.distinct) checkDistinct(analysis, isPersistent);
+  if (query.offset !== undefined && !isPull)
+    throw new SqlError(
+      "OFFSET applies only to a pull query, because the rows of other queries have no order.",
+      query.at,
+    );
   if (isPersistent) checkPersistent(analysis);
   return analysis;
 }
@@ -134,24 +152,43 @@ function partitionKeysOf(keys: readonly Expression[]): readonly Expression[] | u
   return nothing ? [] : keys.length === 0 ? undefined : distinctKeys("PARTITION BY", keys);
 }
 
-/** As in standard SQL, a sort key can be the name or the position of a selected column. */
-function sortExpressionOf(
-  { expression }: SortKey,
-  selected: readonly Selected[],
-  qualified: (expression: Expression) => Expression,
-): Expression {
-  if (expression.kind === "literal" && expression.type?.kind === "INTEGER") {
-    const column = selected[(expression.value as number) - 1];
-    if (!column) throw new SqlError(`A position in ORDER BY is from 1 to ${selected.length}.`, expression.at);
-    return column.expression;
+function withoutRepetitions(keys: readonly Expression[]): Expression[] {
+  return [...new Map(keys.map((key) => [idOf(key), key])).values()];
+}
+
+const WINDOWS_PER_RECORD_MAX = 10_000;
+
+function checkWindow(window: Window): void {
+  const length = window.kind === "SESSION" ? window.gap : window.size;
+  const advance = window.kind === "HOPPING" ? window.advance : length;
+  if (length.ms <= 0) throw new SqlError("The duration of a window must be positive.", length.at);
+  if (advance.ms <= 0 || advance.ms > length.ms)
+    throw new SqlError("ADVANCE BY must be positive and at most SIZE.", advance.at);
+  if (length.ms / advance.ms > WINDOWS_PER_RECORD_MAX) {
+    throw new SqlError(
+      `A record would be in more than ${WINDOWS_PER_RECORD_MAX} windows. Increase ADVANCE BY.`,
+      advance.at,
+    );
   }
-  const name = expression.kind === "column" && expression.source === undefined ? expression.name : undefined;
-  return selected.find((column) => column.name.text === name)?.expression ?? qualified(expression);
+}
+
+function checkDistinct({ query, selected, orderBy, resultKind }: Analysis, isPersistent: boolean): void {
+  if (isPersistent || (query.emit && resultKind === "TABLE")) {
+    const kind = isPersistent ? "A persistent query" : "A push query whose rows can change";
+    throw new SqlError(
+      `${kind} cannot have SELECT DISTINCT. Use GROUP BY with COUNT(*), which has one row for each value.`,
+      query.at,
+    );
+  }
+  const ids = new Set(selected.map(({ expression }) => idOf(expression)));
+  const hidden = orderBy.find(({ expression }) => !ids.has(idOf(expression)));
+  if (hidden) throw new SqlError("With SELECT DISTINCT, ORDER BY can only use selected columns.", hidden.at);
 }
 
 function checkClauses({ query, inputs, groupBy, partitionBy, aggregates, having, tableFunctions }: Analysis): void {
   const { window } = query;
   if (window && !groupBy) throw new SqlError("WINDOW requires GROUP BY.", window.at);
+  if (window) checkWindow(window);
   if (having && !groupBy) throw new SqlError("HAVING requires GROUP BY. Use WHERE to filter rows.", having.at);
   if (query.emit === "FINAL" && !window) throw new SqlError("EMIT FINAL requires a WINDOW clause.", query.at);
   if (groupBy && partitionBy)

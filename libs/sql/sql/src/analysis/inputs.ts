@@ -1,7 +1,7 @@
 // The sources of a query, and what the column names in it refer to.
 import type { DataType, Field } from "@moldau/rows";
 import { columnsOf, rowFieldsOf, type Source, unknownName } from "../catalog";
-import { unknownColumn } from "../expressions";
+import { spellingOf, unknownColumn } from "../expressions";
 import {
   type ColumnReference,
   descendantsOf,
@@ -48,10 +48,11 @@ export function sourceNamesOf({ from, joins }: Query): Name[] {
   const excess = joins[JOINS_MAX];
   if (excess)
     throw new SqlError(`A query can have at most ${JOINS_MAX} joins. Split it into several queries.`, excess.at);
-  return [from.name, ...joins.map(({ right }) => right.name)];
+  return from ? [from.name, ...joins.map(({ right }) => right.name)] : [];
 }
 
-export function inputsOf({ from, joins }: Query, sources: readonly Source[]): Input[] {
+export function inputsOf({ from, joins, at }: Query, sources: readonly Source[]): Input[] {
+  if (!from) throw new SqlError("A query without FROM has one row, so it can only be run as a pull query.", at);
   const inputs: Input[] = [];
   for (const [index, { name, alias = name }] of [from, ...joins.map(({ right }) => right)].entries()) {
     const source = sources[index]!;
@@ -80,6 +81,9 @@ export function inputNamed(inputs: readonly Input[], name: Name): Input {
   );
 }
 
+/** Functions without parentheses, unless a column has the name. */
+const BARE_FUNCTIONS = new Set(["CURRENT_DATE", "CURRENT_TIMESTAMP"]);
+
 /** Gives each column the alias of its source. `generated` are columns of the query itself, which stay without one. */
 export function qualify(
   expression: Expression,
@@ -88,12 +92,16 @@ export function qualify(
 ): Expression {
   return rewrite(expression, (node) => {
     if (node.kind !== "column") return undefined;
-    const { source, name, at } = node;
+    const { source, at } = node;
     const isStruct = (input: Input) => input.types.get(source!)?.kind === "STRUCT";
     if (inputs.some(isStruct) && !inputs.some((input) => input.alias === source || input.source.name === source)) {
       throw unknownColumn(node, [source!]);
     }
     const candidates = source === undefined ? inputs : [inputNamed(inputs, { text: source, at })];
+    const exists = (each: string) => generated.includes(each) || candidates.some(({ types }) => types.has(each));
+    const name = spellingOf(node.name, exists);
+    if (source === undefined && BARE_FUNCTIONS.has(name) && !exists(name))
+      return { kind: "call", name: { text: name, at }, args: [], at };
     if (generated.includes(name) && candidates.length === inputs.length) return { kind: "column", name, at };
     const owners = candidates.filter(({ types }) => types.has(name));
     if (owners.length === 1) return owners[0]!.reference(name, at);

@@ -37,7 +37,12 @@ export function selectListOf(items: readonly SelectItem[], options: SelectListOp
     switch (item.kind) {
       case "expression": {
         const expression = options.qualify(item.expression);
-        return [{ expression, name: item.alias ?? { text: nameOf(expression, isAmbiguous), at } }];
+        // A quoted name keeps its spelling, also if the column has it in upper case.
+        const spelled =
+          item.expression.kind === "column" && expression.kind === "column" && !isAmbiguous(expression.name)
+            ? item.expression.name
+            : undefined;
+        return [{ expression, name: item.alias ?? { text: spelled ?? nameOf(expression, isAmbiguous), at } }];
       }
       case "all":
         return expandStar(item.source, options, at).map((expression) => ({

@@ -1,40 +1,23 @@
+import { type DataType, type Decimal, type Int64, int64, Types, type Value, ValueError } from "@moldau/rows";
+import { DEPARTURES } from "../functions/departures";
 import {
-  addInt64,
-  type DataType,
-  type Decimal,
-  divideInt64,
-  type Int64,
-  multiplyInt64,
-  remainderInt64,
-  subtractInt64,
-  Types,
-  type Value,
-  ValueError,
-} from "@moldau/rows";
-import { type ArithmeticOperator, DECIMAL_PRECISION_MAX, type ExpressionOf, SqlError } from "../syntax";
+  abbreviate,
+  type ArithmeticOperator,
+  DECIMAL_PRECISION_MAX,
+  type Expression,
+  type ExpressionOf,
+  formatExpression,
+  SqlError,
+} from "../syntax";
 import { asDecimal, commonType, type DecimalType, isNumeric, typeName } from "../values/common-type";
+import { type IntegerKind, integerOperations, overflowHandler } from "../values/integers";
 import { checkLength } from "../values/limits";
-import { coerce, constant, type Context, mismatch, type Operand } from "./operand";
+import { atCompileTime, coerce, constant, type Context, mismatch, type Operand } from "./operand";
 import type { Evaluate } from "./scope";
+import { compileDayArithmetic, compileIntervalArithmetic } from "./times";
 
 type Operation = (a: never, b: never) => Value;
 type Operations<T> = Readonly<Record<ArithmeticOperator, (a: T, b: T) => Value>>;
-
-const INTEGER: Operations<number> = {
-  "+": (a, b) => (a + b) | 0,
-  "-": (a, b) => (a - b) | 0,
-  "*": Math.imul,
-  "/": (a, b) => (divideInt64(a, b) as number) | 0,
-  "%": remainderInt64,
-};
-
-const BIGINT: Operations<Int64> = {
-  "+": addInt64,
-  "-": subtractInt64,
-  "*": multiplyInt64,
-  "/": divideInt64,
-  "%": remainderInt64,
-};
 
 const DOUBLE: Operations<number> = {
   "+": (a, b) => a + b,
@@ -82,7 +65,9 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
   const { operator, at } = node;
   const bare = [node.left, node.right].find((each) => each.kind === "literal" && each.value === null);
   if (bare) throw new SqlError(`Cannot apply ${operator} to a NULL without a type. Use CAST(NULL AS …).`, bare.at);
+  if (node.left.kind === "interval" || node.right.kind === "interval") return compileIntervalArithmetic(node, context);
   const [left, right] = [context.compile(node.left, context), context.compile(node.right, context)];
+  if (left.type?.kind === "DATE" || left.type?.kind === "TIMESTAMP") return compileDayArithmetic(node, left, right);
   const [a, b] = [left.type ?? right.type, right.type ?? left.type];
   const apply = (type: DataType, operation: Operation, leftType = type, rightType = type): Operand => ({
     type,
@@ -94,14 +79,54 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
     throw new SqlError(`Cannot apply ${operator} to ${typeName(left.type)} and ${typeName(right.type)}.`, at);
   }
   const common = commonType(a, b)!;
-  if (common.kind !== "DECIMAL") {
-    return apply(common, (common.kind === "INTEGER" ? INTEGER : common.kind === "BIGINT" ? BIGINT : DOUBLE)[operator]);
+  if (common.kind === "INTEGER" || common.kind === "BIGINT") {
+    const folded = fold(node, common.kind, [left.constant, right.constant], context);
+    if (folded) return folded;
+    const { environment } = context.scope;
+    const canWrap = common.kind === "INTEGER" && operator !== "/" && operator !== "%";
+    if (canWrap && !environment.isStandard) environment.warn?.(DEPARTURES.integerArithmetic);
+    return apply(common, operationsOf(node, common.kind, context)[operator]);
   }
+  if (common.kind !== "DECIMAL") return apply(common, DOUBLE[operator]);
   const type = decimalResult(operator, asDecimal(a), asDecimal(b));
   if (type.precision > DECIMAL_PRECISION_MAX) {
     throw new SqlError(`The result would have more than ${DECIMAL_PRECISION_MAX} digits. CAST an operand.`, at);
   }
   return apply(type, decimalOperations(type.scale)[operator], asDecimal(a), asDecimal(b));
+}
+
+function operationsOf(node: Expression, kind: IntegerKind, { scope }: Context) {
+  // The text is formatted only when it is needed, because every level of a chain would format all levels below it.
+  return integerOperations(kind, (exact) => overflowHandler(scope.environment, textOf(node))(exact, kind));
+}
+
+function textOf(node: Expression): string {
+  return abbreviate(formatExpression(node));
+}
+
+/**
+ * Computes arithmetic on two integer constants, such as the milliseconds of 30 days. In standard SQL, a result that needs more than
+ * 32 bits is a BIGINT, like a literal of that size.
+ */
+function fold(
+  node: ExpressionOf<"arithmetic">,
+  kind: IntegerKind,
+  [a, b]: readonly (Value | undefined)[],
+  { scope: { environment } }: Context,
+): Operand | undefined {
+  const { operator, at } = node;
+  // A division by zero may be in a branch that is never taken.
+  if (a === undefined || a === null || b === undefined || b === null || (b === 0 && "/%".includes(operator)))
+    return undefined;
+  let exact: Int64 | undefined;
+  const value = integerOperations(kind, (result) => (exact = result))[operator](a as Int64, b as Int64);
+  if (exact === undefined) return constant(Types[kind], value, at);
+  const problem = `${textOf(node)} is ${exact}, which overflows ${kind}.`;
+  const remedy = `CAST an operand to ${kind === "INTEGER" ? "BIGINT" : "DECIMAL"}.`;
+  if (environment.isStandard && kind === "BIGINT") throw new SqlError(`${problem} ${remedy}`, at);
+  if (environment.isStandard) return constant(Types.BIGINT, int64(BigInt(exact)), at);
+  environment.warn?.(`${problem} As in ksqlDB, it wraps around to ${value}. ${remedy}`);
+  return constant(Types[kind], value, at);
 }
 
 /** Arithmetic on NULL is NULL. In a lambda it fails, as in ksqlDB, so that the whole TRANSFORM or REDUCE is NULL. */
@@ -127,13 +152,14 @@ function binary(operation: Operation, { evaluate: left }: Operand, second: Opera
   };
 }
 
-export function compileSign({ operator, operand: node, at }: ExpressionOf<"sign">, context: Context): Operand {
-  const operand = context.compile(node, context);
+export function compileSign(node: ExpressionOf<"sign">, context: Context): Operand {
+  const { operator, at } = node;
+  const operand = context.compile(node.operand, context);
   const { type, evaluate } = operand;
   if (type === null || !isNumeric(type)) throw mismatch(operand, "a number");
   if (operator === "+") return operand;
-  const negate = negation(type) as (value: Value) => Value;
-  if (operand.constant) return constant(type, negate(operand.constant), at);
+  const negate = negation(node, type, context) as (value: Value) => Value;
+  if (operand.constant) return atCompileTime(at, () => constant(type, negate(operand.constant!), at));
   const onNull = nullResult(context);
   return {
     type,
@@ -145,8 +171,10 @@ export function compileSign({ operator, operand: node, at }: ExpressionOf<"sign"
   };
 }
 
-function negation({ kind }: DataType): (value: never) => Value {
-  if (kind === "INTEGER") return (value: number) => -value | 0;
-  if (kind === "BIGINT") return (value: Int64) => subtractInt64(0, value);
+function negation(node: Expression, { kind }: DataType, context: Context): (value: never) => Value {
+  if (kind === "INTEGER" || kind === "BIGINT") {
+    const { "-": subtract } = operationsOf(node, kind, context);
+    return (value: Int64) => subtract(0, value);
+  }
   return kind === "DECIMAL" ? (value: Decimal) => value.negate() : (value: number) => -value;
 }

@@ -1,6 +1,6 @@
 // Calls of functions: chooses the variant, compiles the arguments and lambdas, and binds the implementation.
 import { containsType, type DataType, type Row, Types, typesEqual, type Value, ValueError } from "@moldau/rows";
-import type { FunctionDefinition, Implementation, Variant } from "../functions/definition";
+import type { CallSite, FunctionDefinition, Implementation, Variant } from "../functions/definition";
 import { type Argument, bindPattern, type Bindings, chooseVariant, instantiate } from "../functions/overloads";
 import { parseTypePattern, type TypePattern } from "../functions/signature";
 import { type Call, type Expression, type Lambda, SqlError, UNIT_MS } from "../syntax";
@@ -25,7 +25,7 @@ import type { Evaluate } from "./scope";
 /** Nested lambdas can double the size of a type at each level. */
 const TYPE_NODES_MAX = 10_000;
 
-export interface BoundCall<Bound> {
+export interface BoundCall<Bound> extends Pick<CallSite, "types" | "constants"> {
   readonly type: DataType;
   readonly bound: Bound;
   readonly args: readonly Evaluate[];
@@ -45,11 +45,12 @@ export function bindCall<Bound>(node: Call, variants: readonly Variant<Bound>[],
     return { ...operand, evaluate: counted(metered(operand, context).evaluate, context) };
   });
   const types = operands.map(({ type }) => type!);
-  const type = variant.resultType?.(types) ?? instantiate(parseTypePattern(variant.returns), bindings);
   const constants = operands.map((operand) => operand.constant);
+  const type = variant.resultType?.(types, constants) ?? instantiate(parseTypePattern(variant.returns), bindings);
   const { environment } = context.scope;
   const bound = atCompileTime(node.at, () => variant.bind({ types, constants, resultType: type, environment }));
-  return { type, bound, args: operands.map(({ evaluate }) => evaluate), acceptsNull: variant.acceptsNull ?? false };
+  const args = operands.map(({ evaluate }) => evaluate);
+  return { type, types, constants, bound, args, acceptsNull: variant.acceptsNull ?? false };
 }
 
 function shapeOf(node: Expression, operand: Operand | undefined): Argument {
@@ -165,6 +166,9 @@ export function functionOf<Kind extends FunctionDefinition["kind"]>(node: Call, 
   if (definition.kind !== kind) {
     const reason = `${definition.name} is ${KIND_NAMES[definition.kind]} function, which cannot be used here.`;
     throw new SqlError(reason, node.name.at);
+  }
+  if (kind !== "AGGREGATE" && (node.distinct || node.filter)) {
+    throw new SqlError(`${node.distinct ? "DISTINCT" : "FILTER"} applies only to aggregate functions.`, node.at);
   }
   if (node.args.length > ARGUMENTS_MAX) throw new SqlError(`A call has at most ${ARGUMENTS_MAX} arguments.`, node.at);
   return definition as Extract<FunctionDefinition, { kind: Kind }>;

@@ -1,15 +1,17 @@
 // Checks the types of an expression and builds its closure in one pass. No text of a statement becomes code.
-import { type DataType, type Row, Types } from "@moldau/rows";
+import { type DataType, Decimal, type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { DEPARTURES } from "../functions/departures";
 import { type Expression, type ExpressionOf, NO_SPAN, resolveType, SqlError } from "../syntax";
-import { commonType, typeName } from "../values/common-type";
+import { commonType, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { valuesEqual } from "../values/compare";
-import { converterOf, unchanged } from "../values/convert";
+import { type Converter, converterOf, unchanged } from "../values/convert";
 import { compileArithmetic, compileSign } from "./arithmetic";
 import { compileScalarCall } from "./calls";
 import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./containers";
 import { coerce, compileKind, constant, type Context, metered, mismatch, type Operand } from "./operand";
 import { compileBetween, compileComparison, compileIn, compileLike, compileLogical } from "./predicates";
 import type { Evaluate } from "./scope";
+import { INTERVAL_USE, isTimeColumn } from "./times";
 import { unify } from "./unify";
 
 export function compileNode(node: Expression, context: Context): Operand {
@@ -32,6 +34,8 @@ export function compileNode(node: Expression, context: Context): Operand {
     case "lambda":
     case "timeUnit":
       throw new SqlError("A lambda or a time unit can only be the argument of a function.", at);
+    case "interval":
+      throw new SqlError(INTERVAL_USE, at);
     case "call":
       return compileScalarCall(node, context);
     case "field":
@@ -88,7 +92,9 @@ function compileCast(node: ExpressionOf<"cast">, context: Context): Operand {
   const { at } = node;
   const operand = metered(compileNode(node.operand, context), context);
   const type = resolveType(node.type, context.scope.customTypes);
-  const convert = operand.type === null ? unchanged : converterOf(operand.type, type);
+  const isTime = isTimeColumn(node.operand) && operand.type?.kind === "BIGINT" && isTemporal(type);
+  const from = isTime ? Types.TIMESTAMP : operand.type;
+  const convert = from === null ? unchanged : castOf(from, type, !isRounded(node.operand), context);
   if (convert === undefined) {
     throw new SqlError(`Cast of ${typeName(operand.type)} to ${typeName(type)} is not supported.`, at);
   }
@@ -99,6 +105,38 @@ function compileCast(node: ExpressionOf<"cast">, context: Context): Operand {
     // The cast may be in a branch that is never taken, so it fails only when a row reaches it.
   }
   return { type, evaluate: convert === unchanged ? evaluate : (row) => convert(evaluate(row)), at };
+}
+
+function isRounded(node: Expression): boolean {
+  return node.kind === "call" && node.args.length === 1 && /^(?:ROUND|FLOOR|CEIL|CEILING|TRUNC)$/.test(node.name.text);
+}
+
+/** Notices a number that does not fit an integer type, which the conversion itself wraps or saturates. */
+function castOf(
+  from: DataType,
+  to: DataType,
+  hasFraction: boolean,
+  { scope: { environment } }: Context,
+): Converter | undefined {
+  const convert = converterOf(from, to);
+  const isInteger = to.kind === "INTEGER" || to.kind === "BIGINT";
+  if (!convert || !isInteger || !isNumeric(from) || numericRank(from.kind) <= numericRank(to.kind)) return convert;
+  if (!environment.isStandard) environment.warn?.(DEPARTURES.narrowing);
+  if (hasFraction && (from.kind === "DOUBLE" || (from.kind === "DECIMAL" && from.scale > 0)))
+    environment.warn?.(DEPARTURES.truncation);
+  const limit = to.kind === "INTEGER" ? 2 ** 31 : 2 ** 63;
+  const fits = (value: Value) => {
+    const whole = value instanceof Decimal ? value.toBigInt() : typeof value === "number" ? Math.trunc(value) : value;
+    return (whole as number) >= -limit && (whole as number) < limit;
+  };
+  return (value) => {
+    if (value !== null && !fits(value)) {
+      const problem = `${String(value)} overflows ${to.kind}`;
+      if (environment.isStandard) throw new ValueError(problem);
+      environment.report?.(`A CAST has returned another number, because ${problem}.`);
+    }
+    return convert(value);
+  };
 }
 
 function compileCase(node: ExpressionOf<"case">, context: Context): Operand {

@@ -1,11 +1,14 @@
 // The entry points of the compiler. Each throws a SqlError for an invalid expression.
 import type { DataType, Row, Value } from "@moldau/rows";
+import { overDistinct } from "../functions/aggregate/collecting";
+import type { Aggregator } from "../functions/definition";
 import { type Call, checkTypeSize, DECIMAL_PRECISION_MAX, type Expression, SqlError, type TypeNode } from "../syntax";
 import { isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { budgetOf } from "../values/row-budget";
-import { bindCall, functionOf, invocation } from "./calls";
+import { bindCall, type BoundCall, functionOf, invocation } from "./calls";
 import { compileNode } from "./compile-node";
-import { coerce, compileKind, type Context, fixedStepsOf, mismatch } from "./operand";
+import { warnOfNullComparisons } from "./null-comparisons";
+import { coerce, compileGuarded, compileKind, type Context, fixedStepsOf, mismatch } from "./operand";
 import type { CompiledExpression, Evaluate, Scope } from "./scope";
 
 function contextOf(scope: Scope): Context {
@@ -17,6 +20,7 @@ function perRow<Result>(node: Expression, evaluate: (row: Row) => Result, scope:
 }
 
 export function compileExpression(node: Expression, scope: Scope): CompiledExpression {
+  warnOfNullComparisons(node, "value", scope.environment);
   const { type, evaluate } = compileNode(node, contextOf(scope));
   if (type === null) throw new SqlError("Cannot infer the type of NULL. Write CAST(NULL AS type).", node.at);
   checkTypeSize(type, node.at);
@@ -25,6 +29,7 @@ export function compileExpression(node: Expression, scope: Scope): CompiledExpre
 
 /** For WHERE and HAVING: NULL counts as false. */
 export function compilePredicate(node: Expression, scope: Scope): (row: Row) => boolean {
+  warnOfNullComparisons(node, "condition", scope.environment);
   const evaluate = perRow(node, compileKind(node, "BOOLEAN", contextOf(scope)), scope);
   return (row) => evaluate(row) === true;
 }
@@ -91,17 +96,44 @@ export function withWideSum(node: Call, scope: Scope): Call {
   return as({ ...type, precision: Math.min(type.precision + 19, DECIMAL_PRECISION_MAX), at });
 }
 
-export function compileAggregate(node: Call, scope: Scope): CompiledAggregate {
+/** A call of an aggregate function, before DISTINCT and FILTER are applied to it. */
+export interface AggregateCall extends BoundCall<Aggregator> {
+  readonly name: string;
+  /** The condition of FILTER. A row for which it fails is reported, and left out. */
+  readonly filter: ((row: Row) => boolean) | undefined;
+}
+
+export function bindAggregate(written: Call, scope: Scope): AggregateCall {
   const context = contextOf(scope);
+  const node = scope.environment.isStandard ? withWideSum(written, scope) : written;
   const { name, variants } = functionOf(node, "AGGREGATE", context);
-  const { type, bound, args: parts } = bindCall(node, variants, context);
-  const args = parts.map((part, index) => perRow(node.args[index]!, part, scope));
-  const overRows = (step: (state: Value, ...args: never[]) => Value) => {
+  const call = bindCall(node, variants, context);
+  warnOfNullComparisons(node, "value", scope.environment);
+  const varying = node.args.findLast((_, index) => call.constants[index] === undefined);
+  if (node.distinct && varying && varying !== node.args[0]) {
+    throw new SqlError("With DISTINCT, only the first argument can depend on the row.", varying.at);
+  }
+  const args = call.args.map((part, index) => perRow(node.args[index]!, part, scope));
+  if (node.filter === undefined) return { ...call, name, args, filter: undefined };
+  const condition = compileGuarded(node.filter, context);
+  if (condition.type !== null && condition.type.kind !== "BOOLEAN") throw mismatch(condition, "BOOLEAN");
+  return { ...call, name, args, filter: perRow(node.filter, (row) => condition.evaluate(row) === true, scope) };
+}
+
+export function compileAggregate(node: Call, scope: Scope): CompiledAggregate {
+  const { name, type, types, constants, bound, args, filter } = bindAggregate(node, scope);
+  type Step = (state: Value, ...args: never[]) => Value;
+  const withArguments = (step: Step): CompiledAggregate["add"] => {
     const [first] = args;
-    if (first === undefined) return (state: Value) => step(state);
-    if (args.length === 1) return (state: Value, row: Row) => step(state, first(row) as never);
-    return (state: Value, row: Row) => step(state, ...args.map((arg) => arg(row) as never));
+    if (first === undefined) return (state) => step(state);
+    if (args.length === 1) return (state, row) => step(state, first(row) as never);
+    return (state, row) => step(state, ...args.map((arg) => arg(row) as never));
   };
-  const { stateType, initial, add, undo, merge, result } = bound;
+  const overRows = (step: Step): CompiledAggregate["add"] => {
+    const apply = withArguments(step);
+    return filter ? (state, row) => (filter(row) ? apply(state, row) : state) : apply;
+  };
+  const aggregator = node.distinct ? overDistinct(bound, types[0]!, constants.slice(1) as Value[]) : bound;
+  const { stateType, initial, add, undo, merge, result } = aggregator;
   return { name, type, stateType, initial, add: overRows(add), undo: undo && overRows(undo), merge, result };
 }

@@ -4,6 +4,7 @@ import { abbreviate, checkTypeSize, type ExpressionOf, nearest, quoteName, type 
 import { commonType, typeName } from "../values/common-type";
 import { type Dictionary, type List, lookUp, mapOf } from "../values/compare";
 import { coerce, compileGuarded, compileKind, type Context, mismatch, type Operand } from "./operand";
+import { spellingOf } from "./scope";
 import { unify } from "./unify";
 
 function elementType(operands: readonly Operand[], what: string, at: Span): DataType {
@@ -49,7 +50,7 @@ export function compileField({ base, name, at }: ExpressionOf<"field">, context:
   const { type, evaluate } = operand;
   if (type?.kind !== "STRUCT") throw mismatch(operand, "a STRUCT before ->");
   const names = type.fields.map((field) => field.name);
-  const index = names.indexOf(name.text);
+  const index = names.indexOf(spellingOf(name.text, (each) => names.includes(each)));
   if (index < 0) {
     const suggestion = nearest(name.text, names);
     const reason = `${abbreviate(typeName(type))} has no field ${abbreviate(quoteName(name.text))}.`;

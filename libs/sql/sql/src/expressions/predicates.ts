@@ -1,4 +1,4 @@
-// Comparisons. As in ksqlDB, a comparison with a NULL value is false, not NULL.
+// Comparisons. One with a NULL value is NULL in standard SQL, and false in ksqlDB.
 import { type DataType, parseTimestamp, Types, type Value } from "@moldau/rows";
 import { rememberLast } from "../functions/definition";
 import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
@@ -8,6 +8,7 @@ import { budgetOf } from "../values/row-budget";
 import { likeMatcher } from "./like";
 import { atCompileTime, coerce, compileKind, constant, type Context, metered, type Operand } from "./operand";
 import type { Evaluate } from "./scope";
+import { isTimeColumn } from "./times";
 import { unify } from "./unify";
 
 type Test = (a: Value, b: Value) => boolean;
@@ -30,13 +31,19 @@ function testOf(operator: Operator, type: DataType): Test {
   return isContainer(type) ? (a, b) => test(valuesEqual(a, b), true) : (a, b) => test(compareValues(a, b), 0);
 }
 
-const TIME_COLUMNS = new Set(["ROWTIME", "WINDOWSTART", "WINDOWEND"]);
+/** The result of a comparison with NULL. */
+function unknownOf({ scope }: Context): null | false {
+  return scope.environment.isStandard ? null : false;
+}
 
-/** Compiles what `other` is compared with. The BIGINT time columns can be compared with an ISO 8601 string. */
+/** Compiles what `other` is compared with. The BIGINT time columns can be compared with times and with ISO 8601 strings. */
 function compileBeside(node: Expression, other: Expression, context: Context): Operand {
   const operand = metered(context.compile(node, context), context);
-  const text = operand.constant;
-  if (typeof text !== "string" || other.kind !== "column" || !TIME_COLUMNS.has(other.name)) return operand;
+  if (!isTimeColumn(other)) return operand;
+  const { type, constant: text } = operand;
+  if (type?.kind === "TIMESTAMP" || type?.kind === "DATE")
+    return { ...coerce(operand, Types.TIMESTAMP), type: Types.BIGINT };
+  if (typeof text !== "string") return operand;
   return atCompileTime(node.at, () => constant(Types.BIGINT, parseTimestamp(text), node.at));
 }
 
@@ -67,17 +74,18 @@ export function compileComparison(node: ExpressionOf<"comparison">, context: Con
   if (operator === "IS DISTINCT FROM") return (row) => !valuesEqual(left(row), right(row));
   if (operator === "IS NOT DISTINCT FROM") return (row) => valuesEqual(left(row), right(row));
   const test = testOf(operator, type);
+  const unknown = unknownOf(context);
   if (known !== undefined && known !== null) {
-    if (operator === "=" && isPrimitive(type)) return (row) => left(row) === known;
+    if (operator === "=" && isPrimitive(type) && unknown === false) return (row) => left(row) === known;
     return (row) => {
       const a = left(row);
-      return a !== null && test(a, known);
+      return a === null ? unknown : test(a, known);
     };
   }
   return (row) => {
     const a = left(row);
     const b = right(row);
-    return a !== null && b !== null && test(a, b);
+    return a === null || b === null ? unknown : test(a, b);
   };
 }
 
@@ -87,11 +95,14 @@ export function compileBetween(node: ExpressionOf<"between">, context: Context):
   const type = comparisonType("<=", operands, node.at);
   const [operand, low, high] = operands.map((each) => coerce(each, type).evaluate) as [Evaluate, Evaluate, Evaluate];
   const test = testOf("<=", type);
-  const isOrdered = (a: Value, b: Value) => a !== null && b !== null && test(a, b);
+  const unknown = unknownOf(context);
+  const isOrdered = (a: Value, b: Value) => (a === null || b === null ? unknown : test(a, b));
   const { negated } = node;
   return (row) => {
     const value = operand(row);
-    return (isOrdered(low(row), value) && isOrdered(value, high(row))) !== negated;
+    const isAbove = isOrdered(low(row), value);
+    const isBelow = isAbove !== false && isOrdered(value, high(row));
+    return isBelow === false ? negated : isAbove === null || isBelow === null ? null : !negated;
   };
 }
 
@@ -107,10 +118,18 @@ export function compileIn(node: ExpressionOf<"in">, context: Context): Evaluate 
     else constants.add(identityOf(item.constant));
   }
   const { negated } = node;
+  const ifUnknown = unknownOf(context) === null ? null : negated;
   return (row) => {
     const value = evaluate(row);
-    if (value === null) return negated;
-    return (constants.has(identityOf(value)) || others.some((other) => valuesEqual(value, other(row)))) !== negated;
+    if (value === null) return ifUnknown;
+    if (constants.has(identityOf(value))) return !negated;
+    let hasNull = constants.has(null);
+    for (const other of others) {
+      const candidate = other(row);
+      if (valuesEqual(value, candidate)) return !negated;
+      hasNull ||= candidate === null;
+    }
+    return hasNull ? ifUnknown : negated;
   };
 }
 
@@ -118,14 +137,15 @@ export function compileLike(node: ExpressionOf<"like">, context: Context): Evalu
   const operand = compileKind(node.operand, "STRING", context);
   const pattern = compileKind(node.pattern, "STRING", context);
   const budget = budgetOf(context.scope.environment);
-  const matcherOf = rememberLast((text) => likeMatcher(text, node.escape));
+  const fold = node.ignoresCase ? (text: string) => text.toLowerCase() : (text: string) => text;
+  const matcherOf = rememberLast((text) => likeMatcher(fold(text), node.escape && fold(node.escape)));
   const { negated } = node;
   return (row) => {
     const text = operand(row) as string | null;
     const like = pattern(row) as string | null;
     if (text === null || like === null) return null;
     budget.charge(((1 + text.length) * like.length) / 16);
-    return matcherOf(like)(text) !== negated;
+    return matcherOf(like)(fold(text)) !== negated;
   };
 }
 

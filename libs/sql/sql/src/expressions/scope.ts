@@ -30,6 +30,11 @@ export function columnAt(index: number, type: DataType): CompiledExpression {
   return { type, evaluate: (row) => row[index]! };
 }
 
+/** Fields get their names in upper case, so a quoted name that does not exist may be a field as the JSON spells it. */
+export function spellingOf(name: string, exists: (name: string) => boolean): string {
+  return !exists(name) && exists(name.toUpperCase()) ? name.toUpperCase() : name;
+}
+
 /** `remedy` is shown if no likelier mistake explains the name. */
 export function unknownColumn(
   { source, name, at }: ColumnReference,

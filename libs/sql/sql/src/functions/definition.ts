@@ -18,6 +18,14 @@ export interface Environment {
   readonly timeZone?: string;
   /** The properties of the query, for `ksql.functions.*`. */
   readonly properties?: ReadonlyMap<string, unknown>;
+  /** Whether expressions follow standard SQL where ksqlDB departs from it. That is so in pull queries and inserted values. */
+  readonly isStandard?: boolean;
+  /** The result of NOW() in a query that ends. In other queries, it is the time at which a record is processed. */
+  readonly startMs?: number;
+  /** Called while a statement is compiled, possibly several times with one message. */
+  readonly warn?: ((message: string) => void) | undefined;
+  /** Writes to the processing log that a result has wrapped around, or has been cut. */
+  readonly report?: ((message: string, kind?: "cut") => void) | undefined;
 }
 
 /** One call in a statement, after implicit casts. */
@@ -54,7 +62,7 @@ export interface Variant<Bound> {
   readonly parameters: string;
   /** A type in the syntax of the parameters. With `resultType`, it serves only as documentation. */
   readonly returns: string;
-  readonly resultType?: (types: readonly DataType[]) => DataType;
+  readonly resultType?: (types: readonly DataType[], constants: CallSite["constants"]) => DataType;
   /** Without it, a scalar function returns NULL if an argument is NULL, and a table function returns no rows. */
   readonly acceptsNull?: boolean;
   /** Called once for each call in a statement. @throws ValueError to reject the statement */

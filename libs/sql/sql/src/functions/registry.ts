@@ -1,6 +1,15 @@
-import { abbreviate, FUNCTION_EQUIVALENTS, type Name, nearest, SqlError } from "../syntax";
+import {
+  abbreviate,
+  ANALYTICAL_FUNCTIONS,
+  FUNCTION_EQUIVALENTS,
+  type Name,
+  nearest,
+  SqlError,
+  USE_DUCKDB,
+} from "../syntax";
 import { aggregateFunctions } from "./aggregate";
 import type { FunctionDefinition } from "./definition";
+import { postgresqlFunctions } from "./postgresql";
 import { scalarFunctions } from "./scalar";
 import { parseParameters } from "./signature";
 import { tableFunctions } from "./table";
@@ -21,6 +30,10 @@ export class FunctionRegistry {
       if (this.functions.has(definition.name)) throw new Error(`${definition.name} is a built-in function.`);
       this.functions.set(definition.name, definition);
     }
+    // Operators may have defined these names before they were built in.
+    for (const definition of postgresqlFunctions) {
+      if (!this.functions.has(definition.name)) this.functions.set(definition.name, definition);
+    }
   }
 
   find(name: string): FunctionDefinition | undefined {
@@ -31,6 +44,7 @@ export class FunctionRegistry {
   get({ text, at }: Name): FunctionDefinition {
     const definition = this.find(text);
     if (definition) return definition;
+    if (ANALYTICAL_FUNCTIONS.has(text)) throw new SqlError(`${text} is not supported. ${USE_DUCKDB}`, at);
     const suggestion = FUNCTION_EQUIVALENTS.get(text) ?? nearest(text, this.functions.keys());
     throw new SqlError(`Unknown function ${abbreviate(text)}.`, at, suggestion);
   }

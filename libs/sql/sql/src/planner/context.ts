@@ -26,7 +26,12 @@ export interface QueryContext {
 
 export interface PlanContext extends QueryContext {
   /** The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. */
-  serdeOf(source: Source, role: "key" | "value", columns: readonly Field[]): Serde<Row | null>;
+  serdeOf(
+    source: Source,
+    role: "key" | "value",
+    columns: readonly Field[],
+    used?: ReadonlySet<string>,
+  ): Serde<Row | null>;
 }
 
 export function languageOf({ functions, environment, types }: QueryContext): Language {

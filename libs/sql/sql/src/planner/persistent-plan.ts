@@ -136,7 +136,7 @@ function checkFits(result: Pick<Source, "columns" | "window">, sink: Source, que
     );
   }
   if (JSON.stringify(result.window) !== JSON.stringify(sink.window)) {
-    throw new SqlError(`The keys of the query and of ${quoteName(sink.name)} have different windows.`, query.from.at);
+    throw new SqlError(`The keys of the query and of ${quoteName(sink.name)} have different windows.`, query.at);
   }
 }
 

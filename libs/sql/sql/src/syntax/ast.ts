@@ -25,7 +25,14 @@ export type ComparisonOperator = "=" | "<>" | "<" | "<=" | ">" | ">=" | "IS DIST
 export type Literal = At<{ kind: "literal"; type: DataType | null; value: Value; text: string }>;
 export type ColumnReference = At<{ kind: "column"; source?: string; name: string }>;
 /** `COUNT(*)` has no arguments, and `a || b` is a call of CONCAT. */
-export type Call = At<{ kind: "call"; name: Name; args: readonly Expression[] }>;
+export type Call = At<{
+  kind: "call";
+  name: Name;
+  args: readonly Expression[];
+  /** This and `filter` apply only to aggregate functions. */
+  distinct?: boolean;
+  filter?: Expression;
+}>;
 export type Lambda = At<{ kind: "lambda"; parameters: readonly string[]; body: Expression }>;
 
 export type Expression =
@@ -38,6 +45,8 @@ export type Expression =
       | { kind: "parameter"; name: string }
       /** The first argument of TIMESTAMPADD and similar functions. */
       | { kind: "timeUnit"; unit: TimeUnit }
+      /** Months have no fixed length, so they are kept apart. `text` is the content of the literal. */
+      | { kind: "interval"; months: number; ms: number; text: string }
       | { kind: "field"; base: Expression; name: Name }
       | { kind: "subscript"; base: Expression; index: Expression }
       | { kind: "sign"; operator: "+" | "-"; operand: Expression }
@@ -49,7 +58,14 @@ export type Expression =
       | { kind: "isNull"; negated: boolean; operand: Expression }
       | { kind: "between"; negated: boolean; operand: Expression; low: Expression; high: Expression }
       | { kind: "in"; negated: boolean; operand: Expression; list: readonly Expression[] }
-      | { kind: "like"; negated: boolean; operand: Expression; pattern: Expression; escape?: string }
+      | {
+          kind: "like";
+          negated: boolean;
+          ignoresCase?: boolean;
+          operand: Expression;
+          pattern: Expression;
+          escape?: string;
+        }
       | { kind: "case"; operand?: Expression; branches: readonly CaseBranch[]; otherwise?: Expression }
       | { kind: "cast"; operand: Expression; type: TypeNode }
       | { kind: "atTimeZone"; operand: Expression; zone: string }
@@ -95,8 +111,10 @@ export type SortKey = At<{ expression: Expression; descending: boolean; nulls?: 
 /** The list of a clause that is absent is empty. */
 export type Query = At<{
   kind: "query";
+  distinct?: boolean;
   select: readonly SelectItem[];
-  from: Relation;
+  /** Absent in a query such as `SELECT 1`. */
+  from?: Relation;
   joins: readonly Join[];
   window?: Window;
   where?: Expression;
@@ -106,6 +124,7 @@ export type Query = At<{
   emit?: "CHANGES" | "FINAL";
   orderBy: readonly SortKey[];
   limit?: number;
+  offset?: number;
 }>;
 
 export type SourceKind = "STREAM" | "TABLE";

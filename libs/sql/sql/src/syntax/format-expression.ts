@@ -78,9 +78,13 @@ export function formatExpression(node: Expression): string {
       return quoteName(node.name);
     case "timeUnit":
       return node.unit;
+    case "interval":
+      return `INTERVAL ${quoteString(node.text)}`;
     case "call": {
       const isCountAll = node.name.text === "COUNT" && node.args.length === 0;
-      return `${quoteName(node.name.text)}(${isCountAll ? "*" : formatExpressions(node.args)})`;
+      const args = isCountAll ? "*" : `${node.distinct ? "DISTINCT " : ""}${formatExpressions(node.args)}`;
+      const filter = node.filter ? ` FILTER (WHERE ${formatExpression(node.filter)})` : "";
+      return `${quoteName(node.name.text)}(${args})${filter}`;
     }
     case "lambda":
       return `(${node.parameters.map(quoteName).join(", ")}) => ${formatExpression(node.body)}`;
@@ -109,7 +113,7 @@ export function formatExpression(node: Expression): string {
       return `${tight(node.operand)} ${not}IN (${formatExpressions(node.list)})`;
     case "like": {
       const escape = node.escape === undefined ? "" : ` ESCAPE ${quoteString(node.escape)}`;
-      return `${tight(node.operand)} ${not}LIKE ${tight(node.pattern)}${escape}`;
+      return `${tight(node.operand)} ${not}${node.ignoresCase ? "ILIKE" : "LIKE"} ${tight(node.pattern)}${escape}`;
     }
     case "case":
       return [

@@ -133,7 +133,9 @@ function row(node: Ast.StatementOf<"insertValues" | "assertValues">, keyword: st
 
 function query(node: Ast.Query): string {
   return words(
-    `SELECT ${node.select.map(selectItem).join(", ")} FROM ${relation(node.from)}`,
+    node.distinct ? "SELECT DISTINCT" : "SELECT",
+    node.select.map(selectItem).join(", "),
+    node.from && `FROM ${relation(node.from)}`,
     node.joins.map(join).join(" "),
     node.window && window(node.window),
     node.where && `WHERE ${formatExpression(node.where)}`,
@@ -143,6 +145,7 @@ function query(node: Ast.Query): string {
     node.orderBy.length > 0 && `ORDER BY ${node.orderBy.map(sortKey).join(", ")}`,
     node.emit && `EMIT ${node.emit}`,
     number("LIMIT", node.limit),
+    number("OFFSET", node.offset),
   );
 }
 

@@ -4,11 +4,11 @@ export { formatExpression, formatTypeNode, quoteName, quoteString } from "./form
 export { formatStatement } from "./format-statement";
 export { RESERVED_WORDS, type Token, type TokenKind, tokensOf } from "./lexer";
 export { nearest } from "./nearest";
-export { FUNCTION_EQUIVALENTS } from "./other-dialects";
+export { ANALYTICAL_FUNCTIONS, FUNCTION_EQUIVALENTS, needsDuckDb, USE_DUCKDB } from "./other-dialects";
 export { UNIT_MS } from "./parse-literal";
 export { parseColumns, parseExpression, parseStatement, parseType } from "./parse-statement";
 export { DECIMAL_PRECISION_MAX, resolveType } from "./parse-type";
 export { isComplete, type ScriptStatement, splitScript, substituteVariables } from "./script";
 export { abbreviate, type ErrorPosition, NO_SPAN, type Span, SqlError } from "./sql-error";
-export { childrenOf, descendantsOf, mapChildren, rewrite } from "./traverse";
+export { childrenOf, descendantsOf, isConcatenationOperator, mapChildren, rewrite } from "./traverse";
 export { checkRowSize, checkTypeSize } from "./type-size";

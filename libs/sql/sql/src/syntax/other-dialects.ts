@@ -7,43 +7,56 @@ function equivalents(names: Readonly<Record<string, string>>): ReadonlyMap<strin
 
 export const TYPE_EQUIVALENTS = equivalents({
   BIGINT: "LONG INT64",
-  BOOLEAN: "BOOL",
-  BYTES: "BINARY VARBINARY BLOB BYTEA",
-  DECIMAL: "NUMERIC NUMBER",
-  DOUBLE: "FLOAT REAL FLOAT64",
-  INTEGER: "SMALLINT TINYINT SHORT INT32",
-  STRING: "TEXT CHAR UUID",
-  TIMESTAMP: "DATETIME TIMESTAMPTZ",
+  BYTES: "BINARY VARBINARY BLOB",
+  DECIMAL: "NUMBER",
+  DOUBLE: "FLOAT64",
+  INTEGER: "TINYINT SHORT INT32",
+  STRING: "CHAR UUID JSON JSONB",
+  TIMESTAMP: "DATETIME",
 });
 
 export const FUNCTION_EQUIVALENTS = equivalents({
-  ARRAY_LENGTH: "CARDINALITY ARRAY_SIZE",
-  COLLECT_LIST: "ARRAY_AGG",
+  ARRAY_LENGTH: "ARRAY_SIZE",
   COUNT_DISTINCT: "APPROX_COUNT_DISTINCT",
   EARLIEST_BY_OFFSET: "FIRST FIRST_VALUE",
   EXPLODE: "UNNEST",
   EXTRACTJSONFIELD: "JSON_VALUE JSON_EXTRACT",
-  FORMAT_TIMESTAMP: "DATE_FORMAT TO_CHAR",
+  FORMAT_TIMESTAMP: "DATE_FORMAT TO_CHAR STRFTIME",
   IFNULL: "NVL",
   LATEST_BY_OFFSET: "LAST LAST_VALUE",
-  LCASE: "LOWER",
-  LEN: "LENGTH CHAR_LENGTH",
+  PARSE_DATE: "TO_DATE",
   PARSE_TIMESTAMP: "TO_TIMESTAMP",
-  SUBSTRING: "SUBSTR",
-  UCASE: "UPPER",
-  UNIX_TIMESTAMP: "NOW CURRENT_TIMESTAMP",
 });
+
+/** The remedy for what only an analytical database can do. */
+export const USE_DUCKDB = 'Run the query with moldau query "SELECT …", which uses DuckDB on your own machine.';
+
+/** `subject` is in the plural. */
+export function needsDuckDb(subject: string): string {
+  return `${subject} are not supported. ${USE_DUCKDB}`;
+}
+
+/** Aggregate functions that need all values at once. */
+export const ANALYTICAL_FUNCTIONS: ReadonlySet<string> = new Set(
+  "MEDIAN MODE PERCENTILE_CONT PERCENTILE_DISC QUANTILE QUANTILE_CONT APPROX_QUANTILE ROLLUP CUBE".split(" "),
+);
 
 /** By the token that the parser did not expect, with the token before it where that matters. */
 const REMEDIES: ReadonlyMap<string, string> = new Map([
-  ["SELECT DISTINCT", "Use GROUP BY instead of SELECT DISTINCT."],
-  ["( DISTINCT", "Use COUNT_DISTINCT or COLLECT_SET."],
-  ["FROM (", "Subqueries are not supported. Define a stream or table with CREATE … AS SELECT."],
-  ["( SELECT", "Subqueries are not supported. Use a join."],
+  ...["FROM (", "JOIN (", "( SELECT", "( WITH", "EXISTS"].map((key) => [key, needsDuckDb("Subqueries")] as const),
+  ...[" WITH", "EXPLAIN WITH", "AS WITH"].map((key) => [key, needsDuckDb("Common table expressions")] as const),
+  ...["UNION", "INTERSECT", "EXCEPT"].flatMap((word) =>
+    [word, `${word} ALL`, `${word} DISTINCT`, `${word} SELECT`, `${word} (`].map(
+      (key) => [key, needsDuckDb("Set operations")] as const,
+    ),
+  ),
+  ...["OVER", "OVER ("].map((key) => [key, needsDuckDb("Window functions")] as const),
+  [") WITHIN", needsDuckDb("Ordered-set aggregates")],
+  ["DISTINCT ON", needsDuckDb("Queries with DISTINCT ON")],
+  ...["USING", "USING ("].map((key) => [key, needsDuckDb("Joins with USING")] as const),
   ["VARCHAR (", "VARCHAR has no length."],
   ["= =", "Compare with a single =."],
-  [":", "Use CAST(expression AS type)."],
-  ["ILIKE", "Use LCASE(text) LIKE pattern."],
+
   [" UPDATE", "To change a row of a table, insert a row with the same key."],
   [" DELETE", "To delete a row of a table, produce a record with its key and a null value."],
   ["‘", "Write a string in straight single quotes."],

@@ -1,6 +1,9 @@
 // A Pratt parser: `operand` reads what can start an expression, and `extend` applies one operator to its left side.
-import type { ArithmeticOperator, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
+import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Literal, Name } from "./ast";
 import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
+import { quoteString } from "./format-expression";
+import { needsDuckDb } from "./other-dialects";
+import { acceptInterval, intervalOf } from "./parse-interval";
 import { acceptLiteral, parseTimeUnit } from "./parse-literal";
 import { parseTypeNode } from "./parse-type";
 import { Precedence } from "./precedence";
@@ -10,7 +13,7 @@ import { childrenOf } from "./traverse";
 const OPERATORS: ReadonlyMap<string, number> = new Map([
   ["OR", Precedence.or],
   ["AND", Precedence.and],
-  ...["=", "<>", "!=", "<", "<=", ">", ">=", "IS", "NOT", "BETWEEN", "IN", "LIKE"].map(
+  ...["=", "<>", "!=", "<", "<=", ">", ">=", "IS", "NOT", "BETWEEN", "IN", "LIKE", "ILIKE"].map(
     (text) => [text, Precedence.predicate] as const,
   ),
   ["||", Precedence.concatenation],
@@ -22,9 +25,20 @@ const OPERATORS: ReadonlyMap<string, number> = new Map([
   ["AT", Precedence.timeZone],
   ["[", Precedence.primary],
   ["->", Precedence.primary],
+  ["::", Precedence.primary],
 ]);
 
 const TAKES_TIME_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/;
+
+const KEYWORD_SEPARATORS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["EXTRACT", ["FROM"]],
+  ["POSITION", ["IN"]],
+  ["SUBSTRING", ["FROM", "FOR"]],
+]);
+
+function stringOf({ text, at }: Name): Literal {
+  return { kind: "literal", type: { kind: "STRING" }, value: text, text: quoteString(text), at };
+}
 
 export function parseExpressionAt(cursor: Cursor): Expression {
   return new ExpressionParser(cursor).expression();
@@ -34,6 +48,8 @@ class ExpressionParser {
   /** A chain such as `a + b + c` makes a deep tree without any recursion of the parser. */
   private readonly heights = new Map<Expression, number>();
   private parameters: readonly string[] = [];
+  /** Inside `POSITION(a IN b)`. */
+  private isInPosition = false;
 
   constructor(private readonly cursor: Cursor) {}
 
@@ -46,11 +62,21 @@ class ExpressionParser {
       for (;;) {
         const { kind, value } = cursor.token;
         const precedence = kind === "word" || kind === "symbol" ? OPERATORS.get(value) : undefined;
-        if (precedence === undefined || precedence <= floor || cursor.sees("->", "*")) return left;
+        if (precedence === undefined || precedence <= floor || !this.isOperator()) return left;
         const node = this.extend(left, precedence);
         left = this.measured({ ...node, at: cursor.since(first) });
       }
     });
+  }
+
+  /** Whether the next token, which can be an operator, is one here. */
+  private isOperator(): boolean {
+    const { cursor } = this;
+    if (cursor.sees("IN")) return !this.isInPosition || cursor.sees("IN", "(");
+    if (!cursor.sees("ILIKE")) return !cursor.sees("->", "*");
+    // Before the end of a select item, ILIKE is an alias.
+    const next = cursor.peek();
+    return next.kind !== "end" && !["FROM", ",", ";"].some((text) => isToken(next, text));
   }
 
   private measured(node: Expression): Expression {
@@ -85,6 +111,10 @@ class ExpressionParser {
       }
       case "->":
         return { kind: "field", base: left, name: cursor.name("a field name"), at };
+      case "::":
+        if (left.kind === "literal" && typeof left.value === "string" && cursor.acceptPhrase("INTERVAL"))
+          return intervalOf(left.value, left.at);
+        return { kind: "cast", operand: left, type: parseTypeNode(cursor), at };
       default: {
         const right = this.expression(precedence);
         return { kind: "arithmetic", operator: operator as ArithmeticOperator, left, right, at };
@@ -102,13 +132,18 @@ class ExpressionParser {
     }
     if (cursor.acceptPhrase("IS")) {
       const negated = cursor.accept("NOT");
-      if (cursor.accept("NULL")) return { kind: "isNull", negated, operand, at };
+      if (cursor.acceptOneOf("NULL", "UNKNOWN")) return { kind: "isNull", negated, operand, at };
+      if (cursor.sees("TRUE") || cursor.sees("FALSE")) {
+        const operator = negated ? "IS DISTINCT FROM" : "IS NOT DISTINCT FROM";
+        return { kind: "comparison", operator, left: operand, right: acceptLiteral(cursor)!, at };
+      }
       cursor.expect("DISTINCT", "FROM");
       const operator = negated ? "IS NOT DISTINCT FROM" : "IS DISTINCT FROM";
       return { kind: "comparison", operator, left: operand, right: side(), at };
     }
     const negated = cursor.acceptPhrase("NOT");
-    switch (cursor.expectOneOf("BETWEEN", "IN", "LIKE")) {
+    const keyword = cursor.expectOneOf("BETWEEN", "IN", "LIKE", "ILIKE");
+    switch (keyword) {
       case "BETWEEN": {
         const low = side();
         cursor.expect("AND");
@@ -118,18 +153,20 @@ class ExpressionParser {
         const list = cursor.parenthesized(() => cursor.list(() => this.expression()));
         return { kind: "in", negated, operand, list, at };
       }
-      case "LIKE": {
+      case "LIKE":
+      case "ILIKE": {
         const pattern = side();
         const escape = cursor.accept("ESCAPE") ? cursor.string() : undefined;
         if (escape && escape.text.length !== 1) throw new SqlError("ESCAPE takes exactly one character.", escape.at);
-        return { kind: "like", negated, operand, pattern, escape: escape?.text, at };
+        const ignoresCase = keyword === "ILIKE" || undefined;
+        return { kind: "like", negated, ignoresCase, operand, pattern, escape: escape?.text, at };
       }
     }
   }
 
   private operand(): Expression {
     const { cursor } = this;
-    const literal = acceptLiteral(cursor);
+    const literal = acceptLiteral(cursor) ?? acceptInterval(cursor);
     if (literal) return literal;
     const first = cursor.token;
     const at = () => cursor.since(first);
@@ -167,6 +204,8 @@ class ExpressionParser {
       const type = parseTypeNode(cursor);
       return { kind: "cast", type, operand: acceptLiteral(cursor)!, at: at() };
     }
+    if (cursor.sees("LEFT", "(") || cursor.sees("RIGHT", "("))
+      return this.named({ text: cursor.advance().value, at: at() });
     if (!cursor.seesName()) cursor.fail("an expression");
     return this.named(cursor.name());
   }
@@ -178,21 +217,50 @@ class ExpressionParser {
 
   private named(name: Name): Expression {
     const { cursor } = this;
-    if (cursor.acceptPhrase("(")) {
-      let index = 0;
-      const args = cursor.acceptPhrase("*", ")") ? [] : cursor.listUntil(")", () => this.argument(name, index++));
-      return { kind: "call", name: { text: name.text.toUpperCase(), at: name.at }, args, at: cursor.since(name.at) };
-    }
+    if (cursor.acceptPhrase("(")) return this.call({ text: name.text.toUpperCase(), at: name.at });
     if (cursor.acceptPhrase(".")) {
       return { kind: "column", source: name.text, name: cursor.name("a column name").text, at: cursor.since(name.at) };
     }
     return { kind: this.parameters.includes(name.text) ? "parameter" : "column", name: name.text, at: name.at };
   }
 
+  /** Reads what follows the opening parenthesis. */
+  private call(name: Name): Call {
+    const { cursor } = this;
+    const distinct = cursor.acceptPhrase("DISTINCT") || undefined;
+    const args = !distinct && (cursor.acceptPhrase("*", ")") || cursor.accept(")")) ? [] : this.arguments(name);
+    let filter: Expression | undefined;
+    if (cursor.acceptPhrase("FILTER", "(", "WHERE")) {
+      filter = this.expression();
+      cursor.expect(")");
+    }
+    return { kind: "call", name, args, distinct, filter, at: cursor.since(name.at) };
+  }
+
+  /** Also reads `EXTRACT(a FROM b)`, `POSITION(a IN b)` and `SUBSTRING(a FROM b FOR c)`, which have keywords for commas. */
+  private arguments(callee: Name): Expression[] {
+    const { cursor, isInPosition } = this;
+    const args: Expression[] = [];
+    if (callee.text === "EXTRACT" && isToken(cursor.peek(), "FROM")) {
+      args.push(stringOf(cursor.token.kind === "string" ? cursor.string() : cursor.name()));
+    } else {
+      this.isInPosition = callee.text === "POSITION";
+      args.push(this.argument(callee, 0));
+      this.isInPosition = isInPosition;
+    }
+    const separators = KEYWORD_SEPARATORS.get(callee.text) ?? [];
+    while (cursor.accept(",") || cursor.acceptPhrase(separators[args.length - 1] ?? ",")) {
+      args.push(this.argument(callee, args.length));
+    }
+    if (cursor.sees("ORDER", "BY")) throw cursor.error(needsDuckDb("Aggregates with ORDER BY"));
+    cursor.expect(")");
+    return args;
+  }
+
   private argument(callee: Name, index: number): Expression {
     const { cursor } = this;
     const first = cursor.token;
-    if (index === 0 && TAKES_TIME_UNIT.test(callee.text.toUpperCase())) {
+    if (index === 0 && TAKES_TIME_UNIT.test(callee.text)) {
       return { kind: "timeUnit", unit: parseTimeUnit(cursor), at: cursor.since(first) };
     }
     if (!this.seesLambda()) return this.expression();

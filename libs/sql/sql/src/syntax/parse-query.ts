@@ -1,5 +1,6 @@
 import type { Duration, Expression, Join, Name, Query, Relation, SelectItem, SortKey, Window, Within } from "./ast";
 import { type Cursor, isToken } from "./cursor";
+import { needsDuckDb } from "./other-dialects";
 import { parseExpressionAt } from "./parse-expression";
 import { parseDuration } from "./parse-literal";
 import { SqlError } from "./sql-error";
@@ -10,9 +11,9 @@ const KEYS_MAX = 1000;
 export function parseQuery(cursor: Cursor): Query {
   const first = cursor.token;
   cursor.expect("SELECT");
+  const distinct = cursor.acceptPhrase("DISTINCT") || undefined;
   const select = cursor.list(() => parseSelectItem(cursor));
-  cursor.expect("FROM");
-  const from = parseRelation(cursor);
+  const from = acceptFrom(cursor);
   const joins: Join[] = [];
   for (let join = acceptJoin(cursor); join; join = acceptJoin(cursor)) joins.push(join);
   const window = cursor.accept("WINDOW") ? parseWindow(cursor) : undefined;
@@ -24,10 +25,22 @@ export function parseQuery(cursor: Cursor): Query {
   const excess = groupBy[KEYS_MAX] ?? partitionBy[KEYS_MAX] ?? orderBy[KEYS_MAX];
   if (excess) throw new SqlError(`A clause can have at most ${KEYS_MAX} keys.`, excess.at);
   const emit = cursor.accept("EMIT") ? cursor.expectOneOf("CHANGES", "FINAL") : undefined;
-  const limit = cursor.accept("LIMIT") ? cursor.integer() : undefined;
+  const count = (keyword: string) => (cursor.accept(keyword) ? cursor.integer() : undefined);
+  // PostgreSQL accepts LIMIT and OFFSET in either order.
+  const leadingOffset = count("OFFSET");
+  const limit = count("LIMIT");
+  const offset = leadingOffset ?? count("OFFSET");
   if (!emit && cursor.sees("EMIT")) throw cursor.error("EMIT must come before LIMIT.");
-  const at = cursor.since(first);
-  return { kind: "query", select, from, joins, window, where, groupBy, partitionBy, having, emit, orderBy, limit, at };
+  const clauses = { from, joins, window, where, groupBy, partitionBy, having, emit, orderBy, limit, offset };
+  return { kind: "query", distinct, select, ...clauses, at: cursor.since(first) };
+}
+
+function acceptFrom(cursor: Cursor): Relation | undefined {
+  if (cursor.token.kind === "end" || [";", "WHERE", "LIMIT"].some((text) => cursor.sees(text))) return undefined;
+  cursor.expect("FROM");
+  const from = parseRelation(cursor);
+  if (cursor.sees(",") || cursor.sees("CROSS", "JOIN")) throw cursor.error(needsDuckDb("Cross joins"));
+  return from;
 }
 
 function parseSelectItem(cursor: Cursor): SelectItem {
@@ -46,7 +59,9 @@ function parseSelectItem(cursor: Cursor): SelectItem {
 
 function acceptAlias(cursor: Cursor): Name | undefined {
   if (cursor.accept("AS")) return cursor.name("an alias");
-  return cursor.seesName() && !isToken(cursor.peek(), "BY") ? cursor.name() : undefined;
+  const next = cursor.peek();
+  const startsClause = isToken(next, "BY") || (cursor.sees("OFFSET") && next.kind === "integer");
+  return cursor.seesName() && !startsClause ? cursor.name() : undefined;
 }
 
 /** A name with hyphens or dots, which many topics have. */
@@ -71,6 +86,8 @@ function acceptJoin(cursor: Cursor): Join | undefined {
   if (!cursor.accept("JOIN")) return kind && cursor.fail();
   const right = parseRelation(cursor);
   const within = cursor.accept("WITHIN") ? parseWithin(cursor) : undefined;
+  if (cursor.token.kind === "end" || cursor.sees(";") || cursor.sees("WHERE"))
+    throw cursor.error(needsDuckDb("Joins without ON"));
   cursor.expect("ON");
   return { kind: kind ?? "INNER", right, within, on: parseExpressionAt(cursor), at: cursor.since(first) };
 }

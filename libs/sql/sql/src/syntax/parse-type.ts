@@ -1,4 +1,4 @@
-import type { DataType, PrimitiveKind } from "@moldau/rows";
+import { type DataType, type PrimitiveKind, Types } from "@moldau/rows";
 import type { TypeNode } from "./ast";
 import { type Cursor, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
@@ -21,6 +21,18 @@ const PRIMITIVES: ReadonlyMap<string, PrimitiveKind> = new Map([
   ["DATE", "DATE"],
   ["TIME", "TIME"],
   ["TIMESTAMP", "TIMESTAMP"],
+]);
+
+/** PostgreSQL's names. They are not keywords, so a type of CREATE TYPE with such a name takes precedence. */
+const POSTGRESQL_TYPES: ReadonlyMap<string, DataType> = new Map<string, DataType>([
+  ["BOOL", Types.BOOLEAN],
+  ...["SMALLINT", "INT2", "INT4"].map((name) => [name, Types.INTEGER] as const),
+  ["INT8", Types.BIGINT],
+  ...["REAL", "FLOAT", "FLOAT4", "FLOAT8"].map((name) => [name, Types.DOUBLE] as const),
+  ["NUMERIC", Types.decimal(38, 9)],
+  ["TEXT", Types.STRING],
+  ["BYTEA", Types.BYTES],
+  ["TIMESTAMPTZ", Types.TIMESTAMP],
 ]);
 
 export function parseTypeNode(cursor: Cursor): TypeNode {
@@ -47,11 +59,14 @@ export function parseTypeNode(cursor: Cursor): TypeNode {
       );
       return { kind: "STRUCT", fields, at: cursor.since(first) };
     }
-    if (cursor.sees("DECIMAL")) return parseDecimal(cursor);
+    if (cursor.sees("DECIMAL") || cursor.sees("NUMERIC", "(")) return parseDecimal(cursor);
+    if (cursor.acceptPhrase("CHARACTER", "VARYING")) return { kind: "STRING", at: cursor.since(first) };
     if (!cursor.seesName()) cursor.fail("a type");
     const { text, at } = cursor.name();
     const kind = PRIMITIVES.get(text);
     if (kind === "STRING") cursor.acceptPhrase("(", "STRING", ")");
+    if (kind === "DOUBLE") cursor.acceptPhrase("PRECISION");
+    if (kind === "TIMESTAMP") for (const word of ["WITH", "WITHOUT"]) cursor.acceptPhrase(word, "TIME", "ZONE");
     return kind ? { kind, at } : { kind: "CUSTOM", name: text, at };
   });
 }
@@ -60,8 +75,9 @@ function parseDecimal(cursor: Cursor): TypeNode {
   const first = cursor.advance();
   cursor.expect("(");
   const precision = cursor.integer();
-  cursor.expect(",");
-  const scale = cursor.integer();
+  const hasScale = first.value === "DECIMAL" || !cursor.sees(")");
+  if (hasScale) cursor.expect(",");
+  const scale = hasScale ? cursor.integer() : 0;
   cursor.expect(")");
   const at = cursor.since(first);
   if (precision < 1 || precision > DECIMAL_PRECISION_MAX) {
@@ -93,7 +109,7 @@ function typeOf(node: TypeNode, customTypes: ReadonlyMap<string, DataType> | und
         fields: node.fields.map(({ name, type }) => ({ name: name.text, type: resolve(type) })),
       };
     case "CUSTOM": {
-      const type = customTypes?.get(node.name);
+      const type = customTypes?.get(node.name) ?? POSTGRESQL_TYPES.get(node.name);
       if (type) return type;
       const suggestion =
         nearest(node.name, customTypes?.keys() ?? []) ??

@@ -39,9 +39,32 @@ describe("parsing and formatting", () => {
       (a between 1 and 2) and b        ==> A BETWEEN 1 AND 2 AND B
       -(a->b[1])                       ==> -A->B[1]
       a || b + c                       ==> CONCAT(A, B + C)
+      -a::double precision is not true ==> -CAST(A AS DOUBLE) IS DISTINCT FROM TRUE
+      extract(year from a) + interval 2 days ==> EXTRACT('YEAR', A) + INTERVAL '2 DAYS'
+      position(a in b) + substring(a from 1 for 2) ==> POSITION(A, B) + SUBSTRING(A, 1, 2)
       "a"."From" != 1E3                ==> \`a\`.\`From\` <> 1E3
     `),
   )("%s is %s", (text, formatted) => expect(formatExpression(parseExpression(text))).toBe(formatted));
+
+  it.each([
+    "filter",
+    "ilike",
+    "interval",
+    "offset",
+    "extract",
+    "unknown",
+    "precision",
+    "over",
+    "union",
+    "current_date",
+  ])("keeps %s usable as a name", (word) => {
+    const name = word.toUpperCase();
+    expect(
+      formatStatement(
+        parseStatement(`SELECT ${word}, f(a) ${word}, b ${word} FROM t ${word} ORDER BY ${word} LIMIT 1`),
+      ),
+    ).toBe(`SELECT ${name}, F(A) AS ${name}, B AS ${name} FROM T AS ${name} ORDER BY ${name} LIMIT 1;`);
+  });
 
   it("reads the clauses of a query", () => {
     const text = `select a x from s left join t within (1 second, 2 minutes) grace period 1 hour on s.k = t.k
@@ -81,9 +104,8 @@ describe("errors", () => {
       SELECT 1e999 FROM t                      ==> does not fit in a DOUBLE
       SELECT f(a, x => g(x => x)) FROM t       ==> already has a parameter X
       SELECT * FROM db.public.page-views       ==> Write \`db.public.page-views\`.
-      SELECT DISTINCT a FROM t                 ==> Use GROUP BY
-      SELECT COUNT(DISTINCT a) FROM t          ==> Use COUNT_DISTINCT
-      SELECT a::INT FROM t                     ==> Use CAST
+      SELECT a - INTERVAL '1 dya' FROM t       ==> is not an interval
+      SELECT COUNT(DISTINCT *) FROM t          ==> expected an expression
       SELECT ‘a’ FROM t                        ==> straight single quotes
       SELECT a FROM t LIMIT 1 EMIT CHANGES     ==> EMIT must come before LIMIT
       INSERT INTO t VALUES (1), (2)            ==> INSERT takes one row

@@ -1,4 +1,4 @@
-import type { Expression } from "./ast";
+import type { Call, Expression } from "./ast";
 
 /** A copy of the node with each direct subexpression replaced, in the order of the text. */
 export function mapChildren(node: Expression, map: (child: Expression) => Expression): Expression {
@@ -8,9 +8,10 @@ export function mapChildren(node: Expression, map: (child: Expression) => Expres
     case "column":
     case "parameter":
     case "timeUnit":
+    case "interval":
       return node;
     case "call":
-      return { ...node, args: each(node.args) };
+      return { ...node, args: each(node.args), ...(node.filter && { filter: map(node.filter) }) };
     case "lambda":
       return { ...node, body: map(node.body) };
     case "field":
@@ -69,4 +70,9 @@ export function descendantsOf(node: Expression, found: Expression[] = []): Expre
   found.push(node);
   for (const child of childrenOf(node)) descendantsOf(child, found);
   return found;
+}
+
+/** Whether a call of CONCAT was written as `a || b`. */
+export function isConcatenationOperator(node: Expression): node is Call {
+  return node.kind === "call" && node.name.at.source.text.startsWith("||", node.name.at.start);
 }

@@ -8,7 +8,21 @@ export interface Dice {
 /** Alternatives for each symbol. `<symbol>` is replaced, and `{text}` is optional. The first alternatives end soonest. */
 const GRAMMAR = new Map(
   Object.entries({
-    name: ["a", "B_1", "`lower case`", '"it""s"', "`select`", "size", "key", "1st", "`all`", "__proto__", "time"],
+    name: [
+      "a",
+      "B_1",
+      "`lower case`",
+      '"it""s"',
+      "`select`",
+      "size",
+      "key",
+      "1st",
+      "`all`",
+      "__proto__",
+      "time",
+      "offset",
+      "interval",
+    ],
     string: ["''", "'it''s'", "'a;--b'", "'é𝄞'", "'2024-02-29'"],
     literal: ["1", "<string>", "NULL", "true", "-7", "007", "9223372036854775807", "1.50", ".5", "2.", "-1e-3"],
     type: ["INT", "VARCHAR", "DECIMAL(4,2)", "ARRAY< <type> >", "MAP<STRING, <type>>", "STRUCT<x <type>, `y` BYTES>"],
@@ -36,6 +50,10 @@ const GRAMMAR = new Map(
       "STRUCT(<name> := <e>)",
       "f({<e>})",
       "COUNT(*)",
+      "SUM({DISTINCT} <e>) {FILTER (WHERE <e>)}",
+      "(<e>)::<type> IS {NOT} TRUE",
+      "(<e>) {NOT} ILIKE <string>",
+      "EXTRACT(year FROM <e>) - INTERVAL '1' DAY",
       "REDUCE(<e>, 0, (p, q) => p + q)",
       "DATEADD(day, <e>, DATE <string>)",
     ],
@@ -49,8 +67,8 @@ const GRAMMAR = new Map(
     keys: ["<e>", "<e>, <e>", "(<e>, <e>)"],
     order: ["ORDER BY <e> {DESC} {NULLS FIRST}"],
     query: [
-      "SELECT <item> {, <item>} FROM <name> {AS t} {<join>} {<window>} {WHERE <e>} {GROUP BY <keys>} " +
-        "{PARTITION BY <keys>} {HAVING <e>} {<order>} {EMIT CHANGES} {LIMIT 5}",
+      "SELECT {DISTINCT} <item> {, <item>} FROM <name> {AS t} {<join>} {<window>} {WHERE <e>} {GROUP BY <keys>} " +
+        "{PARTITION BY <keys>} {HAVING <e>} {<order>} {EMIT CHANGES} {LIMIT 5} {OFFSET 2}",
     ],
     kind: ["STREAM", "TABLE"],
     constraint: ["", "KEY", "PRIMARY KEY", "HEADERS", "HEADER(<string>)"],

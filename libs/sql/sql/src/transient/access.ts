@@ -1,10 +1,13 @@
 // Derives from WHERE which keys, windows, partitions and offsets a query must read. The result may select too much,
 // because WHERE is applied to every row in any case.
-import { type Field, parseTimestamp, type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { type Field, type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { inputsOf, qualify } from "../analysis/inputs";
 import { columnsOf, type Source } from "../catalog";
 import { compileExpression, resolverOf } from "../expressions";
+import { TIME_COLUMNS } from "../expressions/times";
 import type { QueryContext } from "../planner";
 import { type ComparisonOperator, descendantsOf, type Expression, type Query, SqlError } from "../syntax";
+import { isNumeric } from "../values/common-type";
 import { compareValues, distinct } from "../values/compare";
 import { converterOf } from "../values/convert";
 import { budgetOf } from "../values/row-budget";
@@ -29,7 +32,7 @@ export interface Access {
 
 /** With more combinations of key values, a scan is used. */
 const KEYS_MAX = 10_000;
-const TIME_COLUMNS = new Set(["ROWTIME", "WINDOWSTART", "WINDOWEND"]);
+
 const MIRRORED: Partial<Record<ComparisonOperator, ComparisonOperator>> = {
   "=": "=",
   "<": ">",
@@ -44,7 +47,8 @@ interface Allowed extends Range<Value> {
 }
 
 /** WHERE must have passed the type check. @throws SqlError if a key is compared with NULL */
-export function planAccess({ where }: Query, source: Source, context: QueryContext): Access {
+export function planAccess(query: Query, source: Source, context: QueryContext): Access {
+  const where = query.where && qualify(query.where, inputsOf(query, [source]));
   const budget = budgetOf(context.environment);
   const allowed = (column: Field): Allowed => (where ? budget.once(() => allowedBy(where, column, context)) : {});
   const numbers = (name: string): Range => {
@@ -135,7 +139,8 @@ function constantOf(node: Expression, column: Field, context: QueryContext): Val
   try {
     const { type, evaluate } = compileExpression(node, { functions, environment, customTypes, column: resolverOf([]) });
     const value = evaluate([]);
-    if (typeof value === "string" && TIME_COLUMNS.has(column.name)) return parseTimestamp(value);
+    if (TIME_COLUMNS.has(column.name) && !isNumeric(type))
+      return converterOf(type, Types.TIMESTAMP)?.(value) ?? undefined;
     const converted = converterOf(type, column.type, true)?.(value) ?? undefined;
     if (converted === undefined || typeof value === "string" || !isOrdered(column)) return converted;
     // A conversion that rounds or wraps would move a bound, and many BIGINT values equal one large DOUBLE.

@@ -1,34 +1,18 @@
-// GROUP BY and aggregates over an input that ends. Unlike in a stream, NULL forms a group, and aggregates without
-// GROUP BY return one row even if there is no input.
-import { type Row, type Value, ValueError } from "@moldau/rows";
-import { samplingNoteOf } from "../analysis/inputs";
-import { rowFieldsOf, type Source } from "../catalog";
-import {
-  columnAt,
-  compileAggregate,
-  type CompiledAggregate,
-  type CompiledExpression,
-  compileExpression,
-  compilePredicate,
-  type Evaluate,
-  resolverOf,
-  type Scope,
-  withWideSum,
-} from "../expressions";
+// GROUP BY, WINDOW and aggregates over an input that ends. Unlike in a stream, NULL forms a group, no row is late, and aggregates
+// without GROUP BY return one row even if there is no input.
+import { type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { analyze } from "../analysis/analyze";
+import { idOf } from "../analysis/inputs";
+import { type Source, WINDOW_COLUMNS } from "../catalog";
 import type { QueryContext, SelectShape } from "../planner";
-import {
-  checkRowSize,
-  descendantsOf,
-  type Expression,
-  formatExpression,
-  type Query,
-  quoteName,
-  rewrite,
-  SqlError,
-} from "../syntax";
-import { canonicalText, isContainer } from "../values/compare";
-import { budgetOf, type RowBudget } from "../values/row-budget";
-import { bytesOfValue, type Memory } from "./memory";
+import { languageOf } from "../planner/context";
+import { FAN_OUT_MAX } from "../planner/fan-out";
+import { Compiler } from "../planner/layout";
+import { expansion, projection } from "../planner/projection";
+import type { Query, Window } from "../syntax";
+import { canonicalText } from "../values/compare";
+import { type Accumulator, pullAggregate } from "./accumulators";
+import { bytesOfValue, copyValue, type Memory } from "./memory";
 
 export interface Grouping extends SelectShape {
   start(memory: Memory): Groups;
@@ -41,177 +25,176 @@ export interface Groups {
   results(): Iterable<Row | undefined>;
 }
 
-/** A group is a row of the GROUP BY values, followed by the states of the aggregates. */
-interface Layout {
-  readonly keys: readonly CompiledExpression[];
-  readonly aggregates: readonly CompiledAggregate[];
-  readonly having: ((group: Row) => boolean) | undefined;
-  readonly outputs: readonly Evaluate[];
-  readonly log: (error: ValueError) => void;
-  readonly budget: RowBudget;
-}
-
-/** @throws SqlError */
+/** `context` is a `pullContext`. @throws SqlError */
 export function planGrouping(query: Query, source: Source, context: QueryContext): Grouping {
-  const { functions, environment, types: customTypes } = context;
-  const log = ({ message }: ValueError) => context.log?.({ stage: "processing", message, topic: source.topic });
-  const qualifiers = [source.name, query.from.name.text, query.from.alias?.text];
-  const unqualified = (node: Expression): Expression =>
-    rewrite(node, (each) =>
-      each.kind === "column" && qualifiers.includes(each.source) ? { ...each, source: undefined } : undefined,
-    );
-  const items = query.select.map((item) => {
-    if (item.kind === "expression") return { expression: unqualified(item.expression), alias: item.alias?.text };
-    throw new SqlError("A query with GROUP BY or aggregates cannot select *. Name the columns.", item.at);
-  });
-  const fields = rowFieldsOf(source);
-  const column = resolverOf(fields, samplingNoteOf(source));
-  const input: Scope = { functions, environment, customTypes, column, onError: log };
-  const isAggregate = (node: Expression) =>
-    node.kind === "call" && functions.find(node.name.text)?.kind === "AGGREGATE";
-  // A column of the source takes precedence over an alias.
-  const aliases = new Map(items.map(({ alias, expression }) => [alias, expression]));
-  for (const { name } of fields) aliases.delete(name);
-  const aliased = (node: Expression) =>
-    node.kind === "column" && node.source === undefined ? aliases.get(node.name) : undefined;
-  // In ksqlDB, SELECT COUNT(*) … GROUP BY 1 is the way to aggregate all rows.
-  const groupable = new Set(
-    items.flatMap(({ expression }) => (descendantsOf(expression).some(isAggregate) ? [] : [expression])),
+  const { window } = query;
+  const analysis = analyze(query, [source], languageOf(context), false);
+  const { inputs, tableFunctions, groupBy = [], having } = analysis;
+
+  if (window?.grace ?? window?.retention) {
+    context.environment.warn?.("GRACE PERIOD and RETENTION have no effect in a pull query, which counts every record.");
+  }
+  const input = inputs[0]!;
+  const fields = input.fields.map(({ name, type }) => ({ id: idOf(input.reference(name)), type }));
+  const timeIndex = input.fields.findIndex(({ name }) => name === "ROWTIME");
+  const rowsMax = Math.max(1, Math.floor(FAN_OUT_MAX / windowsPerRecord(window)));
+  const { layout, expand } = expansion(new Compiler(fields, context), tableFunctions, rowsMax);
+  const before = new Compiler(layout, context);
+  const keys = groupBy.map((key) => before.value(key));
+  const keyOf = before.row(keys);
+  const aggregates = analysis.aggregates.map((call) => pullAggregate(call, before.scope(call)));
+  const after = new Compiler(
+    [
+      ...groupBy.map((key, index) => ({ id: idOf(key), type: keys[index]!.type, isComputed: true })),
+      ...analysis.aggregates.map((call, index) => ({
+        id: idOf(call),
+        type: aggregates[index]!.type,
+        isComputed: true,
+      })),
+      ...(window ? WINDOW_COLUMNS.map(({ name }) => ({ id: name, type: Types.BIGINT })) : []),
+    ],
+    context,
   );
-  const keyOf = (node: Expression): Expression => {
-    const isPosition = node.kind === "literal" && node.type?.kind === "INTEGER";
-    const selected = isPosition ? items[(node.value as number) - 1]?.expression : aliased(node);
-    return selected && groupable.has(selected) ? selected : unqualified(node);
+  const { columns, sortKeys, project } = projection(after, analysis);
+  const isKept = having ? after.predicate(having) : () => true;
+
+  const report = (error: unknown): null => {
+    if (!(error instanceof ValueError)) throw error;
+    context.log?.({ stage: "processing", message: error.message, topic: source.topic });
+    return null;
   };
-  const groupBy = [...new Set(query.groupBy.map(keyOf))];
-  const keys = groupBy.map((node) => compileExpression(node, input));
-  const keyTexts = groupBy.map((node) => formatExpression(node));
-  const aggregates: CompiledAggregate[] = [];
-  const shared = new Map(keys.map(({ type }, index) => [keyTexts[index]!, columnAt(index, type)]));
-  const group: Scope = {
-    ...input,
-    column(reference) {
-      input.column(reference);
-      throw new SqlError(`${quoteName(reference.name)} must be in GROUP BY, or inside an aggregate.`, reference.at);
-    },
-    substitute(node) {
-      const text = formatExpression(node);
-      if (!shared.has(text) && node.kind === "call" && isAggregate(node)) {
-        const aggregate = compileAggregate(withWideSum(node, input), input);
-        const index = keys.length + aggregates.push(aggregate) - 1;
-        shared.set(text, { type: aggregate.type, evaluate: (row) => aggregate.result(row[index]!) });
+  const addTo = (groups: readonly Group[], row: Row): void => {
+    for (const [index, aggregate] of aggregates.entries()) {
+      try {
+        const args = aggregate.argumentsOf(row);
+        if (args) for (const { accumulators } of groups) accumulators[index]!.add(args);
+      } catch (error) {
+        report(error);
       }
-      return shared.get(text);
+    }
+  };
+  const resultOf = (accumulator: Accumulator): Value => {
+    try {
+      return accumulator.result();
+    } catch (error) {
+      return report(error);
+    }
+  };
+  return {
+    columns: columns.map((column) => ({ ...column, isKey: false })),
+    sortKeys,
+    start(memory) {
+      const constructors = aggregates.map((aggregate) => aggregate.start(memory));
+      const table = new GroupTable(window, () => constructors.map((create) => create()), memory, report);
+      if (keys.length === 0 && !window) table.groupsOf([], 0);
+      const addRow = (row: Row) => addTo(table.groupsOf(keyOf(row), row[timeIndex] as number), row);
+      return {
+        add: before.budget.perCall((row: Row) => {
+          try {
+            if (tableFunctions.length === 0) addRow(row);
+            else expand(row).forEach(addRow);
+          } catch (error) {
+            report(error);
+          }
+        }),
+        *results() {
+          for (const { key, accumulators, startMs, endMs } of table.groups()) {
+            const row = [...key, ...accumulators.map(resultOf), startMs, endMs];
+            yield isKept(row) ? project(row) : undefined;
+          }
+        },
+      };
     },
   };
-  const outputs = items.map(({ expression }) => compileExpression(expression, group));
-  checkRowSize(outputs, query.at);
-  const names = columnNames(items);
-  const columns = outputs.map(({ type }, index) => ({ name: names[index]!, type, isKey: false }));
-  const sortKeys = query.orderBy.map(({ expression, descending, nulls, at }) => {
-    let index = selectedIndex(expression, names);
-    if (index < 0) index = outputs.push(compileExpression(unqualified(expression), group)) - 1;
-    const { type } = outputs[index]!;
-    if (isContainer(type)) throw new SqlError(`Values of type ${type.kind} cannot be sorted.`, at);
-    return { index, descending, nulls };
-  });
-  // An alias refers to its compiled output, so that a condition that repeats it does not copy the expression.
-  const withAliases: Scope = {
-    ...group,
-    column: (reference) => (aliased(reference) ? outputs[names.lastIndexOf(reference.name)]! : group.column(reference)),
-  };
-  const having = query.having && compilePredicate(unqualified(query.having), withAliases);
-  const layout = {
-    keys,
-    aggregates,
-    having,
-    outputs: outputs.map(({ evaluate }) => evaluate),
-    log,
-    budget: budgetOf(environment),
-  };
-  return { columns, sortKeys, start: (memory) => new HashGroups(layout, memory) };
 }
 
-function columnNames(items: readonly { expression: Expression; alias: string | undefined }[]): string[] {
-  let generated = 0;
-  return items.map(({ expression, alias }) => {
-    if (alias !== undefined) return alias;
-    if (expression.kind === "column") return expression.name;
-    return expression.kind === "field" ? expression.name.text : `KSQL_COL_${generated++}`;
-  });
+function windowsPerRecord(window: Window | undefined): number {
+  return window?.kind === "HOPPING" ? Math.ceil(window.size.ms / window.advance.ms) : 1;
 }
 
-/** The index of the output column that a sort key names, by name or by position; otherwise -1. */
-function selectedIndex(node: Expression, names: readonly string[]): number {
-  if (node.kind === "column" && node.source === undefined) return names.indexOf(node.name);
-  if (node.kind !== "literal" || node.type?.kind !== "INTEGER") return -1;
-  const position = node.value as number;
-  if (position >= 1 && position <= names.length) return position - 1;
-  throw new SqlError(`ORDER BY ${position} is not a position in the list of ${names.length} columns.`, node.at);
+interface Group {
+  readonly key: Row;
+  readonly accumulators: readonly Accumulator[];
+  startMs: number;
+  endMs: number;
 }
 
-class HashGroups implements Groups {
-  private readonly groups = new Map<string, Value[]>();
+/** An estimate of a group and of each of its accumulators, without their values. */
+const OBJECT_BYTES = 64;
+
+class GroupTable {
+  /** By key and window. The entry of a key with sessions has all of them, in the order of time. */
+  private readonly entries = new Map<string, Group[]>();
 
   constructor(
-    private readonly layout: Layout,
+    private readonly window: Window | undefined,
+    private readonly createAccumulators: () => Accumulator[],
     private readonly memory: Memory,
-  ) {
-    if (layout.keys.length === 0) this.groupOf([]);
+    private readonly report: (error: unknown) => void,
+  ) {}
+
+  *groups(): Iterable<Group> {
+    for (const groups of this.entries.values()) yield* groups;
   }
 
-  add(row: Row): void {
-    this.layout.budget.once(() => this.addToGroup(row));
+  /** The groups that a row belongs to. The bounds of windows are those of Kafka Streams. */
+  groupsOf(key: Row, timeMs: number): readonly Group[] {
+    const { window } = this;
+    const identity = canonicalText(key);
+    if (window === undefined) return [this.fixed(identity, key, 0, 0)];
+    if (window.kind === "SESSION") return [this.session(this.entryOf(identity), key, timeMs, window.gap.ms)];
+    const [sizeMs, advanceMs] = [window.size.ms, (window.kind === "HOPPING" ? window.advance : window.size).ms];
+    const groups: Group[] = [];
+    const firstMs = Math.floor(Math.max(0, timeMs - sizeMs + advanceMs) / advanceMs) * advanceMs;
+    for (let startMs = firstMs; startMs <= Math.max(0, timeMs); startMs += advanceMs) {
+      groups.push(this.fixed(`${identity}${startMs}`, key, startMs, startMs + sizeMs));
+    }
+    return groups;
   }
 
-  private addToGroup(row: Row): void {
-    const { keys, aggregates, budget } = this.layout;
-    const group = this.groupOf(budget.produce(keys.map(({ evaluate }) => this.orNull(evaluate, row))));
-    aggregates.forEach(({ add }, position) => {
-      const index = keys.length + position;
-      const before = group[index]!;
+  private fixed(identity: string, key: Row, startMs: number, endMs: number): Group {
+    return (this.entryOf(identity)[0] ??= this.create(key, startMs, endMs));
+  }
+
+  /** Sessions are more than the gap apart, so a row extends one, joins two, or starts a new one. */
+  private session(sessions: Group[], key: Row, timeMs: number, gapMs: number): Group {
+    const index = sessions.findLastIndex(({ endMs }) => endMs + gapMs < timeMs) + 1;
+    const isReached = (group: Group | undefined): group is Group =>
+      group !== undefined && group.startMs - gapMs <= timeMs;
+    if (!isReached(sessions[index])) sessions.splice(index, 0, this.create(key, timeMs, timeMs));
+    const [session, next] = [sessions[index]!, sessions[index + 1]];
+    session.startMs = Math.min(session.startMs, timeMs);
+    session.endMs = Math.max(session.endMs, timeMs);
+    if (!isReached(next)) return session;
+    sessions.splice(index + 1, 1);
+    session.endMs = next.endMs;
+    this.memory.charge(-bytesOf(next));
+    for (const [position, accumulator] of session.accumulators.entries()) {
       try {
-        group[index] = add(before, row);
+        accumulator.merge(next.accumulators[position]!);
       } catch (error) {
         this.report(error);
       }
-      if (group[index] !== before) this.memory.charge(bytesOfValue(group[index]!) - bytesOfValue(before));
-    });
+    }
+    return session;
   }
 
-  *results(): Iterable<Row | undefined> {
-    const { having, outputs, budget } = this.layout;
-    const resultOf = budget.perCall((group: Row) =>
-      budget.produce(outputs.map((evaluate) => this.orNull(evaluate, group))),
-    );
-    for (const group of this.groups.values()) {
-      const isKept = having === undefined || this.orNull(having, group) === true;
-      yield isKept ? resultOf(group) : undefined;
+  private entryOf(identity: string): Group[] {
+    let entry = this.entries.get(identity);
+    if (entry === undefined) {
+      this.memory.charge(bytesOfValue(identity));
+      this.entries.set(identity, (entry = []));
     }
+    return entry;
   }
 
-  private groupOf(key: Row): Value[] {
-    const identity = canonicalText(key);
-    let group = this.groups.get(identity);
-    if (group === undefined) {
-      group = [...key, ...this.layout.aggregates.map(({ initial }) => initial)];
-      this.memory.charge(bytesOfValue([identity, group]));
-      this.groups.set(identity, group);
-    }
+  private create(key: Row, startMs: number, endMs: number): Group {
+    const group = { key: copyValue(key), accumulators: this.createAccumulators(), startMs, endMs };
+    this.memory.charge(bytesOf(group));
     return group;
   }
+}
 
-  private orNull(evaluate: Evaluate, row: Row): Value {
-    try {
-      return evaluate(row);
-    } catch (error) {
-      this.report(error);
-      return null;
-    }
-  }
-
-  private report(error: unknown): void {
-    if (!(error instanceof ValueError)) throw error;
-    this.layout.log(error);
-  }
+function bytesOf({ key, accumulators }: Group): number {
+  return bytesOfValue(key) + OBJECT_BYTES * (1 + accumulators.length);
 }

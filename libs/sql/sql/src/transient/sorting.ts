@@ -2,7 +2,7 @@
 import type { Row } from "@moldau/rows";
 import type { SelectShape } from "../planner";
 import { compareValues } from "../values/compare";
-import { bytesOfValue, type Memory } from "./memory";
+import { bytesOfValue, copyValue, type Memory } from "./memory";
 
 /** The number of items that one step sorts or merges. */
 const STEP_ITEMS = 1024;
@@ -67,7 +67,7 @@ export class RowSorter {
   add(row: Row): void {
     if (this.last !== undefined && this.compare(row, this.last) >= 0) return;
     this.memory.charge(bytesOfValue(row));
-    this.rows.push(row);
+    this.rows.push(copyValue(row));
   }
 
   /** Returns the result of the rows so far. */

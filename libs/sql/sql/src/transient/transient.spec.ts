@@ -7,9 +7,10 @@ import { parseStatement, type Query } from "../syntax";
 import { environment } from "../testing/environment";
 import { planAccess } from "./access";
 import { planGrouping } from "./grouping";
+import { pullContext } from "./pull-context";
 import { RowSorter, sortInSteps } from "./sorting";
 
-const context = { functions: new FunctionRegistry(), environment };
+const context = pullContext({ functions: new FunctionRegistry(), environment });
 const source: Source = {
   name: "S",
   kind: "STREAM",

@@ -79,7 +79,7 @@ function fromString(to: DataType, implicit: boolean): Conversion {
     case "DECIMAL":
       return (text: string) => Decimal.parse(text.trim()).fit(to, "half-up");
     case "DATE":
-      return parseDate;
+      return implicit ? parseDate : parseLeadingDate;
     case "TIME":
       return parseTime;
     case "TIMESTAMP":
@@ -114,6 +114,14 @@ export function parseBoolean(text: string): boolean | undefined {
   if (start === "") return undefined;
   if ("true".startsWith(start) || "yes".startsWith(start)) return true;
   return "false".startsWith(start) || "no".startsWith(start) ? false : undefined;
+}
+
+/** As in PostgreSQL, the date of a timestamp is the one that is written, whatever its zone. */
+function parseLeadingDate(text: string): number {
+  const end = text.search(/[T ]/);
+  if (end < 0) return parseDate(text);
+  parseTimestamp(text);
+  return parseDate(text.slice(0, end));
 }
 
 function parseDouble(text: string): number {

@@ -2,66 +2,85 @@
 import { type DataType, Types, type Value, ValueError } from "@moldau/rows";
 import { compareValues, type Dictionary, distinct, type List, valuesEqual } from "../../values/compare";
 import { checkElements, ELEMENTS_MAX } from "../../values/limits";
-import { aggregate, type Aggregator, bound, type CallSite } from "../definition";
-
-/** ksqlDB's default for COLLECT_LIST and COLLECT_SET, and its limit for HISTOGRAM. */
-const DEFAULT_LIMIT = 1000;
+import { aggregate, type Aggregator, bound, type CallSite, type Environment } from "../definition";
 
 export function checkedCount(count: unknown, what: string): number {
   if (typeof count === "number" && Number.isInteger(count) && count >= 1 && count <= ELEMENTS_MAX) return count;
   throw new ValueError(`${what} must be between 1 and ${ELEMENTS_MAX}`);
 }
 
-function limitOf({ environment }: CallSite, name: string): number {
-  const property = `ksql.functions.${name}.limit`;
-  return checkedCount(Number(environment.properties?.get(property) ?? DEFAULT_LIMIT), property);
+/** The most elements of a collection, and how to report that it leaves out a value. */
+export interface Limit {
+  readonly count: number;
+  onCut(): void;
+}
+
+/** The state of a push or persistent query is rewritten for each record, so it is bounded even if no property is set. */
+export function limitOf({ properties, isStandard, report }: Environment, name: string): Limit {
+  const property = `ksql.functions.${name.toLowerCase()}.limit`;
+  const given = properties?.get(property);
+  const count = given !== undefined ? checkedCount(Number(given), property) : isStandard ? Infinity : ELEMENTS_MAX;
+  const cause = given === undefined ? "the limit of push and persistent queries" : `the value of ${property}`;
+  return {
+    count,
+    onCut: () => report?.(`${name} has left out a value, because it has ${count} elements, ${cause}.`, "cut"),
+  };
+}
+
+function cut(list: List, limit: Limit): List {
+  if (list.length <= limit.count) return list;
+  limit.onCut();
+  return list.slice(0, limit.count);
 }
 
 function collectList(site: CallSite): Aggregator<List> {
-  const limit = limitOf(site, "collect_list");
+  const limit = limitOf(site.environment, "COLLECT_LIST");
   return {
     stateType: site.resultType,
     initial: [],
-    add: (list, value: Value) => (list.length < limit ? [...list, value] : list),
+    add: (list, value: Value) => cut([...list, value], limit),
     undo(list, value: Value) {
       const index = list.findLastIndex((element) => valuesEqual(element, value));
       return index < 0 ? list : list.toSpliced(index, 1);
     },
-    merge: (a, b) => [...a, ...b].slice(0, limit),
+    merge: (a, b) => cut([...a, ...b], limit),
     result: (list) => list,
   };
 }
 
 function collectSet(site: CallSite): Aggregator<List> {
-  const limit = limitOf(site, "collect_set");
+  const limit = limitOf(site.environment, "COLLECT_SET");
   return {
     stateType: site.resultType,
     initial: [],
     add: (list, value: Value) =>
-      list.length >= limit || list.some((element) => valuesEqual(element, value)) ? list : [...list, value],
-    merge: (a, b) => distinct([...a, ...b]).slice(0, limit),
+      list.some((element) => valuesEqual(element, value)) ? list : cut([...list, value], limit),
+    merge: (a, b) => cut(distinct([...a, ...b]), limit),
     result: (list) => list,
   };
 }
 
-function withCounts(counts: Dictionary, changes: Iterable<readonly [Value, Value]>): Dictionary {
-  const result = new Map(counts);
-  for (const [key, change] of changes) {
-    const count = ((result.get(key) ?? 0) as number) + (change as number);
-    if (count <= 0) result.delete(key);
-    else if (result.has(key) || result.size < DEFAULT_LIMIT) result.set(key, count);
-  }
-  return result;
+function histogram({ environment }: CallSite): Aggregator<Dictionary> {
+  const limit = limitOf(environment, "HISTOGRAM");
+  const withCounts = (counts: Dictionary, changes: Iterable<readonly [Value, Value]>): Dictionary => {
+    const result = new Map(counts);
+    for (const [key, change] of changes) {
+      const count = ((result.get(key) ?? 0) as number) + (change as number);
+      if (count <= 0) result.delete(key);
+      else if (result.has(key) || result.size < limit.count) result.set(key, count);
+      else limit.onCut();
+    }
+    return result;
+  };
+  return {
+    stateType: Types.map(Types.STRING, Types.BIGINT),
+    initial: new Map(),
+    add: (counts, key: Value) => (key === null ? counts : withCounts(counts, [[key, 1]])),
+    undo: (counts, key: Value) => withCounts(counts, [[key, -1]]),
+    merge: withCounts,
+    result: (counts) => counts,
+  };
 }
-
-const histogram: Aggregator<Dictionary> = {
-  stateType: Types.map(Types.STRING, Types.BIGINT),
-  initial: new Map(),
-  add: (counts, key: Value) => (key === null ? counts : withCounts(counts, [[key, 1]])),
-  undo: (counts, key: Value) => withCounts(counts, [[key, -1]]),
-  merge: withCounts,
-  result: (counts) => counts,
-};
 
 /** With other columns, an element is a struct whose first field is the value. */
 function topK({ resultType, constants, types }: CallSite, isDistinct: boolean): Aggregator<List> {
@@ -101,11 +120,12 @@ function tallied(tally: Tally, [value, change]: Tally[number]): Tally {
   return count > 0 ? tally.with(index, [value, count]) : tally.toSpliced(index, 1);
 }
 
-function attr({ resultType }: CallSite): Aggregator<Tally> {
+/** Keeps each distinct value with the number of its rows. */
+function tallying(type: DataType, result: (tally: Tally) => Value): Aggregator<Tally> {
   return {
     stateType: Types.array(
       Types.struct([
-        { name: "VALUE", type: resultType },
+        { name: "VALUE", type },
         { name: "COUNT", type: Types.BIGINT },
       ]),
     ),
@@ -113,25 +133,35 @@ function attr({ resultType }: CallSite): Aggregator<Tally> {
     add: (tally, value: Value) => tallied(tally, [value, 1]),
     undo: (tally, value: Value) => tallied(tally, [value, -1]),
     merge: (a, b) => b.reduce(tallied, a),
-    result: (tally) => (tally.length === 1 ? tally[0]![0] : null),
+    result,
   };
+}
+
+function attr({ resultType }: CallSite): Aggregator<Tally> {
+  return tallying(resultType, (tally) => (tally.length === 1 ? tally[0]![0] : null));
+}
+
+/** For `f(DISTINCT value, …)`. `constants` are the other arguments. */
+export function overDistinct(inner: Aggregator, type: DataType, constants: List): Aggregator {
+  const add = (state: Value, [value]: Tally[number]) => inner.add(state, ...([value, ...constants] as never[]));
+  return tallying(type, (tally) => inner.result(tally.reduce(add, inner.initial)));
 }
 
 export const collectingFunctions = [
   aggregate(
     "COLLECT_LIST",
-    "The values, up to `ksql.functions.collect_list.limit` (by default 1,000).",
+    "The values, up to `ksql.functions.collect_list.limit` if that is set.",
     bound("value T", "ARRAY<T>", collectList),
   ),
   aggregate(
     "COLLECT_SET",
-    "The distinct values, up to `ksql.functions.collect_set.limit` (by default 1,000).",
+    "The distinct values, up to `ksql.functions.collect_set.limit` if that is set.",
     bound("value T", "ARRAY<T>", collectSet),
   ),
   aggregate(
     "HISTOGRAM",
-    "The number of occurrences of each string, for up to 1,000 strings.",
-    bound("value STRING", "MAP<STRING, BIGINT>", () => histogram),
+    "The number of occurrences of each string.",
+    bound("value STRING", "MAP<STRING, BIGINT>", histogram),
   ),
   aggregate("TOPK", "The k greatest values. With other columns, structs of `sort_col`, `col0`, `col1` and so on.", {
     ...bound("value ORDERED, others ANY..., k CONST INT", "ARRAY<ORDERED>", (site) => topK(site, false)),

@@ -3,6 +3,7 @@
 import { Types, type Value } from "@moldau/rows";
 import { canonicalText } from "../../values/compare";
 import { aggregate, type Aggregator, bound } from "../definition";
+import { DEPARTURES } from "../departures";
 
 /** The standard error is 1 / √(k − 2). */
 const K = 2048;
@@ -24,7 +25,7 @@ function mix(value: number): number {
   return second ^ (second >>> 16);
 }
 
-const sketch: Aggregator<readonly number[]> = {
+export const sketch: Aggregator<readonly number[]> = {
   stateType: Types.array(Types.BIGINT),
   initial: [],
   add(hashes, value: Value) {
@@ -44,6 +45,9 @@ const sketch: Aggregator<readonly number[]> = {
 
 export const countDistinct = aggregate(
   "COUNT_DISTINCT",
-  "The number of distinct values: exact below 2,048, and otherwise with a standard error of about 2%.",
-  bound("value ANY", "BIGINT", () => sketch),
+  "The number of distinct values. From 2,048 values on, push and persistent queries estimate it with a standard error of about 2%. `COUNT(DISTINCT value)` is always exact.",
+  bound("value ANY", "BIGINT", ({ environment }) => {
+    if (!environment.isStandard) environment.warn?.(DEPARTURES.estimatedCount);
+    return sketch;
+  }),
 );

@@ -1,6 +1,9 @@
-import { addInt64, type DataType, Decimal, type Int64, subtractInt64, Types, type Value } from "@moldau/rows";
+import { type DataType, Decimal, type Int64, int64, Types, type Value, ValueError } from "@moldau/rows";
 import { compareValues, type List } from "../../values/compare";
-import { aggregate, type Aggregator, bound, type Variant } from "../definition";
+
+import { integerOperations, overflowHandler } from "../../values/integers";
+import { aggregate, type Aggregator, bound, type CallSite, type Variant } from "../definition";
+import { DEPARTURES } from "../departures";
 
 function summing<T extends Value>(
   stateType: DataType,
@@ -18,17 +21,13 @@ function summing<T extends Value>(
   };
 }
 
-function sumOf(type: DataType): Aggregator {
+function sumOf({ resultType: type, environment }: CallSite): Aggregator {
   switch (type.kind) {
     case "INTEGER":
-      return summing<number>(
-        type,
-        0,
-        (a, b) => (a + b) | 0,
-        (a, b) => (a - b) | 0,
-      );
-    case "BIGINT":
-      return summing<Int64>(type, 0, addInt64, subtractInt64);
+    case "BIGINT": {
+      const { "+": plus, "-": minus } = integerOperations(type.kind, overflowHandler(environment, "A sum"));
+      return summing<Int64>(type, 0, plus, minus);
+    }
     case "DECIMAL":
       return summing(
         type,
@@ -46,11 +45,47 @@ function sumOf(type: DataType): Aggregator {
   }
 }
 
-function sumOfLists(type: DataType): Aggregator {
-  const sum = sumOf(type);
+/** The total of integers has any size, so that only a final result that is too large is an error. */
+function exactSumOf({ resultType: type }: CallSite): Aggregator<Int64> {
+  const plus = (a: Int64, b: Int64) =>
+    typeof a === "number" && typeof b === "number" && Number.isSafeInteger(a + b) ? a + b : BigInt(a) + BigInt(b);
+  const result = (total: Int64) => {
+    const sum = BigInt(total);
+    if (BigInt.asIntN(type.kind === "INTEGER" ? 32 : 64, sum) === sum) return int64(sum);
+    throw new ValueError(`the sum ${sum} overflows ${type.kind}; CAST the values to DECIMAL`);
+  };
+  return { ...summing<Int64>(type, 0, plus, (a, b) => plus(a, -b)), result };
+}
+
+/** In standard SQL, the sum of no values is NULL. */
+function standardSumOf(site: CallSite): Aggregator {
+  const { kind } = site.resultType;
+  const { stateType, initial, merge, result }: Aggregator =
+    kind === "INTEGER" || kind === "BIGINT" ? exactSumOf(site) : sumOf(site);
+  const plus = (total: Value, value: Value) => (value === null ? total : merge(total ?? initial, value));
+  return {
+    stateType,
+    initial: null,
+    add: plus,
+    merge: plus,
+    result: (total) => (total === null ? null : result(total)),
+  };
+}
+
+function sumFor(site: CallSite): Aggregator {
+  const { environment, resultType } = site;
+  if (environment.isStandard) return standardSumOf(site);
+  if (resultType.kind === "INTEGER") environment.warn?.(DEPARTURES.integerSum);
+  if (resultType.kind === "DECIMAL") environment.warn?.(DEPARTURES.decimalSum);
+  environment.warn?.(DEPARTURES.emptySum);
+  return sumOf(site);
+}
+
+function sumOfLists(site: CallSite): Aggregator {
+  const sum = site.environment.isStandard ? standardSumOf(site) : sumOf(site);
   const overList = (step: Aggregator["add"]) => (state: Value, list: List | null) =>
     (list ?? []).reduce<Value>((total, value) => step(total, value as never), state);
-  return { ...sum, add: overList(sum.add), undo: overList(sum.undo!) };
+  return { ...sum, add: overList(sum.add), undo: sum.undo && overList(sum.undo) };
 }
 
 const count: Aggregator<number> = {
@@ -81,20 +116,27 @@ function totalsType(...sums: string[]): DataType {
 
 type Mean = readonly [count: number, sum: number];
 
-const average: Aggregator<Mean> = {
+const mean: Aggregator<Mean> = {
   stateType: totalsType("SUM"),
   initial: [0, 0],
   add: (state, x: number | null) => (x === null ? state : [state[0] + 1, state[1] + x]),
   undo: (state, x: number | null) => (x === null ? state : [state[0] - 1, state[0] > 1 ? state[1] - x : 0]),
   merge: (a, b) => [a[0] + b[0], a[1] + b[1]],
-  result: ([n, sum]) => (n === 0 ? 0 : sum / n),
+  result: ([n, sum]) => (n === 0 ? null : sum / n),
 };
+
+/** Where standard SQL returns NULL for too few values, ksqlDB returns `fallback`. */
+function orElse(aggregator: Aggregator, fallback: number, { environment }: CallSite, warning: string): Aggregator {
+  if (environment.isStandard) return aggregator;
+  environment.warn?.(warning);
+  return { ...aggregator, result: (state) => aggregator.result(state) ?? fallback };
+}
 
 /** `squares` is the sum of squared deviations from the mean. */
 type Spread = readonly [count: number, sum: number, squares: number];
 
 /** The updating formulas of Youngs and Cramer, which do not subtract large sums of squares. */
-function spread(finish: (variance: number) => number): Aggregator<Spread> {
+export function spread(finish: (count: number, squares: number) => number | null): Aggregator<Spread> {
   const increase = (n: number, sum: number, x: number) =>
     n === 0 ? 0 : (x * (n + 1) - (sum + x)) ** 2 / (n * (n + 1));
   return {
@@ -111,9 +153,12 @@ function spread(finish: (variance: number) => number): Aggregator<Spread> {
       const n = a[0] + b[0];
       return [n, a[1] + b[1], a[2] + b[2] + ((a[1] / a[0] - b[1] / b[0]) ** 2 * a[0] * b[0]) / n];
     },
-    result: ([n, , squares]) => (n < 2 ? 0 : finish(squares / (n - 1))),
+    result: ([n, , squares]) => finish(n, squares),
   };
 }
+
+const sampleVariance = spread((n, squares) => (n < 2 ? null : squares / (n - 1)));
+const sampleDeviation = spread((n, squares) => (n < 2 ? null : Math.sqrt(squares / (n - 1))));
 
 type Moments = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number];
 
@@ -130,7 +175,10 @@ const correlation: Aggregator<Moments> = {
   add: withPair(1),
   undo: withPair(-1),
   merge: (a, b) => plus(a, b, 1),
-  result: ([n, x, y, xx, yy, xy]) => (n * xy - x * y) / Math.sqrt((n * xx - x * x) * (n * yy - y * y)),
+  result([n, x, y, xx, yy, xy]) {
+    const divisor = Math.sqrt((n * xx - x * x) * (n * yy - y * y));
+    return divisor > 0 ? (n * xy - x * y) / divisor : null;
+  },
 };
 
 const SUMMED = ["INT", "BIGINT", "DOUBLE"];
@@ -143,35 +191,37 @@ export const numericFunctions = [
   ),
   aggregate(
     "SUM",
-    "The sum, in the type of the values.",
-    ...SUMMED.map((type) => bound(`value ${type}`, type, ({ resultType }) => sumOf(resultType))),
-    { ...bound("value DECIMAL", "DECIMAL", ({ resultType }) => sumOf(resultType)), resultType: ([type]) => type! },
+    "The sum. In push and persistent queries, it has the type of the values.",
+    ...SUMMED.map((type) => bound(`value ${type}`, type, sumFor)),
+    { ...bound("value DECIMAL", "DECIMAL", sumFor), resultType: ([type]) => type! },
   ),
   aggregate(
     "SUM_LIST",
     "The sum of the elements of all arrays.",
-    ...SUMMED.map((type) => bound(`array ARRAY<${type}>`, type, ({ resultType }) => sumOfLists(resultType))),
+    ...SUMMED.map((type) => bound(`array ARRAY<${type}>`, type, sumOfLists)),
   ),
   aggregate("MAX", "The greatest value.", extreme(1)),
   aggregate("MIN", "The least value.", extreme(-1)),
   aggregate(
     "AVG",
     "The mean.",
-    bound("value DOUBLE", "DOUBLE", () => average),
+    bound("value DOUBLE", "DOUBLE", (site) => orElse(mean, 0, site, DEPARTURES.emptyAverage)),
   ),
   aggregate(
     "STDDEV_SAMPLE",
     "The sample standard deviation.",
-    bound("value DOUBLE", "DOUBLE", () => spread(Math.sqrt)),
+    bound("value DOUBLE", "DOUBLE", (site) => orElse(sampleDeviation, 0, site, DEPARTURES.emptyDeviation)),
   ),
   aggregate(
     "STDDEV_SAMP",
-    "The sample variance, as in ksqlDB. For the standard deviation, use STDDEV_SAMPLE.",
-    bound("value DOUBLE", "DOUBLE", () => spread((variance) => variance)),
+    "The sample standard deviation in pull queries. In push and persistent queries, as in ksqlDB, the sample variance.",
+    bound("value DOUBLE", "DOUBLE", (site) =>
+      orElse(site.environment.isStandard ? sampleDeviation : sampleVariance, 0, site, DEPARTURES.variance),
+    ),
   ),
   aggregate(
     "CORRELATION",
     "Pearson's correlation coefficient.",
-    bound("x DOUBLE, y DOUBLE", "DOUBLE", () => correlation),
+    bound("x DOUBLE, y DOUBLE", "DOUBLE", (site) => orElse(correlation, NaN, site, DEPARTURES.emptyCorrelation)),
   ),
 ];

@@ -1,0 +1,37 @@
+// The everyday functions of PostgreSQL that ksqlDB lacks. Unlike other built-in functions, they give way to an operator's own.
+import { aggregateFunctions } from "../aggregate";
+import type { FunctionDefinition } from "../definition";
+import { scalarFunctions } from "../scalar";
+import { aggregates } from "./aggregates";
+import { dateFunctions } from "./dates";
+import { stringFunctions } from "./strings";
+
+/** The names here, by their names in PostgreSQL. */
+const SYNONYMS = {
+  ARRAY_AGG: "COLLECT_LIST",
+  CARDINALITY: "ARRAY_LENGTH",
+  CEILING: "CEIL",
+  CORR: "CORRELATION",
+  LOWER: "LCASE",
+  POW: "POWER",
+  STDDEV: "STDDEV_SAMPLE",
+  STRING_TO_ARRAY: "SPLIT",
+  UPPER: "UCASE",
+};
+
+const synonyms = Object.entries(SYNONYMS).map(([name, original]): FunctionDefinition => {
+  const definition = [...scalarFunctions, ...aggregateFunctions].find((each) => each.name === original)!;
+  return { ...definition, name, description: `The same as ${original}.` };
+});
+
+export const postgresqlFunctions: readonly FunctionDefinition[] = [
+  ...synonyms,
+  ...stringFunctions,
+  ...dateFunctions,
+  ...aggregates,
+];
+
+/** An operator's function can have the name of one of these. */
+export const BUILT_IN_AGGREGATES: ReadonlySet<FunctionDefinition> = new Set(
+  [...aggregateFunctions, ...postgresqlFunctions].filter(({ kind }) => kind === "AGGREGATE"),
+);

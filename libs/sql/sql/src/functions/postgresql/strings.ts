@@ -1,0 +1,123 @@
+// As in PostgreSQL, and unlike in ksqlDB's functions, lengths and positions count code points.
+import { type Int64, remainderInt64, Types, type Value, ValueError } from "@moldau/rows";
+import { converterOf } from "../../values/convert";
+import { checkLength, joinBounded } from "../../values/limits";
+import { bound, scalarsOf, strict } from "../definition";
+import { split } from "../scalar/strings";
+
+const scalar = scalarsOf("STRING");
+
+/** Most strings have no surrogates, and need no array. */
+function charactersOf(text: string): string | string[] {
+  return /[\ud800-\udfff]/.test(text) ? Array.from(text) : text;
+}
+
+function slice(text: string, start: number, end?: number): string {
+  const part = charactersOf(text).slice(start, end);
+  return typeof part === "string" ? part : part.join("");
+}
+
+function substr(text: string, position: number, length = Infinity): string {
+  if (length < 0) throw new ValueError("the length cannot be negative");
+  return slice(text, Math.max(0, position - 1), Math.max(0, position - 1 + length));
+}
+
+function position(text: string, search: string): number {
+  const index = text.indexOf(search);
+  return index < 0 ? 0 : charactersOf(text.slice(0, index)).length + 1;
+}
+
+function splitPart(text: string, delimiter: string, n: number): string {
+  if (n === 0) throw new ValueError("the position cannot be 0");
+  return (delimiter === "" ? [text] : split(text, delimiter)).at(n > 0 ? n - 1 : n) ?? "";
+}
+
+function trimming(name: string, side: "the start" | "the end" | "both ends") {
+  const trim = (text: string, removed = " ") => {
+    const [characters, set] = [charactersOf(text), new Set(removed)];
+    let [start, end] = [0, characters.length];
+    while (side !== "the end" && start < end && set.has(characters[start]!)) start++;
+    while (side !== "the start" && start < end && set.has(characters[end - 1]!)) end--;
+    return slice(text, start, end);
+  };
+  const description = `Removes the given characters, by default spaces, from ${side}.`;
+  return scalar(name, description, strict("text STRING, [characters STRING]", "STRING", trim));
+}
+
+export const stringFunctions = [
+  ...["LENGTH", "CHAR_LENGTH"].map((name) =>
+    scalar(
+      name,
+      "The number of characters of a string, or the number of bytes.",
+      strict("text STRING", "INT", (text: string) => charactersOf(text).length),
+      strict("bytes BYTES", "INT", (bytes: Uint8Array) => bytes.length),
+    ),
+  ),
+  scalar(
+    "SUBSTR",
+    "The part that starts at a position, counted from 1.",
+    strict("text STRING, position INT, [length INT]", "STRING", substr),
+  ),
+  scalar(
+    "LEFT",
+    "The first n characters, or all but the last -n.",
+    strict("text STRING, n INT", "STRING", (text: string, n: number) => slice(text, 0, n)),
+  ),
+  scalar(
+    "RIGHT",
+    "The last n characters, or all but the first -n.",
+    strict("text STRING, n INT", "STRING", (text: string, n: number) => (n === 0 ? "" : slice(text, -n))),
+  ),
+  scalar(
+    "STRPOS",
+    "The position of the first occurrence of a string, from 1, or 0.",
+    strict("text STRING, search STRING", "INT", position),
+  ),
+  scalar(
+    "POSITION",
+    "As STRPOS, written `POSITION(search IN text)`.",
+    strict("search STRING, text STRING", "INT", (search: string, text: string) => position(text, search)),
+  ),
+  scalar(
+    "SPLIT_PART",
+    "The nth part between delimiters, counted from 1, or from the end if n is negative.",
+    strict("text STRING, delimiter STRING, n INT", "STRING", splitPart),
+  ),
+  scalar(
+    "STARTS_WITH",
+    "Whether a string starts with a prefix.",
+    strict("text STRING, prefix STRING", "BOOLEAN", (text: string, prefix: string) => text.startsWith(prefix)),
+  ),
+  scalar(
+    "REVERSE",
+    "The characters in reverse order.",
+    strict("text STRING", "STRING", (text: string) => Array.from(text).reverse().join("")),
+  ),
+  scalar(
+    "TEXTCAT",
+    "Concatenates two values as text, or returns NULL if one is NULL. In a pull query, `a || b` calls it.",
+    strict("first STRING, second STRING", "STRING", (a: string, b: string) => joinBounded([a, b], "")),
+    strict("first BYTES, second BYTES", "BYTES", (a: Uint8Array, b: Uint8Array) => {
+      checkLength(a.length + b.length);
+      const bytes = new Uint8Array(a.length + b.length);
+      bytes.set(a);
+      bytes.set(b, a.length);
+      return bytes;
+    }),
+    bound("first ANY, second ANY", "STRING", ({ types }) => {
+      const [first, second] = types.map((type) => converterOf(type, Types.STRING));
+      if (!first || !second) throw new ValueError("BYTES can only be concatenated with BYTES");
+      return (a: Value, b: Value) => joinBounded([first(a) as string, second(b) as string], "");
+    }),
+  ),
+  trimming("LTRIM", "the start"),
+  trimming("RTRIM", "the end"),
+  trimming("BTRIM", "both ends"),
+  scalarsOf("MATHEMATICAL")(
+    "MOD",
+    "The remainder of a division, with the sign of the dividend.",
+    ...["INT", "BIGINT"].map((type) =>
+      strict(`dividend ${type}, divisor ${type}`, type, (a: Int64, b: Int64) => remainderInt64(a, b)),
+    ),
+  ),
+];

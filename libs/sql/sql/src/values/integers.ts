@@ -1,0 +1,40 @@
+// Arithmetic on INTEGER and BIGINT that notices overflow.
+import { divideInt64, type Int64, int64, remainderInt64, ValueError } from "@moldau/rows";
+import type { Environment } from "../functions/definition";
+import type { ArithmeticOperator } from "../syntax";
+
+export type IntegerKind = "INTEGER" | "BIGINT";
+
+/** Called with the exact result. If it returns, the result wraps around, as in Java. */
+export type OverflowHandler = (exact: Int64, kind: IntegerKind) => void;
+
+/** Overflow is an error in standard SQL. ksqlDB continues, so the processing log gets an entry. */
+export function overflowHandler({ isStandard, report }: Environment, subject: string): OverflowHandler {
+  return (exact, kind) => {
+    if (isStandard) throw new ValueError(`${exact} overflows ${kind}; CAST an operand to a larger type`);
+    report?.(`${subject} has wrapped around, because ${exact} overflows ${kind}.`);
+  };
+}
+
+export function integerOperations(
+  kind: IntegerKind,
+  onOverflow: OverflowHandler,
+): Readonly<Record<ArithmeticOperator, (a: Int64, b: Int64) => Int64>> {
+  const [bits, max] = kind === "INTEGER" ? [32, 2 ** 31 - 1] : [64, Number.MAX_SAFE_INTEGER];
+  const fit = (exact: bigint): Int64 => {
+    const wrapped = BigInt.asIntN(bits, exact);
+    if (wrapped !== exact) onOverflow(exact, kind);
+    return int64(wrapped);
+  };
+  return {
+    "+": (a, b) =>
+      typeof a === "number" && typeof b === "number" && Math.abs(a + b) <= max ? a + b : fit(BigInt(a) + BigInt(b)),
+    "-": (a, b) =>
+      typeof a === "number" && typeof b === "number" && Math.abs(a - b) <= max ? a - b : fit(BigInt(a) - BigInt(b)),
+    // Adding 0 turns a negative zero into zero.
+    "*": (a, b) =>
+      typeof a === "number" && typeof b === "number" && Math.abs(a * b) <= max ? a * b + 0 : fit(BigInt(a) * BigInt(b)),
+    "/": (a, b) => (b === -1 ? fit(-BigInt(a)) : divideInt64(a, b)),
+    "%": remainderInt64,
+  };
+}
