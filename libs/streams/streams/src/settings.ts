@@ -119,7 +119,7 @@ const javaNames: Readonly<Record<string, string>> = {
 export type RuntimeSettings = ReturnType<typeof withDefaults>;
 
 export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSettings {
-  const options = read(given, { groupId: name, ...sharedRules });
+  const options = read(given, { groupId: name, chainsTime: flag, ...sharedRules });
   return withDefaults(readName("groupId", options.groupId), options);
 }
 
@@ -145,7 +145,7 @@ export function readName(option: string, value: unknown): string {
   return value as string;
 }
 
-function withDefaults(groupId: string, options: SharedOptions) {
+function withDefaults(groupId: string, options: Omit<StreamsRuntimeOptions, "groupId">) {
   const isExactlyOnce = options.processingGuarantee === "exactly_once_v2";
   const { bootstrap, clientId = groupId, timeoutMs, tls, sasl, traceparent, onEvent } = options;
   const client: ClientOptions = { bootstrap, clientId, timeoutMs, tls, sasl, traceparent, onEvent };
@@ -153,6 +153,7 @@ function withDefaults(groupId: string, options: SharedOptions) {
     groupId,
     client,
     isExactlyOnce,
+    chainsTime: options.chainsTime ?? false,
     allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
     commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),

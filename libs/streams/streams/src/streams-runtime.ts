@@ -55,11 +55,13 @@ export class StreamsRuntime {
     const engine = this.#started();
     const topology = engine.topologies.get(applicationId);
     if (topology !== undefined) await engine.remove(topology);
+    else engine.forget(applicationId);
   }
 
-  /** Deletes the local state of a topology that is not running here. */
+  /** Deletes the local state of a topology that is not running here. With `chainsTime`, the readers of its output no longer wait for it. */
   async cleanUp(applicationId: string): Promise<void> {
     this.#checkUnused(readName("applicationId", applicationId));
+    this.#engine?.forget(applicationId);
     await removeStateDirectory({ path: this.#settings.stateDir, applicationId });
   }
 

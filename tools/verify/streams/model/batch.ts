@@ -54,11 +54,15 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
   const routed = (topic: Input, route: Route) =>
     rowsOf(topic)
       .filter(({ id, kind }) => !pipeline.filters || id % 3 !== 0 || kind === "closing")
-      .map((row) => (route === "direct" ? row : { ...row, key: row.group }));
+      .map((row) => (route === "direct" || (route === "chained" && row.kind === "closing") ? row : { ...row, key: row.group }));
   const rows = routed("a", pipeline.route);
   const table = (results: Result[]): Expectation => ({ form: "table", results });
   const stream = (results: Result[]): Expectation => ({ form: "stream", results });
   const pair = (row: Row, other: Row | undefined): Result => [row.key, other ? [row.id, other.id] : [row.id]];
+  const partners = (row: Row, side: Row[]) =>
+    side.filter(({ key, timeMs }) => key === row.key && Math.abs(timeMs - row.timeMs) <= windowMs);
+  const versions = byTime(rowsOf("t"));
+  const versionOf = (key: string, atMs: number) => tableOf(versions.filter(({ timeMs }) => timeMs < atMs)).get(key);
   const left = [...tableOf(rowsOf("t")).values()];
   const right = tableOf(rowsOf("u"));
   switch (pipeline.kind) {
@@ -88,8 +92,6 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
     }
     case "streamJoin": {
       const others = routed("b", pipeline.otherRoute);
-      const partners = (row: Row, side: Row[]) =>
-        side.filter(({ key, timeMs }) => key === row.key && Math.abs(timeMs - row.timeMs) <= windowMs);
       const alone = (own: Row[], side: Row[]) =>
         own.filter((row) => partners(row, side).length === 0).map((row) => pair(row, undefined));
       return stream([
@@ -98,12 +100,19 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
         ...(pipeline.type === "outerJoin" ? alone(others, rows) : []),
       ]);
     }
-    case "lookup": {
-      const versions = byTime(rowsOf("t"));
+    case "selfJoin":
       return stream(
-        rows.map((row) => pair(row, tableOf(versions.filter(({ timeMs }) => timeMs < row.timeMs)).get(row.key))),
+        routed("a", "regrouped").flatMap((row) => partners(row, routed("a", "direct")).map((other) => pair(row, other))),
       );
-    }
+    case "lookup":
+      return stream(rows.map((row) => pair(row, versionOf(row.key, row.timeMs))));
+    case "twoLookups":
+      return stream(
+        routed("a", "direct").map(({ key, group, id, timeMs }) => [
+          group,
+          [id, ...[key, group].flatMap((each) => versionOf(each, timeMs)?.id ?? [])],
+        ]),
+      );
     case "globalJoin":
       return stream(rows.map(({ key, id, group }) => [key, [id, -1 - keys.indexOf(group)]]));
     case "tableGroups":
@@ -120,5 +129,5 @@ export function holdsResults(pipeline: Pipeline): boolean {
   if (pipeline.kind === "window") return pipeline.emit !== "updates";
   return pipeline.kind === "streamJoin"
     ? pipeline.type !== "join"
-    : pipeline.kind === "rollup" || pipeline.kind === "lookup";
+    : pipeline.kind === "rollup" || pipeline.kind === "lookup" || pipeline.kind === "twoLookups";
 }

@@ -4,13 +4,15 @@ import { partitionOfKey } from "@moldau/base";
 import { type Admin, createAdmin, createPartitionReaders, createProducer, type Producer } from "@moldau/client";
 import { createRegistryClient, schemaSerde } from "@moldau/serdes";
 import type { ClientCluster, Owner } from "@moldau/simulation";
-import { KafkaStreams, type Serde, type Topology } from "@moldau/streams";
+import type { Serde, StreamsState, Topology } from "@moldau/streams";
+import { type ApplicationProcess, createProcess } from "./application-process";
 import type { Written } from "./compare";
 import { type Files, mount } from "./memory-directory";
 import { INPUTS, type Plan, type Row } from "./plan";
-import { COPY_BYTES_MAX, GLOBAL_INPUT, topologyOf, type Value } from "./topology";
+import { COPY_BYTES_MAX, GLOBAL_INPUT, HOP, topologyOf, upstreamTopologyOf, type Value } from "./topology";
 
 export const APPLICATION = "app";
+const UPSTREAM = "upstream";
 export const DEAD_LETTERS = "dead";
 const WAIT_MS_MAX = 60_000;
 /** After all input is committed, only watermarks remain to be passed on. */
@@ -31,7 +33,7 @@ export class Verdict extends Error {
 
 export interface Instance {
   readonly owner: Owner;
-  readonly streams: KafkaStreams;
+  readonly process: ApplicationProcess;
   readonly files: Files;
 }
 
@@ -48,7 +50,8 @@ export class Deployment {
   /** The errors that events have justified: those that end the run, and those after which the instance is started again. */
   readonly justified = { final: new Set<string>(), passing: new Set<string>() };
   readonly lateWarnings: string[] = [];
-  hasWarnedOfCycle = false;
+  /** Whether a second topology writes an input of the application. */
+  readonly isChained: boolean;
   mayRepeat: boolean;
   topologyVersion = 0;
   /** Over how many partitions the rows of stream "a" are spread. */
@@ -70,14 +73,16 @@ export class Deployment {
     this.writer = this.createWriter();
     this.mayRepeat = plan.options.processingGuarantee === undefined;
     this.spread = plan.partitions;
-    this.inputs = INPUTS.filter((topic) => this.sourceTopics().includes(topic));
+    const sources = this.sourceTopics();
+    this.isChained = sources.includes(HOP);
+    this.inputs = INPUTS.filter((topic) => sources.includes(topic) || (this.isChained && topic === "a"));
   }
 
   async prepare(): Promise<void> {
     const { partitions, pipelines, chunks } = this.plan;
     const limit = { "max.message.bytes": String(COPY_BYTES_MAX) };
     await Promise.all([
-      ...this.inputs.map((name) => this.admin.createTopic({ name, partitions })),
+      ...[...this.inputs, ...(this.isChained ? [HOP] : [])].map((name) => this.admin.createTopic({ name, partitions })),
       ...[GLOBAL_INPUT, DEAD_LETTERS].map((name) => this.admin.createTopic({ name, partitions: 1 })),
       ...pipelines.map(({ name, kind }) =>
         this.admin.createTopic({ name, partitions: 1, configs: kind === "copy" ? limit : {} }),
@@ -128,22 +133,27 @@ export class Deployment {
     const { plan, cluster } = this;
     const name = `instance ${++this.started}`;
     const files = structuredClone(from);
-    const streams = new KafkaStreams(this.topology(), {
-      ...plan.options,
-      applicationId: APPLICATION,
+    const { storage, ...shared } = plan.options;
+    const part = (applicationId: string, topology: Topology, deadLetterTopic?: string) => {
+      const onStateChange = (state: StreamsState) => this.log(`${applicationId} of ${name} is ${state}`);
+      const onError = ({ message }: Error) => this.log(`${applicationId} of ${name} has stopped: ${message}`);
+      return { applicationId, topology, options: { storage, deadLetterTopic, onStateChange, onError } };
+    };
+    const hasDeadLetters = plan.pipelines.some(({ kind }) => kind === "copy");
+    const parts = [
+      ...(this.isChained ? [part(UPSTREAM, upstreamTopologyOf(this.inputSerdes()()))] : []),
+      part(APPLICATION, this.topology(), hasDeadLetters ? DEAD_LETTERS : undefined),
+    ];
+    const process = createProcess(parts, {
+      ...shared,
       bootstrap: cluster.bootstrap,
       stateDir: mount(files),
-      deadLetterTopic: plan.pipelines.some(({ kind }) => kind === "copy") ? DEAD_LETTERS : undefined,
-      onStateChange: (state) => this.log(`${name} is ${state}`),
-      onError: ({ message }) => this.log(`${name} has stopped: ${message}`),
       onWarning: ({ code, message }) => {
         this.log(`${name} warns ${code}: ${message}`);
-        this.hasWarnedOfCycle ||= message.includes("cannot be merged by time");
         if (code === "LATE_RECORD") this.lateWarnings.push(message);
       },
     });
-    // `supervise` finds the error in the status.
-    this.instances.add({ owner: cluster.spawn(() => void streams.start().catch(() => {})), streams, files });
+    this.instances.add({ owner: cluster.spawn(() => void process.start()), process, files });
   }
 
   kill(instance: Instance): Files {
@@ -155,7 +165,7 @@ export class Deployment {
   async stop(instance: Instance): Promise<Files> {
     let isClosed = false;
     this.instances.delete(instance);
-    this.cluster.time.after(0, () => void instance.streams.close().then(() => (isClosed = true)), instance.owner);
+    this.cluster.time.after(0, () => void instance.process.close().then(() => (isClosed = true)), instance.owner);
     await this.waitUntil(() => (isClosed ? undefined : "an instance does not close"));
     return this.kill(instance);
   }
@@ -182,10 +192,14 @@ export class Deployment {
   }
 
   /** Waits until the application has committed all records of its input and repartition topics. */
-  drained(): Promise<void> {
+  async drained(): Promise<void> {
+    if (this.isChained) await this.committedAll(UPSTREAM, ["a"]);
+    await this.committedAll(APPLICATION, this.sourceTopics());
+  }
+
+  private committedAll(groupId: string, names: readonly string[]): Promise<void> {
     return this.waitUntil(async () => {
-      const committed = await this.admin.committedOffsets(APPLICATION);
-      const names = this.sourceTopics();
+      const committed = await this.admin.committedOffsets(groupId);
       const topics = await this.admin.describeTopics(names).catch(() => []);
       if (topics.length === 0) return "the internal topics are not created";
       const partitions = topics.flatMap(({ name, partitions }) =>
@@ -217,10 +231,10 @@ export class Deployment {
   }
 
   private supervise(): void {
-    if (this.lateWarnings.length > 0 && this.justified.final.has("LATE_RECORD"))
-      throw new Verdict("reported", "LATE_RECORD");
-    for (const instance of [...this.instances].filter(({ streams }) => streams.state === "ERROR")) {
-      const { code = "", message } = instance.streams.status().error as Error & { code?: string };
+    for (const instance of [...this.instances]) {
+      const failed = instance.process.topologies.find(({ state }) => state === "ERROR");
+      if (failed === undefined) continue;
+      const { code = "", message } = failed.status().error as Error & { code?: string };
       if (this.justified.passing.has(code)) this.start(this.kill(instance));
       else if (this.justified.final.has(code)) throw new Verdict("reported", code);
       else throw new Verdict("stopped", `${code} ${message}`);
@@ -228,8 +242,12 @@ export class Deployment {
   }
 
   private topology(): Topology {
+    return topologyOf(this.plan, this.topologyVersion, this.inputSerdes());
+  }
+
+  private inputSerdes(): () => Serde<Value> {
     const registry = createRegistryClient({ url: this.registryUrl });
-    return topologyOf(this.plan, this.topologyVersion, () => schemaSerde<Value>(registry) as Serde<Value>);
+    return () => schemaSerde<Value>(registry) as Serde<Value>;
   }
 
   private sourceTopics(): string[] {

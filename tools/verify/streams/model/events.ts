@@ -36,9 +36,10 @@ export const events: Readonly<Record<EventKind, Event>> = {
 
   copiedFiles: (app, _random, victim) => app.start(victim.files),
 
-  pause({ cluster }, _random, { streams, owner }) {
-    cluster.time.after(0, () => streams.pause(), owner);
-    cluster.time.after(2500, () => streams.resume(), owner);
+  /** Of a chain, only the upstream topology. */
+  pause({ cluster }, _random, { process, owner }) {
+    cluster.time.after(0, () => process.topologies[0]?.pause(), owner);
+    cluster.time.after(2500, () => process.topologies[0]?.resume(), owner);
   },
 
   /** With dead letters, a rejected record would rightly be missing from the results. */
@@ -93,9 +94,7 @@ export const events: Readonly<Record<EventKind, Event>> = {
       transactionalId: `other-${random.next()}`,
     });
     await producer.beginTransaction();
-    // As in Java, a join that reads an input itself takes it for empty while its records are hidden.
-    const joins = app.plan.pipelines.some(({ kind }) => kind === "streamJoin" || kind === "lookup");
-    for (const topic of joins ? [GLOBAL_INPUT] : [GLOBAL_INPUT, random.pick(app.inputs)]) {
+    for (const topic of [GLOBAL_INPUT, random.pick(app.inputs)]) {
       await producer.send({
         topic,
         key: "k0",
@@ -107,6 +106,8 @@ export const events: Readonly<Record<EventKind, Event>> = {
 
   /** Without state, the application cannot know that it has run before, and starts again. */
   async expireOffsets(app) {
+    // The group of a runtime's topology has tests of its own.
+    if (app.isChained) return;
     await app.drained();
     await app.whileStopped(async () => {
       app.justified.final.add("NO_OFFSET");
@@ -135,10 +136,7 @@ export const events: Readonly<Record<EventKind, Event>> = {
       await app.admin.createPartitions("a", ++app.spread);
       await app.reconnect();
     };
-    if (random.chance(0.5)) return app.whileStopped(extend);
-    // Time goes on until the application finds the new partition.
-    app.justified.final.add("LATE_RECORD");
-    await extend();
+    await (random.chance(0.5) ? app.whileStopped(extend) : extend());
   },
 
   newSchema: (app) => app.evolveSchema(),

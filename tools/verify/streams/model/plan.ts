@@ -20,8 +20,8 @@ export interface Row {
   readonly kind: "plain" | "tombstone" | "closing" | "future" | "large";
 }
 
-/** How a stream reaches its operator: as it is, by its group through one repartition topic, or through two. */
-export type Route = "direct" | "regrouped" | "twice";
+/** How a stream reaches its operator: as it is, by its group through one repartition topic or two, or through another topology. */
+export type Route = "direct" | "regrouped" | "twice" | "chained";
 
 export type Operation =
   | {
@@ -34,6 +34,8 @@ export type Operation =
       emit: "updates" | "onClose" | "suppressed";
     }
   | { kind: "streamJoin"; type: "join" | "leftJoin" | "outerJoin"; otherRoute: Route }
+  /** Their repartition topics lead back to the subtopology that writes them. */
+  | { kind: "selfJoin" | "twoLookups" }
   | { kind: "lookup"; isVersioned: boolean; repartitionsTable: boolean };
 
 export type Pipeline = Operation & {
@@ -91,7 +93,7 @@ const SERIES_LENGTH = 10_000;
 const ROUTES = ["direct", "regrouped", "regrouped", "twice"] as const;
 
 function drawOperation(random: SeededRandom, isInOrder: boolean): Operation {
-  switch (random.pick(["window", "window", "streamJoin", "lookup", "other", "other"] as const)) {
+  switch (random.pick(["window", "window", "streamJoin", "lookup", "cycle", "other", "other"] as const)) {
     case "window": {
       const shape = random.pick(["tumbling", "hopping", "sliding", "session"] as const);
       return { kind: "window", shape, emit: random.pick(["updates", "onClose", "suppressed"] as const) };
@@ -104,6 +106,8 @@ function drawOperation(random: SeededRandom, isInOrder: boolean): Operation {
       };
     case "lookup":
       return { kind: "lookup", isVersioned: !isInOrder || random.chance(0.3), repartitionsTable: random.chance(0.5) };
+    case "cycle":
+      return { kind: random.pick(["selfJoin", "twoLookups"] as const) };
     case "other":
       return {
         kind: random.pick([
@@ -191,10 +195,10 @@ function drawAny(seed: number): Plan {
   const windowMs = random.pick([3000, 10_000]);
   const disorderMs = random.pick([0, 2500]);
   const keys = Array.from({ length: random.pick([2, 5, 12]) }, (_, index) => `k${index}`);
-  const pipelines = Array.from({ length: random.pick([1, 1, 2]) }, (_, index) => ({
+  const pipelines = Array.from({ length: random.pick([1, 2]) }, (_, index) => ({
     name: `out${index}`,
     ...drawOperation(random, disorderMs === 0),
-    route: random.pick(ROUTES),
+    route: random.pick([...ROUTES, "direct", "chained"] as const),
     filters: random.chance(0.3),
     isAsync: random.chance(0.15),
   }));

@@ -78,12 +78,7 @@ export async function runPlan(plan: Plan, log: (line: string) => void = () => {}
     await cluster.run(async () => {
       const app = new Deployment(plan, cluster, (line) => log(`${(cluster.time.nowMs / 1000).toFixed(3)} ${line}`));
       await play(app);
-      await check(app).catch((error: unknown) => {
-        // Only two pipelines that share their sources can form a cycle before a step that depends on time.
-        const isJustified = app.hasWarnedOfCycle && plan.pipelines.length > 1;
-        const isWrong = error instanceof Verdict && (error.kind === "wrong-result" || error.kind === "false-late");
-        throw isJustified && isWrong ? new Verdict("reported", "CYCLE") : error;
-      });
+      await check(app);
     }, RUN_MS_MAX);
     return { violations: [] };
   } catch (error) {

@@ -21,6 +21,8 @@ type Ids = number[];
 type Rows = KStream<string, Value>;
 
 export const GLOBAL_INPUT = "g";
+/** The output of the upstream topology. */
+export const HOP = "hop";
 /** The `max.message.bytes` of the output of a copy. */
 export const COPY_BYTES_MAX = 100_000;
 
@@ -110,6 +112,26 @@ class Pipelines {
         if (pipeline.type === "outerJoin") return left.outerJoin(right, pair, options);
         return pipeline.type === "join" ? left.join(right, pair, options) : left.leftJoin(right, pair, options);
       }
+      case "selfJoin": {
+        const shared = this.routed(pipeline, "a", "direct");
+        const window = JoinWindows.of({ beforeMs: windowMs, afterMs: windowMs, graceMs });
+        return shared
+          .selectKey((_key, { group }) => group)
+          .join(shared, pair, { name, window, ...ofRows, otherValue: ofRows.value });
+      }
+      case "twoLookups": {
+        // The history is shorter than a backlog.
+        const versions = this.source("t").toTable({ name: `${name}-t`, key, historyRetentionMs: 4 * graceMs + 1000 });
+        const found = { key, value: json<Value & { ids: Ids }>() };
+        return this.routed(pipeline, "a", "direct")
+          .leftJoin(versions, (row, other) => ({ ...row, ids: pair(row, other) }), { name, ...ofRows, graceMs })
+          .selectKey((_key, { group }) => group)
+          .leftJoin(versions, ({ ids }, other) => [...ids, ...pair(null, other)], {
+            name: `${name}-again`,
+            ...found,
+            graceMs,
+          });
+      }
       case "lookup": {
         const { isVersioned, repartitionsTable } = pipeline;
         // A table without versions has no place for a row from the future.
@@ -134,10 +156,17 @@ class Pipelines {
           .toStream();
       case "tableJoin":
         return table("t").leftJoin(table("u"), pair).toStream();
-      case "foreignKeyJoin":
-        return table("t")
+      case "foreignKeyJoin": {
+        const updates = table("t")
           .leftJoin(table("u"), ({ group }) => group, pair, { name })
           .toStream();
+        // Which intermediate updates there are depends on timing, but none may be late.
+        if (pipeline.route !== "direct") {
+          const windows = TimeWindows.of({ sizeMs: windowMs, graceMs });
+          updates.groupByKey(ofIds).windowedBy(windows).count({ name: `${name}-updates` });
+        }
+        return updates;
+      }
     }
   }
 
@@ -151,12 +180,12 @@ class Pipelines {
   }
 
   private routed({ name, filters, isAsync }: Pipeline, topic: Input, route: Route): Rows {
-    let rows = this.source(topic);
+    let rows = route === "chained" ? this.once(HOP, () => this.builder.stream(HOP, ofRows)) : this.source(topic);
     if (filters) rows = rows.filter((_key, { id, kind }) => id % 3 !== 0 || kind === "closing");
     if (isAsync) rows = rows.mapValuesAsync((value) => delay(value.id % 7, value));
     if (route === "twice")
       rows = rows.selectKey((_key, { id }) => `x${id % 4}`).repartition({ name: `${name}-${topic}`, ...ofRows });
-    return route === "direct" ? rows : rows.selectKey((_key, { group }) => group);
+    return route === "direct" || route === "chained" ? rows : rows.selectKey((_key, { group }) => group);
   }
 
   private windowed(
@@ -178,6 +207,16 @@ class Pipelines {
       : groups.windowedBy(fixed, options).aggregate(none, add, store);
     return emit === "suppressed" ? table.suppress({ name: `${name}-final`, untilWindowCloses: true }) : table;
   }
+}
+
+/** The windows after an input topic are closed by its own records, so the closing rows keep their keys. */
+export function upstreamTopologyOf(value: Serde<Value>): Topology {
+  const builder = new StreamsBuilder();
+  builder
+    .stream("a", { key, value })
+    .selectKey((key, { group, kind }) => (kind === "closing" ? key : group))
+    .to(HOP, ofRows);
+  return builder.build();
 }
 
 /** Each later version begins with one more stream, which renumbers all tasks. */

@@ -101,4 +101,9 @@ export interface KafkaStreamsOptions extends SharedOptions, TopologyOptions {
 export interface StreamsRuntimeOptions extends SharedOptions {
   /** The group in which the instances share their tasks, and the prefix of transactional ids. */
   groupId: string;
+  /**
+   * Whether event time survives the topics that one topology writes and another reads, as it survives a repartition. The records of output
+   * topics then have the header `__writer`. Default: false.
+   */
+  chainsTime?: boolean | undefined;
 }

@@ -17,6 +17,7 @@ export class OffsetLookup {
   private readonly topicId: (at: TopicPartitionName) => Promise<string>;
   readonly range: (at: TopicPartitionName) => Promise<LogRange>;
   readonly lastStable: (at: TopicPartitionName) => Promise<number>;
+  readonly highWatermark: OffsetLookup["lastStable"];
 
   constructor(admin: Admin, groupId: string) {
     const committed = (requireStable: boolean) =>
@@ -37,10 +38,13 @@ export class OffsetLookup {
       const ends = await admin.listOffsets(partitions, "latest");
       return (name) => ({ start: starts.get(name)!, end: ends.get(name)! });
     });
-    this.lastStable = batched(async (partitions) => {
-      const ends = await admin.listOffsets(partitions, "latest", { isolation: "read_committed" });
-      return (name) => ends.get(name)!;
-    });
+    const end = (isolation: "read_committed" | "read_uncommitted") =>
+      batched(async (partitions) => {
+        const ends = await admin.listOffsets(partitions, "latest", { isolation });
+        return (name) => ends.get(name)!;
+      });
+    this.lastStable = end("read_committed");
+    this.highWatermark = end("read_uncommitted");
   }
 
   /** Rejects with a transient error if the topic was recreated. The runtime soon notices that too, and replaces the tasks. */

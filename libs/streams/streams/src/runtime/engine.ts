@@ -22,6 +22,8 @@ import type { RuntimeSettings } from "../settings";
 import { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import type { TopologyTasks } from "../tasks/topology-tasks";
+import { Links } from "../time/links";
+import { signatureOf } from "../time/time-order";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
 import { findChangedTopics, findTasksToRecommit, observeEnds, purgeRepartitionTopics, repeat } from "./housekeeping";
 import { prepareTasks } from "./prepare-tasks";
@@ -53,6 +55,7 @@ export class Engine {
   private readonly sources: SharedReader;
   private readonly changelogs: SharedReader;
   private readonly processor: Processor;
+  private readonly links: Links;
   private readonly mutex = new Mutex();
   private readonly alarm = new Alarm();
   private readonly stopping = new AbortController();
@@ -63,6 +66,7 @@ export class Engine {
   private readonly timeouts: Timeouts;
   private readonly createReaders: () => PartitionReaders;
   private rejoining: NodeJS.Timeout | undefined;
+  private relinking: NodeJS.Immediate | undefined;
   private error: Error | undefined;
   /** The loop starts with the first topology, so that one that cannot start has not joined the group. */
   private startLoop!: () => void;
@@ -88,6 +92,7 @@ export class Engine {
     const createReaders = () => createPartitionReaders({ ...readerOptions, isolation: "read_committed" });
     this.admin = admin;
     this.createReaders = createReaders;
+    this.links = new Links(settings.chainsTime);
     const timeouts = (this.timeouts = new Timeouts(settings));
     this.membership = new Membership(settings, () => this.member!.sinceConfirmedMs);
     this.output = new Output({
@@ -149,11 +154,17 @@ export class Engine {
         });
         if (this.isStopping) return void (await this.ended);
         await this.finish(topology);
+        if (topology.error === undefined) this.links.onRemoved(topology.plan.applicationId, performance.now());
         this.removals.delete(topology);
       };
       this.removals.set(topology, removal());
     }
     return this.removals.get(topology)!;
+  }
+
+  /** The readers of the topology's output no longer wait for it. */
+  forget(applicationId: string): void {
+    if (this.links.forget(applicationId)) this.relinkSoon();
   }
 
   /** Begins to stop all topologies. Without an error, their work is committed. */
@@ -172,7 +183,13 @@ export class Engine {
 
   private prepare(topology: HostedTopology, attempt: <T>(work: () => Promise<T>) => Promise<T>): void {
     const { settings, admin, output, sources, changelogs, wake, createReaders } = this;
+    const inputs = new Set(this.settings.chainsTime ? topology.plan.subtopologies.flatMap((each) => each.sourceTopics) : []);
+    const upstream = [...this.preparing].filter(([{ plan }]) =>
+      plan.subtopologies.some(({ sinkTopics }) => sinkTopics.some((topic) => inputs.has(topic))),
+    );
     const services = {
+      links: this.links,
+      upstreamPrepared: Promise.all(upstream.map(([, prepared]) => prepared)),
       settings,
       admin,
       output,
@@ -190,6 +207,7 @@ export class Engine {
       tasks.global?.start();
       this.startLoop();
       this.rejoinSoon();
+      this.relinkSoon();
     };
     const prepared = prepare().catch((error: unknown) => {
       if (topology.isLive) void this.remove(topology, asError(error));
@@ -348,7 +366,8 @@ export class Engine {
     });
     every(WATCH_TOPICS_MS, async () => {
       for (const { topology, topic } of await findChangedTopics(this.admin, this.hosted()))
-        await this.reload(topology, topic);
+        await this.reload(topology, `The topic ${topic} was deleted, recreated or extended, so the tasks restart.`);
+      if (this.links.expire(performance.now())) this.relinkSoon();
     });
     every(SAMPLE_MS, () => this.timeouts.sample());
     every(WATCH_ENDS_MS, () => observeEnds(this.admin, this.hosted()));
@@ -390,11 +409,24 @@ export class Engine {
     return caughtUp.some((key) => assignment?.warmup.includes(key));
   }
 
+  /** Restarts the topologies that must wait for other upstream tasks than before. */
+  private relinkSoon(): void {
+    if (!this.settings.chainsTime) return;
+    this.relinking ??= setImmediate(() => {
+      this.relinking = undefined;
+      for (const topology of this.hosted()) {
+        const order = this.links.orderOf(topology.plan.applicationId);
+        if (signatureOf(order) !== signatureOf(topology.tasks!.context.watermarks.order)) void this.reload(topology);
+      }
+    });
+  }
+
   /** Repeats the startup checks. Uncommitted work is discarded, because its offsets may belong to a deleted topic. */
-  private async reload(topology: HostedTopology, topic: string): Promise<void> {
+  private async reload(topology: HostedTopology, warning?: string): Promise<void> {
+    const { tasks } = topology;
     await this.exclusively(async () => {
-      if (!topology.isLive) return;
-      topology.warn("TOPICS", `The topic ${topic} was deleted, recreated or extended, so the tasks restart.`);
+      if (!topology.isLive || tasks === undefined || topology.tasks !== tasks) return;
+      if (warning !== undefined) topology.warn("TOPICS", warning);
       await this.processor.rollBack([], () => this.withdraw(topology));
       this.prepare(topology, (work) => outlastOutage(work, this.stopping.signal, topology.warn));
     });

@@ -7,11 +7,12 @@ import type { RuntimeSettings } from "../settings";
 import { InputStarts } from "../tasks/input-starts";
 import type { TaskContext } from "../tasks/task-context";
 import { TopologyTasks } from "../tasks/topology-tasks";
+import type { Links } from "../time/links";
 import { UntimelyRecords } from "../time/untimely-records";
 import { Watermarks } from "../time/watermarks";
 import { type HistoryNotes, InputHistory } from "../topics/input-history";
 import { OutputChecks } from "../topics/output-checks";
-import { prepareTopics } from "../topics/prepare-topics";
+import { partitionCountsOf, prepareTopics } from "../topics/prepare-topics";
 import { readConfigs, tombstoneMsOf, type TopicConfigs } from "../topics/topic-configs";
 import type { HostedTopology } from "./hosted-topology";
 
@@ -20,11 +21,14 @@ export interface PrepareServices extends Pick<TaskContext, "output" | "sources" 
   readonly admin: Admin;
   readonly signal: AbortSignal;
   readonly createReaders: () => PartitionReaders;
+  readonly links: Links;
+  /** The preparations that were begun earlier for the topologies that write its inputs. */
+  readonly upstreamPrepared: Promise<unknown>;
 }
 
 export async function prepareTasks(topology: HostedTopology, services: PrepareServices): Promise<TopologyTasks> {
   const { plan, options, counters, warn, directory } = topology;
-  const { settings, admin, signal, createReaders, ...shared } = services;
+  const { settings, admin, signal, createReaders, links, upstreamPrepared, ...shared } = services;
   const resolveOutput = (topic: string): Promise<number> => shared.output.partitionCount(topic);
   const topics = await prepareTopics(plan, options, { admin, warn, resolveOutput });
   const offsets = new OffsetLookup(admin, plan.applicationId);
@@ -47,8 +51,10 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   const tombstoneMs = new Map([...configs].map(([topic, each]) => [topic, tombstoneMsOf(each)]));
   await Promise.all(plan.prepareSerdes());
   await directory?.relocate(plan.subtopologies);
+  await upstreamPrepared;
+  links.add({ plan, options, partitionCounts: partitionCountsOf(topics) });
   const time = {
-    watermarks: new Watermarks({ ...context, admin }),
+    watermarks: new Watermarks(links.orderOf(plan.applicationId), { ...context, admin }),
     untimely: new UntimelyRecords(options, warn),
     mergedBytesMax: settings.bufferBytesMax / 2,
   };

@@ -215,6 +215,7 @@ export class ActiveTask extends LocalTask {
     const { context, partition } = this;
     this.backfill = this.stores.activate();
     const host = this.createHost();
+    const { order } = context.watermarks;
     const task = this.subtopology.createTask(partition, host, {
       cacheBytesMax: this.cacheBytesMax,
       idleMsMax: context.options.taskIdleMsMax ?? 0,
@@ -224,7 +225,9 @@ export class ActiveTask extends LocalTask {
         isRecreated: isOfEarlierTopic(at, context.topics.get(at.topic)!),
       })),
       onFailure: (failure) => this.handle(failure),
-      writers: context.watermarks.writers,
+      writers: order.writers,
+      confirmsInputs: true,
+      outputWriters: order.outputWriters.get(this.subtopology.id),
       lookUpEnds: context.options.streamTime === "java" ? undefined : (onEnds) => this.lookUpEnds(onEnds),
       forwardsEagerly: context.options.streamTime !== "java",
       mergedBytesMax: context.mergedBytesMax,
@@ -241,24 +244,28 @@ export class ActiveTask extends LocalTask {
       this.fail(error);
     });
     const onReceived = (): void => void (this.hasWork = true);
-    this.cursors = this.committed.map(
-      ({ topic, offset }) =>
-        new InputCursor({ topic, partition, offset }, task, onReceived, (error) => this.fail(error)),
+    const readingsOf = (topic: string) => Array.from({ length: task.readingsOf(topic) }, (_, reading) => reading);
+    this.cursors = this.committed.flatMap(({ topic, offset }) =>
+      readingsOf(topic).map(
+        (reading) => new InputCursor({ topic, partition, offset, reading }, task, onReceived, (error) => this.fail(error)),
+      ),
     );
     for (const cursor of this.cursors) context.sources.add(cursor, context.topics.get(cursor.topic)!.topicId);
     // The task must not wait for a topic that has fewer partitions than the subtopology has tasks.
     for (const topic of this.subtopology.sourceTopics) {
-      if (!this.cursors.some((cursor) => cursor.topic === topic)) task.advance(topic, { position: 0, lag: 0 });
+      if (this.cursors.some((cursor) => cursor.topic === topic)) continue;
+      for (const reading of readingsOf(topic)) task.advance(topic, { position: 0, lag: 0 }, reading);
     }
     this.hasWork = true;
     this.enter("running");
     context.wake();
   }
 
+  /** High watermarks, because the records after an open transaction may be older than those of another input. */
   private lookUpEnds(onEnds: (ends: ReadonlyMap<string, number>) => void): void {
     const { offsets, warn } = this.context;
     const { signal } = this.attempt;
-    const lookUp = () => Promise.all(this.cursors.map(async (at) => [at.topic, await offsets.lastStable(at)] as const));
+    const lookUp = () => Promise.all(this.cursors.map(async (at) => [at.topic, await offsets.highWatermark(at)] as const));
     delay(WRITE_SPREAD_MS, undefined, { signal })
       .then(() => outlastOutage(lookUp, signal, warn))
       .then(

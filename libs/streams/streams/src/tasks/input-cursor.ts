@@ -7,11 +7,12 @@ export class InputCursor implements Cursor {
   readonly topic: string;
   readonly partition: number;
   endOffset = -1;
+  private readonly reading: number;
   private readonly startOffset: number;
   private readonly input: InputState;
 
   constructor(
-    from: { topic: string; partition: number; offset: number },
+    from: { topic: string; partition: number; offset: number; reading: number },
     private readonly task: Task,
     private readonly onReceived: () => void,
     readonly fail: (error: Error) => void,
@@ -19,7 +20,8 @@ export class InputCursor implements Cursor {
     this.topic = from.topic;
     this.partition = from.partition;
     this.startOffset = from.offset;
-    this.input = task.input(from.topic);
+    this.input = task.input(from.topic, from.reading);
+    this.reading = from.reading;
   }
 
   get position(): number {
@@ -36,8 +38,8 @@ export class InputCursor implements Cursor {
 
   receive(records: readonly IncomingRecord[], position: number, endOffset: number, isShared: boolean): void {
     this.endOffset = endOffset;
-    this.task.add(this.topic, records, isShared);
-    this.task.advance(this.topic, { position, lag: endOffset - position });
+    this.task.add(this.topic, records, isShared, this.reading);
+    this.task.advance(this.topic, { position, lag: endOffset - position }, this.reading);
     this.onReceived();
   }
 }

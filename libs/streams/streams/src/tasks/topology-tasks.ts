@@ -33,7 +33,10 @@ export class TopologyTasks {
     });
     const inputs = plan.subtopologies.map(({ sourceTopics }) => sourceTopics.toSorted());
     // An instance that does not merge a topic by time can neither write it for one that does, nor continue that one's tasks.
-    const ordered = [...context.watermarks.writers.keys()].sort();
+    const ordered = plan.repartitionTopics
+      .map(({ name }) => name)
+      .filter((name) => context.watermarks.order.writers.has(name))
+      .sort();
     const version = createHash("sha256")
       .update(JSON.stringify([subtopologies, inputs, ...ordered]))
       .digest("base64url");

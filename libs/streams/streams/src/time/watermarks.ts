@@ -1,4 +1,4 @@
-// Samples the progress of upstream tasks for the local tasks that read ordered repartition topics. `UpstreamProgress` interprets it.
+// Samples the progress of upstream tasks for the local tasks that read ordered topics. `UpstreamProgress` interprets it.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Admin } from "@moldau/client";
 import {
@@ -7,14 +7,14 @@ import {
   type Task,
   type TopologyPlan,
   UpstreamProgress,
-  WRITERS_MAX,
 } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";
 import type { StreamsWarning } from "../api/status";
 import { asError, isTransient } from "../errors";
-import { taskCount } from "../topics/partition-counts";
-import { partitionCountsOf, type Topics } from "../topics/prepare-topics";
+import { nameOf } from "../reading/offset-lookup";
+import { describeExisting } from "../topics/prepare-topics";
 import { isOfEarlierTopic } from "../topics/store-manifest";
+import type { TimeOrder } from "./time-order";
 
 const IDLE_MS = 1000;
 /** While a record waits. */
@@ -29,140 +29,144 @@ export interface WatermarkReader {
   readonly partition: number;
   readonly task: Task;
   /** The task has new work. */
-  wake(): void;
+  readonly wake: () => void;
 }
 
 interface WatermarkServices {
   readonly admin: Admin;
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
-  readonly topics: Topics;
   warn(code: StreamsWarning["code"], message: string): void;
 }
 
-/** Since when a task has waited for an upstream task without processing a record. */
+/** Since when a task has waited without processing a record. */
 interface Wait {
   processed: number;
   sinceMs: number;
 }
 
-function writerOf({ subtopologies }: TopologyPlan, topic: string): SubtopologyPlan {
-  return subtopologies.find(({ sinkTopics }) => sinkTopics.includes(topic))!;
-}
-
-function countWriters({ plan, options, topics, warn }: WatermarkServices): Map<string, number> {
-  const writers = new Map<string, number>();
-  if (options.streamTime === "java" || options.taskIdleMsMax === -1) return writers;
-  const cyclic = plan.repartitionTopics.filter(({ isCyclic }) => isCyclic).map(({ name }) => name);
-  if (cyclic.length > 0) {
-    warn(
-      "TOPICS",
-      `The records of ${cyclic.join(", ")} return to the subtopology that has written them, and cannot be merged by time. ` +
-        "The windows and joins after them need a grace period or a versioned table that covers a backlog.",
-    );
-  }
-  for (const { name } of plan.repartitionTopics.filter(({ isOrdered }) => isOrdered)) {
-    const count = taskCount(writerOf(plan, name), partitionCountsOf(topics));
-    if (count <= WRITERS_MAX) writers.set(name, count);
-    else {
-      const problem = `${count} tasks write ${name}, but at most ${WRITERS_MAX} can be merged by time`;
-      warn(
-        "TOPICS",
-        `${problem}. A backlog can therefore make records late. Use a longer grace period, or fewer partitions.`,
-      );
-    }
-  }
-  return writers;
-}
-
 export class Watermarks {
-  /** The number of tasks that write each ordered topic. */
-  readonly writers: ReadonlyMap<string, number>;
   private readonly progress: UpstreamProgress;
   private readonly readers = new Map<WatermarkReader, Wait>();
+  private readonly releasesResults: boolean;
   private isRunning = false;
   private sampledMs = -Infinity;
   private warnedMs = -Infinity;
 
-  constructor(private readonly services: WatermarkServices) {
-    this.writers = countWriters(services);
-    this.progress = new UpstreamProgress(services.plan, this.writers, services.options.upstreamIdleMs ?? IDLE_MS);
+  constructor(
+    readonly order: TimeOrder,
+    private readonly services: WatermarkServices,
+  ) {
+    const { plan, options, warn } = services;
+    for (const message of order.warnings) warn("TOPICS", message);
+    this.progress = new UpstreamProgress(order.upstreams, options.upstreamIdleMs ?? IDLE_MS);
+    const inputs = plan.subtopologies.flatMap(({ lanes }) => lanes.flatMap((lane) => lane.inputs));
+    this.releasesResults = inputs.some(({ topic, releasesResults }) => releasesResults && this.hasWriters(topic));
   }
 
-  /** Reports to a task until the returned function is called. */
+  /** Reports to a task, and warns if it waits for long, until the returned function is called. */
   follow(reader: WatermarkReader): () => void {
-    if (this.orderedInputsOf(reader.subtopology).length > 0) {
+    const { sourceTopics } = reader.subtopology;
+    if (sourceTopics.length > 1 || this.hasWriters(sourceTopics[0]!)) {
       this.readers.set(reader, { processed: 0, sinceMs: performance.now() });
       if (!this.isRunning) void this.run();
     }
     return () => void this.readers.delete(reader);
   }
 
-  private orderedInputsOf({ sourceTopics }: SubtopologyPlan): string[] {
-    return sourceTopics.filter((topic) => this.writers.has(topic));
+  private hasWriters(topic: string): boolean {
+    return Boolean(this.order.writers.get(topic)?.length);
   }
 
   private async run(): Promise<void> {
     this.isRunning = true;
     while (this.readers.size > 0) {
       try {
-        if (this.isSampleDue(performance.now())) this.report(await this.sample());
+        const sample = this.isSampleDue(performance.now()) ? await this.sample() : undefined;
+        if (sample !== undefined) this.report(sample);
       } catch (error) {
         if (!isTransient(error))
           this.warn("RETRY", `The progress of upstream tasks is unknown: ${asError(error).message}`);
       }
-      await delay(SAMPLE_MS, undefined, { ref: false });
+      await delay(this.order.upstreams.size > 0 ? SAMPLE_MS : LONG_WAIT_MS, undefined, { ref: false });
     }
     this.isRunning = false;
   }
 
   private isSampleDue(nowMs: number): boolean {
-    const { plan } = this.services;
-    let intervalMs = plan.repartitionTopics.some(({ releasesResults }) => releasesResults) ? SLOW_SAMPLE_MS : Infinity;
-    for (const [{ task, subtopology, partition }, wait] of this.readers) {
-      const { awaitedWriter, counters } = task;
-      if (awaitedWriter === undefined || counters.processed !== wait.processed) wait.sinceMs = nowMs;
+    let intervalMs = this.releasesResults ? SLOW_SAMPLE_MS : Infinity;
+    for (const [reader, wait] of this.readers) {
+      const { awaited, counters } = reader.task;
+      if (awaited.length === 0 || counters.processed !== wait.processed) wait.sinceMs = nowMs;
       wait.processed = counters.processed;
-      if (awaitedWriter === undefined) continue;
       const waitedMs = nowMs - wait.sinceMs;
-      intervalMs = Math.min(intervalMs, waitedMs < LONG_WAIT_MS ? 0 : SLOW_SAMPLE_MS);
+      if (awaited.some(({ writer }) => writer !== undefined)) {
+        intervalMs = Math.min(intervalMs, waitedMs < LONG_WAIT_MS ? 0 : SLOW_SAMPLE_MS);
+      }
       if (waitedMs < WARNING_MS) continue;
-      this.warn(
-        "WAITING",
-        `Task ${subtopology.id}_${partition} has waited ${Math.round(waitedMs / 1000)} s for task ` +
-          `${writerOf(plan, awaitedWriter.topic).id}_${awaitedWriter.writer}, which may still write earlier records to ` +
-          `${awaitedWriter.topic}. Check whether that task is paused, restoring, behind in event time, or blocked by an open transaction.`,
-      );
+      const task = `${reader.subtopology.id}_${reader.partition}`;
+      const cause = this.describe(awaited.at(-1)!, reader.partition);
+      this.warn("WAITING", `Task ${task} has waited ${Math.round(waitedMs / 1000)} s for ${cause}.`);
     }
     return intervalMs < Infinity && nowMs - this.sampledMs >= intervalMs;
   }
 
-  private async sample(): Promise<ProgressSample> {
-    const { admin, plan, topics } = this.services;
-    const partitions = plan.subtopologies
-      .filter(({ sourceTopics, sinkTopics }) =>
-        [...sourceTopics, ...sinkTopics].some((topic) => this.writers.has(topic)),
-      )
-      .flatMap(({ sourceTopics }) => sourceTopics)
-      .flatMap((topic) =>
-        Array.from({ length: topics.get(topic)!.partitions }, (_, partition) => ({ topic, partition })),
+  private describe({ topic, writer = -1 }: Task["awaited"][number], partition: number): string {
+    const upstream = this.order.upstreams.get(topic)?.findLast(({ firstId, tasks }) => {
+      return firstId <= writer && writer < firstId + tasks;
+    });
+    if (upstream === undefined) {
+      return `records of ${topic}-${partition} that it cannot read yet. Check whether that partition has an open transaction`;
+    }
+    const { applicationId, subtopology, firstId } = upstream;
+    const owner = applicationId === this.services.plan.applicationId ? "" : ` of ${applicationId}`;
+    return (
+      `task ${subtopology}_${writer - firstId}${owner}, which may still write earlier records to ${topic}. ` +
+      "Check whether that task is paused, restoring, behind in event time, or blocked by an open transaction"
+    );
+  }
+
+  /** Undefined if a topic has a new partition, whose task is unknown. The runtime soon notices that too, and replaces the tasks. */
+  private async sample(): Promise<ProgressSample | undefined> {
+    const { admin, plan } = this.services;
+    const { upstreams, partitionCounts } = this.order;
+    const partitionsOf = (topics: readonly string[]) =>
+      [...new Set(topics)].flatMap((topic) =>
+        Array.from({ length: partitionCounts.get(topic)! }, (_, partition) => ({ topic, partition })),
       );
-    const offsets = await admin.committedOffsets(plan.applicationId, { partitions });
+    const all = [...upstreams.values()].flat();
+    const inputsOf = (some: typeof all) => some.flatMap(({ inputs }) => inputs.map(({ topic }) => topic));
+    const offsets = await Promise.all(
+      [...new Set(all.map(({ applicationId }) => applicationId))].map(async (id) => {
+        const partitions = partitionsOf(inputsOf(all.filter(({ applicationId }) => applicationId === id)));
+        return [id, await admin.committedOffsets(id, { partitions })] as const;
+      }),
+    );
     const atMs = (this.sampledMs = performance.now());
+    const merging = plan.subtopologies.filter(({ sourceTopics }) => sourceTopics.some((topic) => this.hasWriters(topic)));
+    const names = [...inputsOf(all), ...merging.flatMap(({ sourceTopics }) => sourceTopics)];
     // High watermarks, because records that an open transaction hides are still to come.
-    const ends = await admin.listOffsets(partitions, "latest");
-    const valid = offsets.filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!));
-    return { atMs, committed: new Map(valid.map((at) => [`${at.topic}-${at.partition}`, at])), ends };
+    const ends = await admin.listOffsets(partitionsOf(names), "latest");
+    const topics = await describeExisting(admin, names);
+    if (names.some((name) => topics.get(name)?.partitions !== partitionCounts.get(name))) return undefined;
+    const committed = offsets.map(([id, positions]) => {
+      const valid = positions.filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!));
+      return [id, new Map(valid.map((at) => [nameOf(at), at]))] as const;
+    });
+    return { atMs, committed: new Map(committed), ends };
   }
 
   private report(sample: ProgressSample): void {
     this.progress.add(sample);
-    for (const reader of this.readers.keys()) {
-      const { subtopology, partition, task } = reader;
-      for (const topic of this.orderedInputsOf(subtopology)) {
-        if (!sample.ends.has(`${topic}-${partition}`)) continue;
-        if (task.reportWriters(topic, this.progress.of(subtopology, partition, topic))) reader.wake();
+    for (const { subtopology, partition, task, wake } of this.readers.keys()) {
+      for (const { inputs } of subtopology.lanes) {
+        const topics = inputs.map(({ topic }) => topic);
+        for (const { topic, reading } of inputs) {
+          if (!this.hasWriters(topic) || !sample.ends.has(nameOf({ topic, partition }))) continue;
+          task.reportWriters(topic, this.progress.of(topic, partition, topics), reading);
+        }
       }
+      if (task.confirm((topic) => sample.ends.get(nameOf({ topic, partition })) ?? 0)) wake();
     }
   }
 

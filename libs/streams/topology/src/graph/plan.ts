@@ -1,6 +1,6 @@
 import { topicNameProblem } from "@moldau/base";
 import { TopologyError, UsageError } from "../errors";
-import type { ByteStore, StorePlan, SubtopologyPlan, TopologyPlan } from "../ports";
+import type { ByteStore, LanePlan, StorePlan, SubtopologyPlan, TopologyPlan } from "../ports";
 import { Codec, type Format, type TopicRef } from "../serdes/codec";
 import { NO_HEADERS, type RecordScope, type StoreDefinition } from "../stores/definition";
 import { changelogOf } from "../stores/definitions";
@@ -8,6 +8,7 @@ import { HostStore } from "../stores/host-store";
 import { stagesOf } from "../task/stages";
 import { StreamTask } from "../task/stream-task";
 import type { Application } from "../task/task-scope";
+import { descendantsOf, type Feed, lanesOf, leadingTablesOf, leadsOf } from "../time/lanes";
 import { followersOf, type TimePlan, timePlanOf } from "../time/time-plan";
 import type { Graph, Node } from "./graph";
 import { connectedGroups, subtopologiesOf, usersOfStores } from "./subtopologies";
@@ -78,6 +79,7 @@ function viewOf(application: Application, store: StoreDefinition, bytes: ByteSto
     headers: NO_HEADERS,
     cache: { bytes: 0, bytesMax: 0 },
     horizonMs: Infinity,
+    hasLeadingRecords: false,
     acceptTime() {},
     codec: (format) => application.codec(format),
     mark: (_name, value) => ({ value }),
@@ -112,24 +114,18 @@ function storePlan(application: Application, store: StoreDefinition): StorePlan 
   };
 }
 
-function followersByTopic(application: Application, nodes: readonly Node[], time: TimePlan): Map<string, Node[]> {
-  const sources = nodes.filter(({ source }) => source && time.ordered.has(source.topics[0]!));
-  const entries = sources.map(
-    (node) => [application.topicName(node.source!.topics[0]!), followersOf(node, nodes)] as const,
-  );
-  return new Map(entries.filter(([, followers]) => followers.length > 0));
-}
-
 function subtopologyPlan(
   application: Application,
   id: number,
   nodes: readonly Node[],
-  time: TimePlan,
+  time: TimePlan & { readonly leads: ReadonlyMap<Node, number> },
 ): SubtopologyPlan {
   const stores = [...usersOfStores(nodes).keys()];
   const isTimed = time.timed.has(nodes);
   const graceMsMax = isTimed ? time.graceMsMax : undefined;
-  const followers = followersByTopic(application, nodes, time);
+  const lanes = lanesOf(nodes, time.leads);
+  const followersAt = ({ source, children }: Feed) =>
+    time.ordered.has(source.source!.topics[0]!) ? followersOf(children, nodes) : [];
   const eagerStores = stores.filter((store) => time.eagerStores.has(store));
   const template = {
     id,
@@ -138,17 +134,30 @@ function subtopologyPlan(
     stores,
     isTimed,
     graceMsMax,
-    followers,
+    lanes,
+    followersAt,
     eagerStores,
     stages: stagesOf(nodes),
   };
   const namesOf = (topics: TopicRef[]) => [
     ...new Set(topics.map((topic) => checkedTopic(application.topicName(topic)))),
   ];
+  const sinksOf = (some: Iterable<Node>) => namesOf([...some].flatMap((node) => node.sink?.topic ?? []));
+  const laneOf = (feeds: readonly Feed[]): LanePlan => ({
+    inputs: feeds.flatMap((feed) =>
+      namesOf([...feed.source.source!.topics]).map((topic) => {
+        return { topic, reading: feed.reading, releasesResults: followersAt(feed).length > 0 };
+      }),
+    ),
+    sinkTopics: sinksOf(descendantsOf(feeds.flatMap(({ children }) => children))),
+  });
   return {
     id,
+    isTimed,
+    lanes: lanes.feeds.map(laneOf),
+    leadingTables: leadingTablesOf(nodes, lanes),
     sourceTopics: namesOf(nodes.flatMap((node) => node.source?.topics ?? [])),
-    sinkTopics: namesOf(nodes.flatMap((node) => node.sink?.topic ?? [])),
+    sinkTopics: sinksOf(nodes),
     stores: stores.map((store) => storePlan(application, store)),
     createTask: (partition, host, options) => new StreamTask(template, partition, host, options),
   };
@@ -160,8 +169,9 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
   }
   const application = new PlannedApplication(graph, applicationId);
   const parts = singleTask ? [{ id: 0, nodes: [...graph.nodes.values()] }] : subtopologiesOf(graph);
-  const time = timePlanOf(parts.flatMap(({ nodes }) => (nodes ? [nodes] : [])));
-  const followers = followersByTopic(application, [...graph.nodes.values()], time);
+  const timePlan = timePlanOf(parts.flatMap(({ nodes }) => (nodes ? [nodes] : [])));
+  // The host of a single task passes the records of repartition topics on at once.
+  const time = { ...timePlan, leads: leadsOf([...graph.nodes.values()], singleTask ? new Set() : timePlan.cyclic) };
   const groups = graph.copartitioned.map((topics) => topics.map((topic) => application.topicName(topic)));
   return {
     applicationId,
@@ -176,8 +186,6 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
       partitions,
       subtracts: graph.subtractingTopics.has(name),
       isOrdered: [...time.ordered].some((topic) => topic.name === name),
-      isCyclic: [...time.cyclic].some((topic) => topic.name === name),
-      releasesResults: followers.has(application.topicName({ name, isInternal: true })),
     })),
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),
     offsetResets: graph.offsetResets,

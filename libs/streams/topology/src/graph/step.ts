@@ -27,8 +27,8 @@ export interface TaskContext extends RecordScope {
   dropNull(step: string, missing: "key" | "value"): void;
   /** Whether a timestamp is too far ahead of the clock and of stream time to be believed. */
   isFuture(timestampMs: number): boolean;
-  /** Whether the readers of a repartition topic merge its writers by time. */
-  isOrdered(topic: string): boolean;
+  /** The header that names this task in the records of a topic; undefined if no reader merges the topic's writers by time. */
+  writerHeader(topic: TopicRef, isAhead: boolean): Header | undefined;
   store<S extends OpenStore>(definition: StoreDefinition<S>): S;
   globalStore(name: string): OpenStore | undefined;
   /** State that several steps share, created once for each task. */

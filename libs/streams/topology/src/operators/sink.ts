@@ -6,7 +6,7 @@ import type { Header } from "../ports";
 import type { Formats } from "../serdes/codec";
 import { type BuiltInSerde, defined, kept, type SerdeContext } from "../serdes/serde";
 import { advanceTime, type Mark } from "../stores/definition";
-import { sentTimeMark, writerHeader } from "../time/writer-header";
+import { sentTimeMark } from "../time/writer-header";
 
 /** Chooses the topic of each record. The topic must exist. */
 export type TopicNameExtractor<K, V> = (
@@ -50,7 +50,7 @@ class Sink {
   private readonly topic: string;
   private readonly keys: BuiltInSerde<unknown>;
   private readonly values: BuiltInSerde<unknown>;
-  /** For an ordered repartition topic. */
+  /** For a topic whose readers merge its writers by time. */
   private readonly writer: { readonly sentTime: Mark; readonly inTime: Header; readonly ahead: Header } | undefined;
   /** Created when a serializer first returns a promise. */
   private queue: OrderedQueue | undefined;
@@ -63,11 +63,13 @@ class Sink {
     this.keys = step.task.codec(options.formats.key).serde;
     this.values = step.task.codec(options.formats.value).serde;
     const { task } = step;
-    if (!task.isOrdered(this.topic)) return;
+    const { topic } = options.formats.key;
+    const inTime = options.topicOf ? undefined : task.writerHeader(topic, false);
+    if (inTime === undefined) return;
     this.writer = {
       sentTime: task.mark(sentTimeMark(task.applicationId, this.topic), -1),
-      inTime: writerHeader(task.partition, false),
-      ahead: writerHeader(task.partition, true),
+      inTime,
+      ahead: task.writerHeader(topic, true)!,
     };
   }
 

@@ -29,8 +29,28 @@ export interface SubtopologyPlan {
   /** Topics that are chosen for each record are not listed. */
   readonly sinkTopics: readonly string[];
   readonly stores: readonly StorePlan[];
+  /** Whether results depend on the order in which its tasks take their records. */
+  readonly isTimed: boolean;
+  /** The groups of inputs that a task merges by time. There are several only if a repartition topic leads back to the subtopology. */
+  readonly lanes: readonly LanePlan[];
+  /** The tables without versions in which a join after such a topic may find rows that are newer than its record. */
+  readonly leadingTables: readonly string[];
   /** The task's stores must be restored, because it reads its stream time and buffers from them. */
   createTask(partition: number, host: TaskHost, options: TaskOptions): Task;
+}
+
+export interface LanePlan {
+  readonly inputs: readonly LaneInput[];
+  /** The topics that their records can reach. */
+  readonly sinkTopics: readonly string[];
+}
+
+export interface LaneInput {
+  readonly topic: string;
+  /** Tells apart the lanes that read the same topic. */
+  readonly reading: number;
+  /** Whether its watermark releases results that the task holds back, such as those of windows that close. */
+  readonly releasesResults: boolean;
 }
 
 export interface InternalTopic {
@@ -45,10 +65,6 @@ export interface RepartitionTopic extends InternalTopic {
   readonly subtracts?: boolean | undefined;
   /** Whether later steps depend on time, so that its readers should merge the records of the upstream tasks by timestamp. */
   readonly isOrdered?: boolean;
-  /** Whether it would be ordered if it did not lead back to the subtopology that writes it. */
-  readonly isCyclic?: boolean;
-  /** Whether its watermark releases results that its readers hold back, such as those of windows that close. */
-  readonly releasesResults?: boolean;
 }
 
 export interface StorePlan {

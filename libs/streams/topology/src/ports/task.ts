@@ -45,6 +45,8 @@ export interface UntimelyRecord {
 
 /** How far an upstream task has come. It holds once the reader has processed that task's records before `fromOffset`. */
 export interface WriterProgress {
+  /** Its id. */
+  readonly writer: number;
   readonly fromOffset: number;
   /** The highest timestamp that it has committed to any partition of the topic. */
   readonly timeMs: number;
@@ -65,14 +67,21 @@ export interface TaskOptions {
   readonly cacheBytesMax: number;
   /** Kafka's `max.task.idle.ms`. */
   readonly idleMsMax: number;
-  /** The number of tasks that write each ordered topic. Without it, repartition topics are processed in offset order, as in Java. */
-  readonly writers?: ReadonlyMap<string, number> | undefined;
+  /**
+   * The topics whose records are merged by time, with the ids of the writers whose progress is reported. Other topics are processed in
+   * offset order, as in Java.
+   */
+  readonly writers?: ReadonlyMap<string, readonly number[]> | undefined;
+  /** Whether the records that are merged with those of reported writers wait for `Task.confirm`. */
+  readonly confirmsInputs?: boolean | undefined;
+  /** The number of tasks of the subtopology. With it, the records in output topics name their writer too. */
+  readonly outputWriters?: number | undefined;
   /** About how much of an ordered topic may wait in memory. */
   readonly mergedBytesMax?: number | undefined;
   /** A timestamp that is further in the future does not advance stream time. No limit by default, as in Java. */
   readonly futureMsMax?: number | undefined;
   /**
-   * Requests the current last stable offsets of the task's inputs, by topic. Without it, a task takes an input for empty on the word of
+   * Requests the current high watermarks of the task's inputs, by topic. Without it, a task takes an input for empty on the word of
    * its last fetch, as in Java, although that may be older than the records of its other inputs.
    */
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
@@ -109,19 +118,23 @@ export interface TaskCounters {
  * One partition of a subtopology. A commit has three steps: `drain` until it returns true, `flush`, and `positions`.
  */
 export interface Task {
+  /** How many lanes read a topic. The host reads it for each of them, and passes that index as `reading`. */
+  readingsOf(topic: string): number;
   /** Queues records of one topic, in offset order. */
-  add(topic: string, records: readonly InputRecord[], isShared?: boolean): void;
+  add(topic: string, records: readonly InputRecord[], isShared?: boolean, reading?: number): void;
   /**
    * Reports the consumer's position after the added records, which also passes transaction markers, and the number of records that
    * remain to be fetched. The task waits for a topic with an empty queue until its lag is known to be 0 (KIP-695).
    */
-  advance(topic: string, fetched: { readonly position: number; readonly lag: number }): void;
+  advance(topic: string, fetched: { readonly position: number; readonly lag: number }, reading?: number): void;
   queuedBytes(topic: string): number;
-  input(topic: string): InputState;
-  /** The partition of the upstream task for which the next record waits. */
-  readonly awaitedWriter: { readonly topic: string; readonly writer: number } | undefined;
-  /** Reports the progress of the tasks that write an ordered topic, by partition. Returns whether `process` has new work. */
-  reportWriters(topic: string, writers: readonly WriterProgress[]): boolean;
+  input(topic: string, reading?: number): InputState;
+  /** The inputs for which a record waits. `writer` is the id of an upstream task, or undefined for records that cannot be read yet. */
+  readonly awaited: readonly { readonly topic: string; readonly writer: number | undefined }[];
+  /** Reports the progress of the tasks that write an ordered topic. */
+  reportWriters(topic: string, writers: readonly WriterProgress[], reading?: number): void;
+  /** The inputs had these ends while no upstream task was unknown. Returns whether this or a report gives `process` new work. */
+  confirm(endOf: (topic: string) => number): boolean;
   /**
    * Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count.
    * It ends early when `isOverdue`, which is called after each record, returns true.

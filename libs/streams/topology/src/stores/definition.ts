@@ -19,7 +19,9 @@ export interface Mark {
 }
 
 /** Advances the stream time of an operator by a record, and returns it. */
-export function advanceTime(streamTime: Mark, timestampMs: number, { horizonMs }: RecordScope): number {
+export function advanceTime(streamTime: Mark, timestampMs: number, scope: RecordScope): number {
+  const { horizonMs } = scope;
+  if (scope.hasLeadingRecords) timestampMs = Math.min(timestampMs, horizonMs);
   if (timestampMs > streamTime.value && timestampMs <= horizonMs) streamTime.value = timestampMs;
   return streamTime.value;
 }
@@ -40,6 +42,8 @@ export interface RecordScope {
   readonly cache: CacheBudget;
   /** A record with a later timestamp is ahead of time: it is processed, but it closes no window and makes nothing expire. */
   readonly horizonMs: number;
+  /** Whether the current step also gets the records of a leading lane. They are usually ahead, and advance its time to the horizon. */
+  readonly hasLeadingRecords: boolean;
   /** Moves the horizon to a timestamp that the application has chosen, unless it is in the future. */
   acceptTime(timestampMs: number): void;
   codec(format: Format): Codec;

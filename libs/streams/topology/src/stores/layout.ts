@@ -5,11 +5,16 @@ import type { ByteStore, ChangelogEntry, Header, InputRecord, StoreKey } from ".
 
 export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
 
+export interface Horizon {
+  readonly horizonMs: number;
+  readonly hasLeadingRecords: boolean;
+}
+
 export interface Layout {
   get(id: StoreKey): Uint8Array | undefined;
   write(id: StoreKey, stored: Uint8Array | undefined): void;
-  /** Advances the time by which entries expire. Returns false, and does nothing, if the entry's time is after the horizon. */
-  observe(id: StoreKey, horizonMs?: number): boolean;
+  /** Advances the time by which entries expire. Returns false if the entry's time is after the horizon. */
+  observe(id: StoreKey, scope?: Horizon): boolean;
   isLive(id: StoreKey): boolean;
   /** Saves that time, and deletes expired entries. */
   checkpoint(): void;

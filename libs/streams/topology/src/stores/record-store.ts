@@ -174,7 +174,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   /** Writes to the layout and the changelog, past the cache. */
   putBytes(id: StoreKey, data: Uint8Array | string | null, timestampMs: number, headers: readonly Header[]): void {
     this.admit?.(id, data, timestampMs, headers);
-    const isInTime = this.layout.observe(id, this.scope.horizonMs);
+    const isInTime = this.layout.observe(id, this.scope);
     this.layout.write(id, this.slabs ? this.slabs.stamp(timestampMs, data) : stamp(timestampMs, data));
     this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
   }
@@ -256,7 +256,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     entry.headers = NO_HEADERS;
     this.measure(entry);
     if (this.listener && data === null && old === null) return;
-    const isInTime = this.layout.observe(id, this.scope.horizonMs);
+    const isInTime = this.layout.observe(id, this.scope);
     this.log(id, data, timestampMs, isInTime ? NO_HEADERS : [AHEAD]);
     if (!this.listener) return;
     const oldValue = this.sendsOldValues ? this.values.decode(old) : null;

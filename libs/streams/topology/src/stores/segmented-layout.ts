@@ -6,7 +6,7 @@
 //   2, time, suffix, key                 -> nothing; only in stores that emit final results, which need the order of time
 import { ByteReader, ByteWriter, delimited, int64Key, int64OfKey, undelimited } from "../bytes/binary";
 import type { ByteStore, ChangelogEntry, KeyRange, StoreKey } from "../ports";
-import { AHEAD, dumpOf, type Layout, type StoredEntry } from "./layout";
+import { AHEAD, dumpOf, type Horizon, type Layout, type StoredEntry } from "./layout";
 import { RECENT_ENTRIES_MAX, RecentKeys } from "./recent-keys";
 import { SegmentFilters } from "./segment-filters";
 
@@ -117,9 +117,12 @@ export class SegmentedLayout implements Layout {
     else this.bytes.delete(indexKey);
   }
 
-  observe(id: StoreKey, horizonMs = Infinity): boolean {
+  observe(id: StoreKey, scope?: Horizon): boolean {
     const timeMs = this.timeOf(id);
-    if (timeMs > horizonMs) return false;
+    if (scope !== undefined && timeMs > scope.horizonMs) {
+      if (scope.hasLeadingRecords) this.observedMs = Math.max(this.observedMs, scope.horizonMs);
+      return false;
+    }
     if (timeMs > this.observedMs) this.observedMs = timeMs;
     return true;
   }

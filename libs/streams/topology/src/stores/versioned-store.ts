@@ -55,6 +55,11 @@ export class VersionedLayout {
     return this.write(key, data, timestampMs, isAhead);
   }
 
+  advanceTo(timeMs: number): void {
+    this.observedMs = Math.max(this.observedMs, timeMs);
+    this.latestMs = Math.max(this.latestMs, timeMs);
+  }
+
   private write(key: StoreKey, data: Uint8Array | null, timestampMs: number, isAhead: boolean): PutResult {
     const isLatest = timestampMs >= this.latestMs || this.nextTime(key, timestampMs) === undefined;
     this.latestMs = Math.max(this.latestMs, timestampMs);
@@ -188,6 +193,7 @@ export class VersionedRecords implements OpenStore {
     const { admit, log, scope } = this.context;
     const headersAt = (timeMs: number) => (timeMs > scope.horizonMs ? [AHEAD] : NO_HEADERS);
     admit?.(id, data, timestampMs, NO_HEADERS);
+    if (scope.hasLeadingRecords) this.layout.advanceTo(Math.min(timestampMs, scope.horizonMs));
     const result = this.layout.put(id, data, timestampMs, timestampMs > scope.horizonMs);
     // Compaction keeps the last record of a key, so unlike in Java that record is always the latest version.
     if (result !== "expired") log(id, data, timestampMs, headersAt(timestampMs));

@@ -1,11 +1,11 @@
-// One input partition of a task. An ordered repartition topic has a queue for each upstream task, so that the task can merge them by
+// One input partition of a task. An ordered topic has a queue for each upstream task, so that the task can merge them by
 // timestamp as if it read their inputs itself. The first queue has the records without a known writer: in other topics, all records.
 //
 // The partition itself is the buffer for a writer that is far ahead. When that writer's queue is full, it stops following the reader and
 // keeps its own next offset. The reader returns there when the task needs the queue again, so memory is bounded and no writer is paused.
 import { assert } from "@moldau/base";
 import type { InputRecord, WriterProgress } from "../ports";
-import { writerOf } from "../time/writer-header";
+import { OUTPUT_WRITERS_MAX, siblingsOf, writerOf } from "../time/writer-header";
 import type { InputQueue } from "./input-queue";
 
 /** Queues are short, because decoded records cost far more memory than fetched bytes. */
@@ -15,10 +15,11 @@ const QUEUE_BYTES_MAX = 512 * 1024;
 const SEEK_DISTANCE_MIN = 2000;
 
 export interface Merging {
-  /** The number of upstream tasks to wait for. */
-  readonly writers: number;
-  /** The next offset of each queue, as it was committed. The lowest is the committed offset. */
-  readonly offsets: readonly number[];
+  readonly isInternal: boolean;
+  /** The ids of the upstream tasks whose progress is reported. */
+  readonly writers: readonly number[];
+  /** By writer, the next offset of each queue, as it was committed. */
+  readonly offsets: ReadonlyMap<number, number>;
   /** Above this, queues with more than their share stop following the reader. All queues together stay below twice as much. */
   readonly bytesMax: number;
 }
@@ -42,6 +43,9 @@ export class InputPartition {
   settledOffset = 0;
   /** The result of that lookup. */
   lookedUpEnd = 0;
+  /** Records from this offset on wait until the host has confirmed that it knows all upstream tasks. */
+  confirmedOffset = Infinity;
+  private readonly byWriter = new Map<number, InputQueue>();
   private endOffset = Infinity;
   /** The highest offset that the reader has reached. */
   private furthestOffset = 0;
@@ -61,9 +65,9 @@ export class InputPartition {
       this.queues.push(createQueue(this, -1));
       return;
     }
-    this.readOffset = Math.min(...merging.offsets);
-    this.furthestOffset = Math.max(...merging.offsets);
-    this.queueOf(Math.max(merging.writers, merging.offsets.length - 1) - 1);
+    this.readOffset = Math.min(...merging.offsets.values());
+    this.furthestOffset = Math.max(...merging.offsets.values());
+    for (const writer of [...merging.offsets.keys(), ...merging.writers]) this.queueOf(writer);
   }
 
   get bytes(): number {
@@ -82,9 +86,18 @@ export class InputPartition {
     return Math.max(this.furthestOffset, this.lookedUpEnd, this.endOffset === Infinity ? 0 : this.endOffset);
   }
 
-  /** The offset of the next record to process in each queue; empty if it is unknown. */
-  get offsets(): number[] {
-    return this.readOffset === undefined ? [] : this.queues.map(({ position }) => position);
+  /** By writer, the offset of the next record to process; empty if it is unknown. */
+  get offsets(): Map<number, number> {
+    return new Map(this.readOffset === undefined ? [] : this.queues.map(({ writer, position }) => [writer, position]));
+  }
+
+  get awaitsWriters(): boolean {
+    return this.merging !== undefined && this.merging.writers.length > 0;
+  }
+
+  /** Whether a record of this writer has been processed. */
+  hasPassed(writer: number, offset: number): boolean {
+    return offset < (this.byWriter.get(writer) ?? this.queues[0]!).position;
   }
 
   get demand(): "more" | "enough" | "none" {
@@ -99,7 +112,7 @@ export class InputPartition {
   }
 
   add(records: readonly InputRecord[], isShared: boolean): void {
-    if (this.merging) this.distribute(records, isShared, this.merging.bytesMax);
+    if (this.merging) this.distribute(records, isShared, this.merging);
     else for (const record of records) this.queues[0]!.add(record, isShared);
     this.advanceTo(records.at(-1)!.offset + 1);
     this.idleDeadlineMs = undefined;
@@ -113,10 +126,10 @@ export class InputPartition {
   }
 
   report(writers: readonly WriterProgress[]): void {
-    writers.forEach((progress, writer) => {
-      this.queues[writer + 1]!.report(progress);
+    for (const progress of writers) {
+      this.byWriter.get(progress.writer)?.report(progress);
       this.highestSentMs = Math.max(this.highestSentMs, progress.timeMs);
-    });
+    }
   }
 
   /** Directs the reader to the next records of a queue. Returns whether the host must act. */
@@ -131,21 +144,24 @@ export class InputPartition {
     return true;
   }
 
-  private distribute(records: readonly InputRecord[], isShared: boolean, bytesMax: number): void {
+  private distribute(records: readonly InputRecord[], isShared: boolean, { isInternal, bytesMax }: Merging): void {
     const { queues } = this;
     const from = this.readOffset!;
     assert(records[0]!.offset >= from, `${this.topic} was read before offset ${from}`);
     const shareBytes = this.bytes < bytesMax ? Infinity : bytesMax / queues.length;
-    const isOpen = queues.map(({ nextOffset, bytes }) => nextOffset >= from && bytes < shareBytes);
-    const isSparse = from < this.furthestOffset || isOpen.includes(false);
+    const closed = queues.filter(({ nextOffset, bytes }) => nextOffset < from || bytes >= shareBytes);
+    const isSparse = from < this.furthestOffset || closed.length > 0;
     for (const record of records) {
-      const writer = writerOf(record.headers);
+      const writer = writerOf(record.headers, isInternal);
+      if (!isInternal && writer >= 0 && !this.byWriter.has(writer) && queues.length <= OUTPUT_WRITERS_MAX) {
+        for (const sibling of siblingsOf(record.headers)) this.queueOf(sibling);
+      }
       const queue = this.queueOf(writer);
-      if (isOpen[writer + 1] === false || record.offset < queue.nextOffset) continue;
+      if (record.offset < queue.nextOffset || (isSparse && closed.includes(queue))) continue;
       queue.add(isSparse ? copyRecord(record) : record, isShared);
     }
     this.readOffset = records.at(-1)!.offset + 1;
-    for (const queue of queues) if (isOpen[queue.writer + 1] !== false) queue.advanceTo(this.readOffset);
+    for (const queue of queues) if (!closed.includes(queue)) queue.advanceTo(this.readOffset);
   }
 
   private advanceTo(offset: number): void {
@@ -157,12 +173,14 @@ export class InputPartition {
 
   /** A writer that is new, because an input has more partitions, has no records before the furthest offset. */
   private queueOf(writer: number): InputQueue {
-    const { queues } = this;
-    while (queues.length <= writer + 1) {
-      const queue = this.createQueue(this, queues.length - 1);
-      queue.advanceTo(this.merging!.offsets[queues.length] ?? this.furthestOffset);
-      queues.push(queue);
-    }
-    return queues[writer + 1]!;
+    let queue = this.byWriter.get(writer);
+    if (queue !== undefined) return queue;
+    const { isInternal, offsets } = this.merging!;
+    if (!isInternal && this.queues.length > OUTPUT_WRITERS_MAX) return this.queues[0]!;
+    queue = this.createQueue(this, writer);
+    queue.advanceTo(offsets.get(writer) ?? this.furthestOffset);
+    this.queues.push(queue);
+    this.byWriter.set(writer, queue);
+    return queue;
   }
 }

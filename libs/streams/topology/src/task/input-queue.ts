@@ -32,6 +32,10 @@ function ownBytes({ serde }: Codec, bytes: Uint8Array | null): Uint8Array | null
 /** What the queues of one topic share. */
 export interface QueueSource {
   readonly node: Node;
+  /** The steps that receive the records. */
+  readonly children: readonly Node[];
+  /** Set if another lane reads the topic first. That lane counts the records and reports their failures. */
+  readonly leader: { hasPassed(writer: number, offset: number): boolean } | undefined;
   readonly isInternal: boolean;
   readonly hasWindows: boolean;
   readonly keys: Codec;
@@ -46,10 +50,12 @@ export interface QueueSource {
 interface QueueOwner {
   readonly topic: string;
   readonly queues: readonly InputQueue[];
-  readonly merging: { readonly writers: number } | undefined;
+  readonly merging: { readonly writers: readonly number[] } | undefined;
+  readonly confirmedOffset: number;
   readonly settledOffset: number;
   readonly isAtEnd: boolean;
   timeMs: number;
+  hasSkipped(queue: InputQueue): boolean;
   request(queue: InputQueue): boolean;
 }
 
@@ -78,14 +84,14 @@ export class InputQueue {
   /** Takes effect when the queue has reached its offset. */
   private reported: WriterProgress | undefined;
 
-  /** `writer` is the partition of the upstream task, or -1. */
+  /** `writer` is the id of the upstream task, or -1. */
   constructor(
     private readonly task: TaskContext,
     readonly source: QueueSource,
     readonly partition: QueueOwner,
     readonly writer: number,
   ) {
-    this.hasKnownWriter = writer >= 0 && writer < partition.merging!.writers;
+    this.hasKnownWriter = partition.merging?.writers.includes(writer) === true;
   }
 
   get isEmpty(): boolean {
@@ -103,6 +109,10 @@ export class InputQueue {
   /** The offset of the next record to process. */
   get position(): number {
     return this.records.at(0)?.offset ?? this.nextOffset;
+  }
+
+  get isConfirmed(): boolean {
+    return this.position < this.partition.confirmedOffset;
   }
 
   /** The time up to which the writer of this empty queue holds nothing back. */
@@ -139,6 +149,8 @@ export class InputQueue {
   /** Decodes the first record, and skips those that the application chooses to skip. Stops at a deserializer's promise. */
   decodeHead(): void {
     while (this.head === "none" && !this.isEmpty) {
+      const { leader } = this.source;
+      if (leader !== undefined && !leader.hasPassed(this.writer, this.position)) return;
       const record = this.decoded.length > 0 ? this.records.at(0)! : this.own(0);
       try {
         if (!this.decode(record)) return;
@@ -146,7 +158,7 @@ export class InputQueue {
         this.head = "decoded";
       } catch (error) {
         this.task.record = record;
-        this.task.fail("deserialization", this.source.node.label, error);
+        if (leader === undefined) this.task.fail("deserialization", this.source.node.label, error);
         this.remove();
       }
     }
@@ -167,8 +179,8 @@ export class InputQueue {
   /** Undefined if that depends on records that have not been read yet. */
   private isHeadAhead(): boolean | undefined {
     const { source, timestampMs, partition, records } = this;
-    const wasAhead = source.isInternal ? takeWriterHeader(records.at(0)!.headers) : undefined;
-    if (wasAhead !== undefined) return wasAhead;
+    const wasAhead = takeWriterHeader(records.at(0)!.headers, source.isInternal);
+    if (wasAhead !== undefined && source.isInternal) return wasAhead;
     if (this.task.isFuture(timestampMs)) return true;
     // In a backlog, the clock no longer shows that a timestamp was in the future. The records after it do, if they continue the old time.
     const limitMs = timestampMs - source.jumpMsMax;
@@ -178,7 +190,7 @@ export class InputQueue {
       if (this.peekTimestamp(index) < limitMs) behind++;
       if (behind === MAJORITY || index - behind === MAJORITY) return behind === MAJORITY;
     }
-    return partition.isAtEnd ? false : undefined;
+    return partition.isAtEnd && !partition.hasSkipped(this) ? false : undefined;
   }
 
   /** A head that is ahead of time goes as late as it can without delaying the records after it. */

@@ -10,18 +10,19 @@ const byTimeAndRank = (a: InputQueue, b: InputQueue): boolean =>
   (a.orderMs - b.orderMs || a.source.rank - b.source.rank || a.writer - b.writer) < 0;
 
 /**
- * Chooses among the queues of a task: the record with the lowest timestamp is next (KIP-353). An empty queue makes the task wait while
+ * Chooses among the queues of a lane: the record with the lowest timestamp is next (KIP-353). An empty queue makes the task wait while
  * its partition has unread records (KIP-695), or while its upstream task may still write an earlier record.
  */
 export class Inputs {
   /** When the task stops waiting for an empty partition. */
   deadlineMs = Infinity;
-  /** The queue of the upstream task for which a record waits. */
+  /** The queue of the upstream task for which a record waits, or the record's own queue until it is confirmed. */
   awaitedWriter: InputQueue | undefined;
+  /** The partition for whose unread records a record waits. */
+  awaitedPartition: InputPartition | undefined;
   private readonly ready: Heap<InputQueue>;
   /** Queues that have records, but no decoded head. */
   private readonly undecoded = new Fifo<InputQueue>();
-  private readonly byTopic: ReadonlyMap<string, InputPartition>;
   private readonly isMerging: boolean;
   private isLookingUp = false;
 
@@ -31,24 +32,18 @@ export class Inputs {
     private readonly wake: () => void,
     private readonly lookUpEnds: TaskOptions["lookUpEnds"],
   ) {
-    this.byTopic = new Map(partitions.map((partition) => [partition.topic, partition]));
     this.isMerging = partitions.some(({ merging }) => merging !== undefined);
-    this.ready = new Heap(this.isMerging ? byTimeAndRank : byTime);
+    this.ready = new Heap(partitions.some(({ awaitsWriters }) => awaitsWriters) ? byTimeAndRank : byTime);
   }
 
   get mayStopWaiting(): boolean {
-    return this.awaitedWriter?.yieldsTo(this.ready.peek()!) === true;
+    const { awaitedWriter } = this;
+    if (awaitedWriter === undefined) return false;
+    return awaitedWriter.hasHead ? awaitedWriter.isConfirmed : awaitedWriter.yieldsTo(this.ready.peek()!);
   }
 
-  partition(topic: string): InputPartition {
-    const partition = this.byTopic.get(topic);
-    if (!partition) throw new Error(`The task does not read topic ${topic}.`);
-    return partition;
-  }
-
-  add(topic: string, records: readonly InputRecord[], isShared: boolean): void {
+  add(partition: InputPartition, records: readonly InputRecord[], isShared: boolean): void {
     if (records.length === 0) return;
-    const partition = this.partition(topic);
     const hadRecords = partition.queues.map(({ isEmpty }) => !isEmpty);
     partition.add(records, isShared);
     partition.queues.forEach((queue, index) => {
@@ -59,7 +54,7 @@ export class Inputs {
   /** The queue whose head is next, if the task need not wait. The caller passes it to `take`. */
   next(nowMs: number): InputQueue | undefined {
     this.deadlineMs = Infinity;
-    this.awaitedWriter = undefined;
+    this.awaitedWriter = this.awaitedPartition = undefined;
     for (let queue = this.undecoded.at(0); queue; queue = this.undecoded.at(0)) {
       queue.decodeHead();
       if (queue.hasHead) this.ready.push(queue);
@@ -81,8 +76,9 @@ export class Inputs {
   watermarkMs(): number {
     let timeMs = Infinity;
     for (const partition of this.partitions) {
-      if (!partition.merging?.writers && partition.bytes === 0 && !partition.isAtEnd) return -1;
+      if (!partition.awaitsWriters && partition.bytes === 0 && !partition.isAtEnd) return -1;
       for (const queue of partition.queues) {
+        if (queue.hasHead && !queue.isConfirmed) timeMs = Math.min(timeMs, queue.writerTimeMs);
         if (queue.hasHead) timeMs = Math.min(timeMs, queue.orderMs);
         else if (!queue.isEmpty || partition.hasSkipped(queue)) return -1;
         else if (queue.hasKnownWriter) timeMs = Math.min(timeMs, queue.writerTimeMs);
@@ -99,11 +95,15 @@ export class Inputs {
         if (queue.hasHead) continue;
         if (partition.hasSkipped(queue)) return this.request(queue);
         if (first && queue.hasKnownWriter && !queue.yieldsTo(first)) missing ??= queue;
+        // A writer whose progress is not reported can only have records that are already in the topic.
+        if (first && !queue.hasKnownWriter && queue.writer >= 0 && !partition.isAtEnd) return this.request(queue);
       }
     }
     if (missing) return this.request((this.awaitedWriter = missing));
     if (first === undefined || this.mustWait(nowMs)) return undefined;
-    return first.partition.queues[0]!.hasHead ? this.popOldest(first.partition.queues) : this.ready.pop();
+    if (!first.isConfirmed) return void (this.awaitedWriter = first);
+    const { queues } = first.partition;
+    return queues.length > 1 && queues[0]!.hasHead ? this.popOldest(queues) : this.ready.pop();
   }
 
   /** A record without a known writer may belong to any of them, so it neither overtakes nor is overtaken. */
@@ -124,9 +124,10 @@ export class Inputs {
     let untilMs = nowMs;
     let hasEmpty = false;
     for (const partition of this.partitions) {
-      if (partition.merging?.writers || partition.bytes > 0) continue;
+      if (partition.awaitsWriters || partition.bytes > 0) continue;
       if (!partition.isAtEnd) {
         partition.idleDeadlineMs = undefined;
+        this.awaitedPartition = partition;
         return true;
       }
       hasEmpty = true;

@@ -1,51 +1,80 @@
-import type { Node } from "../graph/graph";
+import { StreamsError } from "../errors";
 import type { TaskOptions } from "../ports";
+import type { Lanes } from "../time/lanes";
 import { onlyFillsTables } from "../time/time-plan";
 import { InputPartition } from "./input-partition";
 import { InputQueue } from "./input-queue";
 import { Inputs } from "./inputs";
-import { decodePositionMetadata, queueOffsetsOf } from "./position-metadata";
+import { decodePositionMetadata, readingOf, readingsIn } from "./position-metadata";
 import type { TaskScope } from "./task-scope";
 
 const MERGED_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface InputTemplate {
-  readonly nodes: readonly Node[];
   /** Whether results depend on the order in which these tasks take their records. */
   readonly isTimed: boolean;
   /** The longest grace period of the topology; undefined if no window depends on these tasks. */
   readonly graceMsMax: number | undefined;
 }
 
+export interface OpenInputs {
+  readonly lanes: readonly Inputs[];
+  /** By topic, a partition for each of its readings. */
+  readonly readings: ReadonlyMap<string, readonly InputPartition[]>;
+}
+
 /** The inputs of a task at their committed positions. */
 export function openInputs(
   task: TaskScope,
-  { nodes, isTimed, graceMsMax }: InputTemplate,
+  { feeds }: Lanes,
+  { isTimed, graceMsMax }: InputTemplate,
   options: TaskOptions,
-): Inputs {
-  const { futureMsMax = Infinity, mergedBytesMax: bytesMax = MERGED_BYTES_MAX } = options;
-  const sources = nodes.flatMap((node) => node.source?.formats.map((formats) => ({ node, formats })) ?? []);
-  const partitions = sources.map(({ node, formats }, index) => {
-    const { isInternal } = formats.key.topic;
-    const topic = task.topicName(formats.key.topic);
-    const source = {
-      node,
-      isInternal,
-      hasWindows: graceMsMax !== undefined,
-      keys: task.codec(formats.key),
-      values: task.codec(formats.value),
-      rank: onlyFillsTables(node) ? index - sources.length : index,
-      jumpMsMax: isInternal || options.idleMsMax < 0 ? Infinity : futureMsMax + (graceMsMax ?? Infinity),
-    };
-    const committed = options.committed?.find((at) => at.topic === topic);
-    const metadata = decodePositionMetadata(committed?.metadata ?? "");
-    const offset = committed?.offset ?? 0;
-    const offsets = isInternal && !committed?.isRecreated ? queueOffsetsOf(metadata, offset) : [offset];
-    const writers = committed ? (options.writers?.get(topic) ?? 0) : 0;
-    // A task that no longer merges must still skip what it has processed after its committed offset.
-    const merging = writers > 0 || offsets.length > 1 ? { writers, offsets, bytesMax } : undefined;
-    const createQueue = (partition: InputPartition, writer: number) => new InputQueue(task, source, partition, writer);
-    return new InputPartition(topic, createQueue, metadata.partitionTimeMs, merging);
+): OpenInputs {
+  const { futureMsMax = Infinity, mergedBytesMax: bytesMax = MERGED_BYTES_MAX, idleMsMax } = options;
+  const readings = new Map<string, InputPartition[]>();
+  // A lane needs the partitions of those that lead it.
+  const lanes = feeds.toReversed().map((lane) => {
+    const sources = lane.flatMap((feed) => feed.source.source!.formats.map((formats) => ({ ...feed, formats })));
+    const partitions = sources.map(({ source: node, children, reading, formats }, index) => {
+      const { isInternal } = formats.key.topic;
+      const topic = task.topicName(formats.key.topic);
+      const leading = readings.get(topic) ?? [];
+      const source = {
+        node,
+        children,
+        leader: leading.at(-1),
+        isInternal,
+        hasWindows: graceMsMax !== undefined,
+        keys: task.codec(formats.key),
+        values: task.codec(formats.value),
+        rank: onlyFillsTables(children) ? index - sources.length : index,
+        jumpMsMax: isInternal || idleMsMax < 0 ? Infinity : futureMsMax + (graceMsMax ?? Infinity),
+      };
+      const committed = options.committed?.find((at) => at.topic === topic);
+      const metadata = decodePositionMetadata(committed?.metadata ?? "");
+      const offset = committed?.offset ?? 0;
+      const saved = readingOf(metadata, offset, reading);
+      const offsets = committed?.isRecreated ? new Map([[-1, offset]]) : saved.offsets;
+      if (leading.length === 0 && !committed?.isRecreated && readingsIn(metadata, offset) > reading + 1) {
+        throw new StreamsError(
+          `Task ${task.taskId} cannot continue, because the steps of an earlier topology have stopped at different offsets of ${topic}. ` +
+            "Run that topology until its lag is 0, or reset the application.",
+          {},
+        );
+      }
+      const writers = committed && options.writers?.get(topic);
+      // A task that no longer merges must still skip what it has processed after its committed offset.
+      const isMerged = writers !== undefined || offsets.size > 1 || offsets.get(-1) !== offset;
+      const merging = isMerged ? { isInternal, writers: writers ?? [], offsets, bytesMax } : undefined;
+      const createQueue = (owner: InputPartition, writer: number) => new InputQueue(task, source, owner, writer);
+      const partition = new InputPartition(topic, createQueue, saved.timeMs, merging);
+      readings.set(topic, [partition, ...leading]);
+      return partition;
+    });
+    if (options.confirmsInputs && partitions.some(({ awaitsWriters }) => awaitsWriters)) {
+      for (const partition of partitions) partition.confirmedOffset = 0;
+    }
+    return new Inputs(partitions, idleMsMax, () => task.wake(), isTimed ? options.lookUpEnds : undefined);
   });
-  return new Inputs(partitions, options.idleMsMax, () => task.wake(), isTimed ? options.lookUpEnds : undefined);
+  return { lanes: lanes.reverse(), readings };
 }

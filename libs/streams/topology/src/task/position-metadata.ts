@@ -44,24 +44,54 @@ export function decodePositionMetadata(metadata: string): PositionMetadata {
   }
 }
 
-const QUEUE_OFFSETS = "moldau.read ";
+/** How far one lane has read a partition. */
+export interface Reading {
+  /** By writer, the offset of the next record to process. The writer -1 stands for all records without a known one. */
+  readonly offsets: ReadonlyMap<number, number>;
+  readonly timeMs: number;
+}
+
+const READING_MARK = /^moldau\.(?:read|time)(\d*) /;
+
+const prefixOf = (kind: "read" | "time", reading: number): string => `moldau.${kind}${reading || ""} `;
 
 /**
- * The mark for a partition whose queues are at different offsets. Its value is the committed offset, which is the lowest, and its name
- * lists their distances from it. The mark is therefore ignored once another program has moved the offset.
+ * The committed offset of a partition is the lowest of all readings and writers. It is the value of a mark whose name lists their
+ * distances from it, so the mark is ignored once another program has moved the offset.
  */
-export function queueOffsetsMark(offsets: readonly number[]): [name: string, value: number] | undefined {
-  const lowest = Math.min(...offsets);
-  if (offsets.every((offset) => offset === lowest)) return undefined;
-  return [QUEUE_OFFSETS + offsets.map((offset) => (offset - lowest).toString(36)).join(), lowest];
+export function positionOfReadings(readings: readonly Reading[]): PositionMetadata & { readonly offset: number } {
+  const offset = Math.min(...readings.flatMap(({ offsets }) => [...offsets.values()]));
+  const marks = new Map<string, number>();
+  readings.forEach(({ offsets, timeMs }, reading) => {
+    if (reading > 0) marks.set(prefixOf("time", reading), timeMs);
+    if ([...offsets.values()].every((each) => each === offset)) return;
+    const entries = [...offsets].map(([writer, next], index) => {
+      return (writer === index - 1 ? "" : `${writer.toString(36)}:`) + (next - offset).toString(36);
+    });
+    marks.set(prefixOf("read", reading) + entries.join(), offset);
+  });
+  return { offset, partitionTimeMs: readings[0]!.timeMs, marks };
 }
 
-export function isQueueOffsetsMark(name: string): boolean {
-  return name.startsWith(QUEUE_OFFSETS);
+export function isReadingMark(name: string): boolean {
+  return READING_MARK.test(name);
 }
 
-export function queueOffsetsOf({ marks }: PositionMetadata, committedOffset: number): number[] {
-  const [name] = [...marks].find(([each, value]) => isQueueOffsetsMark(each) && value === committedOffset) ?? [];
-  const distances = name?.slice(QUEUE_OFFSETS.length).split(",") ?? ["0"];
-  return distances.map((distance) => committedOffset + parseInt(distance, 36));
+/** The number of readings that the committed offset alone does not describe. */
+export function readingsIn({ marks }: PositionMetadata, committedOffset: number): number {
+  const names = [...marks].filter(([name, value]) => name.startsWith("moldau.read") && value === committedOffset);
+  return 1 + Math.max(0, ...names.map(([name]) => Number(READING_MARK.exec(name)?.[1] ?? 0)));
+}
+
+export function readingOf(metadata: PositionMetadata, committedOffset: number, reading: number): Reading {
+  const { marks, partitionTimeMs } = metadata;
+  // A reading that is new since the commit continues where the only one had stopped.
+  if (reading > 0 && !marks.has(prefixOf("time", reading))) return readingOf(metadata, committedOffset, reading - 1);
+  const prefix = prefixOf("read", reading);
+  const [name] = [...marks].find(([each, value]) => each.startsWith(prefix) && value === committedOffset) ?? [];
+  const entries = (name?.slice(prefix.length).split(",") ?? ["0"]).map((entry, index) => {
+    const numbers = entry.split(":").map((digits) => parseInt(digits, 36));
+    return [numbers.length > 1 ? numbers[0]! : index - 1, committedOffset + numbers.at(-1)!] as const;
+  });
+  return { offsets: new Map(entries), timeMs: marks.get(prefixOf("time", reading)) ?? partitionTimeMs };
 }

@@ -2,6 +2,7 @@ import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
 import type { Cancellable, Pending, PunctuationType, Receiver, Step } from "../graph/step";
 import { NO_HEADERS } from "../stores/definition";
+import type { Lanes } from "../time/lanes";
 import { Punctuators } from "./punctuators";
 import { StageQueue } from "./stages";
 import type { TaskScope } from "./task-scope";
@@ -15,7 +16,8 @@ function toAll(receivers: readonly Receiver[]): Receiver {
 
 /** The operators of one task, connected to each other. */
 export class Steps {
-  readonly streamTime = new Punctuators();
+  /** By lane. */
+  readonly streamTime: readonly Punctuators[];
   readonly wallClock = new Punctuators();
   readonly pending: Pending[] = [];
   private readonly receivers = new Map<Node, Receiver>();
@@ -27,16 +29,39 @@ export class Steps {
   constructor(
     private readonly task: TaskScope,
     private readonly stages: ReadonlyMap<Node, number>,
-  ) {}
+    private readonly lanes: Lanes,
+  ) {
+    this.streamTime = lanes.feeds.map(() => new Punctuators());
+  }
 
   start(nodes: readonly Node[]): void {
-    for (const node of nodes.toReversed()) this.receivers.set(node, this.create(node));
+    for (const node of nodes.toReversed()) {
+      if (!node.source) this.receivers.set(node, this.inLaneOf(node, this.create(node)));
+    }
     for (const start of this.starts) start();
   }
 
-  /** Where the records of a source go. */
-  receiverOf(source: Node): Receiver {
-    return this.receivers.get(source)!;
+  /** Passes the records of a source to these steps. */
+  receiverOf(children: readonly Node[]): Receiver {
+    return toAll(children.map((child) => this.across(0, this.stages.get(child)!, this.receivers.get(child)!)));
+  }
+
+  /** A step that several lanes reach has the time of the one that follows the others. */
+  inLaneOf<A extends unknown[], R>(node: Node, work: (...args: A) => R): (...args: A) => R {
+    if (this.lanes.feeds.length === 1) return work;
+    const { task } = this;
+    const [own = 0, leading] = this.lanes.ofStep.get(node)!;
+    return (...args) => {
+      const { lane, hasLeadingRecords } = task;
+      task.enter(own);
+      task.hasLeadingRecords = leading !== undefined;
+      try {
+        return work(...args);
+      } finally {
+        task.enter(lane);
+        task.hasLeadingRecords = hasLeadingRecords;
+      }
+    };
   }
 
   advanceTime(nodes: readonly Node[], timeMs: number): void {
@@ -80,9 +105,9 @@ export class Steps {
       children,
       forward: toAll([...children.values()]),
       queue: () => (node.isAsync ? this.queueAfter(stage) : this.newQueue()),
-      schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, punctuate),
+      schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, this.inLaneOf(node, punctuate)),
       onStart: (start) => this.starts.unshift(() => this.runStart(label, start)),
-      onWatermark: (listener) => this.timeListeners.set(node, listener),
+      onWatermark: (listener) => this.timeListeners.set(node, this.inLaneOf(node, listener)),
       onClose: (close) => this.closes.push(close),
       track: (pending) => this.pending.push(pending),
     };
@@ -128,7 +153,7 @@ export class Steps {
     };
     const schedule =
       type === "streamTime"
-        ? this.streamTime.add(0, intervalMs, run)
+        ? this.streamTime[this.lanes.ofStep.get(node)![0] ?? 0]!.add(0, intervalMs, run)
         : this.wallClock.add(task.nowMs + intervalMs, intervalMs, run);
     return {
       cancel() {

@@ -1,7 +1,7 @@
 import { recordKeyOf } from "../bytes/text";
 import { errorOf, messageOf, StreamsError, UsageError } from "../errors";
 import type { TaskContext } from "../graph/step";
-import type { InputRecord, OutputRecord, RecordFailure, TaskHost, TaskOptions } from "../ports";
+import type { Header, InputRecord, OutputRecord, RecordFailure, TaskHost, TaskOptions } from "../ports";
 import type { Codec, Format, TopicRef } from "../serdes/codec";
 import {
   type CacheBudget,
@@ -13,6 +13,7 @@ import {
 } from "../stores/definition";
 import { changelogOf } from "../stores/definitions";
 import { HostStore } from "../stores/host-store";
+import { firstWriterIdOf, writerHeader } from "../time/writer-header";
 
 /** What all tasks of a planned topology share. */
 export interface Application {
@@ -30,6 +31,10 @@ export class TaskScope implements TaskContext {
   nowMs = 0;
   streamTimeMs = -1;
   horizonMs: number;
+  hasLeadingRecords = false;
+  /** The lane whose stream time and horizon apply. */
+  lane = 0;
+  readonly taskId: string;
   readonly applicationId: string;
   readonly cache: CacheBudget;
   readonly counters = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
@@ -37,21 +42,32 @@ export class TaskScope implements TaskContext {
   /** The marks of the last commit. */
   readonly committedMarks = new Map<string, number>();
   private readonly futureMsMax: number;
+  private readonly laneTimes: { streamTimeMs: number; horizonMs: number }[] = [];
   private lastLate: InputRecord | undefined;
   private readonly stores = new Map<StoreDefinition, OpenStore>();
   private readonly sharedState = new Map<unknown, unknown>();
 
   constructor(
     private readonly application: Application,
-    readonly taskId: string,
+    private readonly subtopology: number,
     readonly partition: number,
     private readonly host: TaskHost,
     private readonly options: TaskOptions,
   ) {
+    this.taskId = `${subtopology}_${partition}`;
     this.applicationId = application.applicationId;
     this.cache = { bytes: 0, bytesMax: options.cacheBytesMax };
     this.futureMsMax = options.futureMsMax ?? Infinity;
     this.horizonMs = this.futureMsMax === Infinity ? Infinity : -1;
+  }
+
+  enter(lane: number): void {
+    if (lane === this.lane) return;
+    const { streamTimeMs, horizonMs, laneTimes } = this;
+    laneTimes[this.lane] = { streamTimeMs, horizonMs };
+    this.lane = lane;
+    this.streamTimeMs = laneTimes[lane]?.streamTimeMs ?? -1;
+    this.horizonMs = laneTimes[lane]?.horizonMs ?? (this.futureMsMax === Infinity ? Infinity : -1);
   }
 
   advanceTo(timeMs: number): void {
@@ -64,11 +80,14 @@ export class TaskScope implements TaskContext {
   }
 
   acceptTime(timestampMs: number): void {
-    if (timestampMs > this.horizonMs && !this.isFuture(timestampMs)) this.horizonMs = timestampMs;
+    if (timestampMs > this.horizonMs && !this.hasLeadingRecords && !this.isFuture(timestampMs)) this.horizonMs = timestampMs;
   }
 
-  isOrdered(topic: string): boolean {
-    return this.options.writers?.has(topic) === true;
+  writerHeader(topic: TopicRef, isAhead: boolean): Header | undefined {
+    const { writers, outputWriters: tasks } = this.options;
+    if (topic.isInternal) return writers?.has(this.topicName(topic)) ? writerHeader(this.partition, isAhead) : undefined;
+    if (tasks === undefined) return undefined;
+    return writerHeader(this.partition, isAhead, { tasks, firstId: firstWriterIdOf(this.applicationId, this.subtopology) });
   }
 
   /** A record is counted for each of its windows, as in Java, but reported once. */

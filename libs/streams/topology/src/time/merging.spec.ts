@@ -33,7 +33,7 @@ class Reader {
 
   start(committed: readonly TaskPosition[], options: Partial<TaskOptions> = {}): void {
     const host = { store: () => new MapStore(), send() {}, partitionCount: () => 1, wake() {} };
-    const merging = { writers: new Map([[TOPIC, this.writers]]), mergedBytesMax: BYTES_MAX };
+    const merging = { writers: new Map([[TOPIC, [...Array(this.writers).keys()]]]), mergedBytesMax: BYTES_MAX };
     this.task = this.plan.subtopologies[1]!.createTask(0, host, {
       cacheBytesMax: 0,
       idleMsMax: 0,
@@ -79,7 +79,8 @@ describe("a task after a repartition", () => {
       reader.write(writer, ...unsent[writer]!.splice(0, random.pick([3, 100, 1200])));
     }
     for (let round = 0; round < 200 && reader.seen.length < all.length; round++) {
-      reader.task.reportWriters(TOPIC, Array(4).fill({ fromOffset: all.length, timeMs: all.length, idle: undefined }));
+      const done = { fromOffset: all.length, timeMs: all.length, idle: undefined };
+      reader.task.reportWriters(TOPIC, [0, 1, 2, 3].map((writer) => ({ writer, ...done })));
       reader.run(random.below(2000));
       reader.start(reader.task.positions());
     }
@@ -107,21 +108,23 @@ describe("a task after a repartition", () => {
 
   it("waits for a silent writer until that has no input left and its time stands still", () => {
     const reader = new Reader(2);
-    const progress = new UpstreamProgress(reader.plan, new Map([[TOPIC, 2]]), 1000);
+    const { inputs } = reader.plan.subtopologies[0]!.lanes[0]!;
+    const upstream = { applicationId: "app", subtopology: 0, tasks: 2, firstId: 0, inputs };
+    const progress = new UpstreamProgress(new Map([[TOPIC, [upstream]]]), 1000);
     const sample = (atMs: number, { offset, end, sentMs }: Record<"offset" | "end" | "sentMs", number>) => {
       const metadata = encodePositionMetadata({
         partitionTimeMs: sentMs,
         marks: new Map([[sentTimeMark("app", TOPIC), sentMs]]),
       });
       const ends = new Map(Object.entries({ "in-0": 2, "in-1": end, [`${TOPIC}-0`]: reader.log.length }));
-      progress.add({ atMs, committed: new Map([["in-1", { offset, metadata }]]), ends });
-      reader.task.reportWriters(TOPIC, progress.of(reader.plan.subtopologies[1]!, 0, TOPIC));
+      progress.add({ atMs, committed: new Map([["app", new Map([["in-1", { offset, metadata }]])]]), ends });
+      reader.task.reportWriters(TOPIC, progress.of(TOPIC, 0, [TOPIC]));
       return reader.run();
     };
     reader.write(0, 10, 50);
     expect(sample(0, { offset: 1, end: 2, sentMs: 5 })).toEqual([]);
     expect(sample(9000, { offset: 1, end: 2, sentMs: 5 })).toEqual([]);
-    expect(reader.task.awaitedWriter).toEqual({ topic: TOPIC, writer: 1 });
+    expect(reader.task.awaited).toEqual([{ topic: TOPIC, writer: 1 }]);
     expect(sample(9100, { offset: 2, end: 2, sentMs: 20 })).toEqual([10]);
     expect(sample(9900, { offset: 2, end: 2, sentMs: 20 })).toEqual([10]);
     expect(sample(10_100, { offset: 2, end: 2, sentMs: 20 })).toEqual([10, 50]);

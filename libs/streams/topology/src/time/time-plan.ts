@@ -3,13 +3,14 @@ import type { Node } from "../graph/graph";
 import { usersOfStores } from "../graph/subtopologies";
 import type { TopicRef } from "../serdes/codec";
 import type { StoreDefinition } from "../stores/definition";
+import { descendantsOf } from "./lanes";
 
 type Part = readonly Node[];
 
 export interface TimePlan {
   /** The repartition topics whose readers merge the records of the upstream tasks by timestamp. */
   readonly ordered: ReadonlySet<TopicRef>;
-  /** Those that would need to be ordered, but lead back to their writers. */
+  /** Those among them that lead back to the subtopology that writes them. */
   readonly cyclic: ReadonlySet<TopicRef>;
   readonly eagerStores: ReadonlySet<StoreDefinition>;
   /** The subtopologies that use time, or that write to an ordered topic. */
@@ -56,8 +57,8 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
   for (const part of timed) {
     for (const { topic, from } of inputsOf(part)) {
       timed.add(from);
-      // On a cycle, such as that of a foreign-key join, a task would wait for itself.
-      (withUpstream(from).has(part) ? cyclic : ordered).add(topic);
+      ordered.add(topic);
+      if (withUpstream(from).has(part)) cyclic.add(topic);
     }
   }
   const graces = parts.flat().flatMap(({ time }) => time?.graceMs ?? []);
@@ -71,11 +72,11 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
 }
 
 /**
- * The steps whose time follows the watermark of a source, parents first; none unless one of them holds results back. The watermark does
+ * The steps whose time follows the watermark of the source of the `first` steps, parents first; none unless one of them holds results back. The watermark does
  * not pass a step whose output can be older than its input.
  */
-export function followersOf(source: Node, nodes: Part): Node[] {
-  const reached = new Set([source]);
+export function followersOf(first: readonly Node[], nodes: Part): Node[] {
+  const reached = new Set(first);
   for (const { children, isProcessor, time } of reached) {
     if (!isProcessor && !time?.holdsResults) for (const child of children) reached.add(child);
   }
@@ -83,9 +84,7 @@ export function followersOf(source: Node, nodes: Part): Node[] {
   return followers.some(({ time }) => time!.holdsResults) ? followers : [];
 }
 
-/** Whether the records of a source only fill stores that other steps read, as on the table side of a join with a stream. */
-export function onlyFillsTables(source: Node): boolean {
-  const reached = new Set([source]);
-  for (const { children } of reached) for (const child of children) reached.add(child);
-  return [...reached].every(({ time }) => time === undefined);
+/** Whether the records that these steps receive only fill stores that other steps read, as on the table side of a join with a stream. */
+export function onlyFillsTables(first: readonly Node[]): boolean {
+  return [...descendantsOf(first)].every(({ time }) => time === undefined);
 }

@@ -1,0 +1,167 @@
+// Decides which inputs of a topology are merged by time, and finds the tasks that write them, in this topology or in others.
+import {
+  firstWriterIdOf,
+  OUTPUT_WRITERS_MAX,
+  type SubtopologyPlan,
+  type TopologyPlan,
+  type Upstream,
+  WRITERS_MAX,
+} from "@moldau/topology";
+import type { TopologyOptions } from "../api/options";
+import { taskCount } from "../topics/partition-counts";
+
+/** A topology whose topics are known. */
+export interface Link {
+  readonly plan: TopologyPlan;
+  readonly options: TopologyOptions;
+  readonly partitionCounts: ReadonlyMap<string, number>;
+}
+
+export interface TimeOrder {
+  /** The topics that the topology merges, with the ids of the writers that it waits for. */
+  readonly writers: ReadonlyMap<string, readonly number[]>;
+  /** The writers of these topics, and of all topics before them. */
+  readonly upstreams: ReadonlyMap<string, readonly Upstream[]>;
+  /** Of the topics that the topology or one of these writers reads. */
+  readonly partitionCounts: ReadonlyMap<string, number>;
+  /** By subtopology, the number of its tasks, if they name themselves in output topics. */
+  readonly outputWriters: ReadonlyMap<number, number>;
+  /** What makes the order incomplete, and what to do about it. */
+  readonly warnings: readonly string[];
+}
+
+interface Part {
+  readonly link: Link;
+  readonly subtopology: SubtopologyPlan;
+  readonly tasks: number;
+}
+
+const merges = ({ options }: Link): boolean => options.streamTime !== "java" && options.taskIdleMsMax !== -1;
+
+const isInternal = ({ plan }: Link, topic: string): boolean =>
+  plan.repartitionTopics.some(({ name }) => name === topic);
+
+function partsOf(link: Link): Part[] {
+  return link.plan.subtopologies.map((subtopology) => {
+    return { link, subtopology, tasks: taskCount(subtopology, link.partitionCounts) };
+  });
+}
+
+/** The topologies that may read each other's output, indexed by their topics. */
+export class Chain {
+  private readonly writers = new Map<string, Part[]>();
+  private readonly readers = new Map<string, Part[]>();
+
+  constructor(links: Iterable<Link>) {
+    const add = (index: Map<string, Part[]>, topic: string, part: Part) => {
+      if (!index.get(topic)?.push(part)) index.set(topic, [part]);
+    };
+    const sorted = [...links].sort((a, b) => (a.plan.applicationId < b.plan.applicationId ? -1 : 1));
+    for (const part of sorted.filter(merges).flatMap(partsOf)) {
+      for (const topic of part.subtopology.sinkTopics) add(this.writers, topic, part);
+      for (const topic of part.subtopology.sourceTopics) add(this.readers, topic, part);
+    }
+  }
+
+  /** `own` must be one of the links. Without `ordersOutput`, only its repartition topics are merged. */
+  orderOf(own: Link, ordersOutput: boolean): TimeOrder {
+    const writers = new Map<string, number[]>();
+    const upstreams = new Map<string, Upstream[]>();
+    const partitionCounts = new Map(own.partitionCounts);
+    const outputWriters = new Map<number, number>();
+    const warnings: string[] = [];
+    // A writer that depends on its own output would wait for itself, so it is left out.
+    const trace = (topic: string): Upstream[] => {
+      if (upstreams.has(topic)) return upstreams.get(topic)!;
+      const found = (this.writers.get(topic) ?? []).flatMap((part) => {
+        if (!ordersOutput && !isInternal(part.link, topic)) return [];
+        const upstream = upstreamOf(part, topic);
+        return upstream.inputs.length === 0 || this.dependsOn(upstream, topic) ? [] : { part, upstream };
+      });
+      if (found.length === 0) return [];
+      const all = found.map(({ upstream }) => upstream);
+      upstreams.set(topic, all);
+      for (const { part, upstream } of found) {
+        for (const input of upstream.inputs) {
+          const count = part.link.partitionCounts.get(input.topic)!;
+          partitionCounts.set(input.topic, Math.min(count, partitionCounts.get(input.topic) ?? count));
+          trace(input.topic);
+        }
+      }
+      return all;
+    };
+    const merge = (topic: string, limit: number): void => {
+      const all = trace(topic);
+      const ids = all.flatMap(({ firstId, tasks }) => Array.from({ length: tasks }, (_, index) => firstId + index));
+      if (ids.length <= limit) return void writers.set(topic, ids);
+      warnings.push(
+        `${ids.length} tasks write ${topic}, but at most ${limit} can be merged by time. ` +
+          "A backlog can therefore make records late. Use a longer grace period, or fewer partitions.",
+      );
+    };
+    for (const part of merges(own) ? partsOf(own) : []) {
+      const { subtopology, tasks } = part;
+      for (const topic of subtopology.sourceTopics) {
+        const internal = own.plan.repartitionTopics.find(({ name }) => name === topic);
+        if (internal?.isOrdered) merge(topic, WRITERS_MAX);
+        else if (internal !== undefined || !ordersOutput) continue;
+        else if (this.feedsTime(part)) merge(topic, OUTPUT_WRITERS_MAX);
+        // A topology that is added later may need the order of the output that has been written by then.
+        else if (isPassThrough(part)) writers.set(topic, []);
+      }
+      if (ordersOutput && tasks <= OUTPUT_WRITERS_MAX) outputWriters.set(subtopology.id, tasks);
+      for (const table of subtopology.leadingTables) {
+        warnings.push(
+          `Table ${table} is used both before and after a repartition, so the join after it can find a row that is newer than its ` +
+            "record. Give the table historyRetentionMs to join each record with the version at its time.",
+        );
+      }
+    }
+    return { writers, upstreams, partitionCounts, outputWriters, warnings };
+  }
+
+  /** Whether the part, or one that reads its output topics, depends on time. */
+  private feedsTime(first: Part): boolean {
+    const reached = new Set([first]);
+    for (const { link, subtopology } of reached) {
+      if (subtopology.isTimed) return true;
+      for (const topic of subtopology.sinkTopics.filter((each) => !isInternal(link, each))) {
+        for (const reader of this.readers.get(topic) ?? []) reached.add(reader);
+      }
+    }
+    return false;
+  }
+
+  /** A cycle that passes through an output topic does not count for a repartition topic, because it is cut at that output topic. */
+  private dependsOn({ inputs, firstId }: Upstream, target: string): boolean {
+    const reached = new Set(inputs.map(({ topic }) => topic));
+    for (const topic of reached) {
+      for (const part of this.writers.get(topic) ?? []) {
+        if (firstId === 0 && !isInternal(part.link, topic)) continue;
+        for (const input of upstreamOf(part, topic).inputs) reached.add(input.topic);
+      }
+    }
+    return reached.has(target);
+  }
+}
+
+function isPassThrough({ link, subtopology: { stores, sinkTopics } }: Part): boolean {
+  return stores.length === 0 && sinkTopics.some((topic) => !isInternal(link, topic));
+}
+
+function upstreamOf({ link, subtopology, tasks }: Part, topic: string): Upstream {
+  const { applicationId } = link.plan;
+  const lanes = subtopology.lanes.filter(({ sinkTopics }) => sinkTopics.includes(topic));
+  return {
+    applicationId,
+    subtopology: subtopology.id,
+    tasks,
+    firstId: isInternal(link, topic) ? 0 : firstWriterIdOf(applicationId, subtopology.id),
+    inputs: lanes.flatMap(({ inputs }) => inputs),
+  };
+}
+
+/** Equal for two orders if tasks that follow one need no restart to follow the other. */
+export function signatureOf({ writers, upstreams, partitionCounts }: TimeOrder): string {
+  return JSON.stringify([[...writers], [...upstreams], [...partitionCounts]]);
+}
