@@ -1,4 +1,4 @@
-import { cpSync } from "node:fs";
+import { cpSync, renameSync, rmSync } from "node:fs";
 import { until } from "@moldau/e2e-support";
 import { JoinWindows, type StreamsBuilder, TimeWindows } from "@moldau/streams";
 import { counting, eventually, Fixture, text, topologyOf } from "./testing/fixture";
@@ -134,4 +134,21 @@ test("instances with copies of one state directory do not fence each other", asy
   await fixture.producer.send([0, 1].map((partition) => ({ topic: "copied.in", partition, key: "k", value: "x" })));
   await eventually(async () => (await fixture.admin.committedOffsets("copied")).map(({ offset }) => offset), [1, 1]);
   expect(fixture.warnings).toEqual([]);
+});
+
+test("files are rebuilt if their changelog was truncated and has grown past their offset", async () => {
+  await fixture.createTopics(1, "regrown.in");
+  const topology = counting("regrown", { caching: false });
+  const records = (key: string, length: number) => Array.from({ length }, () => [key, "x"] as const);
+  await fixture.run("regrown", topology, {}, [k]);
+  await fixture.whileStopped((dataDir) => cpSync(dataDir, `${dataDir}.copy`, { recursive: true }));
+  await fixture.run("regrown", topology, {}, records("lost", 3));
+  await fixture.whileStopped((dataDir) => {
+    rmSync(dataDir, { recursive: true });
+    renameSync(`${dataDir}.copy`, dataDir);
+  });
+  await fixture.run("regrown", topology, { instance: "b" }, records("new", 9));
+  fixture.warnings.length = 0;
+  expect(await fixture.run("regrown", topology, {})).toEqual({ k: 1, new: 9 });
+  expect(fixture.warningCodes()).toEqual(["STATE_REBUILT"]);
 });

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { StreamsBuilder, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text } from "./testing/fixture";
@@ -42,4 +44,25 @@ test("an instance stays in the group while a rebalance waits for a call that out
   await joining;
   await eventually(await fixture.table("slow.out"), { 0: "x" });
   expect({ calls, warnings: fixture.warnings }).toEqual({ calls: 1, warnings: [] });
+});
+
+test("records that one input passes to an asynchronous step wait in a file", async () => {
+  await fixture.createTopics(1, "wide.in", "wide.out");
+  const file = join(fixture.options().stateDir, "wide", "values.spool");
+  const numbers = Array.from({ length: 200 }, (_, i) => String(i));
+  let hasFile = false;
+  const builder = new StreamsBuilder();
+  builder
+    .stream("wide.in", text)
+    .flatMapValues(() => numbers.map((number) => ({ number, page: Buffer.alloc(100_000, number) })))
+    .mapValuesAsync(({ number, page }) => {
+      hasFile ||= existsSync(file);
+      return Promise.resolve(page.toString("utf8", 0, number.length));
+    })
+    .to("wide.out", text);
+  await fixture.start("wide", builder.build());
+  await fixture.send("wide.in", "x");
+  const records = await fixture.follow("wide.out");
+  await eventually(async () => (await records()).map(({ value }) => String(value)), numbers);
+  expect([hasFile, existsSync(file)]).toEqual([true, false]);
 });

@@ -70,12 +70,13 @@ export class Fixture {
   producer!: Producer;
   readonly warnings: StreamsWarning[] = [];
   private readonly root = mkdtempSync(join(tmpdir(), "moldau-streams-test-"));
+  private config: Record<string, string> = {};
   private readonly open: { close(): Promise<void> }[] = [];
 
   constructor() {
     beforeAll(async () => {
       this.securedAddress = `127.0.0.1:${await freePort()}`;
-      const config = {
+      this.config = {
         listeners: `PLAINTEXT://127.0.0.1:${await freePort()},CLIENTS://${this.securedAddress}`,
         "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CLIENTS:SASL_PLAINTEXT",
         "sasl.enabled.mechanisms": "PLAIN",
@@ -88,19 +89,23 @@ export class Fixture {
         "log.cleaner.backoff.ms": "100",
         "group.min.session.timeout.ms": "100",
       };
-      this.cluster = await startCluster({ direct: true, config });
-      this.admin = createAdmin({ bootstrap: this.cluster.bootstrap });
-      this.producer = createProducer({ bootstrap: this.cluster.bootstrap });
+      await this.startCluster();
     });
     afterEach(async () => {
       await Promise.all(this.open.splice(0).map((each) => each.close()));
       this.warnings.length = 0;
     });
     afterAll(async () => {
-      await Promise.all([this.admin.close(), this.producer.close()]);
-      await this.cluster.stop();
+      await this.stopCluster();
       rmSync(this.root, { recursive: true, force: true });
     });
+  }
+
+  /** `work` gets the data directory of the cluster. */
+  async whileStopped(work: (dataDir: string) => void): Promise<void> {
+    await this.stopCluster();
+    work(this.cluster.dataDir);
+    await this.startCluster();
   }
 
   /** Options for the instance with this name. Its state directory is the same for each start. */
@@ -214,5 +219,16 @@ export class Fixture {
 
   warningCodes(): string[] {
     return [...new Set(this.warnings.map(({ code }) => code))].sort();
+  }
+
+  private async startCluster(): Promise<void> {
+    this.cluster = await startCluster({ direct: true, config: this.config, dataDir: join(this.root, "cluster") });
+    this.admin = createAdmin({ bootstrap: this.cluster.bootstrap });
+    this.producer = createProducer({ bootstrap: this.cluster.bootstrap });
+  }
+
+  private async stopCluster(): Promise<void> {
+    await Promise.all([this.admin.close(), this.producer.close()]);
+    await this.cluster.stop();
   }
 }

@@ -159,6 +159,7 @@ function createRuntime(settings: NodeSettings, onWarning: (warning: StreamsWarni
     processingGuarantee: runtime?.processingGuarantee ?? "exactly_once_v2",
     cacheBytesMax: runtime?.cacheBytesMax ?? CACHE_BYTES,
     groupId: `${prefix}tasks`,
+    chainsTime: true,
     stateDir,
     applicationServer: url,
     sessionTimeoutMs,

@@ -28,7 +28,12 @@ class VirtualSocket extends EventEmitter {
   private connection: KafkaSocket | undefined;
   private unsent = Buffer.alloc(0);
 
-  constructor(ports: KafkaPorts, process: SimulatedProcess, { port, onread }: SocketOptions) {
+  constructor(
+    ports: KafkaPorts,
+    process: SimulatedProcess,
+    { port, onread }: SocketOptions,
+    private readonly transmit: (arrive: () => void) => void,
+  ) {
     super();
     const onResponse = (frame: Uint8Array): void => {
       const bytes = Buffer.concat([Buffer.alloc(4), frame]);
@@ -46,13 +51,15 @@ class VirtualSocket extends EventEmitter {
   write(chunk: Uint8Array, written?: () => void): void {
     this.unsent = Buffer.concat([this.unsent, chunk]);
     if (this.unsent.length < 4 || this.unsent.length < 4 + this.unsent.readInt32BE()) return;
-    this.connection?.request(this.unsent.subarray(4));
+    const { connection, unsent } = this;
+    this.transmit(() => connection?.request(unsent.subarray(4)));
     this.unsent = Buffer.alloc(0);
     written?.();
   }
 
   destroy(): void {
-    this.connection?.hangUp();
+    const { connection } = this;
+    this.transmit(() => connection?.hangUp());
     this.connection = undefined;
   }
 
@@ -75,6 +82,8 @@ export class ClientCluster {
   private readonly ports: KafkaPorts;
   private readonly nodes = new Map<NodeRole, SimulatedNode>();
   private readonly clients = new Map<Owner, SimulatedProcess>();
+  /** What the network holds back, by sender. */
+  private readonly held = new Map<Owner, (() => void)[]>();
   private readonly errors: unknown[] = [];
 
   /** `config` applies to all nodes: one controller, one coordinator, and one broker with its gateway. */
@@ -138,6 +147,16 @@ export class ClientCluster {
     this.network.detach(this.clients.get(owner)!, false);
   }
 
+  /** Delays everything that a client process sends, even on connections that it closes, until the returned function is called. */
+  holdRequests(owner: Owner): () => void {
+    if (!this.held.has(owner)) this.held.set(owner, []);
+    return () => {
+      const held = this.held.get(owner) ?? [];
+      this.held.delete(owner);
+      for (const arrive of held) arrive();
+    };
+  }
+
   /** Kills the process of a node, and starts it again. */
   restart(role: keyof typeof NODE_IDS, afterMs: number): void {
     const node = this.nodes.get(role)!;
@@ -160,7 +179,11 @@ export class ClientCluster {
     return [
       replace(timers, { setTimeout: sleep, setImmediate: () => sleep(0) }),
       replace(net, {
-        connect: (options: SocketOptions) => new VirtualSocket(ports, clients.get(time.current)!, options),
+        connect: (options: SocketOptions) => {
+          const owner = time.current;
+          const transmit = (arrive: () => void): void => void (this.held.get(owner)?.push(arrive) ?? arrive());
+          return new VirtualSocket(ports, clients.get(owner)!, options, transmit);
+        },
       }),
       replace(crypto, {
         randomUUID: () => "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replace(/x/g, () => random.below(16).toString(16)),

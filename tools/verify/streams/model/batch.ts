@@ -54,7 +54,9 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
   const routed = (topic: Input, route: Route) =>
     rowsOf(topic)
       .filter(({ id, kind }) => !pipeline.filters || id % 3 !== 0 || kind === "closing")
-      .map((row) => (route === "direct" || (route === "chained" && row.kind === "closing") ? row : { ...row, key: row.group }));
+      .map((row) =>
+        route === "direct" || (route === "chained" && row.kind === "closing") ? row : { ...row, key: row.group },
+      );
   const rows = routed("a", pipeline.route);
   const table = (results: Result[]): Expectation => ({ form: "table", results });
   const stream = (results: Result[]): Expectation => ({ form: "stream", results });
@@ -102,7 +104,9 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
     }
     case "selfJoin":
       return stream(
-        routed("a", "regrouped").flatMap((row) => partners(row, routed("a", "direct")).map((other) => pair(row, other))),
+        routed("a", "regrouped").flatMap((row) =>
+          partners(row, routed("a", "direct")).map((other) => pair(row, other)),
+        ),
       );
     case "lookup":
       return stream(rows.map((row) => pair(row, versionOf(row.key, row.timeMs))));

@@ -49,6 +49,8 @@ export class Deployment {
   readonly inputs: readonly string[];
   /** The errors that events have justified: those that end the run, and those after which the instance is started again. */
   readonly justified = { final: new Set<string>(), passing: new Set<string>() };
+  /** Each function delivers the requests that the network has held back. */
+  readonly delayed: (() => void)[] = [];
   readonly lateWarnings: string[] = [];
   /** Whether a second topology writes an input of the application. */
   readonly isChained: boolean;

@@ -25,6 +25,14 @@ export const events: Readonly<Record<EventKind, Event>> = {
     );
   },
 
+  /** The instance is replaced, and what it has sent meanwhile arrives when its successors have finished. */
+  delayRequests(app, _random, victim) {
+    app.instances.delete(victim);
+    app.delayed.push(app.cluster.holdRequests(victim.owner));
+    void delay(1300).then(() => (victim.owner.pausedUntilMs = Infinity));
+    app.start();
+  },
+
   add: (app) => app.start(),
 
   restart: async (app, _random, victim) => app.start(await app.stop(victim)),

@@ -49,6 +49,7 @@ export type Pipeline = Operation & {
 const EVENTS = [
   "kill",
   "freeze",
+  "delayRequests",
   "add",
   "restart",
   "oldFiles",

@@ -58,6 +58,8 @@ async function check(app: Deployment): Promise<void> {
   await app.drained();
   await app.waitUntil(difference, "wrong-result");
   await Promise.all([...instances].map((instance) => app.stop(instance)));
+  for (const deliver of app.delayed) deliver();
+  if (app.delayed.length > 0) await delay(500);
   const found = await difference();
   if (found !== undefined) throw new Verdict("wrong-result", `after the shutdown, ${found}`);
   if (!mayRepeat && app.lateWarnings.length > 0) throw new Verdict("false-late", app.lateWarnings[0]!);

@@ -163,7 +163,10 @@ class Pipelines {
         // Which intermediate updates there are depends on timing, but none may be late.
         if (pipeline.route !== "direct") {
           const windows = TimeWindows.of({ sizeMs: windowMs, graceMs });
-          updates.groupByKey(ofIds).windowedBy(windows).count({ name: `${name}-updates` });
+          updates
+            .groupByKey(ofIds)
+            .windowedBy(windows)
+            .count({ name: `${name}-updates` });
         }
         return updates;
       }

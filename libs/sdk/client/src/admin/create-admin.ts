@@ -97,7 +97,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     listTransactions: (filter) => listTransactions(cluster, filter),
     describeTransactions: (ids) => describeTransactions(cluster, ids),
     describeProducers: (partitions, options) => describeProducers(cluster, partitions, options),
-    fenceProducer: (transactionalId) => fenceProducer(cluster, transactionalId),
+    fenceProducer: (transactionalId, options) => fenceProducer(cluster, transactionalId, options?.partitions),
     abortTransaction: (hanging) => abortTransaction(cluster, hanging),
     features: () => features(cluster),
     describeFeatures: (nodeId) => describeFeatures(cluster, nodeId),

@@ -15,6 +15,8 @@ const DURATION_SINCE_VERSION = 1;
 const PATTERN_SINCE_VERSION = 2;
 /** The timeout of the transaction that InitProducerId would allow; none is ever begun. */
 const FENCING_TIMEOUT_MS = 60_000;
+/** Later versions end transactions whose partitions the leaders have added (KIP-890). */
+const END_TXN_V1_MAX = 4;
 
 /** Each coordinator knows only its own transactions, so every node is asked. Source: KIP-664. */
 export function listTransactions(
@@ -141,7 +143,11 @@ export async function describeProducers(
 }
 
 /** Sends the InitProducerId that a successor of the producer would send, and retries while the old transaction is being aborted. */
-export function fenceProducer(cluster: Cluster, transactionalId: string): ReturnType<Admin["fenceProducer"]> {
+export function fenceProducer(
+  cluster: Cluster,
+  transactionalId: string,
+  partitions: readonly TopicPartition[] = [],
+): ReturnType<Admin["fenceProducer"]> {
   return cluster.withCoordinator(
     transactionalId,
     async (ask) => {
@@ -152,7 +158,28 @@ export function fenceProducer(cluster: Cluster, transactionalId: string): Return
         producerEpoch: -1,
       });
       check(`fence the producer of ${transactionalId}`, answer.errorCode);
-      return { producerId: answer.producerId, producerEpoch: answer.producerEpoch };
+      const { producerId, producerEpoch } = answer;
+      if (partitions.length === 0) return { producerId, producerEpoch };
+      const { resultsByTopicV3AndBelow: results } = await ask(calls.addPartitionsToTxn, {
+        v3AndBelowTransactionalId: transactionalId,
+        v3AndBelowProducerId: producerId,
+        v3AndBelowProducerEpoch: producerEpoch,
+        v3AndBelowTopics: [...groupBy(partitions, ({ topic }) => topic)].map(([name, list]) => ({
+          name,
+          partitions: list.map(({ partition }) => partition),
+        })),
+      });
+      for (const { name, resultsByPartition } of results) {
+        for (const { partitionErrorCode: code } of resultsByPartition) {
+          // Another partition has the cause.
+          if (code !== KafkaError.OPERATION_NOT_ATTEMPTED)
+            check(`fence the producer of ${transactionalId} in ${name}`, code);
+        }
+      }
+      const request = { transactionalId, producerId, producerEpoch, committed: false };
+      const ended = await ask({ ...calls.endTxn, max: END_TXN_V1_MAX }, request);
+      check(`fence the producer of ${transactionalId}`, ended.errorCode);
+      return { producerId, producerEpoch };
     },
     {
       of: "transaction",

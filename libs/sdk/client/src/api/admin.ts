@@ -354,9 +354,13 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   ): Promise<ActiveProducer[]>;
   /**
    * Fences the producer with this transactional id and aborts its open transaction; resolves when that is done.
-   * Corresponds to Kafka's `fenceProducers`.
+   * Corresponds to Kafka's `fenceProducers`. With `partitions`, it then aborts an empty transaction on them. Once they have its
+   * markers, they also reject the records that the producer sends outside of transactions.
    */
-  fenceProducer(transactionalId: string): Promise<{ producerId: number; producerEpoch: number }>;
+  fenceProducer(
+    transactionalId: string,
+    options?: { partitions?: readonly TopicPartitionName[] },
+  ): Promise<{ producerId: number; producerEpoch: number }>;
   /**
    * Writes an abort marker directly to one partition, bypassing the coordinator. Use it only for hanging transactions,
    * which no coordinator will end.

@@ -42,6 +42,14 @@ export interface ProducerQueue {
    * holds a lease uses this to send nothing after the lease has expired.
    */
   guard(objection: () => Error | undefined): void;
+  /**
+   * Makes an idempotent producer take its id and epoch from `next`, such as from `Admin.fenceProducer`, whenever it needs new ones.
+   * `first` applies until then. It has no effect on a transactional producer.
+   */
+  identifyWith(
+    next: () => Promise<{ producerId: number; producerEpoch: number }>,
+    first?: { producerId: number; producerEpoch: number },
+  ): void;
   /** The approximate memory of the records that have neither been acknowledged nor failed. */
   readonly pendingBytes: number;
   /** The number of partitions of a topic. Like `send`, it creates the topic if the cluster creates topics automatically. */

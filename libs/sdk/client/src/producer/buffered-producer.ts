@@ -180,6 +180,10 @@ export class BufferedProducer implements Producer, ProducerQueue {
     this.sender.objection = objection;
   }
 
+  identifyWith(...source: Parameters<ProducerQueue["identifyWith"]>): void {
+    this.sender.identifyWith(...source);
+  }
+
   async partitionCount(topic: string): Promise<number> {
     return (await this.findTopic(topic, performance.now() + this.cluster.timeoutMs)).partitions.length;
   }

@@ -99,6 +99,7 @@ export class Sender {
   private readonly memory = new BatchMemory();
   private identity: ProducerIdentity | undefined;
   private identifying = false;
+  private nextIdentity = (): Promise<ProducerIdentity> => this.requestIdentity();
   private readonly refresh: LeaderRefresh;
   private leaderlessRounds = 0;
   private scheduled = false;
@@ -122,6 +123,12 @@ export class Sender {
       this.scheduled = false;
       this.run();
     });
+  }
+
+  /** See `ProducerQueue.identifyWith`. */
+  identifyWith(next: () => Promise<ProducerIdentity>, first?: ProducerIdentity): void {
+    this.nextIdentity = next;
+    this.identity = first;
   }
 
   /** Stops all timers; waiting records are rejected with `error`. What is in flight ends with its answer, or with its connection. */
@@ -389,16 +396,23 @@ export class Sender {
     batch.encoded = undefined;
   }
 
+  private requestIdentity(): Promise<ProducerIdentity> {
+    const request = { transactionalId: null, transactionTimeoutMs: 60_000 };
+    return this.cluster.retry(async () => {
+      const { errorCode, producerId, producerEpoch } = await this.cluster.callAny(calls.initProducerId, request);
+      check("a producer id", errorCode);
+      return { producerId, producerEpoch };
+    });
+  }
+
   /** Requests a producer id; waiting batches fail if there is none to be had. */
   private identify(): void {
     if (this.identifying) return;
     this.identifying = true;
-    const request = { transactionalId: null, transactionTimeoutMs: 60_000 };
-    this.cluster
-      .retry(async () => {
-        const { errorCode, producerId, producerEpoch } = await this.cluster.callAny(calls.initProducerId, request);
-        check("a producer id", errorCode);
-        this.identity = { producerId, producerEpoch };
+    const { nextIdentity } = this;
+    nextIdentity()
+      .then((identity) => {
+        if (nextIdentity === this.nextIdentity) this.identity = identity;
       })
       .catch((error: Error) => {
         for (const queue of [...this.accumulator.waiting()]) {

@@ -84,6 +84,9 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
     this.records.guard(objection);
   }
 
+  /** The coordinator of the transactional id issues the identity. */
+  identifyWith(): void {}
+
   get pendingBytes(): number {
     return this.records.pendingBytes;
   }

@@ -1,10 +1,31 @@
 import { randomInt } from "node:crypto";
+import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError } from "@moldau/base";
-import type { Admin } from "@moldau/client";
+import type { Admin, TopicPartitionName } from "@moldau/client";
+
+const RESULTS = "-results";
+const FENCE_PAUSE_MS_MAX = 300;
 
 /** Java's form, with a random number in place of a thread's, because copies of a state directory have the same process id. */
 export function newTransactionalId(groupId: string, processId: string): string {
   return `${groupId}-${processId}-${randomInt(2 ** 47)}`;
+}
+
+/** With at-least-once, results are not part of a transaction, but their producer id belongs to this transactional id. */
+export function resultsIdOf(transactionalId: string): string {
+  return transactionalId + RESULTS;
+}
+
+function isOfGroup(groupId: string, id: string): boolean {
+  return id.startsWith(groupId) && /^-[0-9a-f-]{36}-\d+$/.test(id.slice(groupId.length));
+}
+
+function listTransactions(admin: Admin, states: string[]): ReturnType<Admin["listTransactions"]> {
+  return admin.listTransactions({ states }).catch((error: unknown) => {
+    // Kafka before 3.0 cannot list transactions.
+    if (hasCode(error, KafkaError.UNSUPPORTED_VERSION)) return [];
+    throw error;
+  });
 }
 
 /**
@@ -13,13 +34,42 @@ export function newTransactionalId(groupId: string, processId: string): string {
  * is fenced by mistake rolls back and continues.
  */
 export async function fenceDeparted(admin: Admin, groupId: string, members: ReadonlySet<string>): Promise<void> {
-  const open = await admin.listTransactions({ states: ["Ongoing"] }).catch((error: unknown) => {
-    // Kafka before 3.0 cannot list transactions.
-    if (hasCode(error, KafkaError.UNSUPPORTED_VERSION)) return [];
-    throw error;
-  });
-  const isOfGroup = (id: string): boolean =>
-    id.startsWith(groupId) && /^-[0-9a-f-]{36}-\d+$/.test(id.slice(groupId.length));
-  const departed = open.map(({ transactionalId }) => transactionalId).filter((id) => isOfGroup(id) && !members.has(id));
+  const open = (await listTransactions(admin, ["Ongoing"])).map(({ transactionalId }) => transactionalId);
+  const departed = open.filter((id) => isOfGroup(groupId, id) && !members.has(id));
   await Promise.all(departed.map((id) => admin.fenceProducer(id)));
+}
+
+/**
+ * Resolves when `partitions` reject the at-least-once results of instances that are not in the group, however long the network has delayed
+ * them. The id of such an instance is Empty until it is fenced, and CompleteAbort afterwards. An instance that is fenced by mistake
+ * continues with a new epoch.
+ */
+export async function fenceResultsOfDeparted(
+  admin: Admin,
+  group: { readonly groupId: string; members(): readonly string[] },
+  partitions: readonly TopicPartitionName[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (;;) {
+    const unfenced = (await listTransactions(admin, ["Empty", "Ongoing", "PrepareAbort"])).filter((each) => {
+      const owner = each.transactionalId.slice(0, -RESULTS.length);
+      return (
+        each.transactionalId.endsWith(RESULTS) && isOfGroup(group.groupId, owner) && !group.members().includes(owner)
+      );
+    });
+    if (unfenced.length === 0) return;
+    const due = unfenced.filter(({ state }) => state !== "PrepareAbort");
+    const hasCollided = await Promise.all(
+      due.map((each) => admin.fenceProducer(each.transactionalId, { partitions })),
+    ).then(
+      () => false,
+      (error: unknown) => {
+        // Another successor is fencing the same instance.
+        if (hasCode(error, KafkaError.PRODUCER_FENCED, KafkaError.INVALID_PRODUCER_EPOCH, KafkaError.INVALID_TXN_STATE))
+          return true;
+        throw error;
+      },
+    );
+    await delay(hasCollided ? randomInt(FENCE_PAUSE_MS_MAX) : 10, undefined, { signal });
+  }
 }

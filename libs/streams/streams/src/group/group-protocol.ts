@@ -16,6 +16,8 @@ export interface Assignment extends MemberTasks {
   /** The version of each topology that the group runs. */
   readonly versions: readonly (readonly [name: string, version: string])[];
   readonly inTransit: readonly TaskKey[];
+  /** The transactional ids of all members. */
+  readonly members?: readonly string[];
   /** The members that serve queries. */
   readonly hosts: readonly { readonly endpoint: string; readonly active: TaskKey[]; readonly standby: TaskKey[] }[];
 }
@@ -44,10 +46,11 @@ export function computeAssignments(
     const { active, standby } = tasks.get(memberId)!;
     return endpoint === undefined ? [] : [{ endpoint, active, standby }];
   });
+  const ids = members.map(({ transactionalId }) => transactionalId);
   return members.map(({ memberId, inputs }) => {
     const mine = tasks.get(memberId)!;
     const partitions = taskIdsOf(groupId, mine.active).flatMap((id) => partitionsOf(id, inputs));
-    const userData = encode({ ...mine, versions, inTransit, hosts } satisfies Assignment);
+    const userData = encode({ ...mine, versions, inTransit, hosts, members: ids } satisfies Assignment);
     return { memberId, assignment: consumerProtocol.writeAssignment({ partitions, userData }) };
   });
 }

@@ -16,6 +16,7 @@ import { asError } from "../errors";
 import { newTransactionalId } from "../group/fence-departed";
 import { type Assignment, type MemberData, taskIdsOf } from "../group/group-protocol";
 import { Membership } from "../group/membership";
+import { ResultFence } from "../group/result-fence";
 import { joinStreamsGroup } from "../group/streams-group";
 import { SharedReader } from "../reading/shared-reader";
 import type { RuntimeSettings } from "../settings";
@@ -55,6 +56,7 @@ export class Engine {
   private readonly sources: SharedReader;
   private readonly changelogs: SharedReader;
   private readonly processor: Processor;
+  private readonly fence: ResultFence;
   private readonly links: Links;
   private readonly mutex = new Mutex();
   private readonly alarm = new Alarm();
@@ -97,6 +99,7 @@ export class Engine {
     this.membership = new Membership(settings, () => this.member!.sinceConfirmedMs);
     this.output = new Output({
       settings,
+      admin,
       timeouts,
       transactionalId: newTransactionalId(settings.groupId, directory.processId),
       directory: directory.path,
@@ -106,6 +109,8 @@ export class Engine {
     this.sources = new SharedReader(createReaders);
     this.changelogs = new SharedReader(createReaders);
     const { output, sources, changelogs, alarm, warn } = this;
+    const { signal } = this.stopping;
+    this.fence = new ResultFence({ groupId: settings.groupId, admin, output, signal, topologies: this.topologies });
     this.processor = new Processor({
       timeouts,
       settings,
@@ -183,12 +188,15 @@ export class Engine {
 
   private prepare(topology: HostedTopology, attempt: <T>(work: () => Promise<T>) => Promise<T>): void {
     const { settings, admin, output, sources, changelogs, wake, createReaders } = this;
-    const inputs = new Set(this.settings.chainsTime ? topology.plan.subtopologies.flatMap((each) => each.sourceTopics) : []);
+    const inputs = new Set(
+      this.settings.chainsTime ? topology.plan.subtopologies.flatMap((each) => each.sourceTopics) : [],
+    );
     const upstream = [...this.preparing].filter(([{ plan }]) =>
       plan.subtopologies.some(({ sinkTopics }) => sinkTopics.some((topic) => inputs.has(topic))),
     );
     const services = {
       links: this.links,
+      fencePredecessors: () => this.fence.before(topology),
       upstreamPrepared: Promise.all(upstream.map(([, prepared]) => prepared)),
       settings,
       admin,
@@ -328,6 +336,7 @@ export class Engine {
 
   private async apply(assignment: Assignment): Promise<void> {
     this.membership.onAssigned();
+    this.fence.onAssigned(assignment.members);
     const kept = new Set(assignment.active);
     const isRevoking = this.memberData().active.some((key) => !kept.has(key));
     if (isRevoking) await this.processor.settle();

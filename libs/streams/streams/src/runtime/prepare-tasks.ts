@@ -16,7 +16,10 @@ import { partitionCountsOf, prepareTopics } from "../topics/prepare-topics";
 import { readConfigs, tombstoneMsOf, type TopicConfigs } from "../topics/topic-configs";
 import type { HostedTopology } from "./hosted-topology";
 
-export interface PrepareServices extends Pick<TaskContext, "output" | "sources" | "changelogs" | "wake"> {
+export interface PrepareServices extends Pick<
+  TaskContext,
+  "output" | "sources" | "changelogs" | "wake" | "fencePredecessors"
+> {
   readonly settings: RuntimeSettings;
   readonly admin: Admin;
   readonly signal: AbortSignal;

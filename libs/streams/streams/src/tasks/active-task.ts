@@ -134,6 +134,7 @@ export class ActiveTask extends LocalTask {
   onCommitted(positions: readonly (TaskPosition & OffsetToCommit)[]): void {
     this.context.inputs.onCommitted(positions);
     this.stores.commit();
+    this.backfill ??= this.stores.missingRecords();
     this.committed = positions;
     this.isDirty = false;
     this.hasWork ||= this.quota.remaining === 0;
@@ -189,6 +190,7 @@ export class ActiveTask extends LocalTask {
   /** Stable offsets show that the last owner's commit is decided, so the changelog ends that are looked up next include it. */
   protected async lookUpInputs(signal: AbortSignal): Promise<TaskPosition[]> {
     const { inputs, offsets } = this.context;
+    await this.context.fencePredecessors();
     const positions = await Promise.all(
       inputsOf(this.subtopology, this.partition, this.context).map(async (input) => {
         const known = this.committed.find(({ topic }) => topic === input.topic);
@@ -247,7 +249,8 @@ export class ActiveTask extends LocalTask {
     const readingsOf = (topic: string) => Array.from({ length: task.readingsOf(topic) }, (_, reading) => reading);
     this.cursors = this.committed.flatMap(({ topic, offset }) =>
       readingsOf(topic).map(
-        (reading) => new InputCursor({ topic, partition, offset, reading }, task, onReceived, (error) => this.fail(error)),
+        (reading) =>
+          new InputCursor({ topic, partition, offset, reading }, task, onReceived, (error) => this.fail(error)),
       ),
     );
     for (const cursor of this.cursors) context.sources.add(cursor, context.topics.get(cursor.topic)!.topicId);
@@ -265,7 +268,8 @@ export class ActiveTask extends LocalTask {
   private lookUpEnds(onEnds: (ends: ReadonlyMap<string, number>) => void): void {
     const { offsets, warn } = this.context;
     const { signal } = this.attempt;
-    const lookUp = () => Promise.all(this.cursors.map(async (at) => [at.topic, await offsets.highWatermark(at)] as const));
+    const lookUp = () =>
+      Promise.all(this.cursors.map(async (at) => [at.topic, await offsets.highWatermark(at)] as const));
     delay(WRITE_SPREAD_MS, undefined, { signal })
       .then(() => outlastOutage(lookUp, signal, warn))
       .then(
@@ -282,6 +286,7 @@ export class ActiveTask extends LocalTask {
       store: (name) =>
         stores.plans.some((store) => store.name === name) ? stores.store(name) : context.globalStore(name),
       send: (record) => this.send(record),
+      spill: context.output.values.spill,
       objectionTo: context.outputChecks?.objectionTo,
       partitionCount: (topic) => {
         const count = context.topics.get(topic)?.partitions;

@@ -7,6 +7,7 @@ import type { IncomingRecord } from "@moldau/client";
 import type { StorePlan } from "@moldau/topology";
 import { asError } from "../errors";
 import type { Cursor } from "../reading/shared-reader";
+import type { ChangelogTail } from "./changelog-tail";
 import { loadSchemas, type TaskContext } from "./task-context";
 
 export interface Changelog {
@@ -17,6 +18,10 @@ export interface Changelog {
 
 export interface FollowerStart {
   readonly position: number;
+  /** The first offset of the partition. */
+  readonly logStart: number;
+  /** The records before `position`, which are compared with the partition. */
+  readonly tail: ChangelogTail;
   /** The store is complete at this offset. */
   readonly target: number;
   /** When the store last had all records; Infinity if it is empty or known to be complete. */
@@ -28,7 +33,8 @@ export interface FollowerListener extends Pick<TaskContext, "warn" | "wake"> {
   restore(records: readonly IncomingRecord[], position: number): void;
   /** The store has all records that were written before this time. */
   onCurrent(timeMs: number): void;
-  onOutdated(): void;
+  /** The store must be rebuilt. */
+  onOutdated(reason: string): void;
   onError(error: Error): void;
 }
 
@@ -39,7 +45,7 @@ export class Follower implements Cursor {
   readonly topic: string;
   readonly partition: number;
   position: number;
-  /** Behind `position` while records wait for their schemas. */
+  /** Behind `position` while records wait for their schemas, and ahead of it while the tail is compared. */
   private applied: number;
   private end: number;
   private state: "reading" | "loading" | "stopped" = "reading";
@@ -55,7 +61,8 @@ export class Follower implements Cursor {
   ) {
     this.topic = changelog.topic;
     this.partition = changelog.partition;
-    this.position = this.applied = start.position;
+    this.applied = start.position;
+    this.position = Math.min(start.position, Math.max(start.logStart, start.tail.start ?? Infinity));
     this.end = start.target;
     const nowMs = Date.now();
     if (nowMs <= start.currentAtMs + start.tombstoneMs) this.trust(start.currentAtMs);
@@ -67,7 +74,7 @@ export class Follower implements Cursor {
   }
 
   get hasCaughtUp(): boolean {
-    return this.applied >= this.start.target;
+    return this.applied >= this.start.target && this.position >= this.applied;
   }
 
   /** `end` was requested at `timeMs`. */
@@ -81,15 +88,24 @@ export class Follower implements Cursor {
     return this.state === "reading" ? "more" : "none";
   }
 
-  receive(records: readonly IncomingRecord[], position: number, endOffset: number): void {
+  receive(fetched: readonly IncomingRecord[], position: number, endOffset: number): void {
     this.end = Math.max(this.end, endOffset);
     if (position === this.position) return;
-    const { listener } = this;
-    if (records.length < position - this.position && Date.now() > this.trustedUntilMs) {
-      this.stop();
-      return listener.onOutdated();
+    const { listener, topic } = this;
+    const from = Math.max(this.position, this.applied);
+    const known = from === this.position ? [] : fetched.filter(({ offset }) => offset < from);
+    const records = fetched.slice(known.length);
+    const foreign = this.start.tail.findForeign(known);
+    if (foreign !== undefined) {
+      return this.giveUp(
+        `${topic}-${this.partition} was truncated, and has another record at offset ${foreign.offset}`,
+      );
+    }
+    if (records.length < position - from && Date.now() > this.trustedUntilMs) {
+      return this.giveUp(`it is older than delete.retention.ms of ${topic}, and may have missed deletions`);
     }
     this.position = position;
+    if (position <= from) return;
     const load = () => this.changelog.store.load(records);
     try {
       const loading = load();
@@ -118,6 +134,11 @@ export class Follower implements Cursor {
   stop(): void {
     this.state = "stopped";
     this.stopping.abort();
+  }
+
+  private giveUp(reason: string): void {
+    this.stop();
+    this.listener.onOutdated(reason);
   }
 
   private apply(records: readonly IncomingRecord[]): void {

@@ -3,9 +3,11 @@
 // With exactly-once, all records belong to one transaction. With at-least-once, results are sent at once, but only while the instance
 // is certain to own its tasks. Changes of state are held until the results are acknowledged, and are then committed with the offsets
 // in a short transaction. The state is therefore never ahead of the results or the offsets, and a replaced instance cannot change it.
+// The results of a runtime with state have a producer id that its successors fence (`group/fence-departed.ts`).
 import { join } from "node:path";
 import { assert, hasCode, KafkaError } from "@moldau/base";
 import {
+  type Admin,
   createProducer,
   createTransactionalProducer,
   type DeliveryListener,
@@ -17,9 +19,11 @@ import {
 import type { OutputRecord } from "@moldau/topology";
 import type { StreamsWarning } from "../api/status";
 import { asError } from "../errors";
+import { resultsIdOf } from "../group/fence-departed";
 import type { Timeouts } from "../runtime/timeouts";
 import type { RuntimeSettings } from "../settings";
 import { RecordSpool } from "./record-spool";
+import { ValueSpool } from "./value-spool";
 
 /** A commit sends all batches anyway, and with exactly-once no record is visible earlier. */
 const LINGER_MS = { exactlyOnce: 100, atLeastOnce: 10 };
@@ -36,6 +40,7 @@ type Queue = Producer & ProducerQueue;
 
 export interface OutputServices {
   readonly settings: RuntimeSettings;
+  readonly admin: Admin;
   readonly timeouts: Timeouts;
   readonly transactionalId: string;
   /** For temporary files. */
@@ -48,16 +53,21 @@ export interface OutputServices {
 export class Output {
   /** With exactly-once, the producer of all records. Otherwise that of the held records, from the first commit that has any. */
   transactions: (TransactionalProducer & ProducerQueue) | undefined;
+  /** For the records that wait for asynchronous steps. */
+  readonly values: ValueSpool;
   private producer: Queue;
   /** Records for which the producer has no space. */
   private readonly overflow: RecordSpool;
   private readonly held: RecordSpool;
   private stateTransactions: "untried" | "available" | "unavailable" = "untried";
+  private isFenceable = false;
+  private registration: Promise<void> | undefined;
 
   constructor(private readonly services: OutputServices) {
     const { directory, settings } = services;
     this.overflow = new RecordSpool(join(directory, "overflow.spool"), settings.bufferBytesMax);
     this.held = new RecordSpool(join(directory, "held.spool"), settings.uncommittedBytesMax);
+    this.values = new ValueSpool(join(directory, "values.spool"));
     this.producer = this.create();
   }
 
@@ -121,15 +131,25 @@ export class Output {
       this.stateTransactions = "available";
     } catch (error) {
       if (this.stateTransactions === "available" || !hasCode(error, ...NO_TRANSACTIONS)) throw error;
-      this.stateTransactions = "unavailable";
       this.transactions = undefined;
+      this.onNoTransactions(error);
       await abandon(transactions);
-      this.services.warn(
-        "NO_TRANSACTIONS",
-        `Changelogs are written without transactions, so a crash during a commit can leave stores inconsistent: ${asError(error).message}. ` +
-          `Allow transactional ids with the prefix ${this.services.settings.groupId}-, and restart the instance.`,
-      );
     }
+  }
+
+  /** With at-least-once, gives the results a producer id that can be fenced, if the cluster permits it. */
+  makeFenceable(): Promise<void> {
+    return (this.registration ??= this.nextIdentity().then(
+      (identity) => {
+        this.isFenceable = true;
+        this.producer.identifyWith(() => this.nextIdentity(), identity);
+      },
+      (error: unknown) => {
+        if (hasCode(error, ...NO_TRANSACTIONS)) return this.onNoTransactions(error);
+        this.registration = undefined;
+        throw error;
+      },
+    ));
   }
 
   /** As `flush`, for the held records. */
@@ -170,6 +190,21 @@ export class Output {
     await Promise.all([abandon(this.producer), this.transactions && abandon(this.transactions)]);
   }
 
+  /** The producer id stays, so a partition that has a record of the new epoch rejects the delayed ones of this instance too. */
+  private nextIdentity(): ReturnType<Admin["fenceProducer"]> {
+    return this.services.admin.fenceProducer(resultsIdOf(this.transactionalId));
+  }
+
+  private onNoTransactions(error: unknown): void {
+    this.stateTransactions = "unavailable";
+    this.services.warn(
+      "NO_TRANSACTIONS",
+      "Changelogs are written without transactions, so a crash during a commit can leave stores inconsistent, and results that the " +
+        `network delays are not fenced: ${asError(error).message}. ` +
+        `Allow transactional ids with the prefix ${this.services.settings.groupId}-, and restart the instance.`,
+    );
+  }
+
   private hasSpace({ pendingBytes }: Queue): boolean {
     return pendingBytes < this.services.settings.bufferBytesMax;
   }
@@ -196,6 +231,7 @@ export class Output {
   private create(): Queue {
     if (!this.holdsState) return (this.transactions = this.createTransactional());
     const producer = createProducer({ ...this.options(), lingerMs: LINGER_MS.atLeastOnce });
+    if (this.isFenceable) producer.identifyWith(() => this.nextIdentity());
     producer.guard(() =>
       this.services.mayWrite()
         ? undefined

@@ -34,6 +34,8 @@ export interface TaskContext {
   readonly changelogs: SharedReader;
   readonly output: Output;
   readonly counters: StreamsCounters;
+  /** Resolves when no delayed result of a task's earlier owner can be written any more. */
+  readonly fencePredecessors: () => Promise<void>;
   globalStore(name: string): ByteStore;
   hasGlobalState(): boolean;
   /** The processing loop should call the tasks again. */

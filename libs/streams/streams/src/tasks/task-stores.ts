@@ -5,8 +5,9 @@ import type { IncomingRecord } from "@moldau/client";
 import type { ChangelogOffsets, TaskState } from "@moldau/state-store";
 import type { ByteStore, OutputRecord, StorePlan } from "@moldau/topology";
 import { RestartNeeded } from "../errors";
-import type { LogRange } from "../reading/offset-lookup";
+import { type LogRange, nameOf } from "../reading/offset-lookup";
 import type { CommitFacts } from "../topics/store-manifest";
+import { ChangelogTail, TAIL_NUMBERS } from "./changelog-tail";
 import { type Changelog, Follower } from "./follower";
 import { whyStale } from "./start-offsets";
 import type { TaskContext } from "./task-context";
@@ -21,6 +22,13 @@ export interface ChangelogRange extends LogRange {
   readonly target: number;
 }
 
+/** Takes note of what an active task writes to a changelog. */
+export interface ChangelogWrites {
+  readonly tail: ChangelogTail;
+  /** A record was acknowledged. */
+  onLogged(offset: number): void;
+}
+
 type Log = Changelog & ChangelogRange & { readonly committedEnd: number | undefined };
 
 // Negative partitions in a store's offsets hold numbers that must be written atomically with the store.
@@ -31,6 +39,8 @@ const NO_CHANGELOG = 0;
 const IS_BACKFILLING = -2;
 /** When the store last had all records of a partition. */
 const currentAtOf = (partition: number): number => -3 - partition;
+/** The last records that the store has of a partition. */
+const tailOf = (partition: number, index: number): number => -(2 ** 30) - partition * TAIL_NUMBERS - index;
 
 /** That time is saved only this often within the lifetime of a tombstone, so that an idle store is rarely written. */
 const SAVES_PER_TOMBSTONE = 100;
@@ -49,8 +59,12 @@ export class TaskStores {
   private state: TaskState | undefined;
   private opening: Promise<void> | undefined;
   private pending = new Map<string, Map<number, number>>();
-  /** Stores that may have missed deletions. */
-  private readonly outdated = new Set<string>();
+  /** Stores that must be rebuilt, with the reason. */
+  private readonly outdated = new Map<string, string>();
+  /** By partition name. */
+  private readonly tails = new Map<string, ChangelogTail>();
+  /** The changelogs that have had records since the last commit. */
+  private readonly grown = new Set<Changelog>();
   /** Stores with entries from a time without a changelog. The entries are kept if the changelog turns out to be empty. */
   private readonly unlogged = new Set<string>();
   /** By store: the changelog has no committed record from this offset on. */
@@ -143,14 +157,29 @@ export class TaskStores {
     }
     this.unfollow();
     this.commit();
+    return this.missingRecords();
+  }
+
+  /** The entries of the stores whose changelogs are incomplete. */
+  missingRecords(): Iterator<OutputRecord> | undefined {
     const incomplete = this.changelogs.filter(({ store }) => this.saved(store, IS_BACKFILLING) === 1);
     return incomplete.length === 0 ? undefined : this.backfill(incomplete);
   }
 
-  /** A changelog record was acknowledged. */
-  onLogged(store: string, partition: number, offset: number): void {
-    this.setOffset(store, partition, offset + 1);
-    this.ends.set(store, offset + 1);
+  /** For an active task, which has one partition of each changelog. */
+  writesTo(topic: string): ChangelogWrites {
+    const changelog = this.changelogs.find((each) => each.topic === topic)!;
+    const { store, partition } = changelog;
+    const tail = this.tails.get(nameOf(changelog))!;
+    const onLogged = (offset: number): void => {
+      tail.onLogged(offset);
+      this.grown.add(changelog);
+      if (offset < 0) return;
+      if (offset < this.ends.get(store.name)!) this.onTruncated(changelog, offset);
+      this.setOffset(store.name, partition, offset + 1);
+      this.ends.set(store.name, offset + 1);
+    };
+    return { tail, onLogged };
   }
 
   /** For the commit in progress, whose changelog records have all been acknowledged. */
@@ -166,12 +195,18 @@ export class TaskStores {
   }
 
   commit(): void {
+    for (const log of this.grown) {
+      const numbers = this.tails.get(nameOf(log))!.toNumbers();
+      numbers.forEach((value, index) => this.setOffset(log.store.name, tailOf(log.partition, index), value));
+    }
+    this.grown.clear();
     this.state?.commit(this.pending);
     if (this.pending.size > 0) this.pending = new Map();
   }
 
   rollback(): void {
     this.state?.rollback();
+    this.grown.clear();
     this.pending = new Map();
   }
 
@@ -182,6 +217,16 @@ export class TaskStores {
     this.state = undefined;
     this.opening = undefined;
     await state?.close();
+  }
+
+  /** The store agrees with the committed offsets, so it is written to the changelog again. */
+  private onTruncated({ store, topic, partition }: Changelog, offset: number): void {
+    this.setOffset(store.name, IS_BACKFILLING, 1);
+    this.context.warn(
+      "STATE_LOST",
+      `The changelog ${topic}-${partition} was truncated to offset ${offset}. The entries of store ${store.name} are written to it ` +
+        "again, but keys whose deletion it has lost return when the store is restored.",
+    );
   }
 
   private checkUnlogged(store: StorePlan): void {
@@ -203,9 +248,9 @@ export class TaskStores {
     if (offset === undefined) return;
     const isSameTopic = this.saved(store, TOPIC_ID) === this.topicHash(topic);
     const why = whyStale({ offset, isSameTopic, isComplete: this.isComplete(log, offset) }, log);
-    if (this.outdated.delete(store.name))
-      this.rebuild(store, `it is older than delete.retention.ms of ${topic}, and may have missed deletions`);
-    else if (why !== undefined) this.rebuild(store, `${topic}-${partition} ${why}`);
+    const reason = this.outdated.get(store.name) ?? (why && `${topic}-${partition} ${why}`);
+    this.outdated.delete(store.name);
+    if (reason !== undefined) this.rebuild(store, reason);
   }
 
   /** If the commit names no end, one last offset can only be the marker of the transaction that wrote the store. */
@@ -226,17 +271,20 @@ export class TaskStores {
     this.ends.set(store.name, Math.min(end, committedEnd ?? end));
     const isCurrent = offset === undefined || this.isComplete(log, offset);
     const currentAtMs = isCurrent ? Infinity : (this.saved(store, currentAtOf(partition)) ?? 0);
+    const length = offset === undefined ? 0 : TAIL_NUMBERS;
+    const tail = new ChangelogTail(Array.from({ length }, (_, index) => this.saved(store, tailOf(partition, index))));
+    this.tails.set(nameOf(log), tail);
     return new Follower(
       log,
-      { position, target, currentAtMs, tombstoneMs: tombstoneMs.get(topic)! },
+      { position, logStart: start, tail, target, currentAtMs, tombstoneMs: tombstoneMs.get(topic)! },
       {
         warn,
         wake,
         onError,
         restore: (records, next) => this.restore(log, records, next),
         onCurrent: (timeMs) => this.setCurrentAt(log, timeMs),
-        onOutdated: () => {
-          this.outdated.add(store.name);
+        onOutdated: (reason) => {
+          this.outdated.set(store.name, reason);
           onError(new RestartNeeded(`Store ${store.name} is outdated`));
         },
       },
@@ -252,6 +300,8 @@ export class TaskStores {
         this.setPosition(changelog, position);
       }
       store.restore(this.store(store.name), records);
+      this.tails.get(nameOf(changelog))!.onRestored(records);
+      this.grown.add(changelog);
       this.context.counters.restored += records.length;
       this.ends.set(store.name, Math.max(this.ends.get(store.name)!, last.offset + 1));
     }

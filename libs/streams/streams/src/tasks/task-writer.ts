@@ -3,7 +3,7 @@ import type { DeliveryListener, KafkaClientError, RecordPlace } from "@moldau/cl
 import type { OutputRecord } from "@moldau/topology";
 import { isTransient, RestartNeeded, StreamsRuntimeError } from "../errors";
 import type { TaskContext } from "./task-context";
-import type { TaskStores } from "./task-stores";
+import type { ChangelogWrites, TaskStores } from "./task-stores";
 
 /** Sends the records of an active task, from its start until it stops. */
 export class TaskWriter implements DeliveryListener {
@@ -11,7 +11,7 @@ export class TaskWriter implements DeliveryListener {
   unacknowledged = 0;
   private held = 0;
   private state: "open" | "rejected" | "closed" = "open";
-  private readonly storesByTopic: ReadonlyMap<string, string>;
+  private readonly storesByTopic: ReadonlyMap<string, ChangelogWrites>;
   private readonly heldTopics: ReadonlySet<string> | undefined;
 
   constructor(
@@ -20,7 +20,7 @@ export class TaskWriter implements DeliveryListener {
     /** The cause of a failed transaction replaces the errors that have followed from it. */
     private readonly fail: (error: Error, isCause: boolean) => void,
   ) {
-    this.storesByTopic = new Map(stores.changelogs.map(({ topic, store }) => [topic, store.name]));
+    this.storesByTopic = new Map(stores.changelogs.map(({ topic }) => [topic, stores.writesTo(topic)]));
     const subtracting = context.plan.repartitionTopics.filter(({ subtracts }) => subtracts).map(({ name }) => name);
     if (context.output.holdsState) this.heldTopics = new Set([...this.storesByTopic.keys(), ...subtracting]);
   }
@@ -30,6 +30,8 @@ export class TaskWriter implements DeliveryListener {
   }
 
   send(record: OutputRecord): void {
+    const store = this.storesByTopic.size === 0 ? undefined : this.storesByTopic.get(record.topic);
+    store?.tail.onSent(record);
     if (this.heldTopics?.has(record.topic)) {
       this.held++;
       this.context.output.hold(record, this);
@@ -49,10 +51,9 @@ export class TaskWriter implements DeliveryListener {
     this.state = "closed";
   }
 
-  onAcknowledged({ partition, offset }: RecordPlace, topic: string): void {
+  onAcknowledged({ offset }: RecordPlace, topic: string): void {
     this.unacknowledged--;
-    const store = this.storesByTopic.get(topic);
-    if (store !== undefined && offset >= 0 && this.state === "open") this.stores.onLogged(store, partition, offset);
+    if (this.storesByTopic.size > 0 && this.state === "open") this.storesByTopic.get(topic)?.onLogged(offset);
   }
 
   onFailed(error: Error, topic: string, bytes?: number): void {

@@ -143,7 +143,9 @@ export class Watermarks {
       }),
     );
     const atMs = (this.sampledMs = performance.now());
-    const merging = plan.subtopologies.filter(({ sourceTopics }) => sourceTopics.some((topic) => this.hasWriters(topic)));
+    const merging = plan.subtopologies.filter(({ sourceTopics }) =>
+      sourceTopics.some((topic) => this.hasWriters(topic)),
+    );
     const names = [...inputsOf(all), ...merging.flatMap(({ sourceTopics }) => sourceTopics)];
     // High watermarks, because records that an open transaction hides are still to come.
     const ends = await admin.listOffsets(partitionsOf(names), "latest");

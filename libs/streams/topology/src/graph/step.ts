@@ -1,5 +1,5 @@
 // What an operator sees of its task.
-import type { Header, OutputRecord, RecordFailure } from "../ports";
+import type { Header, OutputRecord, RecordFailure, TaskHost } from "../ports";
 import type { TopicRef } from "../serdes/codec";
 import type { OpenStore, RecordScope, StoreDefinition } from "../stores/definition";
 
@@ -38,6 +38,7 @@ export interface TaskContext extends RecordScope {
   /** Throws a RangeError, as the failure of the current record, if the topic would reject the record. */
   send(record: OutputRecord): void;
   wake(): void;
+  readonly spill: TaskHost["spill"];
   /** Throws unless the application has chosen to skip the record. */
   fail(stage: RecordFailure["stage"], step: string, error: unknown): void;
 }
@@ -56,8 +57,10 @@ export interface Pending {
 /** Keeps records in order while some of them wait for a promise. */
 export interface OrderedQueue {
   readonly isIdle: boolean;
-  /** Keeps a place. The returned function supplies what runs there, and the result that it holds in memory until then. */
-  reserve(): (action: () => void, result?: unknown) => void;
+  /** A receiver that delays records, without changing their order, while the queue is full. All places must be reserved by such receivers. */
+  limited(label: string, receiver: Receiver): Receiver;
+  /** Keeps a place for a value. The returned function supplies what runs there, and the result that it holds in memory until then. */
+  reserve(value?: unknown): (action: () => void, result?: unknown) => void;
   /** Whether so many bytes of results wait that no more should be requested. */
   readonly hasEnoughResults: boolean;
   /** Runs the actions that nothing unfinished precedes. */

@@ -67,7 +67,7 @@ const WAITING_MIN = 2;
 
 /** The calls of one step. They finish in any order, and their results leave in the order of the input. */
 class Calls implements Pending {
-  private readonly queue: OrderedQueue;
+  readonly queue: OrderedQueue;
   private readonly startable = new Fifo<Call>();
   /** In the order of their deadlines. */
   private readonly running = new Set<Call>();
@@ -103,7 +103,7 @@ class Calls implements Pending {
 
   readonly add: Receiver = (key, value, timestampMs, headers) => {
     const identity = identityOf(key);
-    const call = new Call(key, value, timestampMs, headers, identity, this.queue.reserve());
+    const call = new Call(key, value, timestampMs, headers, identity, this.queue.reserve(value));
     const previous = this.lastByKey.get(identity);
     if (key !== null) this.lastByKey.set(identity, call);
     if (previous) previous.successor = call;
@@ -180,6 +180,6 @@ export function asyncOperator(definition: AsyncStep, options: AsyncOptions): Ope
   return (step) => {
     const calls = new Calls(step, definition, limits);
     step.track(calls);
-    return calls.add;
+    return calls.queue.limited(step.label, calls.add);
   };
 }

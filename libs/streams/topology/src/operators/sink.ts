@@ -1,7 +1,7 @@
 import { partitionOfKey } from "@moldau/base";
 import { toBytes } from "../bytes/text";
 import { abandon, isPromise, synchronous } from "../errors";
-import type { Operator, OrderedQueue, Step } from "../graph/step";
+import type { Operator, OrderedQueue, Receiver, Step } from "../graph/step";
 import type { Header } from "../ports";
 import type { Formats } from "../serdes/codec";
 import { type BuiltInSerde, defined, kept, type SerdeContext } from "../serdes/serde";
@@ -54,6 +54,8 @@ class Sink {
   private readonly writer: { readonly sentTime: Mark; readonly inTime: Header; readonly ahead: Header } | undefined;
   /** Created when a serializer first returns a promise. */
   private queue: OrderedQueue | undefined;
+  /** Takes the place of `write` from then on. */
+  limitedWrite: Receiver | undefined;
 
   constructor(
     private readonly step: Step,
@@ -113,7 +115,9 @@ class Sink {
     headers: Header[],
   ): void {
     const { task, label } = this.step;
-    const complete = (this.queue ??= this.step.queue()).reserve();
+    const queue = (this.queue ??= this.step.queue());
+    this.limitedWrite ??= queue.limited(label, (...record) => this.write(...record));
+    const complete = queue.reserve();
     void Promise.allSettled([data]).then(([result]) => {
       complete(() => {
         try {
@@ -158,6 +162,9 @@ class Sink {
 export function sink(options: SinkOptions): Operator {
   return (step) => {
     const instance = new Sink(step, options);
-    return (key, value, timestampMs, headers) => instance.write(key, value, timestampMs, headers);
+    return (key, value, timestampMs, headers) => {
+      if (instance.limitedWrite) instance.limitedWrite(key, value, timestampMs, headers);
+      else instance.write(key, value, timestampMs, headers);
+    };
   };
 }

@@ -10,12 +10,20 @@ export interface TaskHost {
   send(record: OutputRecord): void;
   /** Why the topic would reject a record of a sink or store. The input record then fails. */
   readonly objectionTo?: ((record: OutputRecord, nowMs: number) => string | undefined) | undefined;
+  /** Keeps a structured clone of the values outside the heap. Without it, all records that wait for asynchronous steps stay in memory. */
+  readonly spill?: (<T>(values: readonly T[]) => SpilledValues<T>) | undefined;
   /** For a user's partitioner. */
   partitionCount(topic: string): number;
   /** An asynchronous step or serde has finished, so `process` can continue. */
   wake(): void;
   /** Runs the processing of one input record. A host that traces passes this, and may replace the record's `traceparent` header. */
   readonly trace?: ((record: InputRecord, process: () => void) => void) | undefined;
+}
+
+/** Exactly one of the methods must be called. */
+export interface SpilledValues<T> {
+  take(): T[];
+  discard(): void;
 }
 
 /** A record that could not be decoded, processed or encoded. The position is that of the input record; a punctuator has none. */

@@ -23,3 +23,48 @@ test("large results that wait for a slow call stop further calls", async () => {
   await work();
   expect(harness.output()).toHaveLength(50);
 });
+
+describe("a fan-out into an asynchronous step", () => {
+  const COUNT = 400;
+  const page = (index: number) => ({ index, text: "x".repeat(100_000) });
+
+  function start(create: (index: number) => { index: number }): Harness {
+    const builder = new StreamsBuilder();
+    const pages = builder
+      .stream("in", strings)
+      .flatMapValues(() => Array.from({ length: COUNT }, (_, index) => create(index)));
+    pages
+      .mapValuesAsync(({ index }) => Promise.resolve(`called ${index}`))
+      .merge(pages.mapValues(({ index }) => `passed ${index}`))
+      .to("out", strings);
+    const harness = new Harness(builder);
+    harness.add("in", "k", "", 0);
+    harness.task.process(Infinity, 0);
+    return harness;
+  }
+
+  async function expectAllInOrder(harness: Harness): Promise<void> {
+    while (!harness.task.drain(0)) await Promise.resolve();
+    const lines = Array.from({ length: COUNT }, (_, index) => [`k=called ${index}@0`, `k=passed ${index}@0`]);
+    expect(harness.output()).toEqual(lines.flat());
+    expect(harness.spilled).toBe(0);
+  }
+
+  it("leaves what exceeds the limit to the host", async () => {
+    const harness = start(page);
+    expect(harness.spilled).toBeGreaterThan(2 * (COUNT - 100));
+    await expectAllInOrder(harness);
+  });
+
+  it("keeps instances of classes, which a copy would change", async () => {
+    const harness = start((index) => Object.assign(new (class Page {})(), page(index)));
+    expect(harness.spilled).toBe(0);
+    await expectAllInOrder(harness);
+  });
+
+  it("releases the host's copies when the task closes", () => {
+    const harness = start(page);
+    harness.task.close();
+    expect(harness.spilled).toBe(0);
+  });
+});

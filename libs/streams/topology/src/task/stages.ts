@@ -7,6 +7,7 @@ import type { InputRecord } from "../ports";
 import { Fifo } from "./collections";
 import { heapBytesOf } from "./heap-bytes";
 import { bytesOfRecord } from "./input-queue";
+import { Overflow } from "./overflow";
 
 /** The task takes no input while a queue holds this much behind an unfinished call. */
 const QUEUED_BYTES_MAX = 4 * 1024 * 1024;
@@ -25,29 +26,49 @@ export class StageQueue implements OrderedQueue, Pending {
   private slots = new Fifo<Slot>();
   private bytes = 0;
   private resultBytes = 0;
+  private readonly overflow: Overflow;
 
-  constructor(private readonly task: TaskContext) {}
+  constructor(private readonly task: TaskContext) {
+    this.overflow = new Overflow(task.spill);
+  }
 
   get isIdle(): boolean {
-    return this.slots.length === 0;
+    return this.slots.length === 0 && this.overflow.isEmpty;
   }
 
   get isFull(): boolean {
-    return this.bytes + this.resultBytes >= QUEUED_BYTES_MAX;
+    return this.bytes + this.resultBytes >= QUEUED_BYTES_MAX || !this.overflow.isEmpty;
   }
 
   get hasEnoughResults(): boolean {
     return this.resultBytes >= QUEUED_BYTES_MAX;
   }
 
-  reserve(): (action: () => void, result?: unknown) => void {
+  limited(label: string, receiver: Receiver): Receiver {
+    const { task, overflow } = this;
+    const later: Receiver = (...record) => {
+      try {
+        receiver(...record);
+      } catch (error) {
+        task.fail("processing", label, error);
+      }
+    };
+    return (key, value, timestampMs, headers) => {
+      // The task stops at the limit, so only a step with a large fan-out reaches twice as much.
+      if (overflow.isEmpty && this.bytes < 2 * QUEUED_BYTES_MAX) return receiver(key, value, timestampMs, headers);
+      const route = { receiver: later, record: task.record, streamTimeMs: task.streamTimeMs };
+      overflow.push(route, key, value, timestampMs, headers);
+    };
+  }
+
+  reserve(value?: unknown): (action: () => void, result?: unknown) => void {
     const { record, streamTimeMs } = this.task;
     const slot: Slot = {
       action: undefined,
       resultBytes: 0,
       record,
       streamTimeMs,
-      bytes: SLOT_BYTES + (record ? bytesOfRecord(record) : 0),
+      bytes: SLOT_BYTES + heapBytesOf(value) + (record ? bytesOfRecord(record) : 0),
     };
     this.slots.push(slot);
     this.bytes += slot.bytes;
@@ -59,16 +80,34 @@ export class StageQueue implements OrderedQueue, Pending {
   }
 
   /** A receiver whose records do not overtake those in the queue. */
-  behind(receiver: Receiver): Receiver {
-    return (key, value, timestampMs, headers) => {
-      if (this.isIdle) receiver(key, value, timestampMs, headers);
-      else this.reserve()(() => receiver(key, value, timestampMs, headers), value);
-    };
+  behind(label: string, receiver: Receiver): Receiver {
+    return this.limited(label, (key, value, timestampMs, headers) => {
+      if (this.slots.length === 0) receiver(key, value, timestampMs, headers);
+      else this.reserve(value)(() => receiver(key, value, timestampMs, headers));
+    });
   }
 
   poll(): void {
     const { task } = this;
     const { streamTimeMs } = task;
+    this.runFinished();
+    while (!this.overflow.isEmpty && this.bytes + this.resultBytes < QUEUED_BYTES_MAX) {
+      this.overflow.shift((route, record) => {
+        task.record = route.record;
+        task.streamTimeMs = route.streamTimeMs;
+        route.receiver(...record);
+      });
+    }
+    task.streamTimeMs = streamTimeMs;
+  }
+
+  close(): void {
+    this.slots = new Fifo();
+    this.overflow.clear();
+  }
+
+  private runFinished(): void {
+    const { task } = this;
     for (let slot = this.slots.at(0); slot?.action; slot = this.slots.at(0)) {
       this.slots.shift();
       this.bytes -= slot.bytes;
@@ -77,11 +116,6 @@ export class StageQueue implements OrderedQueue, Pending {
       task.streamTimeMs = slot.streamTimeMs;
       slot.action();
     }
-    task.streamTimeMs = streamTimeMs;
-  }
-
-  close(): void {
-    this.slots = new Fifo();
   }
 }
 

@@ -43,7 +43,7 @@ export class Steps {
 
   /** Passes the records of a source to these steps. */
   receiverOf(children: readonly Node[]): Receiver {
-    return toAll(children.map((child) => this.across(0, this.stages.get(child)!, this.receivers.get(child)!)));
+    return toAll(children.map((child) => this.across(0, child, this.receivers.get(child)!)));
   }
 
   /** A step that several lanes reach has the time of the one that follows the others. */
@@ -94,10 +94,7 @@ export class Steps {
     const stage = this.stages.get(node)!;
     const outputStage = node.isAsync ? stage + 1 : stage;
     const children = new Map(
-      node.children.map((child) => [
-        child.name,
-        this.across(outputStage, this.stages.get(child)!, this.receivers.get(child)!),
-      ]),
+      node.children.map((child) => [child.name, this.across(outputStage, child, this.receivers.get(child)!)]),
     );
     const step: Step = {
       task,
@@ -140,7 +137,7 @@ export class Steps {
   ): Cancellable {
     const { task } = this;
     let isCancelled = false;
-    const receiver = this.across(0, this.stages.get(node)!, (_key, _value, timestampMs) => {
+    const receiver = this.across(0, node, (_key, _value, timestampMs) => {
       try {
         if (!isCancelled) punctuate(timestampMs);
       } catch (error) {
@@ -163,10 +160,10 @@ export class Steps {
     };
   }
 
-  private across(fromStage: number, toStage: number, receiver: Receiver): Receiver {
-    return fromStage >= toStage
+  private across(fromStage: number, to: Node, receiver: Receiver): Receiver {
+    return fromStage >= this.stages.get(to)!
       ? receiver
-      : this.queueAfter(fromStage).behind(this.across(fromStage + 1, toStage, receiver));
+      : this.queueAfter(fromStage).behind(to.label, this.across(fromStage + 1, to, receiver));
   }
 
   private queueAfter(stage: number): StageQueue {

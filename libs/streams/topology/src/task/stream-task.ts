@@ -47,7 +47,9 @@ const CACHE_FILL_AFTER_EVICTION = 0.6;
 
 /** A task that no longer merges keeps its lanes while they are at different offsets. */
 function needsLanes({ writers, committed = [] }: TaskOptions): boolean {
-  return Boolean(writers?.size) || committed.some((at) => readingsIn(decodePositionMetadata(at.metadata), at.offset) > 1);
+  return (
+    Boolean(writers?.size) || committed.some((at) => readingsIn(decodePositionMetadata(at.metadata), at.offset) > 1)
+  );
 }
 
 export class StreamTask implements Task {

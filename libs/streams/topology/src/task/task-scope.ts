@@ -80,14 +80,19 @@ export class TaskScope implements TaskContext {
   }
 
   acceptTime(timestampMs: number): void {
-    if (timestampMs > this.horizonMs && !this.hasLeadingRecords && !this.isFuture(timestampMs)) this.horizonMs = timestampMs;
+    if (timestampMs > this.horizonMs && !this.hasLeadingRecords && !this.isFuture(timestampMs))
+      this.horizonMs = timestampMs;
   }
 
   writerHeader(topic: TopicRef, isAhead: boolean): Header | undefined {
     const { writers, outputWriters: tasks } = this.options;
-    if (topic.isInternal) return writers?.has(this.topicName(topic)) ? writerHeader(this.partition, isAhead) : undefined;
+    if (topic.isInternal)
+      return writers?.has(this.topicName(topic)) ? writerHeader(this.partition, isAhead) : undefined;
     if (tasks === undefined) return undefined;
-    return writerHeader(this.partition, isAhead, { tasks, firstId: firstWriterIdOf(this.applicationId, this.subtopology) });
+    return writerHeader(this.partition, isAhead, {
+      tasks,
+      firstId: firstWriterIdOf(this.applicationId, this.subtopology),
+    });
   }
 
   /** A record is counted for each of its windows, as in Java, but reported once. */
@@ -167,6 +172,10 @@ export class TaskScope implements TaskContext {
       const message = `A record could not be sent to topic ${record.topic}: ${messageOf(cause)}`;
       throw new StreamsError(message, { record: this.record, cause });
     }
+  }
+
+  get spill(): TaskHost["spill"] {
+    return this.host.spill;
   }
 
   wake(): void {

@@ -35,6 +35,8 @@ export class Harness {
   readonly stores = new Map<string, MapStore>();
   task: Task;
   nowMs = 0;
+  /** The values that the task has handed over, and has not taken back. */
+  spilled = 0;
   private readonly plan: SubtopologyPlan;
 
   constructor(
@@ -112,6 +114,11 @@ export class Harness {
         send: ({ topic, key, value, timestampMs, headers }) => this.add(topic, key, value, timestampMs, headers),
         partitionCount: () => 1,
         wake() {},
+        spill: (values) => {
+          const discard = () => void (this.spilled -= values.length);
+          this.spilled += values.length;
+          return { take: () => (discard(), [...values]), discard };
+        },
       },
       { cacheBytesMax: 1 << 20, idleMsMax: -1, committed, onFailure: () => "fail", ...this.options },
     );

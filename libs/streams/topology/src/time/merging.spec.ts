@@ -80,7 +80,10 @@ describe("a task after a repartition", () => {
     }
     for (let round = 0; round < 200 && reader.seen.length < all.length; round++) {
       const done = { fromOffset: all.length, timeMs: all.length, idle: undefined };
-      reader.task.reportWriters(TOPIC, [0, 1, 2, 3].map((writer) => ({ writer, ...done })));
+      reader.task.reportWriters(
+        TOPIC,
+        [0, 1, 2, 3].map((writer) => ({ writer, ...done })),
+      );
       reader.run(random.below(2000));
       reader.start(reader.task.positions());
     }

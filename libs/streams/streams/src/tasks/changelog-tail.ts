@@ -1,0 +1,85 @@
+// Offsets alone do not show that a partition was truncated and has grown again, for example after an unclean election or from a copy of
+// the brokers' disks. A store therefore remembers its last records, and reads them again before it continues. Compaction may have removed
+// some of them, but no other record can have come between them.
+import type { IncomingRecord } from "@moldau/client";
+import { type OutputRecord, toBytes } from "@moldau/topology";
+
+/** A power of two. With several, some offsets remain to be compared if one has become a transaction marker. */
+const RECORDS = 4;
+/** The numbers of `toNumbers`. */
+export const TAIL_NUMBERS = 2 * RECORDS;
+
+type Content = Pick<OutputRecord, "key" | "value" | "timestampMs">;
+
+interface Entry {
+  readonly offset: number;
+  readonly hash: number;
+}
+
+/** FNV-1a. The bytes of a value may be in use again when its record is acknowledged, so only their number counts. */
+function hashOf({ key, value, timestampMs }: Content): number {
+  let hash = 0x811c9dc5;
+  const length = value === null ? -1 : Buffer.byteLength(value);
+  for (const part of [...toBytes(key ?? ""), length, timestampMs % 2 ** 32]) hash = Math.imul(hash ^ part, 0x01000193);
+  return hash >>> 0;
+}
+
+export class ChangelogTail {
+  private entries: Entry[] = [];
+  /** The last records that were sent, and the offsets of the last that were acknowledged. Both are rings. */
+  private readonly sent: Content[] = [];
+  private readonly offsets: number[] = [];
+  private sentCount = 0;
+  private loggedCount = 0;
+
+  /** `saved`: the result of `toNumbers`. */
+  constructor(saved: readonly (number | undefined)[] = []) {
+    for (let i = 0; i < saved.length; i += 2) {
+      const [offset = -1, hash = 0] = saved.slice(i, i + 2);
+      if (offset >= 0) this.entries.push({ offset, hash });
+    }
+  }
+
+  /** The offset from which all records of the store are known. */
+  get start(): number | undefined {
+    return this.entries[0]?.offset;
+  }
+
+  /** The first of these records, which precede the store's offset, that the store has not had. */
+  findForeign(records: readonly IncomingRecord[]): IncomingRecord | undefined {
+    return records.find((record) => {
+      const entry = this.entries.find(({ offset }) => offset === record.offset);
+      return entry === undefined || (entry.hash !== hashOf(record) && record.timestampType !== "LogAppendTime");
+    });
+  }
+
+  onRestored(records: readonly IncomingRecord[]): void {
+    this.append(records.slice(-RECORDS).map((record) => ({ offset: record.offset, hash: hashOf(record) })));
+  }
+
+  onSent(record: Content): void {
+    this.sent[this.sentCount++ & (RECORDS - 1)] = record;
+  }
+
+  /** `offset` is -1 if it is unknown. */
+  onLogged(offset: number): void {
+    this.offsets[this.loggedCount++ & (RECORDS - 1)] = offset;
+  }
+
+  /** All records that were sent must have been acknowledged. */
+  toNumbers(): number[] {
+    const logged = this.sent.map((record, index) => ({ offset: this.offsets[index]!, hash: hashOf(record) }));
+    this.append(logged.sort((a, b) => a.offset - b.offset));
+    if (logged.some(({ offset }) => offset < 0)) this.entries = [];
+    this.sent.length = this.sentCount = this.loggedCount = 0;
+    return Array.from({ length: RECORDS }, (_, i) => [
+      this.entries[i]?.offset ?? -1,
+      this.entries[i]?.hash ?? 0,
+    ]).flat();
+  }
+
+  private append(entries: readonly Entry[]): void {
+    const earlier = this.entries.filter(({ offset }) => offset < (entries[0]?.offset ?? Infinity));
+    this.entries = [...earlier, ...entries].slice(-RECORDS);
+  }
+}
