@@ -8,10 +8,10 @@ import { converterOf } from "../../../../libs/connectors/converters/src/testing/
 export const FORMATS = ["Json", "Json", "Avro", "JsonSchema", "Protobuf"] as const;
 
 /** The first two are the worker's defaults for these connectors, and validation recommends the third. */
-const KEEPING_NULLS = {
+const EXACT = {
   "replace.null.with.default": "false",
   "ignore.default.for.nullables": "true",
-  "optional.for.nullables": "true",
+  "exact.schemas": "true",
 };
 
 /** Writes records and reads them back, with a registry that accepts every schema. */
@@ -28,7 +28,7 @@ export async function throughConverter(
   await once(registry.listen(0, "127.0.0.1"), "listening");
   const converter = await converterOf(format, {
     "schema.registry.url": `http://127.0.0.1:${(registry.address() as AddressInfo).port}`,
-    ...KEEPING_NULLS,
+    ...EXACT,
   });
   try {
     const results: Partial<SinkRecord>[] = [];

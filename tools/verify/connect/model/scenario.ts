@@ -5,7 +5,7 @@ import { formatJson, type SourceConnector, type SourceRecord, type Struct, testS
 import { CaptureTask, tableOf } from "./capture-task";
 import { FORMATS, throughConverter } from "./converters";
 import type { Subject } from "./load-subject";
-import { type ColumnType, type Config, createTable, type Dialect, Dice, type Row, type Table } from "./schema";
+import { type Config, createTable, type Dialect, Dice, type Row, type Table } from "./schema";
 import { Workload } from "./workload";
 
 const STEPS = 24;
@@ -50,22 +50,10 @@ export class Scenario {
       ? (["all_tables", "all_tables", "filtered", "filtered", "partial"] as const)
       : (["FULL", "MINIMAL", "MINIMAL"] as const);
     this.setting = release ? settings[0] : dice.pick(settings);
-    // Validation warns that Protobuf has no null arrays, no defaults, and no names for the types of times and bits.
-    const isProtobuf = this.format === "Protobuf";
-    const usable = (types: readonly ColumnType[]) =>
-      types.filter(([sql]) => !isProtobuf || !/^(date|time|bit)|\]$/.test(sql));
     // The keys that the release wrote for a timestamp differ between its snapshot and its stream.
-    const key = usable(dialect.types.key).filter(([sql]) => !release || sql !== "timestamp(3)");
+    const key = dialect.types.key.filter(([sql]) => !release || sql !== "timestamp(3)");
     const traits = this.setting === "partial" || release ? ["plain"] : dialect.traits;
-    this.workload = new Workload(
-      {
-        ...dialect,
-        traits,
-        addsDefaults: !isProtobuf,
-        types: { all: usable(dialect.types.all), added: usable(dialect.types.added), key },
-      },
-      dice,
-    );
+    this.workload = new Workload({ ...dialect, traits, types: { ...dialect.types, key } }, dice);
     this.config = {
       ...dialect.sourceConfig,
       "topic.prefix": "p",

@@ -6,7 +6,7 @@ export class Workload {
   private counter = 0;
 
   constructor(
-    private readonly dialect: Pick<Dialect, "isPostgres" | "traits" | "types"> & { readonly addsDefaults: boolean },
+    private readonly dialect: Pick<Dialect, "isPostgres" | "traits" | "types">,
     private readonly dice: Dice,
   ) {}
 
@@ -83,7 +83,7 @@ export class Workload {
     const column = {
       name: `c${++this.counter}`,
       type,
-      options: dialect.addsDefaults ? dice.pick(["", `DEFAULT ${type[1]}`, `NOT NULL DEFAULT ${type[1]}`]) : "",
+      options: dice.pick(["", `DEFAULT ${type[1]}`, `NOT NULL DEFAULT ${type[1]}`]),
       isAdded: true,
     };
     table.columns.push(column);

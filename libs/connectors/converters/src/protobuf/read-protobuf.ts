@@ -3,6 +3,7 @@ import type { DescField, DescMessage, DescOneof } from "@bufbuild/protobuf";
 import type { ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { type Schema, Schemas, setField, type Struct, type Value } from "@moldau/connect";
 import { Mismatch, RecursiveSchema } from "../checks";
+import { annotated, isBox } from "./exact-schemas";
 import { primitiveBinding, scalarBindingOf } from "./scalar-bindings";
 import { DEFAULT_NAME, type ProtobufOptions } from "./to-protobuf-schema";
 
@@ -14,7 +15,7 @@ export interface Reader {
 interface Member {
   readonly name: string;
   readonly schema: Schema;
-  read(message: ReflectMessage): Value;
+  read(this: void, message: ReflectMessage): Value;
 }
 
 export const UNION = "io.confluent.connect.protobuf.Union";
@@ -39,7 +40,8 @@ export class MessageReaders {
       const members = (this.options.flattensUnions ? message.fields : message.members).map((member) =>
         member.kind === "oneof" ? this.ofOneof(member) : this.ofField(member),
       );
-      this.known.set(message, structOf(members, message.name.startsWith(DEFAULT_NAME) ? undefined : message.name));
+      const name = message.name.startsWith(DEFAULT_NAME) ? undefined : message.name;
+      this.known.set(message, isBox(message) ? members[0] : structOf(members, name));
     }
     const reader = this.known.get(message);
     if (reader === undefined) throw new RecursiveSchema();
@@ -65,7 +67,7 @@ export class MessageReaders {
     const canBeAbsent = isSingle && (field.fieldKind === "message" || Number(field.presence) !== IMPLICIT_PRESENCE);
     return {
       name: field.name,
-      schema: { ...schema, optional: true },
+      schema: annotated({ ...schema, optional: true }, field),
       read: (message) => (canBeAbsent && !message.isSet(field) ? null : read(message.get(field) as never)),
     };
   }

@@ -10,12 +10,14 @@ import {
 } from "@moldau/connect";
 import { isValidName, PRECISION, scrubbed } from "../avro/names";
 import { scaleOf } from "../checks";
+import { annotationsOf, boxOf } from "./exact-schemas";
 
 export interface ProtobufOptions {
   readonly nullables: "optional" | "wrapper" | "plain";
   readonly flattensUnions: boolean;
   readonly scrubsNames: boolean;
   readonly replacesNull: boolean;
+  readonly isExact: boolean;
 }
 
 export const DEFAULT_NAME = "ConnectDefault";
@@ -79,6 +81,8 @@ export function protobufSchemaText(root: Schema, options: ProtobufOptions): stri
     }
 
     function typeOf(schema: Schema, isElement: boolean): string {
+      const box = options.isExact && boxOf(schema, isElement);
+      if (box) return declare(box);
       const logical = LOGICAL_TYPES.get(schema.name);
       if (logical) imports.add(logical[1]);
       if (logical) return logical[0];
@@ -102,8 +106,8 @@ export function protobufSchemaText(root: Schema, options: ProtobufOptions): stri
   }
 
   /** The option that carries what Protobuf's types lack. */
-  function metaOf(schema: Schema): string {
-    if (schema.type === "array") return metaOf(schema.items);
+  function metaOf(schema: Schema, field = schema): string {
+    if (schema.type === "array" && !(options.isExact && boxOf(schema.items, true))) return metaOf(schema.items, schema);
     const precision = schema.parameters?.[PRECISION];
     const parameters = Object.entries({
       ...((schema.type === "int8" || schema.type === "int16") && { "connect.type": schema.type }),
@@ -111,10 +115,11 @@ export function protobufSchemaText(root: Schema, options: ProtobufOptions): stri
         ...(precision && { precision: Number(precision) }),
         scale: scaleOf(schema),
       }),
+      ...(options.isExact && annotationsOf(field)),
     });
     if (parameters.length === 0) return "";
     imports.add("confluent/meta.proto");
-    const list = parameters.map(([key, value]) => `{key: "${key}", value: "${value}"}`);
+    const list = parameters.map(([key, value]) => `{key: "${key}", value: ${JSON.stringify(String(value))}}`);
     return ` [(confluent.field_meta) = {params: [${list.join(", ")}]}]`;
   }
 

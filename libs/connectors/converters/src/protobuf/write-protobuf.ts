@@ -4,6 +4,7 @@ import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { fieldOf, type Schema, Schemas, type StructSchema, type Value } from "@moldau/connect";
 import { scrubbed } from "../avro/names";
 import * as check from "../checks";
+import { isBox } from "./exact-schemas";
 import { isEntry, UNION } from "./read-protobuf";
 import { primitiveBinding, scalarBindingOf } from "./scalar-bindings";
 import type { ProtobufOptions } from "./to-protobuf-schema";
@@ -54,9 +55,14 @@ function structFiller(message: DescMessage, { fields }: StructSchema, options: P
 
 function fieldFiller(field: DescField, schema: Schema, options: ProtobufOptions): Fill {
   function writerOf(single: Schema): (value: Value) => unknown {
+    if (field.message && isBox(field.message)) {
+      const write = messageWriter(field.message, Schemas.struct({ value: single }), options);
+      return (value) => write({ value });
+    }
     const write = scalarBindingOf(field)?.write ?? messageWriter(field.message!, single, options);
     return (value) => {
-      if (value === null) throw new check.Mismatch("contains null, which Protobuf's lists and maps cannot hold");
+      if (value === null)
+        throw new check.Mismatch("contains null, which Protobuf's lists cannot hold without exact.schemas=true");
       return write(value);
     };
   }

@@ -76,6 +76,12 @@ const protobufConverter = defineConverter({
       default: false,
       documentation: "Whether optional fields have wrapper types, such as `google.protobuf.Int32Value`.",
     },
+    "exact.schemas": {
+      type: "boolean",
+      default: false,
+      documentation:
+        "Whether a schema also holds the names of types, defaults, null arrays and null elements. Confluent's converter has no such key.",
+    },
     "flatten.unions": {
       type: "boolean",
       default: false,
@@ -93,9 +99,10 @@ const protobufConverter = defineConverter({
   },
   async create(config, context) {
     const { protobufFormat } = await import("../protobuf/protobuf-format.js");
-    const optional = config["optional.for.nullables"] ? "optional" : "plain";
+    const optional = config["optional.for.nullables"] || config["exact.schemas"] ? "optional" : "plain";
     const format = protobufFormat({
       nullables: config["wrapper.for.nullables"] ? "wrapper" : optional,
+      isExact: config["exact.schemas"],
       flattensUnions: config["flatten.unions"],
       scrubsNames: config["scrub.invalid.names"],
       replacesNull: !config["ignore.default.for.nullables"],

@@ -59,6 +59,25 @@ describe.each(["Avro", "Protobuf", "JsonSchema"])("%sConverter", (name) => {
   });
 });
 
+test("exact.schemas keeps names, defaults and nulls in Protobuf", async () => {
+  const optional = true;
+  const day = Schemas.int32({ optional, name: "io.debezium.time.Date" });
+  const schema = Schemas.struct({
+    bits: Schemas.bytes({ optional, name: "io.debezium.data.Bits", parameters: { length: "10" } }),
+    text: Schemas.string({ optional, defaultValue: 'Ž"\\\n\u0001😀' }),
+    days: Schemas.array(day, { optional, defaultValue: [1] }),
+    rows: Schemas.array(Schemas.array(Schemas.int8({ optional }), { optional }), { optional }),
+  });
+  const converter = await open("Protobuf", { "exact.schemas": "true", "ignore.default.for.nullables": "true" });
+  for (const value of [
+    { bits: Buffer.of(1, 2), text: "", days: [0, null], rows: [[1, null], [], null] },
+    { bits: null, text: null, days: null, rows: [] },
+  ]) {
+    const bytes = await converter.serialize("t", value, schema);
+    expect(await (await open("Protobuf")).deserialize("t", bytes)).toEqual({ schema, value });
+  }
+});
+
 test.each([
   [{ status: 503, error_code: 50003 }, "RetriableError"],
   [{ status: 401, error_code: 401 }, "ConfigError"],
