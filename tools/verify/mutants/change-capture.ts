@@ -12,6 +12,8 @@ const faults: Readonly<Record<string, readonly Row[]>> = {
     ["only-partitions-are-published", "postgres/src/catalog/publication.ts", "used.has(oid)", "false"],
     ["shared-publication-is-narrowed", "postgres/src/catalog/publication.ts", "existing.mayBeShared", "false"],
     ["migration-is-not-reported", "postgres/src/events/migrations.ts", "cause && !isReadAgain", "false"],
+    ["rewrite-is-not-reported", "postgres/src/events/storage-review.ts", "if (altered)", "if (false)"],
+    ["attached-rows-are-not-reported", "postgres/src/events/storage-review.ts", "if (attached)", "if (false)"],
     ["snapshot-ends-after-one-chunk", "postgres/src/snapshot/table-chunks.ts", "tuples.length === rowsMax", "false"],
     ["added-column-has-no-default", "jdbc/src/sink/target-table.ts", "${this.defaultOf(field)}", ""],
     ["superseded-row-is-inserted", "jdbc/src/sink/statements.ts", 'change.partial === "superseded"', "false"],

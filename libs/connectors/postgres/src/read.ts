@@ -54,8 +54,9 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
     const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
     if (conflict) throw new ConfigError(conflict, { key: "slot.name" });
     const plan = planStart({ config, stored, slot, serverLsn });
-    const added = await ensurePublication(scope, connection);
-    if (stored && (stored.snapshot || !plan.takesSnapshot)) readAddedTables(scope, added, snapshots);
+    const isNew = stored === undefined || (plan.takesSnapshot && !stored.snapshot);
+    const added = await ensurePublication(scope, connection, isNew);
+    if (!isNew) readAddedTables(scope, added, snapshots);
     return { slot, plan };
   });
   if (plan.warning) context.log.warn(plan.warning);

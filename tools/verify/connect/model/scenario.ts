@@ -10,6 +10,8 @@ import { Workload } from "./workload";
 
 const STEPS = 24;
 const RACING_UPDATES = 25;
+/** A dropped partition has no rows that a snapshot could read. */
+const NAMED_TABLE = /(?:connect snapshot \S+ \w+|^public(?=\.\w+_p\d+ was dropped))\.([a-z\d]+)/;
 const SINK = {
   "insert.mode": "upsert",
   "pk.mode": "record_key",
@@ -60,6 +62,7 @@ export class Scenario {
       "table.exclude.list": ".*ghost.*",
       "skipped.operations": "none",
       "incremental.snapshot.chunk.size": 4,
+      ...(dialect.isPostgres && !release && dice.oneIn(3) && { "publish.via.partition.root": true }),
       ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
     };
     const isExactlyOnce = dice.oneIn(2);
@@ -72,10 +75,10 @@ export class Scenario {
     try {
       await this.setUp();
       for (let step = 0; step < STEPS; step++) await this.step();
-      // A start publishes new tables at once.
-      if (this.setting === "filtered" || task.isDisconnected) await this.crash();
+      // A start publishes new tables and reviews the catalog at once, which a running task does every 30 seconds.
+      if (this.dialect.isPostgres || task.isDisconnected) await this.crash();
       await this.catchUp();
-      const named = task.warnings.map((warning) => /connect snapshot \S+ \w+\.([a-z\d]+)/.exec(warning)?.[1]);
+      const named = task.warnings.map((warning) => NAMED_TABLE.exec(warning)?.[1]);
       const reported = workload.tables.filter(({ name }) => named.includes(name));
       for (const table of workload.tables) {
         if (reported.includes(table)) assert.ok(table.mayBeStale, `${table.name} was reported without a reason`);

@@ -18,6 +18,8 @@ export class Workload {
       id: "id",
       trait,
       mayBeStale: false,
+      hasGainedColumn: false,
+      wasVacuumed: false,
       secondKey: trait === "partitioned" ? ["int"] : dice.oneIn(2) ? dice.pick(dialect.types.key) : undefined,
       columns: Array.from({ length: 2 + dice.below(5) }, () => this.newColumn(dice.pick(dialect.types.all))),
     };
@@ -63,9 +65,44 @@ export class Workload {
   /** A row follows, because PostgreSQL describes a table only with a change. */
   migration(): string[] {
     const table = this.dice.pick(this.tables);
-    if (table.trait === "partitioned") return [this.newPartition(table), this.insert(table, 4)];
+    if (table.trait === "partitioned") return this.partitionMigration(table);
+    if (this.dialect.isPostgres && this.dice.oneIn(5)) return this.silentRewrite(table);
     const statements = this.dice.oneIn(2) ? this.harmlessMigration(table) : this.rewritingMigration(table);
     return [...statements, this.insert(table, 1)];
+  }
+
+  /** The stream shows neither statement, and only the first changes values. */
+  private silentRewrite(table: Table): string[] {
+    if (this.dice.oneIn(2)) {
+      table.mayBeStale = true;
+      return [`ALTER TABLE ${table.name} ALTER secret TYPE int USING secret + 1`];
+    }
+    // The catalog does not tell which came first, the rewrite or the new column.
+    table.mayBeStale ||= table.hasGainedColumn;
+    table.wasVacuumed = true;
+    return [`VACUUM FULL ${table.name}`];
+  }
+
+  private partitionMigration(table: Table): string[] {
+    const kind = this.dice.below(5);
+    if (kind > 2) return [this.newPartition(table), this.insert(table, 4)];
+    table.mayBeStale = true;
+    const [type, first, ...others] = table.secondKey!;
+    if (kind === 0 && others.length > 0) {
+      table.secondKey = [type, ...others];
+      return [`DROP TABLE ${table.name}_p${first}`];
+    }
+    if (kind === 1) return this.silentRewrite(table);
+    // A loaded table becomes a partition. The filters leave out its first name.
+    const value = String(++this.counter);
+    const [loaded, name] = [`ghost${value}`, `${table.name}_p${value}`];
+    table.secondKey = [...table.secondKey!, value];
+    return [
+      `CREATE TABLE ${loaded} (LIKE ${table.name} INCLUDING ALL)`,
+      this.insert({ ...table, name: loaded, secondKey: [type, value] }, 3),
+      `ALTER TABLE ${loaded} RENAME TO ${name}`,
+      `ALTER TABLE ${table.name} ATTACH PARTITION ${name} FOR VALUES IN (${value})`,
+    ];
   }
 
   private harmlessMigration(table: Table): string[] {
@@ -87,6 +124,8 @@ export class Workload {
       isAdded: true,
     };
     table.columns.push(column);
+    table.hasGainedColumn = true;
+    table.mayBeStale ||= table.wasVacuumed;
     return [`${alter} ADD ${definitionOf(column)} ${this.position()}`];
   }
 

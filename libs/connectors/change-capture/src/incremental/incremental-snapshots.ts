@@ -37,8 +37,8 @@ const STATE = "incremental-snapshots";
 const PROGRESS_EVERY_MS = 10_000;
 
 /** For a change of a table's rows that has no events. */
-export function staleRowsWarning(connectorName: string, table: TableId, cause: string): string {
-  return `${cause}. No events describe that, so in the topic and its copies, older rows are missing or outdated. To read them again, run: moldau connect snapshot ${connectorName} ${qualifiedName(table)}`;
+export function staleRowsWarning(connectorName: string, table: TableId | string, cause: string): string {
+  return `${cause}. No events describe that, so in the topic and its copies, older rows are missing or outdated. To read them again, run: moldau connect snapshot ${connectorName} ${typeof table === "string" ? table : qualifiedName(table)}`;
 }
 
 export class IncrementalSnapshots<P> {

@@ -2,6 +2,7 @@
 import { type IncrementalSnapshots, qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import type { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
+import { reviewStorage } from "../events/storage-review";
 import type { TableScope } from "../events/task-scope";
 import {
   alteration,
@@ -19,9 +20,13 @@ const DENIED = "42501";
 
 /**
  * At the start of a task. The server decodes changes with the catalog of their time, so the publication must be older than
- * the slot. Returns the tables that it has added to an existing publication.
+ * the slot. Returns the tables that it has added to an existing publication. With `readsAllRows`, a new snapshot follows.
  */
-export async function ensurePublication(scope: TableScope, connection: Connection): Promise<TableId[]> {
+export async function ensurePublication(
+  scope: TableScope,
+  connection: Connection,
+  readsAllRows: boolean,
+): Promise<TableId[]> {
   const [all, existing] = [await listTables(connection), await findPublication(connection, scope.config)];
   const statement = publicationStatement(scope, existing, all);
   try {
@@ -30,10 +35,10 @@ export async function ensurePublication(scope: TableScope, connection: Connectio
     if (codeOf(error) === DENIED) throw publicationDenied(statement!, error);
     // Another connector has created it in the meantime, for its own tables.
     if (!existing && (codeOf(error) === "42710" || codeOf(error) === "23505"))
-      return ensurePublication(scope, connection);
+      return ensurePublication(scope, connection, readsAllRows);
     throw error;
   }
-  return report(scope, connection, { all, existing });
+  return report(scope, connection, { all, existing, readsAllRows });
 }
 
 /** While a task streams. It adds new tables to a filtered publication, and returns them. */
@@ -75,7 +80,11 @@ export function readAddedTables(
 async function report(
   scope: TableScope,
   connection: Connection,
-  { all, existing }: { all: readonly ListedTable[]; existing: Publication | undefined },
+  {
+    all,
+    existing,
+    readsAllRows,
+  }: { all: readonly ListedTable[]; existing: Publication | undefined; readsAllRows?: boolean },
 ): Promise<TableId[]> {
   const publication = await findPublication(connection, scope.config);
   if (publication === undefined) {
@@ -86,7 +95,11 @@ async function report(
   }
   for (const warning of publicationWarnings(scope, publication, all)) scope.warnOnce(warning);
   const published = new Set(publication.tableOids);
-  return existing ? unpublishedTables(scope, existing, all).filter(({ oid }) => published.has(oid)) : [];
+  const added = existing ? unpublishedTables(scope, existing, all).filter(({ oid }) => published.has(oid)) : [];
+  const streamed = capturedTables(scope, publication, all).filter(({ oid }) => published.has(oid));
+  const settled = new Set(readsAllRows ? streamed : added);
+  await reviewStorage(scope, connection, { all, streamed, settled, publishesAllTables: publication.hasAllTables });
+  return added;
 }
 
 function unpublishedTables(scope: TableScope, publication: Publication, all: readonly ListedTable[]): ListedTable[] {

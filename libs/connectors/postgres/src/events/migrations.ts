@@ -5,6 +5,7 @@ import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connector
 import type { Lsn } from "../lsn";
 import { parseArray } from "../types/literals";
 import type { CapturedTable, MappedColumn } from "./captured-table";
+import { noteSkipped } from "./storage-review";
 import type { TableScope } from "./task-scope";
 
 type KnownColumn = readonly [name: string, typeOid: number, typeModifier: number, number: number | null];
@@ -59,10 +60,12 @@ export function noteVersion(
 }
 
 /** Call it for the changes of a table that the filters leave out. */
-export function noteUncaptured({ context }: TableScope, table: TableId & { readonly oid: number }): void {
+export function noteUncaptured(scope: TableScope, table: TableId & { readonly oid: number }): void {
+  const { context } = scope;
   const known = knownTable(context, table.oid);
   const name = qualifiedName(table);
-  if (known === undefined || known.name === name) return;
+  if (known === undefined) return noteSkipped(scope, table);
+  if (known.name === name) return;
   context.log.warn(
     `${known.name} was renamed to ${name}, which the filters leave out, so its changes are no longer captured.`,
   );

@@ -1,0 +1,56 @@
+// The files of tables and the versions of their columns, in which DDL leaves traces that the stream does not show.
+import type { Connection } from "../connection/connection";
+
+export interface TableStorage {
+  /** By OID, the table itself or its partitions. A rewrite and a truncation change `fileNumber`. */
+  readonly parts: Readonly<Record<string, readonly [name: string, fileNumber: number]>>;
+  /** By `attnum`. `version` is the transaction that last altered the column. */
+  readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
+}
+
+export interface StoredTable extends TableStorage {
+  readonly oid: number;
+  /** The transaction that created the table. */
+  readonly creation: string;
+}
+
+/** How a table or a partition came to be published. */
+export interface Arrival {
+  readonly oid: number;
+  readonly hasRows: boolean;
+  /** It was a table of its own before it became a partition. */
+  readonly isAttached: boolean;
+  /** A later transaction than its creation added it to a publication. */
+  readonly isPublishedLater: boolean;
+}
+
+/** No statement alters the system column `ctid`, so its row in pg_attribute dates from the table's creation. */
+const WITH_CREATION = "pg_class c JOIN pg_attribute creation ON creation.attrelid = c.oid AND creation.attnum = -1";
+
+/** It takes no locks, unlike pg_partition_tree, so a migration that is running does not hold up the stream. */
+export function describeStorage(connection: Connection, oids: readonly number[]): Promise<StoredTable[]> {
+  return connection.query(
+    `SELECT c.oid, creation.xmin::text AS creation,
+       (WITH RECURSIVE tree (oid) AS (
+          SELECT c.oid UNION ALL SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid WHERE c.relkind = 'p'
+        ) SELECT coalesce(json_object_agg(oid, json_build_array(relname, relfilenode::int8)), '{}')
+          FROM tree JOIN pg_class USING (oid) WHERE relkind = 'r') AS parts,
+       (SELECT coalesce(json_object_agg(attnum, json_build_array(attname, xmin::text) ORDER BY attnum), '{}')
+        FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns
+     FROM ${WITH_CREATION} WHERE c.oid = ANY ($1)`,
+    [oids],
+  );
+}
+
+/** ATTACH PARTITION alters every column, whereas PARTITION OF writes them with the command that creates the table. */
+export function describeArrivals(connection: Connection, oids: readonly number[]): Promise<Arrival[]> {
+  return connection.query(
+    `SELECT c.oid, pg_relation_size(c.oid) > 0 AS "hasRows",
+       relispartition AND NOT EXISTS (
+         SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0 AND a.xmin = creation.xmin AND a.cmin = creation.cmin
+       ) AS "isAttached",
+       EXISTS (SELECT FROM pg_publication_rel p WHERE prrelid = c.oid AND NOT p.xmin = creation.xmin) AS "isPublishedLater"
+     FROM ${WITH_CREATION} WHERE c.oid = ANY ($1)`,
+    [oids],
+  );
+}

@@ -1,0 +1,49 @@
+import { causeOfUnsentRows, type Comparison } from "./storage-review";
+
+const plain = { oid: 10, creation: "7", parts: { 10: ["t", 10] }, columns: { 1: ["id", "7"], 2: ["n", "7"] } } as const;
+const root = { ...plain, parts: { 11: ["t_1", 11] } } as const;
+const rewritten = { 10: ["t", 20] } as const;
+const altered = { ...plain.columns, 2: ["n", "8"] } as const;
+const arrival = { oid: 10, hasRows: true, isAttached: false, isPublishedLater: false };
+const grown = { ...root, parts: { ...root.parts, 12: ["t_2", 12] } } as const;
+
+const causeOf = (changes: Partial<Comparison>) =>
+  causeOfUnsentRows({
+    name: "t",
+    now: plain,
+    known: plain,
+    filled: [],
+    wasSkipped: false,
+    publishesAllTables: true,
+    ...changes,
+  });
+
+test.each<[string, Partial<Comparison>]>([
+  ["VACUUM FULL", { now: { ...plain, parts: rewritten } }],
+  ["SET NOT NULL", { now: { ...plain, columns: altered } }],
+  ["a new table", { known: undefined, filled: [arrival] }],
+  ["a new partition", { known: root, now: grown, filled: [{ ...arrival, oid: 12 }] }],
+  ["an attached table whose rows were published", { known: undefined, filled: [{ ...arrival, isAttached: true }] }],
+  ["an empty table that joins the filters", { known: undefined, wasSkipped: true }],
+])("%s is not reported", (_, changes) => {
+  expect(causeOf(changes)).toBeUndefined();
+});
+
+test.each<[string, Partial<Comparison>]>([
+  ["its column n was altered", { now: { ...plain, parts: rewritten, columns: altered } }],
+  [
+    "its column n was altered",
+    { known: undefined, filled: [arrival], now: { ...plain, parts: rewritten, columns: altered } },
+  ],
+  ["t_2 may have had rows when", { known: root, now: grown, filled: [{ ...arrival, oid: 12, isAttached: true }] }],
+  [
+    "t may have had rows when",
+    { known: undefined, publishesAllTables: false, filled: [{ ...arrival, isAttached: true }] },
+  ],
+  ["before it was captured", { known: undefined, wasSkipped: true, filled: [arrival] }],
+  ["before it was captured", { known: undefined, filled: [{ ...arrival, isPublishedLater: true }] }],
+  ["t_2 has left t", { known: grown, now: root }],
+  ["t_1 was rewritten or truncated", { known: root, now: { ...root, parts: { 11: ["t_1", 21] } } }],
+])("the cause has the words %j (%#)", (words, changes) => {
+  expect(causeOf(changes)).toContain(words);
+});

@@ -1,0 +1,136 @@
+// Some statements change the rows of a table without a message in the stream: ALTER COLUMN … USING, the attachment or
+// removal of a partition, and DROP TABLE. The task compares the catalog with the previous review, which it keeps in its state.
+import type { SourceState } from "@moldau/connect";
+import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import {
+  type Arrival,
+  describeArrivals,
+  describeStorage,
+  type StoredTable,
+  type TableStorage,
+} from "../catalog/storage";
+import type { ListedTable } from "../catalog/tables";
+import type { Connection } from "../connection/connection";
+import type { TableScope } from "./task-scope";
+
+export interface Review {
+  readonly all: readonly ListedTable[];
+  /** The tables that are both captured and published. */
+  readonly streamed: readonly ListedTable[];
+  /** The tables whose rows will be read anyway, or have been reported. */
+  readonly settled: ReadonlySet<ListedTable>;
+  readonly publishesAllTables: boolean;
+}
+
+type KnownStorage = TableStorage & { readonly name: string };
+
+const TABLES = "storage:tables";
+/** The highest OID at the previous review. */
+const NEWEST = "storage:newest";
+/** The tables after that OID whose changes the filters have left out. */
+const SKIPPED = "storage:skipped";
+
+export async function reviewStorage({ context }: TableScope, connection: Connection, review: Review): Promise<void> {
+  const { state, log, connectorName } = context;
+  if (state === undefined) return;
+  const newest = read<number>(state, NEWEST);
+  const streamed = new Map(review.streamed.map((table) => [table.oid, table]));
+  const tables = (await describeStorage(connection, [...streamed.keys()])).map((now) => ({
+    now,
+    known: read<KnownStorage>(state, `storage:${now.oid}`),
+  }));
+  const checked = tables.filter(({ now }) => newest !== undefined && !review.settled.has(streamed.get(now.oid)!));
+  const newParts = checked.flatMap(({ now, known }) => Object.keys(now.parts).filter((oid) => !known?.parts[oid]));
+  const arrivals = newParts.length > 0 ? await describeArrivals(connection, newParts.map(Number)) : [];
+  const skipped = read<number[]>(state, SKIPPED) ?? [];
+
+  for (const { now, known } of checked) {
+    const table = streamed.get(now.oid)!;
+    const cause = causeOfUnsentRows({
+      name: qualifiedName(table),
+      now,
+      known,
+      filled: arrivals.filter(({ oid, hasRows }) => hasRows && oid in now.parts),
+      wasSkipped: now.oid <= newest! || skipped.includes(now.oid),
+      publishesAllTables: review.publishesAllTables,
+    });
+    if (cause) log.warn(staleRowsWarning(connectorName, table, cause));
+  }
+  const existing = new Set(review.all.map(({ oid }) => oid));
+  for (const oid of (read<number[]>(state, TABLES) ?? []).filter((oid) => !streamed.has(oid))) {
+    const known = read<KnownStorage>(state, `storage:${oid}`);
+    if (known && !existing.has(oid))
+      log.warn(`${known.name} was dropped, but its topic and its copies keep their rows.`);
+    state.set(`storage:${oid}`, null);
+  }
+  for (const { oid, parts, columns } of tables.map(({ now }) => now))
+    state.set(`storage:${oid}`, JSON.stringify({ name: qualifiedName(streamed.get(oid)!), parts, columns }));
+  state.set(TABLES, JSON.stringify([...streamed.keys()]));
+  state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
+  state.set(SKIPPED, null);
+}
+
+/** Call it for a change that the filters leave out, if its table has had no events. A rename can bring it into the filters. */
+export function noteSkipped({ context }: TableScope, table: TableId & { readonly oid: number }): void {
+  const { state, log, connectorName } = context;
+  if (state === undefined) return;
+  const known = read<KnownStorage>(state, `storage:${table.oid}`);
+  if (known) {
+    // The review is ahead of the stream.
+    const cause = `${known.name} had changes under the name ${qualifiedName(table)}, which the filters leave out`;
+    log.warn(staleRowsWarning(connectorName, known.name, cause));
+  } else if (table.oid > (read<number>(state, NEWEST) ?? Infinity)) {
+    state.set(SKIPPED, JSON.stringify([...new Set(read<number[]>(state, SKIPPED)).add(table.oid)]));
+  }
+}
+
+export interface Comparison {
+  readonly name: string;
+  readonly now: StoredTable;
+  /** Undefined if the table was not streamed at the previous review. */
+  readonly known: TableStorage | undefined;
+  /** Its new parts that have rows. */
+  readonly filled: readonly Arrival[];
+  /** If `known` is undefined, whether the table has existed outside the filters or the publication. */
+  readonly wasSkipped: boolean;
+  readonly publishesAllTables: boolean;
+}
+
+export function causeOfUnsentRows({
+  name,
+  now,
+  known,
+  filled,
+  wasSkipped,
+  publishesAllTables,
+}: Comparison): string | undefined {
+  if (known === undefined && filled.some(({ isPublishedLater }) => wasSkipped || isPublishedLater))
+    return `${name} may have had rows before it was captured`;
+  // A publication of all tables has sent the rows of a partition under the partition's own name.
+  const attached = filled.find(({ oid, isAttached }) => isAttached && !(publishesAllTables && oid === now.oid));
+  if (attached) return `${now.parts[attached.oid]![0]} may have had rows when it was attached as a partition`;
+  const removed = Object.entries(known?.parts ?? {}).find(([oid]) => !(oid in now.parts));
+  if (removed)
+    return `The partition ${removed[1][0]} has left ${name}, and a copy keeps its rows until you empty the copy`;
+
+  // The first file of a table has the table's OID as its number.
+  const rewritten = Object.entries(now.parts).find(
+    ([oid, [, file]]) => file !== (known?.parts[oid]?.[1] ?? Number(oid)),
+  );
+  if (rewritten === undefined || (known === undefined && filled.length === 0)) return undefined;
+  // VACUUM FULL, CLUSTER and TRUNCATE replace the file too, but alter no column.
+  const altered = Object.entries(now.columns).find(
+    ([number, [, version]]) => version !== (known ? known.columns[number]?.[1] : now.creation),
+  );
+  if (altered)
+    return `${name} was rewritten and its column ${altered[1][0]} was altered, which may have changed its values`;
+  // The server does not publish the truncation of a partition through its root.
+  return Number(rewritten[0]) === now.oid
+    ? undefined
+    : `The partition ${rewritten[1][0]} was rewritten or truncated. After a truncation, a copy keeps its rows until you empty the copy`;
+}
+
+function read<T>(state: SourceState, name: string): T | undefined {
+  const text = state.get(name);
+  return text === undefined ? undefined : (JSON.parse(text) as T);
+}
