@@ -1,6 +1,7 @@
 import { open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { ConfigError, defineSink, formatJson, RetriableError, type SinkRecord } from "@moldau/connect";
+import { unavailableValueKeys, withoutPlaceholders } from "@moldau/connectors-kit";
 
 export const fileSink = defineSink({
   name: "org.apache.kafka.connect.file.FileStreamSinkConnector",
@@ -12,6 +13,7 @@ export const fileSink = defineSink({
       documentation:
         "The file to append to. It must be in a folder of the worker's `connector.allowed.paths`. Without it, lines go to the worker's log.",
     },
+    ...unavailableValueKeys,
   },
 
   async validate({ config: { file }, access }) {
@@ -22,11 +24,12 @@ export const fileSink = defineSink({
   },
 
   async start({ config, access, log, taskCount, isReplay }) {
-    if (!config.file) return { put: (records) => records.forEach((record) => log.info(lineOf(record))) };
+    const complete = withoutPlaceholders({ config, log });
+    if (!config.file) return { put: (records) => records.map(complete).forEach((record) => log.info(lineOf(record))) };
     const file = await open(await access.path(config.file), "a");
     return {
       async put(records) {
-        const bytes = Buffer.from(records.map((record) => `${lineOf(record)}\n`).join(""));
+        const bytes = Buffer.from(records.map((record) => `${lineOf(complete(record))}\n`).join(""));
         const { size } = await file.stat();
         try {
           // One system call appends the batch, so that the lines of several tasks do not mix.

@@ -10,6 +10,7 @@ import {
   type SinkRecord,
   type Value,
 } from "@moldau/connect";
+import { unavailableValueKeys, withoutPlaceholders } from "@moldau/connectors-kit";
 import { ApiClient, apiKeys, ignoredApiKeys, unsupportedApiKeys } from "./api-client";
 import { replacementKeys, replacementsOf, withKeyAndTopic } from "./replacements";
 import { checkReporter, openReporter, reporterKeys } from "./reporter";
@@ -81,6 +82,7 @@ const keys = {
     documentation:
       "What a rejected record does. With `fail`, `errors.tolerance` decides. The others skip it with a warning.",
   },
+  ...unavailableValueKeys,
   ...replacementKeys,
   ...reporterKeys,
   ...apiKeys,
@@ -117,6 +119,7 @@ export const httpSink = defineSink({
     const api = await ApiClient.open(context);
     const headers = headersOf(config);
     const replace = replacementsOf(config);
+    const complete = withoutPlaceholders(context);
     const reportResult = await openReporter("result", context);
     const reportError = await openReporter("error", context);
     // A batch can need several requests. When it comes again, those that succeeded must not be repeated.
@@ -127,7 +130,7 @@ export const httpSink = defineSink({
       async put(records) {
         const unsent = records.filter((record) => !sent.has(record));
         for (const { url, method, records: batch } of requestsOf(unsent, context)) {
-          const body = method === "DELETE" ? undefined : bodyOf(batch, config, replace);
+          const body = method === "DELETE" ? undefined : bodyOf(batch.map(complete), config, replace);
           const response = await api.request({ method, url, headers, body });
           if (response.status >= 300 && !(method === "DELETE" && response.status === 404)) {
             const message = api.statusMessage(response, url);

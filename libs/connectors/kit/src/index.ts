@@ -5,3 +5,4 @@ export * from "./connector-http";
 export * from "./sockets";
 export * from "./tls";
 export * from "./unavailable-values";
+export * from "./without-placeholders";

@@ -44,6 +44,7 @@ export class Placeholder {
   private readonly uuid: string;
   /** Also as bytes in JSON without a schema, and as an hstore in JSON. */
   private readonly texts: readonly string[];
+  private readonly fragments: readonly string[];
 
   constructor(setting: string) {
     this.bytes = setting.startsWith("hex:") ? Buffer.from(setting.slice("hex:".length), "hex") : Buffer.from(setting);
@@ -51,6 +52,7 @@ export class Placeholder {
     this.numbers = [...Int8Array.from(this.bytes)];
     this.uuid = nameUuid(this.bytes);
     this.texts = [this.text, this.bytes.toString("base64"), JSON.stringify({ [this.text]: this.text })];
+    this.fragments = [JSON.stringify(this.text).slice(1, -1), this.texts[1]!, this.numbers.join(), this.uuid];
   }
 
   /** Null if the schema cannot hold a placeholder. */
@@ -64,6 +66,11 @@ export class Placeholder {
     if (items.type === "int32" || items.type === "int64") return this.numbers;
     const item = this.in(items);
     return item === null ? null : [item];
+  }
+
+  /** Whether JSON text may contain a placeholder, in any of its forms. */
+  occursIn(json: string): boolean {
+    return this.fragments.some((fragment) => json.includes(fragment));
   }
 
   matches(value: Value): boolean {

@@ -1,5 +1,6 @@
 // The keys that all three connectors share. Source: the configuration references of Confluent's S3 and HDFS sinks.
 import type { ConfigOf } from "@moldau/connect";
+import { unavailableValueKeys } from "@moldau/connectors-kit";
 
 const FORMATS = ["JsonFormat", "AvroFormat", "ParquetFormat", "ByteArrayFormat", "StringFormat"] as const;
 const PARTITIONERS = [
@@ -123,6 +124,7 @@ const formatKeys = {
     group: "Format",
     documentation: "A tombstone is a bad record (`fail`), is skipped (`ignore`), or its key is stored (`write`).",
   },
+  ...unavailableValueKeys,
   "tombstone.encoded.partition": {
     type: "string",
     default: "tombstone",

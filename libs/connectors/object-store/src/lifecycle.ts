@@ -1,6 +1,6 @@
 // What the three connectors do with an open store.
 import type { Context, SinkContext, SinkTask, TopicPartition } from "@moldau/connect";
-import { forEachLimited } from "@moldau/connectors-kit";
+import { forEachLimited, withoutPlaceholders } from "@moldau/connectors-kit";
 import type { Sink } from "./commit/partition-writer";
 import { Rotation } from "./commit/rotation";
 import type { SinkConfig } from "./config";
@@ -18,7 +18,8 @@ export async function sinkOf(
   { store, namesLastOffset }: Target,
 ): Promise<Sink> {
   const layout = new Layout(config, { connectorName, namesLastOffset });
-  return { config, store, layout, rotation: new Rotation(config, layout), contentsOf: await loadContents(config), log };
+  const [rotation, complete] = [new Rotation(config, layout), withoutPlaceholders({ config, log })];
+  return { config, store, layout, rotation, contentsOf: await loadContents(config), complete, log };
 }
 
 /** Reads a commit record that does not exist, which tests the connection, the credentials and the bucket. */

@@ -19,9 +19,10 @@ export function replayTask(sink: Sink, { reject, nowMs }: TaskOptions): SinkTask
   async function put(records: readonly SinkRecord[]): Promise<void> {
     const files = new Map<OpenFile, SinkRecord>();
     const receivers = new Map<string, OpenFile>();
-    for (const record of records) {
+    for (const given of records) {
       try {
-        if (!isWritten(record, config)) continue;
+        if (!isWritten(given, config)) continue;
+        const record = sink.complete(given);
         const [{ folder }, contents] = [layout.placeOf(record, nowMs()), contentsOf(record)];
         const id = `${record.partition} ${record.originalTopic} ${folder}`;
         let file = receivers.get(id);
@@ -35,7 +36,7 @@ export function replayTask(sink: Sink, { reject, nowMs }: TaskOptions): SinkTask
         file.append(record.offset, rows);
       } catch (error) {
         if (errorKindOf(error) !== "data") throw error;
-        reject(record, error as Error);
+        reject(given, error as Error);
       }
     }
     // A batch that is retried keeps its number, and so replaces its own files.

@@ -101,11 +101,14 @@ function checkDeadLetters(common: CommonConfig, findings: Findings): void {
 }
 
 function warnOfProtobuf({ steps }: RecordCodec, findings: Findings): void {
-  if (!steps.value.className.endsWith("ProtobufConverter")) return;
-  const message =
-    "Protobuf loses the defaults of columns and the names of Debezium's types, and writes a NULL array as an empty one. " +
-    "Other NULLs need value.converter.optional.for.nullables=true. For an exact copy, use Avro or JSON with schemas.";
-  findings.warnings.push({ key: "value.converter", message });
+  for (const part of ["key", "value"] as const) {
+    const { className, config } = steps[part];
+    if (!className.endsWith("ProtobufConverter") || config?.["exact.schemas"]) continue;
+    const message =
+      "Protobuf loses the defaults of columns and the names of Debezium's types, and writes a NULL array as an empty one. " +
+      `For an exact copy, set ${part}.converter.exact.schemas=true before the topics have records.`;
+    findings.warnings.push({ key: `${part}.converter`, message });
+  }
 }
 
 export function readsTopic({ topics, "topics.regex": pattern }: CommonConfig, topic: string): boolean {

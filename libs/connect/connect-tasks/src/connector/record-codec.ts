@@ -12,6 +12,7 @@ type Bytes = Uint8Array | null;
 
 export interface ConverterStep extends Step {
   readonly converter: Converter;
+  readonly config?: Readonly<Record<string, unknown>>;
 }
 
 export interface SerializedRecord {
@@ -143,5 +144,5 @@ async function createConverter(part: Part, given: Properties, scope: Scope, find
   const allowed = ownName ? access : { path: (path: string) => Promise.resolve(path), address: () => undefined };
   const context = { part, properties: withPrefix(properties, prefix), access: allowed };
   const converter = await findings.attempt({ key, prefix }, () => plugin.create(config, context));
-  return converter && converterStep(part, plugin.name, scope.own(converter));
+  return converter && { ...converterStep(part, plugin.name, scope.own(converter)), config };
 }

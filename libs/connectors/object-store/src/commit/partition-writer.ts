@@ -29,6 +29,8 @@ export interface Sink {
   readonly layout: Layout;
   readonly rotation: Rotation;
   readonly contentsOf: ContentsOf;
+  /** @throws DataError */
+  readonly complete: (record: SinkRecord) => SinkRecord;
   readonly log: Log;
 }
 
@@ -86,7 +88,7 @@ export class PartitionWriter {
     if (offset < this.recovered.nextOffset) this.checkRepeated(record);
     if (this.missing && offset > this.missing.last) this.endRecovery();
     try {
-      if (isWritten(record, this.sink.config)) this.route(record, nowMs);
+      if (isWritten(record, this.sink.config)) this.route(this.sink.complete(record), nowMs);
     } catch (error) {
       if (errorKindOf(error) !== "data") throw error;
       reject(record, error as Error);
