@@ -83,7 +83,7 @@ async function main(): Promise<void> {
     throw new Error(`Pass --seeds=COUNT, and any of: ${Object.keys(servers).join(", ")}`);
   const subject = await loadSubject();
   const release = values.release ? await loadSubject({ checkout: values.release }) : undefined;
-  for (const server of positionals.length > 0 ? positionals : Object.keys(servers)) {
+  const run = async (server: string): Promise<void> => {
     const dialect = await servers[server]!();
     if (dialect === undefined) console.log(`SKIPPED: ${server} is not installed.`);
     else if (
@@ -92,7 +92,9 @@ async function main(): Promise<void> {
       ))
     )
       process.exitCode = 1;
-  }
+  };
+  // A seed waits for its server most of the time.
+  await Promise.all((positionals.length > 0 ? positionals : Object.keys(servers)).map(run));
 }
 
 void main().then(() => process.exit());

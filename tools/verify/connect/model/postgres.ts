@@ -60,6 +60,9 @@ const all: ColumnType[] = [
 
 export async function startPostgres(programs?: string): Promise<Dialect> {
   const server = await PostgresServer.start({ timezone: "UTC", autovacuum: "off", jit: "off" }, programs);
+  // Each crash opens several connections, and SCRAM would take much of their time.
+  server.writeFile("data/pg_hba.conf", "host all all 127.0.0.1/32 trust");
+  await server.query("SELECT pg_reload_conf()");
   const open = async (name: string) => {
     await server.query(`CREATE DATABASE ${name}`);
     const client = await server.connect(name);

@@ -23,9 +23,11 @@ const SNAPSHOT_FIELDS = ["ts_ms", "ts_us", "ts_ns", "lsn", "txId", "sequence"].m
 /** The manual lists these differences. */
 const KNOWN_DIFFERENCES = [
   /headers\.__debezium\.context\./,
+  // This header names a value that is missing, because some types cannot hold a placeholder.
   /headers\.__moldau\.unavailable/,
+  // Debezium's null relies on converters that replace it with the default, `false`. Moldau's converters keep NULLs.
   /source\.snapshot: expected null, but got 'false'/,
-  // Debezium's snapshot has a generated column that its stream lacks.
+  // Debezium's snapshot has a generated column that its stream lacks, so the column goes stale in a copy.
   /^\w+ snapshot: .*\btwice\b/,
   // Debezium names a Java object as the collection of a logical decoding message.
   /data_collection: expected 'io\.debezium\.connector\.postgresql\.LogicalDecodingMessageMonitor/,
