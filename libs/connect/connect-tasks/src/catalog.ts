@@ -19,11 +19,11 @@ export class Catalog<P extends Named> {
   /** Several plug-ins can have the same short name. */
   matching(name: string, kinds?: readonly PluginKind[]): P[] {
     const plugins = this.ofKinds(kinds);
-    const exact = plugins.filter((plugin) => classNamesOf(plugin).includes(name));
+    const named = plugins.filter((plugin) => plugin.name === name);
+    const exact = named.length > 0 ? named : plugins.filter((plugin) => plugin.aliases?.includes(name));
     if (exact.length > 0) return exact;
     const short = plugins.filter((plugin) => shortNamesOf(plugin).includes(name));
-    // An operator's plug-in keeps its short name when a later release includes a transform of that name.
-    const others = short.filter((plugin) => !/^io\.(confluent\.connect|debezium)\.transforms\./.test(plugin.name));
+    const others = short.filter((plugin) => !isReplaceable(plugin));
     return others.length > 0 ? others : short;
   }
 
@@ -50,6 +50,11 @@ export class Catalog<P extends Named> {
   private ofKinds(kinds: readonly PluginKind[] | undefined): P[] {
     return this.plugins.filter(({ kind }) => kinds?.includes(kind) ?? true);
   }
+}
+
+/** An operator's plug-in keeps its name, and its short name, when a later release includes a transform of that name. */
+export function isReplaceable({ name }: Named): boolean {
+  return /^((io\.confluent\.connect|io\.debezium)\.transforms|com\.github\.jcustenborder)\./.test(name);
 }
 
 function classNamesOf({ name, aliases = [] }: Named): string[] {

@@ -24,7 +24,7 @@ it("follows the annotations of a schema", async () => {
     { name: "tags", type: { type: "array", items: { type: "enum", symbols: ["A"] }, "arg.properties": { length: 2 } } },
   ];
   const source = await open({
-    "schema.string": JSON.stringify({ type: "record", name: "r", fields }),
+    "schema.string": `/* A comment */ ${JSON.stringify({ type: "record", name: "r", fields })}`,
     "schema.keyfield": "id",
     "random.seed": 1,
   });

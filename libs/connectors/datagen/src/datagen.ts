@@ -9,6 +9,7 @@ import {
   type SourceRecord,
   type Struct,
 } from "@moldau/connect";
+import { parseJson, printJson } from "@moldau/schema-language";
 import { type AvroType, type Generator, generatorOf } from "./generator";
 import type { Random } from "./pattern";
 import { QUICKSTARTS } from "./quickstarts";
@@ -89,12 +90,10 @@ async function modelOf({ config, access }: Context<ConfigOf<typeof keys>>) {
   let generator: Generator;
   try {
     const text = file ? (await readFile(file, "utf8")).replace(/^\uFEFF/, "") : config["schema.string"]!;
-    generator = generatorOf(quickstart?.schema ?? (JSON.parse(text) as AvroType));
+    generator = generatorOf(quickstart?.schema ?? parseSchema(text));
     generator.next(randomOf(0, 0), 0);
   } catch (cause) {
-    // A message of JSON.parse quotes the file, which may be one with secrets.
-    const problem = cause instanceof SyntaxError ? "It is not valid JSON." : (cause as Error).message;
-    throw new ConfigError(`The schema cannot be used. ${problem}`, { key });
+    throw new ConfigError(`The schema cannot be used. ${(cause as Error).message}`, { key });
   }
   if (generator.schema.type !== "struct") throw new ConfigError("The schema must be a record.", { key });
 
@@ -102,6 +101,16 @@ async function modelOf({ config, access }: Context<ConfigOf<typeof keys>>) {
   const keyField = generator.schema.fields.find(({ name }) => name === keyName);
   if (keyName && !keyField) throw new ConfigError(`The schema has no field ${keyName}.`, { key: "schema.keyfield" });
   return { generator, keyField };
+}
+
+/** Avro's parser accepts comments. */
+function parseSchema(text: string): AvroType {
+  try {
+    return JSON.parse(printJson(parseJson(text, { comments: true }))) as AvroType;
+  } catch {
+    // The parser's message quotes the file, which may be one with secrets.
+    throw new ConfigError("It is not valid JSON.");
+  }
 }
 
 /** Each record has its own sequence (a Weyl sequence with Murmur3's finalizer), so that a restart repeats it exactly. */

@@ -115,6 +115,19 @@ describe("S3", () => {
     }
   });
 
+  it("uses the connector's proxy, and rejects a placeholder", async () => {
+    const { url, requests } = await serve(() => [404, NO_KEY]);
+    const proxy = { "s3.proxy.url": url, "s3.proxy.user": "ada", "s3.proxy.password": "p@ss" };
+    const endpoint = `http://store.localhost:${new URL(url).port}`;
+    const sink = await testSink(s3Sink, { config: { ...configOf(endpoint), ...proxy } });
+    await expect(sink.put([{ value: { text: "__debezium_unavailable_value" } }])).rejects.toThrow(
+      "lacks the value of text",
+    );
+    await sink.close();
+    expect(requests[0]!.url).toContain(endpoint);
+    expect(requests[0]!.headers["proxy-authorization"]).toBe(`Basic ${btoa("ada:p@ss")}`);
+  });
+
   it("signs with the credentials of a role", async () => {
     const credentials = "<AccessKeyId>ROLE</AccessKeyId><SecretAccessKey>made-up</SecretAccessKey>";
     const result = `<AssumeRoleResult><Credentials>${credentials}</Credentials></AssumeRoleResult>`;

@@ -44,7 +44,6 @@ export const s3Sink = defineSink({
     "s3.object.tagging": ["false"],
     "s3.object.tagging.key.value.pairs": [],
     "s3.schema.partition.affix.type": ["NONE"],
-    "s3.proxy.*": [],
   },
   ...methodsOf(async (context: Context<S3Config & SinkConfig>) => (await import("./stores/s3.js")).openS3(context)),
 });

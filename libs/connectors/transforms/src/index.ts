@@ -1,4 +1,5 @@
 import type { Predicate, Transform } from "@moldau/connect";
+import { changeTopicCase, extractTimestamp, timestampNowField } from "./community/transform-common";
 import { drop, filterByContent, gzipDecompress, tombstoneHandler } from "./confluent/contents";
 import { extractTopic, messageTimestampRouter } from "./confluent/routing";
 import { byLogicalTableRouter } from "./debezium/by-logical-table-router";
@@ -42,5 +43,8 @@ export const plugins: readonly (Transform | Predicate)[] = [
   ...gzipDecompress,
   messageTimestampRouter,
   tombstoneHandler,
+  changeTopicCase,
+  ...extractTimestamp,
+  ...timestampNowField,
   ...predicates,
 ];

@@ -47,6 +47,8 @@ export const sides: readonly Side[] = [
 
 export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
   readonly javaPackage?: string;
+  /** Another package with a class of this name that takes the same keys. */
+  readonly alsoIn?: string;
   readonly name: string;
   readonly documentation: string;
   readonly config: D;
@@ -55,6 +57,7 @@ export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
   return sides.map((side) =>
     defineTransform({
       name: `${transform.javaPackage ?? KAFKA_PACKAGE}.${transform.name}$${side.name}`,
+      aliases: transform.alsoIn ? [`${transform.alsoIn}.${transform.name}$${side.name}`] : [],
       documentation: transform.documentation,
       config: transform.config,
       create(config) {

@@ -40,6 +40,8 @@ const definitions = {
 export type ClientDefinition<R extends ClientRole> = (typeof definitions)[R];
 export type ClientConfig<R extends ClientRole> = ConfigOf<ClientDefinition<R>>;
 
+const INTERCEPTORS = "io.confluent.monitoring.clients.interceptor";
+
 export function clientKeys<R extends ClientRole>(role: R): Configurable<ClientDefinition<R>> {
   return {
     config: definitions[role],
@@ -58,7 +60,8 @@ export function clientKeys<R extends ClientRole>(role: R): Configurable<ClientDe
       ...["connections.*", "socket.*", "send.*", "receive.*", "partition.assignment.strategy", "group.instance.id"],
     ],
     unsupportedKeys: {
-      "interceptor.classes": [],
+      // These only report metrics to Confluent's Control Center.
+      "interceptor.classes": ["Consumer", "Producer"].map((side) => `${INTERCEPTORS}.Monitoring${side}Interceptor`),
       "partitioner.class": ["org.apache.kafka.clients.producer.internals.DefaultPartitioner"],
       "partitioner.ignore.keys": ["false"],
       "enable.auto.commit": ["false"],

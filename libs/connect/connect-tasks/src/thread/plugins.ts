@@ -12,7 +12,7 @@ import * as postgres from "@moldau/connectors-postgres";
 import * as search from "@moldau/connectors-search";
 import * as transforms from "@moldau/connectors-transforms";
 import type { PluginInfo } from "../api";
-import { Catalog } from "../catalog";
+import { Catalog, isReplaceable } from "../catalog";
 import { keysOf } from "../keys/sections";
 
 export type Plugin = SourceConnector | SinkConnector | Transform | Predicate | converters.ConverterPlugin;
@@ -31,7 +31,8 @@ export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plu
       const { loadModules } = await import("@moldau/services-kit");
       for (const { file, exports } of await loadModules(path, { "moldau/connect": connect }, report)) {
         for (const plugin of [exports, ...Object.values(exports)].flat().filter(isPlugin)) {
-          if ((plugins.get(plugin.name) ?? plugin) === plugin) plugins.set(plugin.name, plugin);
+          const known = plugins.get(plugin.name) ?? plugin;
+          if (known === plugin || (builtIn.includes(known) && isReplaceable(known))) plugins.set(plugin.name, plugin);
           else problems.push(`plugin.path: ${file} defines ${plugin.name}, but another plug-in has that name.`);
         }
       }

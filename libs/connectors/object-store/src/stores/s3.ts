@@ -15,6 +15,8 @@ export async function openS3(context: Context<S3Config>): Promise<Target> {
   const isPathStyle = config["s3.path.style.access.enabled"];
   const lookup = checkedLookup(context.access);
   if (endpoint) await checkHost(context.access, new URL(endpoint));
+  const proxy = proxyOf(config);
+  if (proxy) await checkHost(context.access, proxy);
   try {
     const store = await openObjectStore(`s3://${config["s3.bucket.name"]}`, {
       endpoint,
@@ -24,7 +26,9 @@ export async function openS3(context: Context<S3Config>): Promise<Target> {
       role: roleOf(config),
       objectHeaders: objectHeadersOf(config),
       lookup,
-      env: process.env,
+      env: proxy
+        ? { ...process.env, http_proxy: proxy.href, https_proxy: proxy.href, no_proxy: "", NO_PROXY: "" }
+        : process.env,
       attemptsMax: ATTEMPTS_MAX,
       partBytes: config["s3.part.size"],
       optionNames: { endpoint: "store.url", region: "s3.region", addressing: "s3.path.style.access.enabled" },
@@ -33,6 +37,14 @@ export async function openS3(context: Context<S3Config>): Promise<Target> {
   } catch (error) {
     throw connectErrorOf(error);
   }
+}
+
+function proxyOf(config: S3Config): URL | undefined {
+  if (!config["s3.proxy.url"]) return undefined;
+  const proxy = new URL(config["s3.proxy.url"]);
+  proxy.username ||= encodeURIComponent(config["s3.proxy.user"] ?? "");
+  proxy.password ||= encodeURIComponent(config["s3.proxy.password"] ?? "");
+  return proxy;
 }
 
 function keysOf(config: S3Config): S3Options["keys"] {

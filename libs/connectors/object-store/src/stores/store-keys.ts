@@ -26,6 +26,15 @@ export const s3Keys = {
     group,
     documentation: "The endpoint of a store other than AWS, such as MinIO.",
   },
+  "s3.proxy.url": {
+    type: "string",
+    check: (url: string) => (url === "" ? undefined : checkHttpUrl(url)),
+    importance: "low",
+    group,
+    documentation: "An HTTP proxy, instead of the worker's `HTTPS_PROXY`. A loopback endpoint never uses a proxy.",
+  },
+  "s3.proxy.user": { type: "string", importance: "low", group, documentation: "The user name for the proxy." },
+  "s3.proxy.password": { type: "password", importance: "low", group, documentation: "The password for the proxy." },
   "s3.path.style.access.enabled": {
     type: "boolean",
     importance: "low",

@@ -13,6 +13,7 @@ import {
 } from "@moldau/connect";
 import {
   checkPairs,
+  CONFLUENT_PACKAGE,
   type Datum,
   entriesOf,
   fieldReader,
@@ -71,6 +72,7 @@ export const hoistField = onKeyOrValue({
 
 export const replaceField = onKeyOrValue({
   name: "ReplaceField",
+  alsoIn: CONFLUENT_PACKAGE,
   documentation: "Removes and renames fields.",
   config: {
     exclude: { type: "list", default: [], aliases: ["blacklist"], documentation: "The fields to remove." },
@@ -103,6 +105,7 @@ export const replaceField = onKeyOrValue({
 
 export const flatten = onKeyOrValue({
   name: "Flatten",
+  alsoIn: CONFLUENT_PACKAGE,
   documentation: "Replaces nested structs with fields whose names are joined. Arrays stay as they are.",
   config: { delimiter: { type: "string", default: ".", documentation: "What joins the names." } },
   create({ delimiter }) {
