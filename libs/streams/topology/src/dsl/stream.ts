@@ -32,7 +32,7 @@ export function tableOf(flow: TableFlow): Table {
 
 /** The implementation of KStream. Types exist only in the interface. */
 export class Stream implements Record<keyof KStream<unknown, unknown> & string, unknown> {
-  constructor(private readonly flow: Flow) {}
+  constructor(readonly flow: Flow) {}
 
   filter(predicate: KeyValueFunction, options?: Named) {
     return this.step("FILTER", stateless.filter(predicate, true), KEEPS_BOTH, options);

@@ -37,6 +37,8 @@ export interface NodeOptions {
   /** Set if its results depend on the order of time. With `holdsResults`, it forwards some of them only when stream time has advanced. */
   readonly time?:
     { readonly graceMs?: number | undefined; readonly holdsResults: boolean; readonly looksUp?: boolean } | undefined;
+  /** Its parent reads a repartition topic, whose records it needs in the order of their timestamps. */
+  readonly mergesWriters?: boolean;
   readonly source?: Source;
   /** `topic` is undefined if it is chosen for each record. */
   readonly sink?: { readonly topic: TopicRef | undefined };

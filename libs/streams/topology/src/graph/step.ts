@@ -81,6 +81,8 @@ export interface Step {
   onStart(start: () => void): void;
   /** Runs when the upstream tasks have reached a time, although no record with that timestamp has come to this task. */
   onWatermark(listener: (timeMs: number) => void): void;
+  /** Runs when the caches are flushed, for a step that holds records back. It returns whether it has forwarded any. */
+  onFlush(flush: () => boolean): void;
   onClose(close: () => void): void;
   track(pending: Pending): void;
 }

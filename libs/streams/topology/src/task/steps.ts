@@ -20,6 +20,7 @@ export class Steps {
   readonly streamTime: readonly Punctuators[];
   readonly wallClock = new Punctuators();
   readonly pending: Pending[] = [];
+  readonly flushes: (() => boolean)[] = [];
   private readonly receivers = new Map<Node, Receiver>();
   private readonly timeListeners = new Map<Node, (timeMs: number) => void>();
   private readonly queues: StageQueue[] = [];
@@ -105,6 +106,7 @@ export class Steps {
       schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, this.inLaneOf(node, punctuate)),
       onStart: (start) => this.starts.unshift(() => this.runStart(label, start)),
       onWatermark: (listener) => this.timeListeners.set(node, this.inLaneOf(node, listener)),
+      onFlush: (flush) => this.flushes.push(this.inLaneOf(node, flush)),
       onClose: (close) => this.closes.push(close),
       track: (pending) => this.pending.push(pending),
     };

@@ -293,6 +293,7 @@ export class StreamTask implements Task {
       for (let hasFlushed = true; hasFlushed;) {
         hasFlushed = false;
         for (const flush of this.flushes) if (flush()) hasFlushed = true;
+        for (const flush of this.steps.flushes) if (flush()) hasFlushed = true;
       }
     } catch (cause) {
       if (cause instanceof StreamsError) throw cause;

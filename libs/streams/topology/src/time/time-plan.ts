@@ -61,6 +61,7 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
       if (withUpstream(from).has(part)) cyclic.add(topic);
     }
   }
+  for (const { mergesWriters, parents } of parts.flat()) if (mergesWriters) ordered.add(parents[0]!.source!.topics[0]!);
   const graces = parts.flat().flatMap(({ time }) => time?.graceMs ?? []);
   return {
     ordered,

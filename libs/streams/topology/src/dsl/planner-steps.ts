@@ -1,0 +1,55 @@
+// Steps that the SQL planner adds to a topology. They are not part of the API of Streams.
+import type { Operator } from "../graph/step";
+import { combine, type Combining } from "../operators/combine";
+import { revise, type Revision } from "../operators/revise";
+import { passThrough } from "../operators/stateless";
+import type { InputRecord } from "../ports";
+import type { KStream, KTable } from "./api";
+import { addStep, type Flow } from "./flow";
+import { Stream } from "./stream";
+import type { Table } from "./table";
+
+const flowOf = (stream: unknown): Flow => (stream as Stream).flow;
+const streamOf = <K, V>(flow: Flow) => new Stream(flow) as unknown as KStream<K, V>;
+
+/** Merges the values of each key ahead of a repartition topic and an aggregation. */
+export function combineByKey<K, V>(
+  stream: KStream<K, V>,
+  options: Combining<NonNullable<K>, NonNullable<V>>,
+): KStream<K, V> {
+  const flow = flowOf(stream);
+  return streamOf({ ...flow, node: addStep(flow, options.name, combine(options)) });
+}
+
+/** Makes the readers of the repartition topic that `stream` comes from merge its writers by timestamp, although no window follows. */
+export function mergeByTime<K, V>(stream: KStream<K, V>): KStream<K, V> {
+  const flow = flowOf(stream);
+  return streamOf({ ...flow, node: addStep(flow, `${flow.node.name}-merge`, passThrough, { mergesWriters: true }) });
+}
+
+/** The results of a table that has a store, including those of the entries that were stored before this revision. */
+export function reviseResults<K, V, R>(
+  table: KTable<K, V>,
+  options: Revision<K, NonNullable<V>, R>,
+): KStream<K, R | null> {
+  const { flow } = table as unknown as Table;
+  const store = flow.graph.stores.get(flow.storeName!)!;
+  flow.sendOldValues(true);
+  const node = addStep(flow, `${store.name}-revise`, revise(store, options), { stores: [store] });
+  return streamOf({ graph: flow.graph, node, key: flow.key, topics: flow.topics, needsRepartition: false });
+}
+
+/** Calls `inspect` with the key of each record of an input topic, its position, and the topic's number of partitions. */
+export function inspectKeys<K, V>(
+  stream: KStream<K, V>,
+  inspect: (key: K, record: InputRecord, partitionCount: number) => void,
+): KStream<K, V> {
+  const flow = flowOf(stream);
+  const operator: Operator =
+    ({ task, forward }) =>
+    (key, value, timestampMs, headers) => {
+      inspect(key as K, task.record!, task.partitionCount(task.record!.topic));
+      forward(key, value, timestampMs, headers);
+    };
+  return streamOf({ ...flow, node: addStep(flow, flow.graph.name("KSTREAM-PEEK"), operator) });
+}
