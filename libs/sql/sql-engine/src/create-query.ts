@@ -10,6 +10,7 @@ import {
   formatStatement,
   materializerOf,
   type Name,
+  parseStatement,
   planPersistent,
   type Query,
   type QueryDefinition,
@@ -17,12 +18,14 @@ import {
   replacementProblem,
   type Source,
   sourceOf,
+  splitScript,
   SqlError,
   type StatementOf,
   WithClause,
 } from "@moldau/sql";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
 import { resolveSources } from "./infer-source";
+import { choosePlan, FIRST_PLAN } from "./plan-choices";
 import { contextOf, type Session } from "./session";
 import { planOf } from "./topologies";
 
@@ -35,7 +38,9 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
   const clause = new WithClause(statement);
   const sources = await resolveSources(query, session);
   const first = sources[0]!;
-  const plan = planPersistent(query, sources, contextOf(session));
+  const running = materializerOf(catalog, name.text);
+  const choices = running ? (running.plan ?? FIRST_PLAN) : await choosePlan(sources, session);
+  const plan = planPersistent(query, sources, contextOf(session), { choices });
   if (plan.kind !== kind)
     throw new SqlError(`The result of this query is a ${plan.kind.toLowerCase()}. Use CREATE ${plan.kind}.`, at);
   const hasKey = columnsOf(plan, "key").length > 0;
@@ -71,10 +76,10 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     statement: text,
   };
   const sink = defineSource(parts, clause, properties, at);
-  plan.into(sink, { writes: true });
+  plan.into(sink);
 
   if (existing) checkReplacement(existing, sink, at);
-  const running = materializerOf(catalog, name.text);
+  if (existing && !running) await checkHasNoRows(existing, statement, session);
   const problem =
     running &&
     replacementProblem(
@@ -83,7 +88,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     );
   if (problem !== undefined) {
     throw new SqlError(
-      `Query ${running!.id} cannot keep its state: ${problem}. To compute ${quoteName(name.text)} again, drop it and create it.`,
+      `Query ${running!.id} cannot keep its state: ${problem}. To compute ${quoteName(name.text)} again, drop it with DELETE TOPIC and create it.`,
       at,
     );
   }
@@ -95,9 +100,11 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     retentionMs,
     at,
   });
+  const definition = definitionOf(query, sources, session);
+  const revision = running && (running.revision ?? 0) + Number(running.select !== definition.select);
   const changeOf = (created: Source): CatalogChange => ({
     kind: "createQuery",
-    query: { kind: "CREATE", statement: text, sink: created, ...definitionOf(query, sources, session) },
+    query: { kind: "CREATE", statement: text, sink: created, ...definition, plan: choices, revision },
     replaces: existing?.statement,
   });
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
@@ -128,16 +135,28 @@ export async function draftInsert(
   }
   const sources = await resolveSources(query, session);
   checkNoLoop(sources, sink.topic, target);
-  const plan = planPersistent(query, sources, contextOf(session));
+  const choices = await choosePlan(sources, session);
+  const plan = planPersistent(query, sources, contextOf(session), { choices });
   if (plan.kind === "TABLE") throw reject("the result is a table");
-  plan.into(sink, { writes: true });
+  plan.into(sink);
   return {
     change: {
       kind: "createQuery",
       queryId,
-      query: { kind: "INSERT", statement: text, sink, ...definitionOf(query, sources, session) },
+      query: { kind: "INSERT", statement: text, sink, ...definitionOf(query, sources, session), plan: choices },
     },
   };
+}
+
+/** A new query knows nothing of the rows in its topic, so it would never delete those that only the former definition has. */
+async function checkHasNoRows(table: Source, { name, query }: CreateAsSelect, { ports }: Session): Promise<void> {
+  if (table.kind !== "TABLE" || (await ports.topics.sample(table.topic)).length === 0) return;
+  const former = parseStatement(splitScript(table.statement)[0]!.text);
+  if (former.kind === "createAsSelect" && formatStatement(former.query) === formatStatement(query)) return;
+  throw new SqlError(
+    `Table ${quoteName(table.name)} has rows, but no running query that could replace them. Drop it with DELETE TOPIC and create it.`,
+    name.at,
+  );
 }
 
 function checkNoLoop(sources: readonly Source[], topic: string, { at }: Name): void {

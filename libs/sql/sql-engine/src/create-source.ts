@@ -14,6 +14,7 @@ import {
   formatOf,
   materializerOf,
   nearest,
+  type PlanChoices,
   quoteName,
   type Source,
   SqlError,
@@ -22,6 +23,7 @@ import {
   wrapsSingleValue,
 } from "@moldau/sql";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
+import { choosePlan } from "./plan-choices";
 import { subjectOf } from "./ports";
 import { columnsOfSchema, hasSchemas, inUpperCase, planSchemas, registeredSchema, type SchemaUse } from "./schemas";
 import type { Session } from "./session";
@@ -83,9 +85,10 @@ export async function draftSource(statement: CreateSource, text: string, session
     isSink: false,
     at,
   });
+  const plan = await choosePlan([source], session);
   const changeOf = (created: Source): CatalogChange =>
     readOnly && kind === "TABLE" && !created.window
-      ? materializing(created)
+      ? materializing(created, plan)
       : { kind: "createSource", source: created, replaces: existing?.statement };
   return { change: changeOf(source), complete: async () => changeOf(await create()) };
 }
@@ -106,12 +109,12 @@ async function inferred(use: SchemaUse, declared: readonly Column[], isBare: boo
 }
 
 /** A source table has a query that keeps its rows in a store. */
-function materializing(table: Source): CatalogChange {
+function materializing(table: Source, plan: PlanChoices): CatalogChange {
   const select = `SELECT * FROM ${quoteName(table.name)};`;
   const { statement } = table;
   return {
     kind: "createQuery",
-    query: { kind: "SOURCE", statement, select, sink: table, sources: [table], types: [], properties: {} },
+    query: { kind: "SOURCE", statement, select, sink: table, sources: [table], types: [], properties: {}, plan },
   };
 }
 

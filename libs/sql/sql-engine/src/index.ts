@@ -2,6 +2,7 @@ export { inferSource, resolveSources } from "./infer-source";
 export { recordOfValues, type RowWriter, rowWriter } from "./insert-values";
 export { kafkaPorts, registryPort } from "./kafka-ports";
 export { type MemoryPorts, memoryPorts } from "./memory-ports";
+export { KEY_PLACEMENT } from "./plan-choices";
 export * from "./ports";
 export { type CommandStatement, deleteTopicOf, isCommand, prepare, type PrepareOptions } from "./prepare";
 export { codecOf, formatOfRole, type Role } from "./row-serde";

@@ -33,7 +33,6 @@ describe("an invalid statement", () => {
     ["CREATE STREAM s AS SELECT * FROM orders o §JOIN returns r ON o.id = r.id", "needs a WITHIN clause"],
     ["CREATE STREAM s AS SELECT * FROM orders o JOIN items i ON o.n = §i.price", "Join on I.NAME"],
     ["CREATE STREAM s AS SELECT * FROM orders o JOIN items i ON §o.n = i.name", "INTEGER and STRING"],
-    ["CREATE STREAM s AS SELECT * FROM orders o §JOIN makers m ON o.id = m.id", "same number of partitions"],
     ["INSERT INTO returns SELECT §id, item FROM orders", "but RETURNS has (ID INTEGER KEY, N INTEGER)"],
     ["INSERT INTO orders (id, §itm) VALUES (1, 'a')", "Did you mean ITEM?"],
     ["DROP TABLE §orders", "Write STREAM"],

@@ -2,9 +2,8 @@
 import {
   applyCommand,
   type Catalog,
-  type CatalogChange,
   type Command,
-  COMMAND_VERSION,
+  commandOf,
   formatStatement,
   type Name,
   nounOf,
@@ -61,13 +60,12 @@ export async function prepare(statement: Statement, session: Session, options: P
   if (!isCommand(statement))
     throw new SqlError("This statement does not change streams, tables, types or queries.", statement.at);
   const { text = formatStatement(statement) } = options;
-  const commandOf = (change: CatalogChange): Command => ({ ...change, version: COMMAND_VERSION, statement: text });
   // The errors of a plan name columns and types, so the sources are authorized before they are analyzed.
   await options.authorize?.(declaredTopicsOf(statement, session));
   const draft = await draftOf(statement, text.trim(), session);
   await options.authorize?.(topicsOf(draft.change));
-  applyCommand(session.catalog, commandOf(draft.change));
-  return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change);
+  applyCommand(session.catalog, commandOf(draft.change, text));
+  return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change, text);
 }
 
 function declaredTopicsOf(statement: CommandStatement, { catalog }: Session): ReturnType<typeof topicsOf> {

@@ -22,7 +22,7 @@ it("applies the commands of format 1, and plans their queries with the same stat
   for (const { command, ...expected } of lines.map((line) => JSON.parse(line) as Stored)) {
     const { catalog: next, message, started } = applyCommand(catalog, command);
     const plan = started && planOf(started, options);
-    plan?.into(started!.sink, { writes: started!.kind !== "SOURCE" });
+    plan?.into(started!.sink);
     const state = plan && Object.fromEntries(plan.state.map(({ name, slots }) => [name, slots]));
     expect({ message, state }).toEqual(expected);
     catalog = next;

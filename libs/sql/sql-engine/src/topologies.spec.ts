@@ -23,6 +23,7 @@ describe("CREATE OR REPLACE", () => {
       INSERT INTO orders VALUES (3, 'tea', 2);`);
     expect(await bench.rowsOf("T")).toEqual([
       ["tea", 5, null],
+      ["tea", 5, 10],
       ["tea", 7, 14],
     ]);
     expect([...bench.catalog.queries.keys()]).toEqual(["CTAS_T_0"]);

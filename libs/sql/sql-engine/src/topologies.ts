@@ -15,6 +15,7 @@ import {
   type TransientPlan,
 } from "@moldau/sql";
 import type { RecordFailure } from "@moldau/topology";
+import { FIRST_PLAN } from "./plan-choices";
 import type { RegistryPort } from "./ports";
 import { contextOf, planContext, type Session } from "./session";
 
@@ -24,12 +25,17 @@ export interface TopologyOptions extends Pick<Session, "functions" | "log"> {
 
 export function planOf(query: QueryDefinition, options: TopologyOptions): PersistentPlan {
   const context = planContext({ ...options, properties: query.properties }, new Map(query.types), options.registry);
-  return planPersistent(parseStatement(query.select) as Query, query.sources, context, query.kind === "SOURCE");
+  const { select, sources, plan: choices = FIRST_PLAN, revision, kind } = query;
+  return planPersistent(parseStatement(select) as Query, sources, context, {
+    choices,
+    revision,
+    isReadOnly: kind === "SOURCE",
+  });
 }
 
 /** @throws SqlError if a function or the registry that the query needs is missing */
 export function topologyOf(query: QueryDefinition, options: TopologyOptions): QueryTopology {
-  return planOf(query, options).into(query.sink, { writes: query.kind !== "SOURCE" });
+  return planOf(query, options).into(query.sink);
 }
 
 /** A SELECT whose results go to a callback. `sources` come from `resolveSources`. @throws SqlError */

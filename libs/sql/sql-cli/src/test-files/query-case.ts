@@ -1,6 +1,7 @@
 // Runs a case without a broker: its statements, then its inputs one by one, then its checks.
 import { type JsonObject, printJson } from "@moldau/schema-language";
 import { FunctionRegistry, parseStatement, type Source, splitScript, SqlError } from "@moldau/sql";
+import { KEY_PLACEMENT } from "@moldau/sql-engine";
 import { StreamsError } from "@moldau/streams";
 import { CaseTopics } from "./case-topics";
 import { Difference } from "./compare";
@@ -17,6 +18,8 @@ export async function runQueryCase(
   const properties = Object.fromEntries(
     [...objectOf(body, "properties")].map(([name, value]) => [name, plainText(value)]),
   );
+  // ksqlDB assumes that keys are in place, and a case that forbids repartition topics relies on that.
+  if (objectOf(objectOf(body, "post"), "topics").has("blacklist")) properties[KEY_PLACEMENT] ??= "murmur2";
   const engine = new LocalEngine({ functions, properties });
   const expectsError = body.has("expectedException");
   try {

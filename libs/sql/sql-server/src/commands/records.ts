@@ -1,7 +1,7 @@
 // The records of the command topic. docs/sql/server.md describes them; stored fields never change their meaning.
 import { randomUUID } from "node:crypto";
 import type { StoredRecord } from "@moldau/services-kit";
-import type { Command } from "@moldau/sql";
+import { type Command, COMMAND_VERSION } from "@moldau/sql";
 import type { Grant } from "../security/acl-grants";
 
 const FORMAT_VERSION = 1;
@@ -57,9 +57,10 @@ export function parseRecord({ key, value }: StoredRecord): ParsedRecord {
  */
 export function whyUnreadable(record: CommandRecord, applied: number): string | undefined {
   // A later format may have other fields.
-  const version = record.version > FORMAT_VERSION ? record.version : record.command.version;
-  if (version > FORMAT_VERSION) {
-    return `has a command of format ${version}, but this release reads format ${FORMAT_VERSION}; upgrade this server`;
+  const [version, known] =
+    record.version > FORMAT_VERSION ? [record.version, FORMAT_VERSION] : [record.command.version, COMMAND_VERSION];
+  if (version > known) {
+    return `has a command of format ${version}, but this release reads format ${known}; upgrade this server`;
   }
   if (record.sequence <= applied + 1) return undefined;
   return `has lost the commands ${applied + 1} to ${record.sequence - 1}; restore the topic, or delete it and run the statements again`;

@@ -1,5 +1,6 @@
 import {
   applyCommand,
+  formatPlan,
   type PersistentQuery,
   type Query,
   queryOf,
@@ -97,14 +98,14 @@ async function explainSelect(query: Query, { node, caller, properties, text }: S
     "read",
     sources.map(({ topic }) => topic),
   );
-  const { columns, steps } = planSelect(query, sources, session);
+  const { columns, logical } = planSelect(query, sources, session);
   return entityOf({
     ...EMPTY_DESCRIPTION,
     statementText: text,
     windowType: query.window?.kind ?? null,
     fields: columns.map(({ name, type, isKey }) => fieldOf({ name, type, role: isKey ? "key" : "value" })),
     sources: sources.map(({ name }) => name),
-    executionPlan: steps,
+    executionPlan: formatPlan(logical),
     queryType: query.emit === undefined ? "PULL" : "PUSH",
   });
 }
@@ -128,8 +129,9 @@ function describePlan(query: PersistentQuery, node: SqlNode): object {
 /** A stored query may fail to compile, for example after a function was removed; its errors must still be shown. */
 function planOf(query: PersistentQuery, { functions, clients }: SqlNode): object {
   try {
-    const { topology, steps } = topologyOf(query, { functions, registry: clients.own.ports.registry });
-    return { topology: String(topology.describe()), executionPlan: steps };
+    const { topology, logical } = topologyOf(query, { functions, registry: clients.own.ports.registry });
+    const sink = query.kind === "SOURCE" ? undefined : query.sink;
+    return { topology: String(topology.describe()), executionPlan: formatPlan(logical, sink) };
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;
     return { executionPlan: error.message };

@@ -31,6 +31,7 @@ const RULES: readonly Rule[] = [
     values: NUMBER,
   },
   { names: /^moldau\.stream\.time$/, values: [/^(?:watermarks|java)$/i, "watermarks or java"] },
+  { names: /^moldau\.key\.placement$/, values: [/^(?:any|murmur2)$/i, "any or murmur2"] },
   { names: /^moldau\.(?:upstream\.idle|future\.max)\.ms$/, values: NUMBER },
   { names: /^ksql\.functions\.collect_(?:list|set)\.limit$/, values: NUMBER },
   { names: /^ksql\.query\.pull\.(?:table\.scan|range\.scan|stream|limit\.clause)\.enabled$/, values: FLAG },

@@ -2,6 +2,12 @@ import type { DataType } from "@moldau/rows";
 import { abbreviate, type Name, nearest, quoteName, SqlError } from "../syntax";
 import type { Source } from "./source";
 
+/**
+ * The decisions on which a query's stores and internal topics depend. They stay the same for as long as the query keeps its state.
+ * Version 1 assumes that the keys of all sources are in place. Version 2 repartitions the others, and has partial aggregates.
+ */
+export type PlanChoices = { readonly version: 1 } | { readonly version: 2; readonly placedTopics: readonly string[] };
+
 /** Everything that a query's topology depends on. Later changes of the catalog do not affect it. */
 export interface QueryDefinition {
   /** SOURCE maintains the store of a CREATE SOURCE TABLE, and writes no topic. */
@@ -14,6 +20,10 @@ export interface QueryDefinition {
   /** The custom types that the query may use in casts. */
   readonly types: readonly (readonly [name: string, type: DataType])[];
   readonly properties: Readonly<Record<string, string>>;
+  /** Absent: version 1. */
+  readonly plan?: PlanChoices | undefined;
+  /** How often CREATE OR REPLACE has changed the query's SELECT. */
+  readonly revision?: number | undefined;
 }
 
 export interface PersistentQuery extends QueryDefinition {

@@ -12,7 +12,8 @@ import {
 } from "./catalog";
 import type { Source } from "./source";
 
-export const COMMAND_VERSION = 1;
+/** The highest version that this release applies. */
+export const COMMAND_VERSION = 2;
 
 /** `replaces` is the statement of the source that CREATE OR REPLACE or ALTER was checked against. */
 export type CatalogChange =
@@ -37,7 +38,12 @@ export type CatalogChange =
   /** IF EXISTS or IF NOT EXISTS left nothing to do. */
   | { readonly kind: "none"; readonly message: string };
 
-export type Command = CatalogChange & { readonly version: typeof COMMAND_VERSION; readonly statement: string };
+export type Command = CatalogChange & { readonly version: 1 | typeof COMMAND_VERSION; readonly statement: string };
+
+/** A release that knows only version 1 must not run a new query, because it would give it another plan. */
+export function commandOf(change: CatalogChange, statement: string): Command {
+  return { ...change, version: change.kind === "createQuery" ? COMMAND_VERSION : 1, statement };
+}
 
 export interface Applied {
   readonly catalog: Catalog;
@@ -52,7 +58,7 @@ type ChangeOf<Kind> = Extract<CatalogChange, { kind: Kind }>;
 
 /** @throws SqlError if the command conflicts with the catalog */
 export function applyCommand(catalog: Catalog, command: Command): Applied {
-  if (command.version !== COMMAND_VERSION) {
+  if (command.version > COMMAND_VERSION) {
     throw new SqlError(
       `A newer release stored a statement in version ${command.version as number}. Upgrade this server.`,
     );

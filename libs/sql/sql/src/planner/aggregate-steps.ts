@@ -1,27 +1,28 @@
 // GROUP BY. The store `aggregate` holds the states of the aggregate functions; the grouped values are in its keys.
 import { type Row, Types, type Value } from "@moldau/rows";
-import { SessionWindows, TimeWindows } from "@moldau/topology";
-import type { Analysis } from "../analysis/analyze";
-import { columnsIn, idOf } from "../analysis/inputs";
+import { combineByKey, SessionWindows, TimeWindows } from "@moldau/topology";
+import { idOf } from "../analysis/inputs";
 import { checkKeyType, type KeyWindow, WINDOW_COLUMNS } from "../catalog";
 import { compileAggregate, type CompiledAggregate, withWideSum } from "../expressions";
-import { type Call, childrenOf, type Expression, SqlError, type Window } from "../syntax";
+import { type Call, type Expression, SqlError, type Window } from "../syntax";
 import type { RowBudget } from "../values/row-budget";
 import {
   type Flow,
+  type Keying,
+  keySerdeOf,
   mapRows,
   type Planning,
-  repartition,
-  storedIn,
+  storedTable,
   type Stream,
+  type StreamFlow,
   type Table,
   type TableFlow,
 } from "./flow";
 import { DEFAULT_LIFETIME_MS } from "./join-steps";
-import { compareIds, type Layout, narrowing } from "./layout";
+import { type Layout, narrowing } from "./layout";
+import { type AggregateNode, AGGREGATE_STORE as STORE } from "./logical/nodes";
 import { type Key, keyRowOf, windowOf } from "./record-rows";
 
-const STORE = "aggregate";
 const WINDOWS_PER_RECORD_MAX = 10_000;
 /** The key of the only group of a query without GROUP BY. */
 const ALL_ROWS: Row = [];
@@ -30,113 +31,165 @@ export function windowsPerRecord(window: Window | undefined): number {
   return window?.kind === "HOPPING" ? Math.ceil(window.size.ms / window.advance.ms) : 1;
 }
 
-export function aggregate(planning: Planning, input: Flow, analysis: Analysis): TableFlow {
-  const { window, emit } = analysis.query;
-  const groupBy = analysis.groupBy!;
+type Step = (key: unknown, row: Row | null, state: Row | null) => Row;
+
+/** A compiled GROUP BY. */
+interface Grouping {
+  readonly node: AggregateNode;
+  readonly keying: Keying;
+  /** Null if the row belongs to no group. */
+  keyOf(row: Row): Row | null;
+  /** The rows that `add` takes, and how those of the input become them. */
+  readonly layout: Layout;
+  readonly narrow: ((row: Row) => Row) | undefined;
+  readonly functions: readonly CompiledAggregate[];
+  readonly states: Layout;
+  readonly initial: Row;
+  readonly add: Step;
+  readonly budget: RowBudget;
+  readonly windowing: ReturnType<typeof windowsOf> | undefined;
+}
+
+export function aggregate(planning: Planning, input: Flow, node: AggregateNode): TableFlow {
+  const { from, groupBy, calls, window, isFinal } = node;
   const { keys, keyOf } = groupKeysOf(planning, input, groupBy);
-  const keyedBy = keys.map(({ id }) => id).join(", ");
-  const isKeyed =
-    !input.table &&
-    !input.keying.window &&
-    keys.length > 0 &&
-    keys.length === input.keying.ids.length &&
-    keys.every(({ id }, index) => input.keying.ids[index]!.includes(id));
-  const keying = isKeyed ? input.keying : planning.internalKeying(keys);
-
-  // Sorted, so that the stored states do not depend on the order of the select list.
-  const calls = analysis.aggregates.map((call) => ({ id: idOf(call), call })).sort(compareIds);
-  const { layout, narrow } = isKeyed
-    ? { layout: input.layout, narrow: undefined }
-    : narrowing(input.layout, inputsOf(analysis));
-  const compiler = planning.compiler({ layout });
-  const isPull = !planning.isPersistent && emit === undefined;
-  const functions = calls.map(({ call }) => {
-    const scope = compiler.scope(call);
-    return compileAggregate(isPull ? withWideSum(call, scope) : call, scope);
-  });
-  const states = calls.map(({ id }, index) => ({ id, type: functions[index]!.stateType }));
-  const store = { name: STORE, key: keying.serde, value: planning.serde(states) };
-  const initial: Row = functions.map((each) => each.initial);
-  const add = stepOf(
-    functions.map((each) => each.add),
-    compiler.budget,
-  );
-
-  const windowing = window && windowsOf(window, emit === "FINAL");
-  let table: unknown;
-  if (input.table) {
-    const undo = stepOf(
-      functions.map((each, index) => undoOf(each, calls[index]!.call)),
-      compiler.budget,
-    );
-    planning.addState(`${STORE}-repartition`, { layout, keying }, { "its key": keyedBy });
-    table = input.table
-      .groupBy((_key, row) => [keyOf(row!), narrow!(row!)], {
-        name: STORE,
-        key: keying.serde,
-        value: planning.serde(layout),
-      })
-      .aggregate<Row | null>(() => initial, add, undo, store);
-  } else {
-    let stream = input.stream.filter((key, row) => row !== null && !(isKeyed && hasNull(key as Row | null)));
-    if (narrow) {
-      const keyed: Stream = stream.map<Key, Row | null>((_key, row) => [keyOf(row!), narrow(row!)]);
-      ({ stream } = repartition(planning, { stream: keyed, layout, keying }, STORE, keyedBy));
-    }
-    const grouped = stream.groupByKey();
-    const options = { emit: emit === "FINAL" ? "onWindowClose" : "onWindowUpdate" } as const;
-    const untyped = store as never;
-    if (!windowing) table = grouped.aggregate<Row | null>(() => initial, add, untyped);
-    else {
-      const { windows, retentionMs } = windowing;
-      const retained = { ...store, retentionMs } as never;
-      const merge = (_key: unknown, a: Row | null, b: Row | null) =>
-        functions.map((each, i) => each.merge(a![i]!, b![i]!));
-      table =
-        windows.kind === "session"
-          ? grouped.windowedBy(windows, options).aggregate<Row | null>(() => initial, add, merge, retained)
-          : grouped.windowedBy(windows, options).aggregate<Row | null>(() => initial, add, retained);
-    }
-  }
+  const grouping = groupingOf(planning, input, node, { keys, keyOf });
+  const { keying, functions, states, windowing } = grouping;
+  const table = input.table ? aggregateTable(planning, input, grouping) : aggregateStream(planning, input, grouping);
 
   const keyWindow = window && keyWindowOf(window);
-  planning.steps.push(`Aggregate ${calls.map(({ id }) => id).join(", ")} by ${keyedBy || "nothing"} in store ${STORE}`);
   planning.addState(
     STORE,
     { layout: states, keying },
     {
-      "the GROUP BY clause": keyedBy,
+      "the GROUP BY clause": groupBy.map(idOf).join(", "),
       "the WINDOW clause": JSON.stringify([
         keyWindow,
         window?.kind === "HOPPING" && window.advance.ms,
         window?.kind === "SESSION" && window.gap.ms,
       ]),
-      "the EMIT clause": String(emit === "FINAL"),
+      "the EMIT clause": String(isFinal),
       // Rows that a table has added must be subtracted under the same condition.
-      "the WHERE clause of a table's aggregation": input.table && analysis.where ? idOf(analysis.where) : "",
+      "the WHERE clause of a table's aggregation": input.table && from.kind === "filter" ? idOf(from.condition) : "",
     },
     { durationsMs: windowing && { "GRACE PERIOD": windowing.windows.graceMs, RETENTION: windowing.retentionMs } },
   );
   const results: Layout = [
     ...keys,
-    ...calls.map(({ id }, index) => ({ id, type: functions[index]!.type, isComputed: true })),
+    ...calls.map((call, index) => ({ id: idOf(call), type: functions[index]!.type, isComputed: true })),
     ...(window ? WINDOW_COLUMNS.map(({ name }) => ({ id: name, type: Types.BIGINT })) : []),
   ];
-  const stored = {
-    table: table as Table,
-    layout: states,
-    keying: { ...keying, window: keyWindow },
-    stored: storedIn(STORE),
-  };
+  const stored = { layout: states, keying: { ...keying, window: keyWindow }, ...storedTable(table, STORE) };
   return mapRows(stored, results, (state, key) => resultOf(functions, state, key));
 }
 
-/** The ids of the columns and table functions that the aggregate functions read. */
-function inputsOf({ aggregates, tableFunctions }: Analysis): Set<string> {
-  const computed = new Set(tableFunctions.map(idOf));
-  const within = (node: Expression): Expression[] =>
-    node.kind === "call" && computed.has(idOf(node)) ? [node] : childrenOf(node).flatMap(within);
-  return new Set([...columnsIn(aggregates), ...aggregates.flatMap(within)].map(idOf));
+function groupingOf(
+  planning: Planning,
+  input: Flow,
+  node: AggregateNode,
+  { keys, keyOf }: ReturnType<typeof groupKeysOf>,
+): Grouping {
+  const { calls, window, isFinal, sends, columns } = node;
+  const { layout, narrow } =
+    sends === "rows" && columns ? narrowing(input.layout, columns) : { layout: input.layout, narrow: undefined };
+  const compiler = planning.compiler({ layout });
+  const { budget } = compiler;
+  const functions = calls.map((call) => {
+    const scope = compiler.scope(call);
+    return compileAggregate(planning.isPull ? withWideSum(call, scope) : call, scope);
+  });
+  return {
+    node,
+    keying: sends === "nothing" ? input.keying : planning.internalKeying(keys.map(({ type }) => type)),
+    keyOf,
+    layout,
+    narrow,
+    functions,
+    states: calls.map((call, index) => ({ id: idOf(call), type: functions[index]!.stateType })),
+    initial: functions.map(({ initial }) => initial),
+    add: stepOf(
+      functions.map(({ add }) => add),
+      budget,
+    ),
+    budget,
+    windowing: window && windowsOf(window, isFinal),
+  };
+}
+
+/** Describes the repartition topic, and returns its options. */
+function topicOf(planning: Planning, { node, keying }: Grouping, layout: Layout) {
+  planning.addState(`${STORE}-repartition`, { layout, keying }, { "its key": node.groupBy.map(idOf).join(", ") });
+  return { name: STORE, key: keySerdeOf(keying), value: planning.serde(layout) };
+}
+
+function storeOf(planning: Planning, { keying, states }: Grouping) {
+  return { name: STORE, key: keySerdeOf(keying), value: planning.serde(states) };
+}
+
+function aggregateTable(planning: Planning, input: TableFlow, grouping: Grouping): Table {
+  const { node, keyOf, layout, narrow = (row) => row, functions, initial, add, budget } = grouping;
+  const undo = stepOf(
+    functions.map((each, index) => undoOf(each, node.calls[index]!)),
+    budget,
+  );
+  return input
+    .table()
+    .groupBy<Key, Row | null>((_key, row) => [keyOf(row), narrow(row)], topicOf(planning, grouping, layout))
+    .aggregate<Row | null>(() => initial, add, undo, storeOf(planning, grouping)) as Table;
+}
+
+function aggregateStream(planning: Planning, input: StreamFlow, grouping: Grouping): Table {
+  const { node, functions, windowing } = grouping;
+  const initial = () => grouping.initial;
+  const merge: Step = (_key, a, b) => functions.map((each, index) => each.merge(a![index]!, b![index]!));
+  const add: Step = node.sends === "states" ? (key, partial, state) => merge(key, state, partial) : grouping.add;
+  const grouped = groupedRecords(planning, input, grouping).groupByKey();
+  const store = storeOf(planning, grouping);
+  if (!windowing) return grouped.aggregate<Row | null>(initial, add, store) as Table;
+  const { windows, retentionMs } = windowing;
+  const options = { emit: node.isFinal ? "onWindowClose" : "onWindowUpdate" } as const;
+  const table: object =
+    windows.kind === "session"
+      ? grouped.windowedBy(windows, options).aggregate<Row | null>(initial, add, merge, { ...store, retentionMs })
+      : grouped.windowedBy(windows, options).aggregate<Row | null>(initial, add, { ...store, retentionMs });
+  return table as Table;
+}
+
+/** The records for the store, each in the partition of its group. */
+function groupedRecords(planning: Planning, { stream }: StreamFlow, grouping: Grouping): Stream {
+  const { node, keying, keyOf, layout, narrow = (row) => row, functions, states, initial, add, windowing } = grouping;
+  if (node.sends === "nothing") {
+    return stream.filter((key, row) => row !== null && (!hasNull(keyRowOf(key)) || keyOf(row) !== null));
+  }
+  const rows = stream.filter((_key, row) => row !== null);
+  if (node.sends === "rows") {
+    return rows
+      .map<Key, Row | null>((_key, row) => [keyOf(row!), narrow(row!)])
+      .repartition(topicOf(planning, grouping, layout));
+  }
+  const partials = rows.map<Key, Row | null>((_key, row) => {
+    const key = keyOf(row!);
+    return [key, key && add(key, row, initial)];
+  });
+  const combined = combineByKey(partials, {
+    name: `${STORE}-partial`,
+    identify: identifierOf(keying),
+    // `add` has created the first state for this purpose alone.
+    merge(first, second) {
+      const state = first as Value[];
+      for (let index = 0; index < state.length; index++)
+        state[index] = functions[index]!.merge(state[index]!, second[index]!);
+      return state;
+    },
+    windows: windowing?.windows,
+  });
+  return combined.repartition(topicOf(planning, grouping, states));
+}
+
+/** A Map compares integers and strings by value, but takes -0 for 0. */
+function identifierOf({ types, serde }: Keying): (key: Key) => unknown {
+  const isPlain = types.length === 1 && ["INTEGER", "BIGINT", "STRING", "BOOLEAN"].includes(types[0]!.kind);
+  return isPlain ? (key) => (key as Row)[0] : (key) => serde.serialize(key as Row, { topic: STORE, isKey: true });
 }
 
 function hasNull(key: Row | null): boolean {
@@ -154,6 +207,7 @@ function groupKeysOf(planning: Planning, input: Flow, groupBy: readonly Expressi
     if (!hasNull(key)) return key;
     planning.context.log?.({
       stage: "processing",
+      kind: "null_key",
       message: "A row was skipped, because a GROUP BY expression is NULL.",
     });
     return null;
@@ -171,10 +225,7 @@ function undoOf({ name, undo }: CompiledAggregate, call: Call): CompiledAggregat
   throw new SqlError(`${name} cannot aggregate a table, because it cannot take back a row that has changed.`, call.at);
 }
 
-function stepOf(
-  steps: readonly CompiledAggregate["add"][],
-  budget: RowBudget,
-): (key: unknown, row: Row | null, state: Row | null) => Row {
+function stepOf(steps: readonly CompiledAggregate["add"][], budget: RowBudget): Step {
   const step = budget.perCall((row: Row | null, state: Row | null) => {
     const next = new Array<Value>(steps.length);
     for (let index = 0; index < steps.length; index++) next[index] = steps[index]!(state![index]!, row!);

@@ -25,7 +25,10 @@ export interface QueryContext {
 }
 
 export interface PlanContext extends QueryContext {
-  /** The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. */
+  /**
+   * The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. A column
+   * that is not in `used` is null if its value is invalid.
+   */
   serdeOf(
     source: Source,
     role: "key" | "value",

@@ -1,8 +1,9 @@
 // What the planner knows about the records between two steps.
 import { type DataType, formatType, type Row } from "@moldau/rows";
 import { type KStream, type KTable, type Serde, Serdes, StreamsBuilder } from "@moldau/topology";
-import type { KeyWindow } from "../catalog";
+import { columnsOf, keyEncodingOf, type KeyWindow, type Source } from "../catalog";
 import type { PlanContext } from "./context";
+import type { FanOut } from "./fan-out";
 import { internalSerde } from "./internal-serde";
 import { Compiler, type Layout, type Slot } from "./layout";
 import type { Key } from "./record-rows";
@@ -13,18 +14,11 @@ export type Table = KTable<Key, Row | null>;
 
 export interface Keying {
   readonly types: readonly DataType[];
-  /** For each key column, the expressions that always equal it. */
-  readonly ids: readonly (readonly string[])[];
   readonly window: KeyWindow | undefined;
   /** For stores and repartition topics, without the window. */
   readonly serde: Serde<Row | null>;
-  /**
-   * Names the bytes of `serde`, if they chose the partition of each record. Undefined if they did not: the bytes of a key with a schema
-   * id depend on its producer.
-   */
-  readonly encoding: string | undefined;
-  /** Undefined after a repartition topic, which adapts to what it is joined with. */
-  readonly partitions: number | undefined;
+  /** Names the bytes of `serde`. */
+  readonly encoding: string;
 }
 
 interface Records {
@@ -40,9 +34,11 @@ export interface StreamFlow extends Records {
 }
 
 export interface TableFlow extends Records {
-  readonly table: Table;
-  /** The last store before this point, and how its values become rows of this flow. */
-  readonly stored: { readonly store: string; rowOf(key: Key, value: Row): Row | null } | undefined;
+  /** Adds the steps after the last store, which a revised query replaces. Call it once. */
+  readonly table: () => Table;
+  /** The last store before this point, with its table, and how its values become rows of this flow. */
+  readonly stored:
+    { readonly store: string; readonly table: Table; rowOf(key: Key, value: Row): Row | null } | undefined;
 }
 
 export type Flow = StreamFlow | TableFlow;
@@ -63,13 +59,13 @@ export interface StateDescription {
 /** A topology under construction. */
 export class Planning {
   readonly builder = new StreamsBuilder();
-  readonly steps: string[] = [];
   readonly state: StateDescription[] = [];
 
   constructor(
     readonly context: PlanContext,
-    /** Every table gets a store, for pull queries. */
-    readonly isPersistent: boolean,
+    readonly fanOut: FanOut,
+    /** A pull query has no stored schema to match, so its sums can have wider types. */
+    readonly isPull = false,
   ) {}
 
   compiler({ layout }: Pick<Flow, "layout">): Compiler {
@@ -84,9 +80,8 @@ export class Planning {
   }
 
   /** The keys of a repartition topic that nothing else has to match. */
-  internalKeying(keys: Layout): Keying {
-    const [types, ids] = [keys.map(({ type }) => type), keys.map(({ id }) => [id])];
-    return { types, ids, window: undefined, serde: this.serde(keys), encoding: "internal", partitions: undefined };
+  internalKeying(types: readonly DataType[]): Keying {
+    return internalKeying(types, this.context);
   }
 
   addState(
@@ -103,6 +98,18 @@ export class Planning {
       ...options,
     });
   }
+}
+
+function internalKeying(types: readonly DataType[], { environment }: PlanContext): Keying {
+  return { types, window: undefined, serde: internalSerde(types, environment), encoding: "internal" };
+}
+
+/** A key with a schema id is stored in the internal format, because the id depends on its producer. */
+export function keyingOf(source: Source, context: PlanContext): Keying {
+  const keys = columnsOf(source, "key");
+  const [types, encoding, { window }] = [keys.map(({ type }) => type), keyEncodingOf(source), source];
+  if (encoding === undefined) return { ...internalKeying(types, context), window };
+  return { types, window, serde: context.serdeOf(source, "key", keys), encoding };
 }
 
 function describeSlot({ id, type }: Slot): string {
@@ -123,7 +130,12 @@ export function keySerdeOf({ serde, window }: Keying): Serde<Key> {
 /** Transforms each row that is not a tombstone. */
 export function mapRows<F extends Flow>(flow: F, layout: Layout, map: (row: Row, key: Key) => Row): F {
   if (!flow.table) return { ...flow, layout, stream: flow.stream.mapValues((row, key) => row && map(row, key)) };
-  return { ...flow, layout, table: flow.table.mapValues((row, key) => map(row!, key)), stored: followedBy(flow, map) };
+  return {
+    ...flow,
+    layout,
+    table: () => flow.table().mapValues((row, key) => map(row!, key)),
+    stored: followedBy(flow, map),
+  };
 }
 
 /** A table deletes the key of a row that no longer matches. A stream drops such rows, and its tombstones. */
@@ -132,7 +144,7 @@ export function filterRows<F extends Flow>(flow: F, matches: (row: Row) => boole
   if (!flow.table) return { ...flow, stream: flow.stream.filter(predicate) };
   return {
     ...flow,
-    table: flow.table.filter(predicate),
+    table: () => flow.table().filter(predicate),
     stored: followedBy(flow, (row) => (matches(row) ? row : null)),
   };
 }
@@ -140,7 +152,7 @@ export function filterRows<F extends Flow>(flow: F, matches: (row: Row) => boole
 function followedBy({ stored }: TableFlow, next: (row: Row, key: Key) => Row | null): TableFlow["stored"] {
   if (!stored) return undefined;
   return {
-    store: stored.store,
+    ...stored,
     rowOf(key, value) {
       const row = stored.rowOf(key, value);
       return row && next(row, key);
@@ -148,21 +160,10 @@ function followedBy({ stored }: TableFlow, next: (row: Row, key: Key) => Row | n
   };
 }
 
-export function storedIn(store: string): TableFlow["stored"] {
-  return { store, rowOf: (_key, value) => value };
+export function storedTable(table: Table, store: string): Pick<TableFlow, "table" | "stored"> {
+  return { table: () => table, stored: { store, table, rowOf: (_key, value) => value } };
 }
 
 export function streamOf(flow: Flow): Stream {
-  return flow.table ? flow.table.toStream() : flow.stream;
-}
-
-/** Sends records through the repartition topic `name`, which `keying` describes. */
-export function repartition(planning: Planning, flow: StreamFlow, name: string, keyedBy: string): StreamFlow {
-  planning.steps.push(`Repartition by ${keyedBy}`);
-  planning.addState(`${name}-repartition`, flow, { "its key": keyedBy });
-  return {
-    ...flow,
-    isCounted: false,
-    stream: flow.stream.repartition({ name, key: keySerdeOf(flow.keying), value: planning.serde(flow.layout) }),
-  };
+  return flow.table ? flow.table().toStream() : flow.stream;
 }

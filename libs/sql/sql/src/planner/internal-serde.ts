@@ -4,6 +4,7 @@
 import { type DataType, Decimal, type Row, type Value } from "@moldau/rows";
 import type { Serde } from "@moldau/topology";
 import type { Environment } from "../functions";
+import type { Layout } from "./layout";
 
 /** Neither function sees null. A type that JSON holds as it is has no mapping. */
 interface Mapping {
@@ -28,6 +29,36 @@ export function internalSerde(types: readonly DataType[], environment: Environme
     isExact: (row: Row | null) => row !== null && isSmall(row),
   };
   return serde;
+}
+
+/**
+ * Rows that begin with the ids of their slots, so that a reader with another layout finds its own. `onMissing` is called for a row that
+ * lacks some, which are then null.
+ */
+export function labeledSerde(
+  layout: Layout,
+  environment: Environment,
+  onMissing: (ids: string[]) => void,
+): Serde<Row | null> {
+  const { write, read } = tupleMapping(
+    layout.map(({ type }) => type),
+    environment,
+  );
+  const ids = layout.map(({ id }) => id);
+  const label = ids.join("\0");
+  const prefix = `[${JSON.stringify(label)},`;
+  return {
+    serialize: (row) => `${prefix}${JSON.stringify(write(row!))}]`,
+    deserialize(bytes) {
+      const [written, json] = JSON.parse(environment.toText(bytes!, "utf8")) as [string, unknown[]];
+      if (written === label) return read(json);
+      const present = written.split("\0");
+      const missing = ids.filter((id) => !present.includes(id));
+      if (missing.length > 0) onMissing(missing);
+      return read(ids.map((id) => json[present.indexOf(id)] ?? null));
+    },
+    sharesBytes: false,
+  };
 }
 
 /** Most keys and many rows hold only integers, for which a loop is faster than the calls into the runtime. */

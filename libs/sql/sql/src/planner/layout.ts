@@ -95,12 +95,15 @@ function rowBuilder(expressions: readonly Pick<CompiledExpression, "evaluate">[]
 }
 
 /** Keeps the slots with these ids, sorted, so that stored rows do not depend on the order of a statement's columns. */
-export function narrowing(layout: Layout, ids: ReadonlySet<string>): { layout: Layout; narrow: (row: Row) => Row } {
+export function narrowing(
+  layout: Layout,
+  ids: ReadonlySet<string>,
+): { layout: Layout; narrow: ((row: Row) => Row) | undefined } {
   const kept = [...layout.entries()].filter(([, { id }]) => ids.has(id)).sort(([, a], [, b]) => compareIds(a, b));
   const isUnchanged = kept.length === layout.length && kept.every(([from], to) => from === to);
   return {
     layout: kept.map(([, slot]) => slot),
-    narrow: isUnchanged ? (row) => row : rowBuilder(kept.map(([index, { type }]) => columnAt(index, type))),
+    narrow: isUnchanged ? undefined : rowBuilder(kept.map(([index, { type }]) => columnAt(index, type))),
   };
 }
 

@@ -1,6 +1,6 @@
 // A query that writes a stream or a table. Planning has two phases, because a new sink gets its columns from the plan.
 import { type Row, typesEqual } from "@moldau/rows";
-import type { Topology, Window } from "@moldau/topology";
+import { reviseResults, type Topology, type Window } from "@moldau/topology";
 import { analyze, selectedKeysOf } from "../analysis/analyze";
 import {
   type Column,
@@ -8,15 +8,20 @@ import {
   type DataFormat,
   describeColumns,
   type KeyWindow,
+  type PlanChoices,
   rowFieldsOf,
   type Source,
 } from "../catalog";
 import { type CompiledExpression, compileAssignment } from "../expressions";
 import { type Expression, type Query, quoteName, type SourceKind, SqlError } from "../syntax";
 import { isNumeric } from "../values/common-type";
+import { windowsPerRecord } from "./aggregate-steps";
 import { languageOf, type PlanContext } from "./context";
+import { FanOut } from "./fan-out";
 import { type Flow, mapRows, Planning, type StateDescription, type Stream, streamOf, withWindow } from "./flow";
 import type { Compiler } from "./layout";
+import type { LogicalPlan } from "./logical/nodes";
+import { planQuery } from "./logical/plan-query";
 import { querySteps } from "./query-steps";
 import { fieldReader, recordReader, timestampReader } from "./record-rows";
 
@@ -35,8 +40,7 @@ export interface Materialization {
 export interface QueryTopology {
   readonly topology: Topology;
   readonly materialization?: Materialization | undefined;
-  /** For EXPLAIN. */
-  readonly steps: string;
+  readonly logical: LogicalPlan;
 }
 
 export interface PersistentPlan {
@@ -46,8 +50,16 @@ export interface PersistentPlan {
   /** The key format that a new sink inherits, if any. */
   readonly keyFormat: DataFormat | undefined;
   readonly state: readonly StateDescription[];
-  /** Completes the topology; call it once. Without `writes`, it only maintains its stores. @throws SqlError if the sink does not fit */
-  into(sink: Source, options: { readonly writes: boolean }): QueryTopology;
+  /** Completes the topology; call it once. @throws SqlError if the sink does not fit */
+  into(sink: Source): QueryTopology;
+}
+
+export interface PersistentOptions {
+  readonly choices: PlanChoices;
+  /** How often the query was replaced. */
+  readonly revision?: number | undefined;
+  /** The query of a source table, which only maintains its store. */
+  readonly isReadOnly?: boolean;
 }
 
 /** @throws SqlError */
@@ -55,17 +67,14 @@ export function planPersistent(
   query: Query,
   sources: readonly Source[],
   context: PlanContext,
-  isReadOnly = false,
+  { choices, revision = 0, isReadOnly = false }: PersistentOptions,
 ): PersistentPlan {
   const analysis = analyze(query, sources, languageOf(context), true);
   const keys = isReadOnly ? analysis.selected.slice(0, analysis.keys.length) : selectedKeysOf(analysis);
   const values = analysis.selected.filter((column) => !keys.includes(column));
-  const planning = new Planning(context, true);
-  const flow = querySteps(
-    planning,
-    analysis,
-    values.map(({ expression }) => expression),
-  );
+  const logical = planQuery(analysis, context, { results: values.map(({ expression }) => expression), choices });
+  const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)));
+  const flow = querySteps(planning, logical.root);
   const compiler = planning.compiler(flow);
   const compiled = values.map(({ expression }) => compiler.value(expression));
   const { window, types } = flow.keying;
@@ -86,7 +95,8 @@ export function planPersistent(
     window,
     keyFormat: [keptKeys, ...sources].find((source) => source && source.keyFormat.name !== "NONE")?.keyFormat,
     state: planning.state,
-    into(sink, { writes }) {
+    into(sink) {
+      const writes = !isReadOnly;
       const targets = columnsOf(sink, "value");
       const fitted = compiled.map((value, index) =>
         writes ? fit(compiler, values[index]!.expression, value, targets[index]) : value,
@@ -97,13 +107,14 @@ export function planPersistent(
       }));
       if (writes) checkFits({ columns: actual, window }, sink, query);
       const result = mapRows(flow, [], compiler.row(fitted));
-      if (writes) write(planning, streamOf(result), sink);
+      if (writes) write(context, query.emit === "FINAL" ? streamOf(result) : resultsOf(result, revision), sink);
       const materialization = materializationOf(
         result,
         { ...sink, columns: sink.columns.map(asStored) },
         actual.slice(keys.length),
+        logical,
       );
-      return { topology: planning.builder.build(), materialization, steps: planning.steps.join("\n") };
+      return { topology: planning.builder.build(), materialization, logical };
     },
   };
 }
@@ -140,7 +151,13 @@ function checkFits(result: Pick<Source, "columns" | "window">, sink: Source, que
   }
 }
 
-function write({ context, steps }: Planning, results: Stream, sink: Source): void {
+/** After CREATE OR REPLACE, a table writes the row of each stored key again, or deletes it. */
+function resultsOf(flow: Flow, revision: number): Stream {
+  if (!flow.table || !flow.stored || revision === 0) return streamOf(flow);
+  return reviseResults(flow.stored.table, { revision, resultOf: flow.stored.rowOf });
+}
+
+function write(context: PlanContext, results: Stream, sink: Source): void {
   const values = columnsOf(sink, "value");
   const timestampOf = sink.timestamp && timestampReader(sink, values, sink.timestamp);
   const stamped = !timestampOf
@@ -153,7 +170,6 @@ function write({ context, steps }: Planning, results: Stream, sink: Source): voi
           });
         },
       }));
-  steps.push(`Write ${sink.name} to topic ${sink.topic}`);
   stamped.to(sink.topic, {
     name: "write",
     key: withWindow(context.serdeOf(sink, "key", columnsOf(sink, "key")), sink.window),
@@ -161,10 +177,15 @@ function write({ context, steps }: Planning, results: Stream, sink: Source): voi
   });
 }
 
-function materializationOf(flow: Flow, table: Source, values: readonly Column[]): Materialization | undefined {
+function materializationOf(
+  flow: Flow,
+  table: Source,
+  values: readonly Column[],
+  { isKeyRouted }: LogicalPlan,
+): Materialization | undefined {
   if (!flow.table || !flow.stored) return undefined;
   const { store, rowOf } = flow.stored;
-  const { window, encoding, partitions } = flow.keying;
+  const { window, encoding } = flow.keying;
   // A stored row has no position in the table's topic.
   const sourceRowOf = recordReader(
     rowFieldsOf(table).map(({ name }) =>
@@ -174,8 +195,8 @@ function materializationOf(flow: Flow, table: Source, values: readonly Column[])
   return {
     store,
     kind: !window ? "keyValue" : window.type === "SESSION" ? "session" : "window",
-    isKeyRouted: encoding !== undefined && partitions === undefined,
-    hasPlainKeys: encoding?.startsWith("KAFKA ") ?? false,
+    isKeyRouted,
+    hasPlainKeys: encoding.startsWith("KAFKA "),
     rowOf(keyRow, stored, timestampMs, bounds) {
       const key = bounds ? { key: keyRow, window: bounds } : keyRow;
       const value = rowOf(key, stored as Row);

@@ -1,10 +1,10 @@
 // Queries with records are tested in sql-engine, and by the test files of sql-cli.
 import { Decimal, type Row, Types } from "@moldau/rows";
-import { declaredColumns, type Source } from "../catalog";
+import { declaredColumns, type PlanChoices, type Source } from "../catalog";
 import { FunctionRegistry } from "../functions";
 import { parseColumns, parseStatement, type Query, resolveType } from "../syntax";
 import { environment } from "../testing/environment";
-import { compileSelection, type PlanContext, planPersistent } from "./index";
+import { compileSelection, formatPlan, type PlanContext, planPersistent } from "./index";
 import { internalSerde } from "./internal-serde";
 
 const context: PlanContext = {
@@ -25,34 +25,70 @@ const sourceOf = (kind: Source["kind"], name: string, columns: string): Source =
 const orders = sourceOf("STREAM", "ORDERS", "id INT KEY, item STRING, n INT, note STRING");
 const items = sourceOf("TABLE", "ITEMS", "name STRING PRIMARY KEY, price INT");
 
-function stepsOf(select: string, ...sources: Source[]): string[] {
-  const plan = planPersistent(parseStatement(select) as Query, sources, context);
-  const sink = { ...orders, name: "OUT", topic: "out", kind: plan.kind, columns: plan.columns };
-  return plan.into(sink, { writes: true }).steps.split("\n");
+const returns = sourceOf("STREAM", "RETURNS", "id INT KEY, n INT, weight DOUBLE");
+
+const placing = (...placed: Source[]): PlanChoices => ({ version: 2, placedTopics: placed.map(({ topic }) => topic) });
+
+function planOf(select: string, sources: Source[], choices = placing()) {
+  const plan = planPersistent(parseStatement(select) as Query, sources, context, { choices });
+  const sink = { ...orders, name: "OUT", topic: "out", kind: plan.kind, columns: plan.columns, window: plan.window };
+  const { logical, materialization } = plan.into(sink);
+  return { text: formatPlan(logical, sink), state: plan.state.map(({ name }) => name), materialization };
 }
 
 describe("a plan", () => {
   it("reads only the columns that it uses, and filters before it repartitions", () => {
-    expect(
-      stepsOf("SELECT item, price FROM orders JOIN items ON item = name WHERE n > 1 AND price > n;", orders, items),
-    ).toEqual([
-      "Read ORDERS from topic orders: ITEM, N",
-      "Filter by ORDERS.N > 1",
-      "Read ITEMS from topic items: NAME, PRICE",
-      "Repartition by ORDERS.ITEM",
-      "Keep the latest row of each key in store source-2",
-      "INNER JOIN with a table on ORDERS.ITEM = ITEMS.NAME",
-      "Filter by ITEMS.PRICE > ORDERS.N",
-      "Write OUT to topic out",
-    ]);
+    const select = "SELECT item, price FROM orders o JOIN items ON item = name WHERE n > 1 AND price > o.id;";
+    expect(`\n${planOf(select, [orders, items], placing(items)).text}`).toBe(`
+Write OUT [topic out; key ITEM]
+└─ Select O.ITEM, ITEMS.PRICE
+   └─ Filter ITEMS.PRICE > O.ID
+      └─ Inner join with a table on O.ITEM = ITEMS.NAME
+         ├─ Repartition by O.ITEM [topic join-1-left-repartition; columns O.ID]
+         │  └─ Filter O.N > 1
+         │     └─ Read ORDERS AS O [topic orders; columns ID, ITEM, N]
+         └─ Latest row of each key [store source-2]
+            └─ Read ITEMS [topic items; all columns; checks that each key is in the partition of its hash]`);
   });
 
-  it("repartitions for GROUP BY only if the key changes", () => {
-    const repartitions = (key: string) =>
-      stepsOf(`SELECT ${key}, COUNT(*) FROM orders GROUP BY ${key};`, orders).filter((step) =>
-        step.startsWith("Repartition"),
-      );
-    expect([repartitions("id"), repartitions("item")]).toEqual([[], ["Repartition by ORDERS.ITEM"]]);
+  it("aggregates before the repartition topic", () => {
+    const select = "SELECT item, SUM(n) AS total FROM orders WINDOW TUMBLING (SIZE 2 HOURS) GROUP BY item EMIT FINAL;";
+    expect(`\n${planOf(select, [orders]).text}`).toBe(`
+Write OUT [topic out; key ITEM]
+└─ Select ORDERS.ITEM, SUM(ORDERS.N) AS TOTAL
+   └─ Aggregate SUM(ORDERS.N) by ORDERS.ITEM [WINDOW TUMBLING (SIZE 2 HOURS); EMIT FINAL; store aggregate]
+      └─ Repartition by ORDERS.ITEM [topic aggregate-repartition; partial aggregates]
+         └─ Partial aggregate SUM(ORDERS.N) by ORDERS.ITEM
+            └─ Read ORDERS [topic orders; columns ITEM, N]`);
+  });
+
+  it.each(["SUM(weight)", "AVG(n)", "COUNT(*), LATEST_BY_OFFSET(n)", "SUM(EXPLODE(ARRAY[weight]))"])(
+    "sends rows for %s, whose result depends on their order",
+    (calls) => expect(planOf(`SELECT id, ${calls} FROM returns GROUP BY id;`, [returns]).text).not.toContain("Partial"),
+  );
+
+  const COUNT = "SELECT id, COUNT(*) FROM orders GROUP BY id;";
+  const JOIN = "SELECT o.id, r.n FROM orders o JOIN returns r WITHIN 1 HOUR ON o.id = r.id;";
+  const wider = { ...returns, partitions: 2 };
+  it.each<[string, Source[], PlanChoices, string[]]>([
+    [COUNT, [orders], placing(), ["aggregate"]],
+    [COUNT, [orders], placing(orders), []],
+    [COUNT, [orders], { version: 1 }, []],
+    [JOIN, [orders, returns], placing(), ["join-1-left", "join-1-right"]],
+    [JOIN, [orders, returns], placing(returns), ["join-1-left"]],
+    [JOIN, [orders, returns], placing(orders, returns), []],
+    [JOIN, [orders, wider], placing(orders, wider), ["join-1-right"]],
+    [JOIN, [orders, returns], { version: 1 }, []],
+    ["SELECT * FROM items;", [items], placing(), ["source-1"]],
+    ["SELECT * FROM orders;", [orders], placing(), []],
+  ])("repartitions only sources whose keys may be anywhere (%#)", (select, sources, choices, topics) => {
+    const { state } = planOf(select, sources, choices);
+    expect(state.filter((name) => name.endsWith("-repartition"))).toEqual(topics.map((name) => `${name}-repartition`));
+  });
+
+  it("routes a lookup unless it has only assumed the place of keys", () => {
+    const isRouted = (choices: PlanChoices) => planOf(COUNT, [orders], choices).materialization!.isKeyRouted;
+    expect([placing(), placing(orders), { version: 1 } as const].map(isRouted)).toEqual([true, true, false]);
   });
 });
 

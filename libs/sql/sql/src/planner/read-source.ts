@@ -1,67 +1,56 @@
 // The first steps of a query: from the records of a topic to rows.
 import { type Field, formatTraits, type Row } from "@moldau/rows";
-import { idOf, type Input } from "../analysis/inputs";
-import { columnsOf, isSystemColumn, isWindowColumn, keyEncodingOf, type Source } from "../catalog";
+import { idOf } from "../analysis/inputs";
+import { columnsOf, isSystemColumn, isWindowColumn, type Source } from "../catalog";
 import {
-  type Keying,
+  keyingOf,
   keySerdeOf,
   type Planning,
-  storedIn,
+  storedTable,
   type Stream,
   type StreamFlow,
   type Table,
   type TableFlow,
   withWindow,
 } from "./flow";
-import { internalSerde } from "./internal-serde";
+import { checkKeys } from "./key-check";
+import type { ReadNode } from "./logical/nodes";
 import { fieldReader, type Key, type RecordMetadata, recordReader, timestampReader } from "./record-rows";
 
-/** The records of a source as a stream, whose rows hold at least the columns with the `needed` ids. */
-export function readSource(planning: Planning, input: Input, needed: ReadonlySet<string>): StreamFlow {
+/** The records of a source as a stream, whose rows hold at least the columns of the node. */
+export function readSource(planning: Planning, { input, columns, needsKey, check }: ReadNode): StreamFlow {
   const { source } = input;
   const { context } = planning;
-  const isNeeded = ({ name }: Field) => needed.has(idOf(input.reference(name)));
-  const values = columnsOf(source, "value");
-  // The store of a table keeps every column, so that a replaced query can use other ones.
+  const isNeeded = ({ name }: Field) => columns?.has(idOf(input.reference(name))) ?? true;
+  const isUsed = (field: Field) => isNeeded(field) || field.name === source.timestamp?.column;
+  const isInKey = ({ name }: Field) => isWindowColumn(name) || input.keys.some((key) => key.name === name);
+  const values: readonly Field[] = columnsOf(source, "value");
   const isTable = source.kind === "TABLE";
-  const decoded =
-    isTable || !isReadByName(source)
-      ? values
-      : atLeastOne(
-          values.filter((each) => isNeeded(each) || each.name === source.timestamp?.column),
-          values,
-        );
+  const decoded = isTable || !isReadByName(source) ? values : atLeastOne(values.filter(isUsed), values);
   const others = input.fields.filter(
-    (field) => !values.includes(field as never) && (isNeeded(field) || (isTable && !isSystemColumn(field.name))),
+    (field) => !values.includes(field) && (isNeeded(field) || (isTable && !isSystemColumn(field.name))),
   );
   // Values come last in a table's rows, because ALTER appends to them.
   const fields = [...others, ...decoded];
   const timestampOf = source.timestamp && timestampReader(source, decoded, source.timestamp);
-  const keySerde = context.serdeOf(source, "key", columnsOf(source, "key"));
+  const readsKey = needsKey || input.fields.some((field) => isInKey(field) && isUsed(field));
   const records: Stream = planning.builder.stream(source.topic, {
     name: `read-${source.topic}`.slice(0, 249),
-    key: withWindow(keySerde, source.window),
-    value: context.serdeOf(source, "value", decoded),
+    key: withWindow(
+      context.serdeOf(source, "key", readsKey ? columnsOf(source, "key") : []),
+      readsKey ? source.window : undefined,
+    ),
+    value: context.serdeOf(source, "value", decoded, new Set(values.filter(isUsed).map(({ name }) => name))),
     timestamp: timestampOf && ((record) => timestampOf(record.key, record.value, record)),
   });
-  planning.steps.push(`Read ${source.name} from topic ${source.topic}: ${fields.map(({ name }) => name).join(", ")}`);
 
-  const isInKey = ({ name }: Field) => isWindowColumn(name) || input.keys.some((key) => key.name === name);
-  const rowOf = recordReader(fields.map(({ name }) => fieldReader(source, decoded, name)));
-  const keyTypes = columnsOf(source, "key").map(({ type }) => type);
-  const encoding = keyEncodingOf(source);
-  const keying: Keying = {
-    types: keyTypes,
-    ids: input.keys.map((key) => [idOf(key)]),
-    window: source.window,
-    serde: encoding === undefined ? internalSerde(keyTypes, context.environment) : keySerde,
-    encoding,
-    partitions: source.partitions,
-  };
   const layout = fields.map(({ name, type }) => ({ id: idOf(input.reference(name)), type }));
-  if (others.length === 0) return { stream: records, layout, keying };
-  if (!others.every(isInKey)) return { stream: withMetadata(records, rowOf), layout, keying };
-  return { stream: records.mapValues((value, key) => value && rowOf(key, value, NO_METADATA)), layout, keying };
+  const flow = { stream: records, layout, keying: keyingOf(source, context) };
+  const stream = check ? checkKeys(flow, source, check, context) : records;
+  if (others.length === 0) return { ...flow, stream };
+  const rowOf = recordReader(fields.map(({ name }) => fieldReader(source, decoded, name)));
+  if (!others.every(isInKey)) return { ...flow, stream: withMetadata(stream, rowOf) };
+  return { ...flow, stream: stream.mapValues((value, key) => value && rowOf(key, value, NO_METADATA)) };
 }
 
 const NO_METADATA: RecordMetadata = { timestampMs: -1, partition: -1, offset: -1, headers: [] };
@@ -85,15 +74,13 @@ function atLeastOne<T>(chosen: readonly T[], all: readonly T[]): readonly T[] {
   return chosen.length > 0 ? chosen : all.slice(0, 1);
 }
 
-/** The latest row of each key. Without a store, the table can be neither looked up nor aggregated. */
 export function toTable(
   planning: Planning,
   { stream, layout, keying }: StreamFlow,
   store: string | undefined,
 ): TableFlow {
-  if (store === undefined) return { table: stream.toTable() as Table, layout, keying, stored: undefined };
-  planning.steps.push(`Keep the latest row of each key in store ${store}`);
+  if (store === undefined) return { table: () => stream.toTable() as Table, layout, keying, stored: undefined };
   planning.addState(store, { layout, keying }, {}, { isExtensible: true });
   const table = stream.toTable({ name: store, key: keySerdeOf(keying), value: planning.serde(layout) }) as Table;
-  return { table, layout, keying, stored: storedIn(store) };
+  return { layout, keying, ...storedTable(table, store) };
 }

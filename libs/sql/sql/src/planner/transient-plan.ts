@@ -4,8 +4,12 @@ import type { Topology, Window } from "@moldau/topology";
 import { analyze } from "../analysis/analyze";
 import type { Source } from "../catalog";
 import type { Query, SourceKind } from "../syntax";
+import { windowsPerRecord } from "./aggregate-steps";
 import { languageOf, type PlanContext } from "./context";
+import { FanOut } from "./fan-out";
 import { Planning, streamOf } from "./flow";
+import type { LogicalPlan } from "./logical/nodes";
+import { planQuery } from "./logical/plan-query";
 import { projection, type SelectShape } from "./projection";
 import { querySteps } from "./query-steps";
 import { keyRowOf, windowOf } from "./record-rows";
@@ -22,8 +26,7 @@ export interface SelectResult {
 export interface TransientPlan extends SelectShape {
   readonly resultKind: SourceKind;
   readonly isWindowed: boolean;
-  /** For EXPLAIN. */
-  readonly steps: string;
+  readonly logical: LogicalPlan;
   topology(onRow: (result: SelectResult) => void): Topology;
 }
 
@@ -31,13 +34,11 @@ export interface TransientPlan extends SelectShape {
 export function planTransient(query: Query, sources: readonly Source[], context: PlanContext): TransientPlan {
   const analysis = analyze(query, sources, languageOf(context), false);
   const { selected, orderBy, resultKind } = analysis;
+  const results = [...selected, ...orderBy].map(({ expression }) => expression);
+  const logical = planQuery(analysis, context, { results, choices: undefined });
   const build = () => {
-    const planning = new Planning(context, false);
-    const flow = querySteps(
-      planning,
-      analysis,
-      [...selected, ...orderBy].map(({ expression }) => expression),
-    );
+    const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)), query.emit === undefined);
+    const flow = querySteps(planning, logical.root);
     return { planning, flow, ...projection(planning.compiler(flow), analysis) };
   };
   const checked = build();
@@ -46,7 +47,7 @@ export function planTransient(query: Query, sources: readonly Source[], context:
     sortKeys: checked.sortKeys,
     resultKind,
     isWindowed: checked.flow.keying.window !== undefined,
-    steps: checked.planning.steps.join("\n"),
+    logical,
     topology(onRow) {
       const { planning, flow, project, tombstoneOf } = build();
       streamOf(flow).processValues(() => ({

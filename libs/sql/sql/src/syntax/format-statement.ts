@@ -137,7 +137,7 @@ function query(node: Ast.Query): string {
     node.select.map(selectItem).join(", "),
     node.from && `FROM ${relation(node.from)}`,
     node.joins.map(join).join(" "),
-    node.window && window(node.window),
+    node.window && formatWindow(node.window),
     node.where && `WHERE ${formatExpression(node.where)}`,
     node.groupBy.length > 0 && `GROUP BY ${formatExpressions(node.groupBy)}`,
     node.partitionBy.length > 0 && `PARTITION BY ${formatExpressions(node.partitionBy)}`,
@@ -165,15 +165,15 @@ function relation(node: Ast.Relation): string {
 }
 
 function join({ kind, right, within, on }: Ast.Join): string {
-  return words(kind, "JOIN", relation(right), within && withinClause(within), "ON", formatExpression(on));
+  return words(kind, "JOIN", relation(right), within && formatWithin(within), "ON", formatExpression(on));
 }
 
-function withinClause({ before, after, grace }: Ast.Within): string {
+export function formatWithin({ before, after, grace }: Ast.Within): string {
   const [from, to] = [duration("", before), duration("", after)];
   return words("WITHIN", from === to ? from : `(${from}, ${to})`, duration("GRACE PERIOD", grace));
 }
 
-function window(node: Ast.Window): string {
+export function formatWindow(node: Ast.Window): string {
   const parts = [
     node.kind === "SESSION" ? duration("", node.gap) : duration("SIZE", node.size),
     node.kind === "HOPPING" && duration("ADVANCE BY", node.advance),

@@ -1,7 +1,7 @@
 export type * from "./ast";
 export { NESTING_MAX, STATEMENT_LENGTH_MAX } from "./cursor";
 export { formatExpression, formatTypeNode, quoteName, quoteString } from "./format-expression";
-export { formatStatement } from "./format-statement";
+export { formatStatement, formatWindow, formatWithin } from "./format-statement";
 export { RESERVED_WORDS, type Token, type TokenKind, tokensOf } from "./lexer";
 export { nearest } from "./nearest";
 export { ANALYTICAL_FUNCTIONS, FUNCTION_EQUIVALENTS, needsDuckDb, USE_DUCKDB } from "./other-dialects";

@@ -1,0 +1,52 @@
+// From the analysis of a query to its logical plan, through each rewrite in turn.
+import type { DataType } from "@moldau/rows";
+import type { Analysis } from "../../analysis/analyze";
+import { idOf } from "../../analysis/inputs";
+import type { PlanChoices, Source } from "../../catalog";
+import { type Expression, SqlError } from "../../syntax";
+import type { QueryContext } from "../context";
+import { Compiler } from "../layout";
+import { buildPlan } from "./build";
+import { combineAggregates } from "./combine-aggregates";
+import type { LogicalPlan } from "./nodes";
+import { placeKeys, type Placement } from "./place-keys";
+import { pruneColumns } from "./prune-columns";
+import { pushFilters } from "./push-filters";
+
+export interface PlanOptions {
+  /** The expressions that the caller will evaluate on the rows. */
+  readonly results: readonly Expression[];
+  /** Those of a persistent query. Any other query runs in one task. */
+  readonly choices: PlanChoices | undefined;
+}
+
+export function planQuery(analysis: Analysis, context: QueryContext, { results, choices }: PlanOptions): LogicalPlan {
+  const filtered = pushFilters(buildPlan(analysis, choices !== undefined), analysis);
+  const { root, isKeyRouted } = placeKeys(filtered, (source) => placementOf(source, choices));
+  const combined = choices && choices.version >= 2 ? combineAggregates(root, typerOf(analysis, context)) : root;
+  // Stored queries keep the columns of PARTITION BY even if the records already have that key.
+  const used = [...results, ...(analysis.partitionBy ?? [])];
+  return { root: pruneColumns(combined, used), isKeyRouted, selected: analysis.selected };
+}
+
+function placementOf({ topic }: Source, choices: PlanChoices | undefined): Placement {
+  if (!choices) return "unchecked";
+  if (choices.version === 1) return "assumed";
+  return choices.placedTopics.includes(topic) ? "hashed" : "unknown";
+}
+
+/** The type is undefined if an expression is invalid, or needs more than the columns of the sources. */
+function typerOf({ inputs }: Analysis, context: QueryContext): (expression: Expression) => DataType | undefined {
+  const layout = inputs.flatMap((input) =>
+    input.fields.map(({ name, type }) => ({ id: idOf(input.reference(name)), type })),
+  );
+  const compiler = new Compiler(layout, context);
+  return (expression) => {
+    try {
+      return compiler.value(expression).type;
+    } catch (error) {
+      if (error instanceof SqlError) return undefined;
+      throw error;
+    }
+  };
+}
