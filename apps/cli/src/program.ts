@@ -25,6 +25,7 @@ import { kafkaToolsCommand } from "./commands/kafka-tools";
 import { partitionCommands } from "./commands/partition";
 import { profileCommands } from "./commands/profile";
 import { produce } from "./commands/produce";
+import { query } from "./commands/query";
 import { quotaCommands } from "./commands/quota";
 import { groupRedrive, topicRedrive } from "./commands/redrive";
 import { registry } from "./commands/registry";
@@ -135,6 +136,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   registry(program, session);
   rest(program, session);
   sqlCommands(program, session);
+  query(program, session);
   connectWorker(connectCommands(program, session), session);
   kafkaToolsCommand(program, session);
   program.commandsGroup("Other:");

@@ -10,13 +10,14 @@ const silent: Progress = { update: () => undefined, stop: () => undefined };
 /** A progress bar on standard error; nothing if that is not a terminal. */
 export async function startProgress(
   notes: Output,
-  work: { what: string; total: number | undefined; unit: "records" | "bytes" | "partitions" },
+  work: { what: string; total: number | undefined; unit: "records" | "bytes" | "partitions" | "percent" },
 ): Promise<Progress> {
   if (!notes.isTerminal || !notes.stream || !work.total) return silent;
   const { SingleBar } = await import("cli-progress");
   const show = (value: number): string => (work.unit === "bytes" ? bytes(value) : value.toLocaleString("en-US"));
+  const counts = `| {done} of ${show(work.total)} ${work.unit === "bytes" ? "" : `${work.unit} `}| {eta_formatted} left`;
   const bar = new SingleBar({
-    format: `${work.what} {bar} {percentage}% | {done} of ${show(work.total)} ${work.unit === "bytes" ? "" : `${work.unit} `}| {eta_formatted} left`,
+    format: `${work.what} {bar} {percentage}% ${work.unit === "percent" ? "| {duration_formatted}" : counts}`,
     stream: notes.stream,
     hideCursor: true,
     clearOnComplete: true,

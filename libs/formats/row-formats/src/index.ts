@@ -13,6 +13,7 @@ export { conversion, indexOfField } from "./conversion";
 export { typeOfSamples } from "./json/infer-type";
 export { jsonReader, parsedJsonReader, parseExactly } from "./json/read-json";
 export { jsonWriter } from "./json/write-json";
-export type { Misfit, MisfitListener } from "./misfit";
+export { type Meaning, meaningOf } from "./meanings";
+export type { Misfit, MisfitListener, RenamedField } from "./misfit";
 export { rowCodec } from "./row-codec";
 export { resolvedRowSchema, type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";

@@ -21,9 +21,14 @@ export interface RowSchema {
   write(value: Value): Uint8Array;
 }
 
+interface ReadOptions {
+  /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
+  readonly isExact?: boolean;
+}
+
 /** `codec` is that of `source`; for Protobuf it selects the message. @throws FormatError */
-export function rowSchema(source: SchemaSource, codec: Codec): RowSchema {
-  const { type, read, write } = bind(source, codec);
+export function rowSchema(source: SchemaSource, codec: Codec, { isExact = false }: ReadOptions = {}): RowSchema {
+  const { type, read, write } = bind(source, codec, isExact);
   return { type, read: asValueErrors(read), write: asValueErrors(write) };
 }
 
@@ -31,8 +36,13 @@ export function rowSchema(source: SchemaSource, codec: Codec): RowSchema {
  * For reading records of `source` when the columns come from `reader`. With Avro, the type also has the reader's fields that
  * have a default or an alias. Other formats have neither. @throws FormatError
  */
-export function resolvedRowSchema(source: SchemaSource, codec: Codec, reader: SchemaSource | undefined): RowSchema {
-  const own = rowSchema(source, codec);
+export function resolvedRowSchema(
+  source: SchemaSource,
+  codec: Codec,
+  reader: SchemaSource | undefined,
+  options?: ReadOptions,
+): RowSchema {
+  const own = rowSchema(source, codec, options);
   const isAvro = ({ schemaType = "AVRO" }: SchemaSource) => schemaType === "AVRO";
   if (!reader || !isAvro(source) || !isAvro(reader)) return own;
   const resolution = resolutionOf(own.type, { writer: parseAvro(source), reader: parseAvro(reader) });
@@ -60,10 +70,10 @@ export function schemaOfColumns(format: RowFormat, columns: readonly Field[]): S
   }
 }
 
-function bind(source: SchemaSource, codec: Codec): RowSchema {
+function bind(source: SchemaSource, codec: Codec, isExact: boolean): RowSchema {
   const message = descriptorOf(codec);
   if (message) {
-    const { type, read, write } = messageBinding(message);
+    const { type, read, write } = messageBinding(message, isExact);
     return {
       type,
       read(payload) {

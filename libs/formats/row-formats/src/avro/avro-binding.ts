@@ -13,6 +13,7 @@ import { parseJson, printJson } from "@moldau/schema-codecs";
 import { JsonNumber } from "@moldau/schema-language";
 import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, plain, required } from "../binding";
 import { bufferOf } from "../bytes";
+import { withMeaning } from "../meanings";
 import { checkedInteger } from "../scalars";
 
 type Fields = Record<string, unknown>;
@@ -100,10 +101,10 @@ function scalarBinding(schema: Exclude<AvroSchema, UnionSchema>): Binding {
       return plain(logicalType === "date" ? Types.DATE : logicalType === "time-millis" ? Types.TIME : Types.INTEGER);
     case "long":
       // Finer units stay BIGINT, because a TIMESTAMP would lose digits.
-      if (logicalType !== "timestamp-millis") return plain(Types.BIGINT);
+      if (logicalType !== "timestamp-millis") return plain(withMeaning(Types.BIGINT, logicalType));
       return binding(Types.TIMESTAMP, (datum: number) => checkedInteger(Types.TIMESTAMP, datum), Number);
     case "float":
-      return binding(Types.DOUBLE, (datum) => Math.fround(Number(datum)), finiteOrText);
+      return binding(withMeaning(Types.DOUBLE, "float"), (datum) => Math.fround(Number(datum)), finiteOrText);
     case "double":
       return binding(Types.DOUBLE, Number, finiteOrText);
     case "bytes":
@@ -119,7 +120,12 @@ function scalarBinding(schema: Exclude<AvroSchema, UnionSchema>): Binding {
         scale < 0 ||
         scale > precision
       ) {
-        return binding(Types.BYTES, (datum: string): Uint8Array => Buffer.from(datum, "latin1"), latin1);
+        const isUuid = logicalType === "uuid" && schema.type === "fixed" && schema.size.text === "16";
+        return binding(
+          isUuid ? withMeaning(Types.BYTES, "uuid") : Types.BYTES,
+          (datum: string): Uint8Array => Buffer.from(datum, "latin1"),
+          latin1,
+        );
       }
       const size = schema.type === "fixed" ? Number(schema.size.text) : undefined;
       return binding(

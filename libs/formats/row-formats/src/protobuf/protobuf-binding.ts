@@ -14,7 +14,7 @@ import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, requir
 import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
 
 /** Reads and writes a `ReflectMessage`. A message inside itself is a STRING that holds its JSON text. */
-export function messageBinding(message: DescMessage, expansion = new Expansion()): Binding {
+export function messageBinding(message: DescMessage, isExact: boolean, expansion = new Expansion()): Binding {
   const asJson = () =>
     binding(
       Types.STRING,
@@ -22,7 +22,7 @@ export function messageBinding(message: DescMessage, expansion = new Expansion()
       (text) => reflect(message, fromJsonString(message, text)),
     );
   if (/^google\.protobuf\.(?:Struct|Value|ListValue)$/.test(message.typeName)) return asJson();
-  return expansion.enter(message, () => structBinding(message, expansion), asJson);
+  return expansion.enter(message, () => structBinding(message, isExact, expansion), asJson);
 }
 
 export function parseMessage(message: DescMessage, payload: Uint8Array): ReflectMessage {
@@ -30,7 +30,7 @@ export function parseMessage(message: DescMessage, payload: Uint8Array): Reflect
   return reflect(message, fromBinary(message, Uint8Array.from(payload)), false);
 }
 
-function structBinding(message: DescMessage, expansion: Expansion): Binding {
+function structBinding(message: DescMessage, isExact: boolean, expansion: Expansion): Binding {
   const fields = message.fields.map((field) => ({
     name: field.name,
     field,
@@ -38,7 +38,7 @@ function structBinding(message: DescMessage, expansion: Expansion): Binding {
     isNullable:
       field.fieldKind === "message" ||
       (field.fieldKind !== "list" && field.fieldKind !== "map" && field.presence !== 2),
-    ...fieldBinding(field, expansion),
+    ...fieldBinding(field, isExact, expansion),
   }));
   return binding(
     Types.struct(fields.map(({ name, type }) => ({ name, type }))),
@@ -70,15 +70,16 @@ function setField(message: ReflectMessage, field: DescField, datum: unknown): vo
   }
 }
 
-function fieldBinding(field: DescField, expansion: Expansion): Binding {
+function fieldBinding(field: DescField, isExact: boolean, expansion: Expansion): Binding {
   const single = field.message
-    ? (wellKnownBinding(field.message, () => fieldParametersOf(field)) ?? messageBinding(field.message, expansion))
+    ? (wellKnownBinding(field.message, () => fieldParametersOf(field), isExact) ??
+      messageBinding(field.message, isExact, expansion))
     : field.enum
       ? enumBinding(field.enum)
-      : scalarBinding(field.scalar!);
+      : scalarBinding(field.scalar!, isExact);
   if (field.fieldKind === "list") return (field.message && isEntry(field.message) ? entriesOf : arrayOf)(single);
   if (field.fieldKind !== "map") return single;
-  const key = scalarBinding(field.mapKey);
+  const key = scalarBinding(field.mapKey, isExact);
   return binding(
     Types.map(key.type, single.type),
     (datum: Iterable<[unknown, unknown]>) => new Map(Array.from(datum, ([k, v]) => [key.read(k), single.read(v)])),

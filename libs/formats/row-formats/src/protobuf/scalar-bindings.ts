@@ -12,11 +12,23 @@ import {
   toTwosComplement,
   Types,
   type Value,
+  ValueError,
 } from "@moldau/rows";
 import { type Binding, binding, DEFAULT_PRECISION, plain } from "../binding";
+import { type Meaning, withMeaning } from "../meanings";
 import { checkedInteger } from "../scalars";
 
-export function scalarBinding(scalar: ScalarType): Binding {
+const SECOND_NS = 1_000_000_000n;
+
+/** With `isExact`, an unsigned 64-bit integer is a DECIMAL. Otherwise it is a BIGINT, which holds only the lower half of its range. */
+export function scalarBinding(scalar: ScalarType, isExact: boolean): Binding {
+  if (isExact && (scalar === ScalarType.UINT64 || scalar === ScalarType.FIXED64)) {
+    return binding(
+      Types.decimal(20, 0),
+      (datum: bigint) => Decimal.of(BigInt(datum)),
+      (value) => value.toBigInt(),
+    );
+  }
   switch (scalar) {
     case ScalarType.BOOL:
       return plain(Types.BOOLEAN);
@@ -25,6 +37,7 @@ export function scalarBinding(scalar: ScalarType): Binding {
     case ScalarType.BYTES:
       return plain(Types.BYTES);
     case ScalarType.FLOAT:
+      return plain(withMeaning(Types.DOUBLE, "float"));
     case ScalarType.DOUBLE:
       return plain(Types.DOUBLE);
     case ScalarType.INT32:
@@ -43,10 +56,14 @@ export function scalarBinding(scalar: ScalarType): Binding {
   }
 }
 
-/** Times are truncated to milliseconds. `parameters` returns the options of the field, which give a decimal its type. */
+/**
+ * Times are truncated to milliseconds; with `isExact` they are DECIMAL numbers of nanoseconds. `parameters` returns the options of the
+ * field, which give a decimal its type.
+ */
 export function wellKnownBinding(
   message: DescMessage,
   parameters: () => ReadonlyMap<string, string>,
+  isExact: boolean,
 ): Binding | undefined {
   const { typeName, fields } = message;
   const get = (datum: ReflectMessage) => fields.map((field) => datum.get(field) as unknown);
@@ -61,8 +78,18 @@ export function wellKnownBinding(
       (datum: ReflectMessage) => checkedInteger(type, form.join(...get(datum).map(Number))) as number,
       (value) => make(...form.split(value)),
     );
+  /** `units` are the nanoseconds of each field. */
+  const nanoseconds = (meaning: Meaning, units: readonly bigint[]) =>
+    binding(
+      withMeaning(Types.decimal(30, 0), meaning),
+      (datum: ReflectMessage) =>
+        Decimal.of(get(datum).reduce<bigint>((sum, part, index) => sum + BigInt(part as number) * units[index]!, 0n)),
+      () => {
+        throw new ValueError("exact times can only be read");
+      },
+    );
   if (/^google\.protobuf\.(?:Double|Float|U?Int\d\d|Bool|String|Bytes)Value$/.test(typeName)) {
-    const inner = scalarBinding(fields[0]!.scalar!);
+    const inner = scalarBinding(fields[0]!.scalar!, isExact);
     return binding(
       inner.type,
       (datum: ReflectMessage) => inner.read(get(datum)[0]),
@@ -71,11 +98,13 @@ export function wellKnownBinding(
   }
   switch (typeName) {
     case "google.protobuf.Timestamp":
-      return time(Types.TIMESTAMP, protobufTimestamp);
+      return isExact ? nanoseconds("timestamp-nanos", [SECOND_NS, 1n]) : time(Types.TIMESTAMP, protobufTimestamp);
     case "google.type.Date":
       return time(Types.DATE, protobufDate);
     case "google.type.TimeOfDay":
-      return time(Types.TIME, protobufTimeOfDay);
+      return isExact
+        ? nanoseconds("time-nanos", [3600n * SECOND_NS, 60n * SECOND_NS, SECOND_NS, 1n])
+        : time(Types.TIME, protobufTimeOfDay);
     case "confluent.type.Decimal": {
       const options = parameters();
       const type = Types.decimal(

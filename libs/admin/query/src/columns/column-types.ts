@@ -1,0 +1,90 @@
+// The DuckDB type that holds every value of a shape.
+import { quoteName } from "../duckdb/database";
+import type { Kind, Shape } from "./shape";
+
+export interface ColumnType {
+  readonly sql: string;
+  /** The type for DuckDB's JSON reader, which would read a decimal through a double, and bytes as text. A cast turns it into `sql`. */
+  readonly wire: string;
+}
+
+/** Receives the end of a sentence about a field whose type is not what a user expects. */
+export type Warn = (path: readonly string[], problem: string) => void;
+
+const DECIMAL_DIGITS_MAX = 38;
+const STRING_KINDS: readonly Kind[] = ["text", "date", "time", "local", "instant"];
+
+const plain = (sql: string): ColumnType => ({ sql, wire: sql });
+const fromText = (sql: string): ColumnType => ({ sql, wire: "VARCHAR" });
+
+export function columnTypeOf(shape: Shape, path: readonly string[], warn: Warn): ColumnType {
+  const { kinds } = shape;
+  const families = (["boolean", "number", "bytes", "list", "object"] as const).filter((kind) => kinds.has(kind));
+  const hasStrings = STRING_KINDS.some((kind) => kinds.has(kind));
+  if (kinds.has("any")) return plain("JSON");
+  if (families.length + Number(hasStrings) > 1) {
+    warn(path, "has values of different types, so its type is JSON; cast it before comparing or sorting it");
+    return plain("JSON");
+  }
+  switch (families.at(0)) {
+    case undefined:
+      return fromText(stringTypeOf(kinds));
+    case "boolean":
+      return plain("BOOLEAN");
+    case "bytes":
+      return fromText("BLOB");
+    case "number":
+      return numberTypeOf(shape, (problem) => warn(path, problem));
+    case "list":
+      return around([columnTypeOf(shape.elements(), path, warn)], ([element]) => `${element}[]`);
+    case "object": {
+      if (!isStruct(shape))
+        return around([columnTypeOf(shape.entries(), path, warn)], ([value]) => `MAP(VARCHAR, ${value})`);
+      const names = [...shape.fields.keys()];
+      const types = Array.from(shape.fields, ([name, field]) => columnTypeOf(field, [...path, name], warn));
+      return around(
+        types,
+        (inner) => `STRUCT(${inner.map((type, i) => `${quoteName(names[i]!)} ${type}`).join(", ")})`,
+      );
+    }
+  }
+}
+
+/** DuckDB's structs need fields whose names are not empty, and differ by more than case. */
+export function isStruct({ fields }: Shape): boolean {
+  const names = [...fields.keys()].map((name) => name.toLowerCase());
+  return (
+    names.length > 0 &&
+    new Set(names).size === names.length &&
+    names.every((name) => name !== "" && !name.includes("\0"))
+  );
+}
+
+function around(inner: readonly ColumnType[], print: (types: string[]) => string): ColumnType {
+  return { sql: print(inner.map(({ sql }) => sql)), wire: print(inner.map(({ wire }) => wire)) };
+}
+
+function stringTypeOf(kinds: ReadonlySet<Kind>): string {
+  const found = STRING_KINDS.filter((kind) => kinds.has(kind)).join();
+  if (found === "date" || found === "time") return found.toUpperCase();
+  if (!["local", "date,local", "instant"].includes(found)) return "VARCHAR";
+  if (kinds.has("nanos")) return kinds.has("distant") ? "VARCHAR" : "TIMESTAMP_NS";
+  return found === "instant" ? "TIMESTAMPTZ" : "TIMESTAMP";
+}
+
+function numberTypeOf(
+  { kinds, wholeDigits, declaredDigits, scale }: Shape,
+  warn: (problem: string) => void,
+): ColumnType {
+  const needsDecimal =
+    kinds.has("decimal") || kinds.has("long-fraction") || (kinds.has("long-integer") && kinds.has("double"));
+  if (!needsDecimal)
+    return plain(kinds.has("double") ? "DOUBLE" : kinds.has("int32") && !kinds.has("int64") ? "INTEGER" : "BIGINT");
+  if (wholeDigits + scale > DECIMAL_DIGITS_MAX) {
+    warn(`needs more than ${DECIMAL_DIGITS_MAX} digits, so its values are rounded to DOUBLE`);
+    return fromText("DOUBLE");
+  }
+  const precision =
+    kinds.has("decimal") && declaredDigits > 0 ? Math.max(wholeDigits, declaredDigits) + scale : Infinity;
+  return fromText(`DECIMAL(${Math.min(precision, DECIMAL_DIGITS_MAX)}, ${scale})`);
+}

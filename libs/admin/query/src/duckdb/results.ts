@@ -1,0 +1,128 @@
+// DuckDB writes every result to a file first. So a statement that fails late prints no partial result, and a slow reader of the
+// output holds no memory.
+import { createReadStream } from "node:fs";
+import { extname } from "node:path";
+import {
+  type OutputFormat,
+  plural,
+  printable,
+  type Session,
+  splitLines,
+  TextTable,
+  usageError,
+} from "@moldau/admin-kit";
+import type { StartProgress } from "../options";
+import { type Database, quoteName, quoteText } from "./database";
+
+const FILE_FORMATS: Readonly<Record<string, string>> = {
+  ".csv": "FORMAT csv, HEADER",
+  ".tsv": "FORMAT csv, HEADER, DELIMITER '\t'",
+  ".jsonl": "FORMAT json",
+  ".parquet": "FORMAT parquet, COMPRESSION zstd",
+};
+/** The first batch decides the widths of the columns. */
+const BATCH_ROWS_MAX = 1000;
+const BATCH_LENGTH_MAX = 4 * 1024 * 1024;
+const NUMERIC = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\(.*\))$/;
+
+export interface Result {
+  readonly database: Database;
+  readonly sql: string;
+  readonly startProgress: StartProgress;
+}
+
+/** DuckDB's options for writing a file with this name. @throws CliError */
+export function fileFormatOf(path: string): string {
+  const format = FILE_FORMATS[extname(path).toLowerCase()];
+  if (format === undefined)
+    throw usageError(`--into ${path}: the name must end in ${Object.keys(FILE_FORMATS).join(", ")}`);
+  return format;
+}
+
+/** Returns the number of rows. */
+export async function writeResult(result: Result, path: string, format: string): Promise<number> {
+  const columns = (await columnsOf(result)).map(({ name, type }) => {
+    // The sum of integers is a HUGEINT, which DuckDB writes to Parquet as a double.
+    const exact = format.includes("parquet") ? type.replace(/\bU?HUGEINT(?=[,)[]|$)/g, "DECIMAL(38, 0)") : type;
+    return exact === type ? quoteName(name) : `CAST(${quoteName(name)} AS ${exact}) AS ${quoteName(name)}`;
+  });
+  return copy(result, columns.join(", "), path, format);
+}
+
+/** `path` is a temporary file. */
+export async function printResult(result: Result, path: string, session: Session, signal: AbortSignal): Promise<void> {
+  const { output } = session.terminal;
+  const style = session.settings().output;
+  const columns = await columnsOf(result);
+  const cells = `[${columns.map(({ name }) => `${quoteName(name)}::VARCHAR`).join(", ")}] AS cells`;
+  const count = await copy(result, style === "table" ? cells : "*", path, "FORMAT json");
+  const print = printerOf(style, columns, count);
+  let [batch, length] = [[] as string[], 0];
+  for await (const bytes of splitLines(createReadStream(path), Buffer.from("\n"), { maxBytes: Infinity })) {
+    length += bytes.length;
+    if (batch.push((bytes as Buffer).toString()) < BATCH_ROWS_MAX && length < BATCH_LENGTH_MAX) continue;
+    await output.write(print(batch));
+    [batch, length] = [[], 0];
+    signal.throwIfAborted();
+    if (output.gone.aborted) return;
+  }
+  await output.write(print(batch));
+  if (output.isTerminal) await session.note(`(${plural(count, "row")})`);
+}
+
+interface Column {
+  readonly name: string;
+  readonly type: string;
+}
+
+function fromOf({ sql }: Result): string {
+  return `FROM query(${quoteText(sql)})`;
+}
+
+async function columnsOf(result: Result): Promise<Column[]> {
+  // DESCRIBE gives a subquery's repeated names the same suffixes as a query on it does.
+  const rows = (await result.database.rows(`DESCRIBE SELECT * FROM (${fromOf(result)})`)) as [string, string][];
+  return rows.map(([name, type]) => ({ name, type }));
+}
+
+async function copy(result: Result, select: string, path: string, format: string): Promise<number> {
+  const progress = await result.startProgress({ what: "query", total: 100, unit: "percent" });
+  try {
+    const sql = `COPY (SELECT ${select} FROM (${fromOf(result)})) TO ${quoteText(path)} (${format}, USE_TMP_FILE false)`;
+    const [[count]] = (await result.database.rows(sql, (percent) => progress.update(percent))) as [[string]];
+    return Number(count);
+  } finally {
+    progress.stop();
+  }
+}
+
+function printerOf(
+  style: OutputFormat,
+  columns: readonly Column[],
+  count: number,
+): (lines: readonly string[]) => string {
+  if (style === "json") return (lines) => lines.map((line) => `${strictJson(line)}\n`).join("");
+  // JSON is YAML's flow style, and keeps every digit.
+  if (style === "yaml")
+    return (lines) => (count === 0 ? "[]\n" : lines.map((line) => `- ${strictJson(line)}\n`).join(""));
+  const table = new TextTable(
+    columns.map(({ name }) => printable(name)),
+    columns.map(({ type }) => NUMERIC.test(type)),
+  );
+  const head = [table.head];
+  return (lines) => {
+    const rows = lines.map((line) =>
+      (JSON.parse(line) as { cells: (string | null)[] }).cells.map((cell) => printable(cell ?? "null")),
+    );
+    table.fit(rows);
+    return [...head.splice(0), ...rows].map((row) => `${table.line(row)}\n`).join("");
+  };
+}
+
+/** DuckDB prints NaN and the infinities without quotes, which JSON parsers reject. */
+function strictJson(line: string): string {
+  if (!/NaN|Infinity/.test(line)) return line;
+  return line.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|(-?(?:NaN|Infinity))/g, (all, word?: string) =>
+    word ? `"${word}"` : all,
+  );
+}

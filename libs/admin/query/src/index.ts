@@ -1,0 +1,2 @@
+export type { QueryOptions } from "./options";
+export { runQuery } from "./run-query";
