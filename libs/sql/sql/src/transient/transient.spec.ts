@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { type Row, Types } from "@moldau/rows";
 import fc from "fast-check";
 import type { Source } from "../catalog";
@@ -131,6 +133,37 @@ describe("planGrouping", () => {
     expect(planGrouping(query, source, context).sortKeys.map(({ index }) => index)).toEqual([1, 0, 2]);
   });
 
+  it.each([
+    ["TUMBLING (SIZE 10 MILLISECONDS)", "0-10:2 20-30:1 10-20:1"],
+    ["HOPPING (SIZE 20 MILLISECONDS, ADVANCE BY 10 MILLISECONDS)", "0-20:3 10-30:2 20-40:1"],
+    ["SESSION (5 MILLISECONDS)", "1-11:3 25-25:1"],
+  ])("counts rows in any order in the window %s", (window, expected) => {
+    const query = queryOf(
+      `SELECT WINDOWSTART, WINDOWEND, COUNT(*), COUNT(DISTINCT k), COUNT_DISTINCT(k), ARRAY_LENGTH(COLLECT_LIST(k)), HISTOGRAM('a')['a'] FROM s WINDOW ${window} GROUP BY v`,
+    );
+    const groups = planGrouping(query, source, context).start(meter());
+    for (const timeMs of [1, 25, 11, 6]) groups.add([timeMs, null, timeMs, 0, 0]);
+    const results = [...groups.results()].map((row) => row as number[]);
+    expect(
+      results.map(([startMs, endMs, ...counts]) => `${startMs}-${endMs}:${[...new Set(counts)].join()}`).join(" "),
+    ).toBe(expected);
+  });
+
+  it("counts and collects exactly, and warns when COUNT_DISTINCT becomes an estimate", () => {
+    const many = Array.from({ length: 3000 }, (_, index) => [index, String(index).padEnd(2000)]);
+    expect(resultOf("SELECT COUNT_DISTINCT(k), COUNT(DISTINCT v), ARRAY_LENGTH(COLLECT_SET(k)) FROM s", many)).toEqual([
+      [3000, 3000, 3000],
+    ]);
+    const warn = jest.fn();
+    const watched = { ...context, environment: { ...context.environment, warn } };
+    const groups = planGrouping(queryOf("SELECT ROUND(COUNT_DISTINCT(v) / 1e3) FROM s"), source, watched).start(
+      meter(),
+    );
+    for (const row of many) groups.add([...row, 0, 0, 0]);
+    expect([...groups.results()]).toEqual([[3]]);
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining("estimate"));
+  });
+
   it("rejects a column that is not grouped", () => {
     expect(() => resultOf("SELECT k, COUNT(*) FROM s GROUP BY v", [])).toThrow(/K must be in GROUP BY/);
   });
@@ -142,6 +175,19 @@ describe("sorting", () => {
   it("is stable across its steps", () => {
     const compare = (a: (typeof rows)[number], b: typeof a) => a[0] - b[0];
     expect(complete(sortInSteps(rows, compare)).join()).toBe(rows.toSorted(compare).join());
+  });
+
+  it("does not retain the strings and buffers that its values were cut from", () => {
+    setFlagsFromString("--expose-gc");
+    const collectGarbage = runInNewContext("gc") as () => void;
+    const heapBytes = () => (collectGarbage(), process.memoryUsage().heapUsed);
+    const sorter = new RowSorter([{ index: 0, descending: false }], Infinity, meter());
+    const before = heapBytes();
+    for (let n = 0; n < 100; n++)
+      sorter.add([String(n).padEnd(500_000).slice(0, 40), [new Uint8Array(100).subarray(0, 2)]]);
+    expect(heapBytes() - before).toBeLessThan(10_000_000);
+    const [[, [bytes]]] = complete(sorter.sort()) as [[string, [Uint8Array]]];
+    expect(bytes.buffer.byteLength).toBe(2);
   });
 
   it("keeps few rows if there is a limit", () => {

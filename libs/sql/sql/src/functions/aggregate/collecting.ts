@@ -114,7 +114,7 @@ type Tally = readonly (readonly [value: Value, count: number])[];
 
 function tallied(tally: Tally, [value, change]: Tally[number]): Tally {
   const index = tally.findIndex(([other]) => valuesEqual(other, value));
-  checkElements(tally.length);
+  if (index < 0 && change > 0) checkElements(tally.length + 1);
   if (index < 0) return change > 0 ? [...tally, [value, change]] : tally;
   const count = tally[index]![1] + change;
   return count > 0 ? tally.with(index, [value, count]) : tally.toSpliced(index, 1);
