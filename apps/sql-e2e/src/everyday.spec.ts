@@ -199,6 +199,13 @@ it("counts a late record in a pull query, and reports that a push query drops it
   });
 });
 
+it("identifies the rows of a windowed push query also by bounds with aliases", async () => {
+  const query =
+    "SELECT COUNT(*), buyer, WINDOWSTART AS s, WINDOWEND AS e FROM orders WINDOW SESSION (1 MINUTE) GROUP BY buyer EMIT CHANGES LIMIT 1;";
+  const { headers } = await sql.query(query);
+  expect(headers["moldau-key-columns"]).toBe("[1,2,3]");
+});
+
 it.each([
   ["STREAM", "KEY", "JSON", ['{"bad": 1, "n": 1}', '{"bad": "x", "n": 2}']],
   ["STREAM", "KEY", "DELIMITED", ["1,1", "x,2"]],

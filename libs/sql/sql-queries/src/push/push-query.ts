@@ -15,7 +15,7 @@ import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { RecordVisitor } from "../reads/topic-reader";
 import type { QueryRun } from "../running/query-run";
-import { selectionOf, withWindowKeys } from "../selection";
+import { selectionOf } from "../selection";
 import { MemoryTask } from "./memory-task";
 import { PushResults } from "./push-results";
 
@@ -24,7 +24,7 @@ export function preparePush(query: Query, request: QueryRequest, services: Servi
   if (sortKey) throw new SqlError(`A query with EMIT ${query.emit} never ends, so it cannot be sorted.`, sortKey.at);
   const isSimple = isSimpleSelect(query, request.session.functions);
   const { columns, keyCount, execute } = (isSimple ? selection : stateful)(query, request, services);
-  const keyColumns = withWindowKeys(columns).flatMap(({ isKey }, index) => (isKey ? [index] : []));
+  const keyColumns = columns.flatMap(({ isKey, isBound }, index) => (isKey || isBound ? [index] : []));
   return {
     kind: "push",
     // Clients of ksqlDB recognize the queries that share the end of a topic by this prefix.

@@ -13,7 +13,8 @@ import { Compiler, type Layout } from "./layout";
 
 /** The result of a SELECT that has no sink. */
 export interface SelectShape {
-  readonly columns: readonly (Field & { readonly isKey: boolean })[];
+  /** `isBound` marks the start and the end of a window, under any name. */
+  readonly columns: readonly (Field & { readonly isKey: boolean; readonly isBound: boolean })[];
   /** A row holds the values of ORDER BY expressions that are not selected after those of its columns. */
   readonly sortKeys: readonly (Pick<SortKey, "descending" | "nulls"> & { readonly index: number })[];
 }
@@ -73,6 +74,7 @@ export function projection(compiler: Compiler, { selected, orderBy, keys }: Anal
       name: name.text,
       type: compiled[index]!.type,
       isKey: keyIndexes[index]! >= 0,
+      isBound: bounds[index] !== undefined,
     })),
     sortKeys,
     project: compiler.row(compiled),
