@@ -4,6 +4,7 @@ import { Fixture, SqlCaller } from "./testing/fixture";
 
 const fixture = new Fixture({ direct: true });
 const DAY_MS = 86_400_000;
+let url: string;
 let sql: SqlCaller;
 
 const ORDERS = [
@@ -42,7 +43,8 @@ function examples(table: string): [string, string][] {
 }
 
 beforeAll(async () => {
-  sql = new SqlCaller((await fixture.start("a")).url);
+  ({ url } = await fixture.start("a"));
+  sql = new SqlCaller(url);
   await fixture.admin.createTopic({ name: "orders", partitions: 1 });
   await send(
     "orders",
@@ -202,8 +204,21 @@ it("counts a late record in a pull query, and reports that a push query drops it
 it("identifies the rows of a windowed push query also by bounds with aliases", async () => {
   const query =
     "SELECT COUNT(*), buyer, WINDOWSTART AS s, WINDOWEND AS e FROM orders WINDOW SESSION (1 MINUTE) GROUP BY buyer EMIT CHANGES LIMIT 1;";
-  const { headers } = await sql.query(query);
-  expect(headers["moldau-key-columns"]).toBe("[1,2,3]");
+  const body = JSON.stringify({ sql: query, properties: { "auto.offset.reset": "earliest" } });
+  const response = await fetch(`${url}/query`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body,
+  });
+  await response.text();
+  expect(response.headers.get("moldau-key-columns")).toBe("[1,2,3]");
+});
+
+it("warns that a pull query on final results also returns open windows", async () => {
+  await sql.run(
+    "CREATE TABLE daily AS SELECT buyer, COUNT(*) AS n FROM orders WINDOW TUMBLING (SIZE 1 DAY) GROUP BY buyer EMIT FINAL;",
+  );
+  expect((await select("SELECT n FROM daily WHERE buyer = 'Bob'")).warning).toContain("still open");
 });
 
 it.each([

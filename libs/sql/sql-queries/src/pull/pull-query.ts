@@ -4,6 +4,7 @@ import {
   type Access,
   descendantsOf,
   isSimpleSelect,
+  materializerOf,
   planGrouping,
   pullContext,
   type Query,
@@ -34,6 +35,11 @@ export function preparePull(written: Query, request: QueryRequest, services: Ser
   const scan = scanOf(query, source, context);
   const isTable = source.kind === "TABLE";
   if (isTable) checkScan(scan.access, query, source, request.settings);
+  if (source.window && emitsFinal(source, request)) {
+    request.session.warn?.(
+      `The rows of ${source.name} include windows that are still open, which EMIT FINAL has not yet written.`,
+    );
+  }
   const used = usedColumnsOf(query, source, context);
   const producer = producerOf(query, source, context, (run, visit) =>
     written.from
@@ -129,6 +135,10 @@ function checkClauses(query: Query, source: Source, settings: QuerySettings): vo
     if (node.kind !== "column" || (node.name !== "ROWPARTITION" && node.name !== "ROWOFFSET")) continue;
     throw new SqlError(`The rows of a table have no ${node.name}. Add EMIT CHANGES to read its changes.`, node.at);
   }
+}
+
+function emitsFinal({ name }: Source, { session }: QueryRequest): boolean {
+  return materializerOf(session.catalog, name)?.select.endsWith(" EMIT FINAL;") ?? false;
 }
 
 function checkScan({ keys, keyRange }: Access, query: Query, source: Source, settings: QuerySettings): void {

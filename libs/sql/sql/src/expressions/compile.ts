@@ -85,7 +85,7 @@ export interface CompiledAggregate {
  * In ksqlDB, a SUM has the type of its values, and overflows with it. A pull query has no stored schema to match, so its
  * sum of INTEGER values is a BIGINT, and that of DECIMAL values has room for as many rows as a topic can have.
  */
-export function withWideSum(node: Call, scope: Scope): Call {
+function withWideSum(node: Call, scope: Scope): Call {
   const [operand, other] = node.args;
   if (node.name.text !== "SUM" || operand === undefined || other !== undefined) return node;
   const { at } = operand;

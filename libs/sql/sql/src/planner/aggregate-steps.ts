@@ -3,7 +3,7 @@ import { type Row, Types, type Value } from "@moldau/rows";
 import { combineByKey, SessionWindows, TimeWindows } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
 import { checkKeyType, type KeyWindow, WINDOW_COLUMNS } from "../catalog";
-import { compileAggregate, type CompiledAggregate, withWideSum } from "../expressions";
+import { compileAggregate, type CompiledAggregate } from "../expressions";
 import { type Call, type Expression, SqlError, type Window } from "../syntax";
 import type { RowBudget } from "../values/row-budget";
 import {
@@ -23,7 +23,6 @@ import { type Layout, narrowing } from "./layout";
 import { type AggregateNode, AGGREGATE_STORE as STORE } from "./logical/nodes";
 import { type Key, keyRowOf, windowOf } from "./record-rows";
 
-const WINDOWS_PER_RECORD_MAX = 10_000;
 /** The key of the only group of a query without GROUP BY. */
 const ALL_ROWS: Row = [];
 
@@ -94,10 +93,7 @@ function groupingOf(
     sends === "rows" && columns ? narrowing(input.layout, columns) : { layout: input.layout, narrow: undefined };
   const compiler = planning.compiler({ layout });
   const { budget } = compiler;
-  const functions = calls.map((call) => {
-    const scope = compiler.scope(call);
-    return compileAggregate(planning.isPull ? withWideSum(call, scope) : call, scope);
-  });
+  const functions = calls.map((call) => compileAggregate(call, compiler.scope(call)));
   return {
     node,
     keying: sends === "nothing" ? input.keying : planning.internalKeying(keys.map(({ type }) => type)),
@@ -250,15 +246,6 @@ function windowsOf(window: Window, isFinal: boolean): { windows: TimeWindows | S
   const length = window.kind === "SESSION" ? window.gap : window.size;
   const advance = window.kind === "HOPPING" ? window.advance : length;
   const { grace, retention } = window;
-  if (length.ms <= 0) throw new SqlError("The duration of a window must be positive.", length.at);
-  if (advance.ms <= 0 || advance.ms > length.ms)
-    throw new SqlError("ADVANCE BY must be positive and at most SIZE.", advance.at);
-  if (windowsPerRecord(window) > WINDOWS_PER_RECORD_MAX) {
-    throw new SqlError(
-      `A record would be in more than ${WINDOWS_PER_RECORD_MAX} windows. Increase ADVANCE BY.`,
-      advance.at,
-    );
-  }
   const lifetimeMs = Math.min(DEFAULT_LIFETIME_MS, retention?.ms ?? Infinity);
   const graceMs = grace?.ms ?? (isFinal ? 0 : Math.max(0, lifetimeMs - length.ms));
   if (retention && retention.ms < length.ms + graceMs) {

@@ -64,8 +64,6 @@ export class Planning {
   constructor(
     readonly context: PlanContext,
     readonly fanOut: FanOut,
-    /** A pull query has no stored schema to match, so its sums can have wider types. */
-    readonly isPull = false,
   ) {}
 
   compiler({ layout }: Pick<Flow, "layout">): Compiler {

@@ -4,6 +4,7 @@ import type { Topology, Window } from "@moldau/topology";
 import { analyze } from "../analysis/analyze";
 import type { Source } from "../catalog";
 import type { Query, SourceKind } from "../syntax";
+import { pullContext, withStandardOperators } from "../transient/pull-context";
 import { windowsPerRecord } from "./aggregate-steps";
 import { languageOf, type PlanContext } from "./context";
 import { FanOut } from "./fan-out";
@@ -31,13 +32,15 @@ export interface TransientPlan extends SelectShape {
 }
 
 /** The caller applies ORDER BY and LIMIT. @throws SqlError */
-export function planTransient(query: Query, sources: readonly Source[], context: PlanContext): TransientPlan {
+export function planTransient(written: Query, sources: readonly Source[], given: PlanContext): TransientPlan {
+  // A pull query needs no topology, and is planned here only for EXPLAIN.
+  const [query, context] = written.emit ? [written, given] : [withStandardOperators(written), pullContext(given)];
   const analysis = analyze(query, sources, languageOf(context), false);
   const { selected, orderBy, resultKind } = analysis;
   const results = [...selected, ...orderBy].map(({ expression }) => expression);
   const logical = planQuery(analysis, context, { results, choices: undefined });
   const build = () => {
-    const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)), query.emit === undefined);
+    const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)));
     const flow = querySteps(planning, logical.root);
     return { planning, flow, ...projection(planning.compiler(flow), analysis) };
   };

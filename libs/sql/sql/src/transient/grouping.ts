@@ -5,6 +5,7 @@ import { analyze } from "../analysis/analyze";
 import { idOf } from "../analysis/inputs";
 import { type Source, WINDOW_COLUMNS } from "../catalog";
 import type { QueryContext, SelectShape } from "../planner";
+import { windowsPerRecord } from "../planner/aggregate-steps";
 import { languageOf } from "../planner/context";
 import { FAN_OUT_MAX } from "../planner/fan-out";
 import { Compiler } from "../planner/layout";
@@ -106,10 +107,6 @@ export function planGrouping(query: Query, source: Source, context: QueryContext
       };
     },
   };
-}
-
-function windowsPerRecord(window: Window | undefined): number {
-  return window?.kind === "HOPPING" ? Math.ceil(window.size.ms / window.advance.ms) : 1;
 }
 
 interface Group {

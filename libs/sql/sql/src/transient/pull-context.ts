@@ -1,4 +1,4 @@
-import type { QueryContext } from "../planner";
+import type { QueryContext } from "../planner/context";
 import { type Expression, isConcatenationOperator, mapChildren, type Query } from "../syntax";
 
 /** The context of a query that ends. Its expressions follow standard SQL, and NOW() is the time of this call. */
