@@ -106,6 +106,15 @@ export const recoveryMutants: readonly Mutant[] = [
     why: "the segments after an earlier version of the manifest would be hidden, and deleted as orphans",
   },
   {
+    name: "later-segments-deleted-before-upload",
+    ...recovery,
+    file: `${broker}/leader-task.ts`,
+    find: "?.baseOffset ?? -1) >= endOffset);",
+    replace: "?.baseOffset ?? -1) >= endOffset + Infinity);",
+    breaks: ["wrong-records"],
+    why: "with an earlier version of the manifest, uploaded records would leave the bucket for an upload interval",
+  },
+  {
     name: "rebuilt-index-forgets-later-aborts",
     ...recovery,
     file: `${bucket}/repair/rebuild-index.ts`,

@@ -7,6 +7,7 @@ import {
   hasReusedOffsets,
   isCopyAhead,
   type Manifest,
+  parseObjectName,
   relationTo,
 } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -370,9 +371,20 @@ export class LeaderTask {
       throw error;
     });
     if (readsLocal) this.#verifyDueMs = this.#nextVerificationMs();
-    // An unlisted object may be the last copy of lost records.
-    if (!this.hasLosses && this.remote.gap === undefined) await this.#expiry.deleteOrphans(inventory);
+    // An unlisted object may be the last copy of lost records, or the only one that a restore would find.
+    if (this.#mayBeOutdated(inventory)) {
+      this.#urgentOffset = this.hosted.log.logEndOffset;
+      this.#led.needsSweep();
+      this.wake();
+    } else if (!this.hasLosses && this.remote.gap === undefined) await this.#expiry.deleteOrphans(inventory);
     if (this.mode === "disabled") void this.stop();
+  }
+
+  /** Whether segments follow the manifest's end, which this leader can upload again. An earlier version of it was put back, or an upload has failed. */
+  #mayBeOutdated({ manifest: { endOffset }, keys }: Inventory): boolean {
+    const { replica, settings } = this.hosted;
+    if (this.mode === "disabled" || settings.tier.isCopyDisabled || replica.logEndOffset <= endOffset) return false;
+    return keys.some((key) => (parseObjectName(key)?.baseOffset ?? -1) >= endOffset);
   }
 
   async #repair(options: { readsLocal: boolean }): Promise<Inventory> {
