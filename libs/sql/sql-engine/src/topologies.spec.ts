@@ -29,6 +29,53 @@ describe("CREATE OR REPLACE", () => {
     expect([...bench.catalog.queries.keys()]).toEqual(["CTAS_T_0"]);
   });
 
+  it.each([
+    ["WHERE", "SELECT * FROM items WHERE price > §"],
+    ["HAVING", "SELECT name, SUM(price) FROM items GROUP BY name HAVING SUM(price) > §"],
+    ["WHERE after a join", "SELECT name, city FROM items LEFT JOIN makers ON maker = id WHERE price > §"],
+  ])("deletes and adds the rows of a table whose %s changes", async (_, select) => {
+    const define = (price: number) => `CREATE OR REPLACE TABLE t AS ${select.replace("§", String(price))};`;
+    const bench = await shop(
+      `${define(2)} INSERT INTO items VALUES ('tea', 3, 1); INSERT INTO items VALUES ('salt', 1, 1);`,
+    );
+    const namesAfter = async (price: number) => {
+      await bench.run(
+        `${define(price)} INSERT INTO makers VALUES (9, 'Brno'); INSERT INTO items VALUES ('air', -1, 1);`,
+      );
+      const latest = new Map(bench.records.filter(({ topic }) => topic === "T").map(({ key, value }) => [key, value]));
+      return [...latest]
+        .flatMap(([key, value]) => (value === null ? [] : [JSON.parse(key as string) as string]))
+        .sort();
+    };
+    expect(await namesAfter(0)).toEqual(["salt", "tea"]);
+    expect(await namesAfter(5)).toEqual([]);
+  });
+
+  it("rejects a new definition of a table whose query has ended", async () => {
+    const bench = await shop("CREATE TABLE t AS SELECT * FROM items; TERMINATE ALL;");
+    bench.ports.topics.samples.set("T", [{ key: null, value: null }]);
+    await expect(bench.run("CREATE OR REPLACE TABLE t AS SELECT * FROM items WHERE price > 1;")).rejects.toThrow(
+      "Drop it with DELETE TOPIC",
+    );
+    await bench.run("CREATE OR REPLACE TABLE t AS SELECT * FROM items;");
+  });
+
+  it("adds a column of a stream that is joined on its key, and reports the rows that are under way", async () => {
+    const from = "FROM orders o JOIN makers m ON o.id = m.id";
+    const bench = await shop(`CREATE STREAM t AS SELECT o.id, n ${from}; INSERT INTO makers VALUES (1, 'Brno');`);
+    bench.heldTopic = /-repartition$/;
+    await bench.run(
+      `INSERT INTO orders VALUES (1, 'tea', 5); CREATE OR REPLACE STREAM t AS SELECT o.id, n, item ${from};`,
+    );
+    bench.heldTopic = undefined;
+    await bench.run("INSERT INTO orders VALUES (1, 'salt', 6);");
+    expect(await bench.rowsOf("T")).toEqual([
+      [1, 5, null],
+      [1, 6, "salt"],
+    ]);
+    expect(bench.log).toMatchObject([{ message: expect.stringContaining("has NULL for O.ITEM"), isKept: true }]);
+  });
+
   it("keeps the table of a join when ALTER has added a column", async () => {
     const from = "FROM orders JOIN items ON item = name";
     const bench = await shop(`

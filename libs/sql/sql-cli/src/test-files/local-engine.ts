@@ -1,4 +1,5 @@
 // A catalog and its queries in memory. Each record passes through all queries before the next one is produced.
+import { partitionOfKey } from "@moldau/base";
 import {
   applyCommand,
   EMPTY_CATALOG,
@@ -16,23 +17,40 @@ import {
   type Session,
   topologyOf,
 } from "@moldau/sql-engine";
-import { TopologyTestDriver } from "@moldau/streams";
-import type { TestRecord } from "./records";
+import { type Topology, TopologyTestDriver } from "@moldau/streams";
+import { PartitionedQuery } from "./partitioned-query";
+import { type TestRecord, withoutWindow } from "./records";
+
+type OnFailure = ReturnType<typeof failureHandler>;
 
 const RECORDS_MAX = 200_000;
+
+/** A running query. */
+interface Driver {
+  /** Returns the records of the query's sink. */
+  process(topic: string, record: TestRecord): Promise<TestRecord[]>;
+  /** The topics to which it has written. */
+  topics(): Iterable<string>;
+  close(): void;
+}
+
+export interface EngineOptions extends Pick<Session, "functions" | "properties"> {
+  /** Gives each topic its partitions, and restarts the queries before each record. */
+  readonly isDistributed?: boolean;
+}
 
 export class LocalEngine {
   catalog = EMPTY_CATALOG;
   readonly ports = memoryPorts();
   readonly processingLog: LogEntry[] = [];
-  private readonly drivers = new Map<PersistentQuery, TopologyTestDriver>();
+  private readonly drivers = new Map<PersistentQuery, Driver>();
   private readonly records = new Map<string, TestRecord[]>();
   /** Records of INSERT … VALUES wait for the last statement, so that later queries read them too. */
   private readonly inserted: (readonly [topic: string, record: TestRecord])[] = [];
 
   private recordCount = 0;
 
-  constructor(private readonly options: Pick<Session, "functions" | "properties">) {}
+  constructor(private readonly options: EngineOptions) {}
 
   /** Those of the catalog, and those that queries have inferred from topics. */
   get sources(): Source[] {
@@ -59,9 +77,11 @@ export class LocalEngine {
     for (const query of this.catalog.queries.values()) {
       if (query.isPaused) continue;
       const { topology } = topologyOf(query, { ...this.options, registry: this.ports.registry, log });
-      // Without a cache, every update is a result.
-      const options = { applicationId: query.id, cacheBytesMax: 0, onFailure: failureHandler(log, query.properties) };
-      this.drivers.set(query, await TopologyTestDriver.create(topology, options));
+      const onFailure = failureHandler(log, query.properties);
+      const start = this.options.isDistributed
+        ? this.startPartitioned(query, topology, onFailure)
+        : startSingle(query, topology, onFailure);
+      this.drivers.set(query, await start);
     }
     for (const [topic, record] of this.inserted.splice(0)) await this.produce(topic, record);
   }
@@ -73,10 +93,7 @@ export class LocalEngine {
     if (!this.records.get(topic)?.push(record)) this.records.set(topic, [record]);
     for (const [{ sources, sink }, driver] of this.drivers) {
       if (!sources.some((source) => source.topic === topic)) continue;
-      driver.createInputTopic<Uint8Array, Uint8Array>(topic).pipeRecord(record);
-      await driver.settled();
-      const results = driver.createOutputTopic<Uint8Array, Uint8Array>(sink.topic).readRecordsToList();
-      for (const result of results) await this.produce(sink.topic, result);
+      for (const result of await driver.process(topic, record)) await this.produce(sink.topic, result);
     }
   }
 
@@ -87,11 +104,54 @@ export class LocalEngine {
   /** The repartition and changelog topics to which queries have written. */
   internalTopics(): string[] {
     return [...this.drivers].flatMap(([{ sink }, driver]) =>
-      [...driver.producedTopicNames()].filter((topic) => topic !== sink.topic),
+      [...driver.topics()].filter((topic) => topic !== sink.topic),
     );
   }
 
   close(): void {
     for (const driver of this.drivers.values()) driver.close();
   }
+
+  /** The records of a source take turns among its partitions, whatever their keys, unless the query may rely on their place. */
+  private async startPartitioned(
+    { id, sink, plan: choices }: PersistentQuery,
+    topology: Topology,
+    onFailure: OnFailure,
+  ): Promise<Driver> {
+    const plan = topology.plan(id);
+    await Promise.all(plan.prepareSerdes());
+    const partitionsOf = (topic: string) => this.ports.topics.shapes.get(topic)?.partitions;
+    const query = new PartitionedQuery(plan, partitionsOf, onFailure);
+    const topics = new Set<string>();
+    const partitionOf = (topic: string, { key }: TestRecord): number => {
+      const isPlaced = choices?.version === 2 && choices.placedTopics.includes(topic);
+      const count = partitionsOf(topic)!;
+      if (!isPlaced || key === null) return this.recordsOf(topic).length % count;
+      const { window } = this.sources.find((source) => source.topic === topic)!;
+      return partitionOfKey(withoutWindow(key, window), count);
+    };
+    return {
+      async process(topic, record) {
+        const written = await query.process({ ...record, topic, partition: partitionOf(topic, record) });
+        for (const each of written) topics.add(each.topic);
+        return written.filter((each) => each.topic === sink.topic);
+      },
+      topics: () => topics,
+      close: () => query.close(),
+    };
+  }
+}
+
+async function startSingle({ id, sink }: PersistentQuery, topology: Topology, onFailure: OnFailure): Promise<Driver> {
+  // Without a cache, every update is a result.
+  const driver = await TopologyTestDriver.create(topology, { applicationId: id, cacheBytesMax: 0, onFailure });
+  return {
+    async process(topic, record) {
+      driver.createInputTopic<Uint8Array, Uint8Array>(topic).pipeRecord(record);
+      await driver.settled();
+      return driver.createOutputTopic<Uint8Array, Uint8Array>(sink.topic).readRecordsToList();
+    },
+    topics: () => driver.producedTopicNames(),
+    close: () => driver.close(),
+  };
 }

@@ -8,7 +8,7 @@ import { Difference } from "./compare";
 import { LocalEngine } from "./local-engine";
 import { checkPostConditions } from "./post-conditions";
 import { checkRecords, encodeRecord } from "./records";
-import { listOf, objectOf, objectsOf, plainText, requiredTextOf, TestFileError } from "./test-file";
+import { listOf, objectOf, objectsOf, plainText, requiredTextOf, TestFileError, textOf } from "./test-file";
 
 /** Rejects with the first difference, or with an error that the case does not expect. */
 export async function runQueryCase(
@@ -21,18 +21,47 @@ export async function runQueryCase(
   // ksqlDB assumes that keys are in place, and a case that forbids repartition topics relies on that.
   if (objectOf(objectOf(body, "post"), "topics").has("blacklist")) properties[KEY_PLACEMENT] ??= "murmur2";
   const engine = new LocalEngine({ functions, properties });
-  const expectsError = body.has("expectedException");
+  const expectedText = textOf(body, "expectedError");
+  const expectedError = body.get("expectedException") ?? expectedText;
   try {
     await run(body, engine);
   } catch (error) {
-    if (expectsError && (error instanceof SqlError || error instanceof StreamsError)) return;
-    throw error;
+    if (expectedError === undefined || !(error instanceof SqlError || error instanceof StreamsError)) throw error;
+    if (expectedText === undefined || error.message.includes(expectedText)) return;
+    throw new Difference(`An error with "${expectedText}" was expected, but it is: ${error.message}`);
   } finally {
     engine.close();
   }
-  if (expectsError) throw new Difference(`An error was expected: ${printJson(body.get("expectedException")!)}`);
+  if (expectedError !== undefined) throw new Difference(`An error was expected: ${printJson(expectedError)}`);
   await checkOutputs(body, engine);
   await checkPostConditions(objectOf(body, "post"), engine);
+  if (body.get("distributed") !== true) return;
+  const distributed = new LocalEngine({ functions, properties, isDistributed: true });
+  await run(body, distributed).finally(() => distributed.close());
+  checkSameResults(engine, distributed);
+}
+
+/** Partitions change only the order among different keys. */
+function checkSameResults(single: LocalEngine, distributed: LocalEngine): void {
+  const textOfBytes = (bytes: Uint8Array | null) => JSON.stringify(bytes && Buffer.from(bytes).toString("latin1"));
+  for (const { sink } of single.catalog.queries.values()) {
+    const [expected, actual] = [single, distributed].map((engine) =>
+      engine
+        .recordsOf(sink.topic)
+        .map(
+          ({ key, value, timestampMs }) => [textOfBytes(key), `value ${textOfBytes(value)} at ${timestampMs}`] as const,
+        )
+        .sort(([a], [b]) => (a < b ? -1 : Number(a > b)))
+        .map(([key, rest]) => `key ${key}, ${rest}`),
+    ) as [string[], string[]];
+    const index = (expected.length > actual.length ? expected : actual).findIndex(
+      (_, at) => expected[at] !== actual[at],
+    );
+    if (index < 0) continue;
+    throw new Difference(
+      `With several partitions and restarts, topic ${sink.topic} has ${actual[index] ?? "no record"} instead of ${expected[index] ?? "none"}.`,
+    );
+  }
 }
 
 async function run(body: JsonObject, engine: LocalEngine): Promise<void> {

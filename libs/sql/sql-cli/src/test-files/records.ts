@@ -89,13 +89,17 @@ function expectedPart(json: Json, { keyFormat, valueFormat }: Source, role: Part
   return json !== null && (role === "key" ? keyFormat : valueFormat).name === "DELIMITED" ? plainText(json) : json;
 }
 
+export function withoutWindow<Bytes extends Uint8Array>(key: Bytes, window: Source["window"]): Bytes {
+  return window ? (key.subarray(0, window.type === "SESSION" ? -16 : -8) as Bytes) : key;
+}
+
 function splitKey(record: TestRecord, { window }: Source): { key: Buffer | null; window?: Bounds } {
   const key = record.key && Buffer.from(record.key);
   if (!key || !window) return { key };
   const timeAt = (fromEnd: number) => Number(key.readBigInt64BE(key.length - fromEnd));
   const isSession = window.type === "SESSION";
   const endMs = isSession ? timeAt(16) : timeAt(8) + window.sizeMs;
-  return { key: key.subarray(0, isSession ? -16 : -8), window: { startMs: timeAt(8), endMs, isSession } };
+  return { key: withoutWindow(key, window), window: { startMs: timeAt(8), endMs, isSession } };
 }
 
 function compareMetadata(entry: JsonObject, record: TestRecord, window: Bounds | undefined): string | undefined {

@@ -1,12 +1,13 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readTestFile, runQueryCase, runTestFiles } from "./index";
 
-describe("the language", () => {
-  for (const { name, body } of readTestFile(readFileSync(join(__dirname, "testdata/language.json"), "utf8"))) {
-    it(name, () => expect(runQueryCase(body)).resolves.toBeUndefined());
+describe.each(readdirSync(join(__dirname, "testdata")))("%s", (file) => {
+  for (const { name, body } of readTestFile(readFileSync(join(__dirname, "testdata", file), "utf8"))) {
+    const distributed = new Map([["distributed", true], ...body]);
+    it(name, () => expect(runQueryCase(distributed)).resolves.toBeUndefined());
   }
 });
 
@@ -33,13 +34,25 @@ it.each([
   ["has 1 records, but 2 were expected", { outputs: [output, output] }],
   ["only 0 were expected", { outputs: [] }],
   ["No stream or table has the topic t", { outputs: [{ ...output, topic: "t" }] }],
-  ["The processing log begins with", { inputs: [{ topic: "s", key: "a", value: { v: "x" } }] }],
+  ["The processing log begins with", { inputs: [{ topic: "s", key: "a", value: "no object" }] }],
   [
     "`N` BIGINT, but `K` STRING KEY, `N` INTEGER",
     { post: { sources: [{ name: "T", schema: "K STRING KEY, N INT" }] } },
   ],
   ["matches the blacklist", { post: { topics: { blacklist: ".*-changelog" } } }],
   ["An error was expected", { expectedException: {} }],
+  [
+    'An error with "no such text" was expected, but it is: line 1',
+    { statements: ["DROP STREAM s;"], expectedError: "no such text" },
+  ],
+  [
+    "With several partitions and restarts, topic T has",
+    {
+      statements: [passing.statements[0], "CREATE STREAM t AS SELECT k, ROWPARTITION n FROM s;"],
+      outputs: [{ topic: "T", key: "a", value: { N: 0 } }],
+      distributed: true,
+    },
+  ],
   ['"inputs" must be a list', { inputs: 1, expectedException: {} }],
 ])("reports: %s", async (message, change) => {
   await expect(runQueryCase(readTestFile(fileOf(change))[0]!.body)).rejects.toThrow(message);

@@ -1,4 +1,5 @@
 // A catalog whose queries run in memory, for specs. Stores belong to a query's id, so they outlive CREATE OR REPLACE as on a server.
+import { partitionOfKey } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import {
   applyCommand,
@@ -39,6 +40,8 @@ export class Workbench {
   private readonly stores = new Map<string, MemoryStore>();
   private readonly running = new Map<string, Running>();
   private delivered = 0;
+  /** While it is set, queries read nothing from the first record of this topic on. */
+  heldTopic: RegExp | undefined;
 
   get session(): Session {
     return { catalog: this.catalog, ports: this.ports, functions };
@@ -56,7 +59,7 @@ export class Workbench {
 
   async produce(record: OutputRecord): Promise<void> {
     this.records.push(record);
-    for (; this.delivered < this.records.length; this.delivered++) {
+    for (; !this.isHeld(this.delivered) && this.delivered < this.records.length; this.delivered++) {
       const input = this.inputAt(this.delivered);
       for (const { task, topics } of this.running.values()) {
         if (!topics.includes(input.topic)) continue;
@@ -85,12 +88,13 @@ export class Workbench {
     return row?.slice(0, this.catalog.sources.get(name)!.columns.length);
   }
 
+  /** One task reads all partitions. */
   private inputAt(offset: number) {
-    const { topic, key, value, timestampMs, headers } = this.records[offset]!;
+    const { topic, partition, key, value, timestampMs, headers } = this.records[offset]!;
     const bytesOf = (data: typeof key) => (data === null ? null : toBytes(data));
     return {
       topic,
-      partition: 0,
+      partition: partition ?? (key === null ? 0 : partitionOfKey(toBytes(key), this.partitionsOf(topic))),
       offset,
       key: bytesOf(key),
       value: bytesOf(value),
@@ -99,7 +103,15 @@ export class Workbench {
     };
   }
 
-  private async apply(command: Command): Promise<void> {
+  private isHeld(offset: number): boolean {
+    return this.heldTopic?.test(this.records[offset]?.topic ?? "") === true;
+  }
+
+  private partitionsOf(topic: string): number {
+    return this.ports.topics.shapes.get(topic)?.partitions ?? 1;
+  }
+
+  async apply(command: Command): Promise<void> {
     const { catalog, started, stopped } = applyCommand(this.catalog, command);
     this.catalog = catalog;
     for (const { id } of stopped) this.running.delete(id);
@@ -117,7 +129,7 @@ export class Workbench {
     const host = {
       store,
       send: (record: OutputRecord) => void this.records.push(record),
-      partitionCount: () => 1,
+      partitionCount: (topic: string) => this.partitionsOf(topic),
       wake() {},
     };
     const task = subtopology.createTask(0, host, {

@@ -2,13 +2,16 @@ import {
   applyCommand,
   formatPlan,
   type PersistentQuery,
+  planTransient,
+  pullContext,
   type Query,
   queryOf,
   SqlError,
   type Statement,
   type StatementOf,
+  withStandardOperators,
 } from "@moldau/sql";
-import { planSelect, prepare, resolveSources, topologyOf } from "@moldau/sql-engine";
+import { contextOf, planSelect, prepare, resolveSources, topologyOf } from "@moldau/sql-engine";
 import type { TransientQueries } from "@moldau/sql-queries";
 import type { StoredQuery } from "../commands/service-state";
 import { collectStatus, hostOf, type ServiceQueryStatus } from "../persistent/service-status";
@@ -98,7 +101,10 @@ async function explainSelect(query: Query, { node, caller, properties, text }: S
     "read",
     sources.map(({ topic }) => topic),
   );
-  const { columns, logical } = planSelect(query, sources, session);
+  const { columns, logical } =
+    query.emit === undefined
+      ? planTransient(withStandardOperators(query), sources, pullContext(contextOf(session)))
+      : planSelect(query, sources, session);
   return entityOf({
     ...EMPTY_DESCRIPTION,
     statementText: text,

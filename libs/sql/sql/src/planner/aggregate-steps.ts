@@ -157,17 +157,17 @@ function groupedRecords(planning: Planning, { stream }: StreamFlow, grouping: Gr
   if (node.sends === "nothing") {
     return stream.filter((key, row) => row !== null && (!hasNull(keyRowOf(key)) || keyOf(row) !== null));
   }
-  const rows = stream.filter((_key, row) => row !== null);
-  if (node.sends === "rows") {
-    return rows
-      .map<Key, Row | null>((_key, row) => [keyOf(row!), narrow(row!)])
-      .repartition(topicOf(planning, grouping, layout));
-  }
-  const partials = rows.map<Key, Row | null>((_key, row) => {
-    const key = keyOf(row!);
-    return [key, key && add(key, row, initial)];
-  });
-  const combined = combineByKey(partials, {
+  const valueOf = node.sends === "rows" ? narrow : (row: Row) => add(null, row, initial);
+  // `keyOf` has logged a row without a group, which the repartition would report again.
+  const keyed = stream
+    .filter((_key, row) => row !== null)
+    .map<Key, Row | null>((_key, row) => {
+      const key = keyOf(row!);
+      return [key, key && valueOf(row!)];
+    })
+    .filter((key) => key !== null);
+  if (node.sends === "rows") return keyed.repartition(topicOf(planning, grouping, layout));
+  const combined = combineByKey(keyed, {
     name: `${STORE}-partial`,
     identify: identifierOf(keying),
     // `add` has created the first state for this purpose alone.

@@ -53,7 +53,7 @@ function readText({ input, columns, check }: ReadNode): string {
   );
 }
 
-function joinText({ step: { kind, method, left, right, within }, name }: JoinNode): string {
+function joinText({ step: { kind, method, left, right, within }, name }: JoinNode, isPersistent: boolean): string {
   const what = {
     streams: "of streams",
     streamTable: "with a table",
@@ -61,15 +61,19 @@ function joinText({ step: { kind, method, left, right, within }, name }: JoinNod
     foreignKey: "by foreign key",
   }[method];
   const text = `${kind[0]!}${kind.slice(1).toLowerCase()} join ${what} on ${idOf(left)} = ${idOf(right)}`;
-  return withDetails(text, within && formatWithin(within), method !== "streamTable" && `stores ${name}-*`);
+  return withDetails(
+    text,
+    within && formatWithin(within),
+    isPersistent && method !== "streamTable" && `stores ${name}-*`,
+  );
 }
 
-function aggregateLine(node: AggregateNode): Line {
+function aggregateLine(node: AggregateNode, isPersistent: boolean): Line {
   const { from, groupBy, calls, window, isFinal, sends, columns } = node;
   const what = `${listOf(calls)}${groupBy.length > 0 ? ` by ${listOf(groupBy)}` : ""}`.trim();
-  let input = lineOf(from);
+  let input = lineOf(from, isPersistent);
   if (sends === "states") input = { text: `Partial aggregate ${what}`, inputs: [input] };
-  if (sends !== "nothing") {
+  if (isPersistent && sends !== "nothing") {
     const carried = sends === "states" ? "partial aggregates" : columnsText(from, columns);
     const text = withDetails(
       `Repartition by ${listOf(groupBy) || "nothing"}`,
@@ -82,12 +86,12 @@ function aggregateLine(node: AggregateNode): Line {
     `Aggregate ${what}`,
     window && formatWindow(window),
     isFinal && "EMIT FINAL",
-    `store ${AGGREGATE_STORE}`,
+    isPersistent && `store ${AGGREGATE_STORE}`,
   );
   return { text, inputs: [input] };
 }
 
-function textOf(node: Exclude<PlanNode, AggregateNode>): string {
+function textOf(node: Exclude<PlanNode, AggregateNode>, isPersistent: boolean): string {
   switch (node.kind) {
     case "read":
       return readText(node);
@@ -95,6 +99,7 @@ function textOf(node: Exclude<PlanNode, AggregateNode>): string {
       return `Filter ${idOf(node.condition)}`;
     case "repartition": {
       const key = keyIdsOf(node).map(([id]) => id ?? "the key");
+      if (!isPersistent) return `Key by ${key.join(", ")}`;
       return withDetails(
         `Repartition by ${key.join(", ")}`,
         `topic ${node.name}-repartition`,
@@ -102,9 +107,9 @@ function textOf(node: Exclude<PlanNode, AggregateNode>): string {
       );
     }
     case "table":
-      return withDetails("Latest row of each key", node.store && `store ${node.store}`);
+      return withDetails("Latest row of each key", isPersistent && node.store && `store ${node.store}`);
     case "join":
-      return joinText(node);
+      return joinText(node, isPersistent);
     case "keyColumn":
       return `Copy the key to ${idOf(node.column)}`;
     case "rekey":
@@ -114,10 +119,9 @@ function textOf(node: Exclude<PlanNode, AggregateNode>): string {
   }
 }
 
-function lineOf(node: PlanNode): Line {
-  return node.kind === "aggregate"
-    ? aggregateLine(node)
-    : { text: textOf(node), inputs: inputsOfNode(node).map(lineOf) };
+function lineOf(node: PlanNode, isPersistent: boolean): Line {
+  if (node.kind === "aggregate") return aggregateLine(node, isPersistent);
+  return { text: textOf(node, isPersistent), inputs: inputsOfNode(node).map((input) => lineOf(input, isPersistent)) };
 }
 
 function draw({ text, inputs }: Line): string[] {
@@ -129,13 +133,13 @@ function draw({ text, inputs }: Line): string[] {
 }
 
 /** `sink` is the stream or table that a persistent query writes. */
-export function formatPlan({ root, selected }: LogicalPlan, sink?: Source): string {
+export function formatPlan({ root, selected, isPersistent }: LogicalPlan, sink?: Source): string {
   const items = selected.map(({ name: { text }, expression }) =>
     expression.kind === "column" && expression.name === text
       ? idOf(expression)
       : `${idOf(expression)} AS ${quoteName(text)}`,
   );
-  const select = { text: `Select ${items.join(", ")}`, inputs: [lineOf(root)] };
+  const select = { text: `Select ${items.join(", ")}`, inputs: [lineOf(root, isPersistent)] };
   if (!sink) return draw(select).join("\n");
   const keys = columnsOf(sink, "key").map(({ name }) => quoteName(name));
   const text = withDetails(

@@ -118,6 +118,8 @@ export type PlanNode =
 export interface LogicalPlan extends Pick<Analysis, "selected"> {
   /** The rows on which the select list is evaluated. */
   readonly root: PlanNode;
+  /** Otherwise, its stores and repartitions are in memory. */
+  readonly isPersistent: boolean;
   /** Whether the hash of a key in the query's last store gives its partition. */
   readonly isKeyRouted: boolean;
 }

@@ -21,12 +21,13 @@ export interface PlanOptions {
 }
 
 export function planQuery(analysis: Analysis, context: QueryContext, { results, choices }: PlanOptions): LogicalPlan {
-  const filtered = pushFilters(buildPlan(analysis, choices !== undefined), analysis);
+  const isPersistent = choices !== undefined;
+  const filtered = pushFilters(buildPlan(analysis, isPersistent), analysis);
   const { root, isKeyRouted } = placeKeys(filtered, (source) => placementOf(source, choices));
   const combined = choices && choices.version >= 2 ? combineAggregates(root, typerOf(analysis, context)) : root;
   // Stored queries keep the columns of PARTITION BY even if the records already have that key.
   const used = [...results, ...(analysis.partitionBy ?? [])];
-  return { root: pruneColumns(combined, used), isKeyRouted, selected: analysis.selected };
+  return { root: pruneColumns(combined, used), isPersistent, isKeyRouted, selected: analysis.selected };
 }
 
 function placementOf({ topic }: Source, choices: PlanChoices | undefined): Placement {
