@@ -73,6 +73,12 @@ it("does not recreate a deleted output topic, and warns of the failed query", as
   await sql.run("DROP STREAM onward; DROP STREAM relay;");
 });
 
+it("warns when it creates a query that departs from standard SQL", async () => {
+  expect(await sql.run("CREATE TABLE means AS SELECT shop, AVG(n) AS mean FROM sales GROUP BY shop;")).toMatchObject([
+    { warnings: [{ message: expect.stringContaining("AVG") }] },
+  ]);
+});
+
 it("reports each dropped record in the status, the processing log and a metric", async () => {
   await sql.run(`
     CREATE STREAM clicks (page STRING KEY, ts BIGINT, n INT)

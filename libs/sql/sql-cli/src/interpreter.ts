@@ -104,6 +104,6 @@ export class Interpreter {
   /** The server repeats a warning about a property for each statement. */
   private async warn(message: string): Promise<void> {
     if (!this.warnings.has(message)) await this.session.terminal.notes.write(`warning: ${printable(message)}\n`);
-    this.warnings.add(message);
+    if (message.startsWith("The property ")) this.warnings.add(message);
   }
 }

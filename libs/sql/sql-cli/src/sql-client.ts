@@ -42,7 +42,7 @@ export interface Request {
 export interface QueryResponse {
   /** Set if each row replaces the earlier one with the same values in these columns. */
   readonly keyColumns: readonly number[] | undefined;
-  /** About properties that have no effect. */
+  /** About properties that have no effect, and sources that are out of date. */
   readonly warning?: string | undefined;
   /** The lines that have arrived together. */
   readonly batches: AsyncIterable<readonly string[]>;

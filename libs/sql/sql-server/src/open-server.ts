@@ -12,6 +12,7 @@ import {
 import { TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime, type StreamsWarning } from "@moldau/streams";
 import { CommandStore } from "./commands/command-store";
+import { ConnectClient } from "./connectors/connect-client";
 import { errorBodyOf, httpErrorOf } from "./http/errors";
 import { StatementRoutes } from "./http/statement-routes";
 import { statusRoutes } from "./http/status-routes";
@@ -72,6 +73,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
     await Promise.all([transient.close(), runner.close()]);
     await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
     node.forwarder.close();
+    node.connect.close();
   };
   const routes: Route[] = [
     ...statements.routes,
@@ -136,6 +138,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
     acls,
     clients,
     forwarder,
+    connect: new ConnectClient(settings.connect),
   };
   return { node, runtime };
 }

@@ -2,6 +2,7 @@ import type { ClientOptions } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import type { Log, ServiceTelemetry, TlsSettings } from "@moldau/services-kit";
 import type { SharedOptions } from "@moldau/streams";
+import type { ConnectOptions } from "./connectors/connect-client";
 
 export const defaultSettings = {
   /** Servers with the same id share their statements and their work. */
@@ -43,6 +44,8 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   nodeName?: string | undefined;
   stateDir: string;
   registry?: RegistryOptions | undefined;
+  /** The Connect cluster of CREATE CONNECTOR. */
+  connect?: ConnectOptions | undefined;
   runtime?: RuntimeOptions | undefined;
   /** Of the internal topics of queries. Default: the broker's. */
   queryReplicationFactor?: number | undefined;

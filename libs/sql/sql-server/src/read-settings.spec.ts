@@ -47,6 +47,16 @@ it("suggests a key for a misspelled one", async () => {
   ]);
 });
 
+it("suggests a declared key that depends on a missing one", async () => {
+  expect((await read("ksql.connect.request.timout.ms=1")).warnings).toEqual([
+    expect.stringContaining("did you mean ksql.connect.request.timeout.ms?"),
+  ]);
+});
+
+it("reads the address of Connect, also without a scheme", async () => {
+  expect((await read("ksql.connect.url=connect:8083")).options.connect?.url).toBe("http://connect:8083");
+});
+
 it("keeps limits apart from the properties that a request can override", async () => {
   const { options } = await read("ksql.query.pull.max.concurrent.requests=7", { KSQL_KSQL_MAX_PUSH_QUERIES: "8" });
   expect([options.limits, options.properties]).toEqual([

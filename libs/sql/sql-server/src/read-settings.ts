@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ClientOptions } from "@moldau/client";
+import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import {
   clientOf,
@@ -16,7 +16,9 @@ import {
   TELEMETRY_KEYS,
 } from "@moldau/services-kit";
 import { LIMIT_KEYS } from "@moldau/sql-queries";
+import type { ConnectOptions } from "./connectors/connect-client";
 import { defaultSettings, type RuntimeOptions } from "./options";
+import { exactKeys, type ServerKey } from "./server-keys";
 import type { SqlServerOptions } from "./start-server";
 import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/query-properties";
 
@@ -24,10 +26,20 @@ import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/que
 const protections =
   /^(?:authentication\.roles|ksql\.security\.extension\.class|ksql\.authentication\.plugin\.class|rest\.servlet\.initializor\.classes|ksql\.queries\.file|ksql\.readonly\.topics|ksql\.properties\.overrides\.denylist)$/;
 
+/** Makes the compiler reject a key that is not declared. */
+interface DeclaredKeys {
+  readonly text: (key: ServerKey) => string | undefined;
+  readonly list: (key: ServerKey) => string[];
+  readonly number: (key: ServerKey, minimum?: number) => number | undefined;
+  readonly flag: (key: ServerKey) => boolean | undefined;
+  readonly word: <const T extends string>(key: ServerKey, words: readonly T[]) => T | undefined;
+}
+
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: SqlServerOptions } & ProcessSettings> {
   const properties = new Properties("KSQL_", sources);
-  const text = (key: string): string | undefined => properties.text(key) || undefined;
+  const declared: DeclaredKeys = properties;
+  const text = (key: ServerKey): string | undefined => declared.text(key) || undefined;
   for (const [key, value] of properties.under("", protections)) {
     if (!/^\**$/.test(value)) throw new Error(`${key} is not supported; remove it, and use the cluster's ACLs`);
   }
@@ -62,42 +74,45 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     ...own,
     alsoAt: listeners.filter((listener) => listener !== own),
     url,
-    names: properties.list("moldau.host.names"),
-    checksAllHosts: properties.word("moldau.host.check", ["loopback", "all"]) === "all",
+    names: declared.list("moldau.host.names"),
+    checksAllHosts: declared.word("moldau.host.check", ["loopback", "all"]) === "all",
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
     serviceId,
     stateDir: text("ksql.streams.state.dir") ?? text("state.dir") ?? join(tmpdir(), `moldau-sql-${own.port}`),
-    functionsDir: properties.flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
+    functionsDir: declared.flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
     registry: await registryOf(properties, client),
-    forwardsCredentials: properties.flag("moldau.schema.registry.forward.credentials"),
+    connect: await connectOf(properties, client),
+    forwardsCredentials: declared.flag("moldau.schema.registry.forward.credentials"),
     runtime: runtimeOf(properties),
-    sessionTimeoutMs: properties.number("ksql.streams.session.timeout.ms"),
-    heartbeatIntervalMs: properties.number("ksql.streams.heartbeat.interval.ms"),
-    replicationFactor: properties.number("ksql.internal.topic.replicas"),
-    queryReplicationFactor: properties.number("ksql.streams.replication.factor"),
-    retryInitialMs: properties.number("ksql.query.retry.backoff.initial.ms"),
-    retryMaxMs: properties.number("ksql.query.retry.backoff.max.ms"),
-    persistentQueriesMax: properties.number("ksql.query.persistent.active.limit", 0),
+    sessionTimeoutMs: declared.number("ksql.streams.session.timeout.ms"),
+    heartbeatIntervalMs: declared.number("ksql.streams.heartbeat.interval.ms"),
+    replicationFactor: declared.number("ksql.internal.topic.replicas"),
+    queryReplicationFactor: declared.number("ksql.streams.replication.factor"),
+    retryInitialMs: declared.number("ksql.query.retry.backoff.initial.ms"),
+    retryMaxMs: declared.number("ksql.query.retry.backoff.max.ms"),
+    persistentQueriesMax: declared.number("ksql.query.persistent.active.limit", 0),
     processingLogTopic: text("ksql.logging.processing.topic.name"),
     processingLogStream: text("ksql.logging.processing.stream.name"),
-    createsProcessingLogStream: properties.flag("ksql.logging.processing.stream.auto.create"),
+    createsProcessingLogStream: declared.flag("ksql.logging.processing.stream.auto.create"),
     properties: queryDefaults,
-    limits: Object.fromEntries(Object.values(LIMIT_KEYS).flatMap((key) => (text(key) ? [[key, text(key)!]] : []))),
+    limits: Object.fromEntries(Object.entries(properties.pick(Object.values(LIMIT_KEYS))).filter(([, value]) => value)),
   };
-  const createsLogTopic = properties.flag("ksql.logging.processing.topic.auto.create") ?? true;
+  const createsLogTopic = declared.flag("ksql.logging.processing.topic.auto.create") ?? true;
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect();
+  const warnings = properties.withoutEffect(exactKeys());
   if (!createsLogTopic)
     warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
   if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
   return { options, telemetryKeys, warnings };
 }
 
+type StreamsName<Key = ServerKey> = Key extends `ksql.streams.${infer Name}` ? Name : never;
+
 function runtimeOf(properties: Properties): RuntimeOptions {
   // ksqlDB takes the keys of Kafka Streams with and without its prefix.
-  const keyOf = (name: string): string => (properties.text(`ksql.streams.${name}`) ? `ksql.streams.${name}` : name);
+  const keyOf = (name: StreamsName): string => (properties.text(`ksql.streams.${name}`) ? `ksql.streams.${name}` : name);
   const guarantee = properties.word(keyOf("processing.guarantee"), [
     "exactly_once_v2",
     "exactly_once",
@@ -114,11 +129,29 @@ function runtimeOf(properties: Properties): RuntimeOptions {
   };
 }
 
+async function connectOf(properties: Properties, client: ClientOptions): Promise<ConnectOptions | undefined> {
+  const declared: DeclaredKeys = properties;
+  const [url] = declared.list("ksql.connect.url");
+  if (url === undefined) return undefined;
+  const ssl = properties.under("ksql.connect.", /^ssl\./);
+  const { tls } = ssl.length > 0 ? await optionsFromProperties(new Map([...ssl, ["security.protocol", "SSL"]])) : trustOf(client);
+  // ksqlDB's documentation omits the scheme.
+  const full = url.includes("://") ? url : `http://${url}`;
+  if (!(/^https?:/.test(full) && URL.canParse(full))) throw new Error("ksql.connect.url: expected http://host:port or https://host:port");
+  return { url: full, tls, timeoutMs: declared.number("ksql.connect.request.timeout.ms") };
+}
+
+/** The server's own certificate would give callers its permissions in Connect. */
+function trustOf({ tls }: ClientOptions): Pick<ClientOptions, "tls"> {
+  return { tls: typeof tls === "object" ? { ca: tls.ca } : tls };
+}
+
 async function registryOf(properties: Properties, client: ClientOptions): Promise<RegistryOptions | undefined> {
-  const url = properties.list("ksql.schema.registry.url");
+  const declared: DeclaredKeys = properties;
+  const url = declared.list("ksql.schema.registry.url");
   if (url.length === 0) return undefined;
-  properties.word("ksql.schema.registry.basic.auth.credentials.source", ["user_info", "url", "sasl_inherit"]);
-  const userInfo = properties.text("ksql.schema.registry.basic.auth.user.info");
+  declared.word("ksql.schema.registry.basic.auth.credentials.source", ["user_info", "url", "sasl_inherit"]);
+  const userInfo = declared.text("ksql.schema.registry.basic.auth.user.info");
   if (userInfo && !userInfo.includes(":"))
     throw new Error("ksql.schema.registry.basic.auth.user.info: expected username:password");
   return { url, ...(await registryAccessOf(properties, ["ksql.schema.registry."], client)) };

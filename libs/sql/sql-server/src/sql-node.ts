@@ -2,6 +2,7 @@ import type { Authenticator, Caller, Forwarder } from "@moldau/services-kit";
 import type { FunctionRegistry } from "@moldau/sql";
 import type { Session } from "@moldau/sql-engine";
 import type { CommandStore } from "./commands/command-store";
+import type { ConnectClient } from "./connectors/connect-client";
 import type { NodeSettings } from "./options";
 import type { ClusterCleaner } from "./persistent/clean-up";
 import type { ProcessingLog } from "./persistent/processing-log";
@@ -23,6 +24,7 @@ export interface SqlNode {
   readonly acls: AclWatch;
   readonly clients: CallerClients;
   readonly forwarder: Forwarder;
+  readonly connect: ConnectClient;
 }
 
 /** The current catalog, with clients that have the caller's credentials. */

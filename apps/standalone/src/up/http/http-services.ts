@@ -170,6 +170,7 @@ export class HttpServices {
         stateDir: join(dataDir, "sql"),
         functionsDir: sql?.functionsDir,
         registry: at(this.urls.registry),
+        connect: at(this.urls.connect),
       };
     };
     const limit = { memoryMb: sql?.memoryMb, memorySetting: "--sql-memory" };

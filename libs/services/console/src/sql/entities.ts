@@ -52,6 +52,11 @@ const views: Readonly<Record<string, (entity: Item) => ScriptEvent[]>> = {
   query_descriptions: ({ queryDescriptions }) =>
     table(queryDescriptions, { ...QUERY, Sources: "sources", Statement: "statementText" }),
   describe_function: functionEvents,
+  connector_info: ({ info }) => message(`Created connector ${(info as Item).name as string}.`),
+  drop_connector: ({ connectorName }) => message(`Dropped connector ${connectorName as string}.`),
+  connector_list: ({ connectors }) => table(connectors, { Name: "name", Type: "type", Class: "className", State: "state" }),
+  connector_plugins_list: ({ connectorsPlugins }) => table(connectorsPlugins, { Class: "className", Type: "type", Version: "version" }),
+  connector_description: connectorEvents,
 };
 
 /** A result of an unknown type is shown as JSON. */
@@ -116,8 +121,21 @@ function queryEvents(query: Item): ScriptEvent[] {
   return [
     ...(query.state === null ? [] : table([query], { ...QUERY, Sources: "sources" })),
     ...errors.map(({ errorMessage }) => ({ type: "warning", text: errorMessage }) as const),
+    ...Object.entries((query.droppedRecords ?? {}) as Record<string, number>).map(
+      ([reason, count]) => ({ type: "warning", text: `Dropped records (${reason}): ${count}` }) as const,
+    ),
     ...fieldTable(query.fields),
     ...preformatted(query.executionPlan),
+  ];
+}
+
+function connectorEvents({ connectorClass, status, topics }: Item): ScriptEvent[] {
+  const { connector, tasks, ...rest } = status as Item & { connector: Item; tasks: Item[] };
+  const columns = { Name: "name", Type: "type", Class: "connectorClass", State: "state", Topics: "topics" };
+  return [
+    ...table([{ ...rest, ...connector, connectorClass, topics }], columns),
+    ...table(tasks, { Task: "id", State: "state", Error: "trace" }),
+    ...preformatted(connector.trace),
   ];
 }
 

@@ -28,6 +28,9 @@ const READS: readonly Statement["kind"][] = [
   "describeSource",
   "describeSources",
   "describeFunction",
+  "describeConnector",
+  "showConnectors",
+  "showConnectorPlugins",
   "explainQuery",
   "explain",
   "set",
@@ -116,7 +119,7 @@ class ScriptSession {
   /** The server repeats a warning about a property for each statement. */
   private warn(text: string): void {
     if (!this.warnings.has(text)) this.parts.events.send({ type: "warning", text });
-    this.warnings.add(text);
+    if (text.startsWith("The property ")) this.warnings.add(text);
   }
 }
 

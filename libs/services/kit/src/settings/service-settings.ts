@@ -18,7 +18,7 @@ export const TELEMETRY_KEYS = [
   "moldau.otlp.endpoint",
   "moldau.trace.sample.ratio",
   "moldau.trace.parent.max.per.second",
-];
+] as const;
 
 interface ClusterKeys {
   readonly bootstrapKey: string;

@@ -18,7 +18,7 @@ export interface Field {
 }
 
 const SOURCE_COLUMNS = { NAME: "name", TOPIC: "topic", "KEY FORMAT": "keyFormat", "VALUE FORMAT": "valueFormat" };
-const QUERY_COLUMNS = { ID: "id", TYPE: "queryType", STATE: "state", SINK: "sinks", STATEMENT: "queryString" };
+const QUERY_COLUMNS = { ID: "id", TYPE: "queryType", STATE: "state", SINK: "sinks" };
 const TOPIC_COLUMNS = { NAME: "name", PARTITIONS: "partitions", REPLICAS: "replicas" };
 
 const texts: Readonly<Record<string, (entity: Item) => string>> = {
@@ -27,7 +27,7 @@ const texts: Readonly<Record<string, (entity: Item) => string>> = {
   terminateQuery: ({ queryId }) => `Query ${queryId as string} terminated.`,
   streams: ({ streams }) => list(streams, { ...SOURCE_COLUMNS, WINDOWED: "isWindowed" }),
   tables: ({ tables }) => list(tables, { ...SOURCE_COLUMNS, WINDOWED: "isWindowed" }),
-  queries: ({ queries }) => list(queries, QUERY_COLUMNS),
+  queries: queriesText,
   kafka_topics: ({ topics }) => list(withCounts(topics), TOPIC_COLUMNS),
   kafka_topics_extended: ({ topics }) =>
     list(withCounts(topics), { ...TOPIC_COLUMNS, CONSUMERS: "consumerCount", GROUPS: "consumerGroupCount" }),
@@ -44,6 +44,11 @@ const texts: Readonly<Record<string, (entity: Item) => string>> = {
   queryDescription: ({ queryDescription }) => queryText(queryDescription as Item),
   query_descriptions: ({ queryDescriptions }) => (queryDescriptions as Item[]).map(queryText).join("\n\n"),
   describe_function: functionText,
+  connector_info: ({ info }) => `Created connector ${(info as Item).name as string}.`,
+  drop_connector: ({ connectorName }) => `Dropped connector ${connectorName as string}.`,
+  connector_list: ({ connectors }) => list(connectors, { NAME: "name", TYPE: "type", CLASS: "className", STATE: "state" }),
+  connector_plugins_list: ({ connectorsPlugins }) => list(connectorsPlugins, { CLASS: "className", TYPE: "type", VERSION: "version" }),
+  connector_description: connectorText,
   assert_topic: ({ topicName, exists }) => `Topic ${topicName as string} ${exists ? "exists" : "does not exist"}.`,
   assert_schema: ({ exists }) => `The schema ${exists ? "exists" : "does not exist"}.`,
 };
@@ -114,9 +119,37 @@ function sourceText(source: Item): string {
 function queryText(query: Item): string {
   const { id, queryType, state, sources, sinks, statementText, queryErrors } = query;
   const errors = (queryErrors as Item[]).map(({ errorMessage }) => errorMessage).join("; ");
-  const summary = { ID: id, Type: queryType, State: state, Errors: errors, Sources: sources, Sink: sinks };
+  const summary = { ID: id, Type: queryType, State: state, Errors: errors, Dropped: dropsText(query.droppedRecords), Sources: sources, Sink: sinks };
   const parts = [details({ ...summary, Statement: statementText }), columnsText(query.fields), query.executionPlan];
   return parts.filter(Boolean).join("\n\n");
+}
+
+function dropsText(counts: unknown): string {
+  return Object.entries((counts ?? {}) as Record<string, number>)
+    .map(([reason, count]) => `${count} ${reason}`)
+    .join(", ");
+}
+
+/** The column appears only if a query has dropped records. */
+function queriesText({ queries }: Item): string {
+  const items = (queries as Item[]).map((query) => ({ ...query, dropped: dropsText(query.droppedRecords) }));
+  const hasDrops = items.some(({ dropped }) => dropped !== "");
+  return list(items, { ...QUERY_COLUMNS, ...(hasDrops && { DROPPED: "dropped" }), STATEMENT: "queryString" });
+}
+
+function connectorText({ connectorClass, status, topics, sources }: Item): string {
+  const { name, type, connector, tasks } = status as Item & { connector: Item; tasks: Item[] };
+  const summary = details({
+    Name: name,
+    Class: connectorClass,
+    Type: type,
+    State: connector.state,
+    Worker: connector.worker_id,
+    Error: connector.trace,
+    Topics: (topics as string[]).join(", "),
+    Sources: (sources as Item[]).map((source) => source.name).join(", "),
+  });
+  return tasks.length === 0 ? summary : `${summary}\n\n${list(tasks, { TASK: "id", STATE: "state", ERROR: "trace" })}`;
 }
 
 function functionText({ name, type, description, functions }: Item): string {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { configFolderOf, type Terminal } from "@moldau/admin-kit";
-import { tokensOf } from "@moldau/sql";
+import { createsConnector, splitScript, tokensOf } from "@moldau/sql";
 
 export const HISTORY_MAX = 1000;
 
@@ -28,8 +28,9 @@ export class History {
   }
 }
 
-/** The input in one line, without comments. Undefined if a string contains a line break, which would be lost. */
+/** The input in one line, without comments. Undefined if a string contains a line break, which would be lost, or if the input creates a connector, whose properties may be secret. */
 export function historyEntryOf(input: string): string | undefined {
+  if (splitScript(input).some(({ text }) => createsConnector(text))) return undefined;
   let entry = "";
   let last = 0;
   for (const { start, end } of tokensOf(input)) {

@@ -111,14 +111,16 @@ export class StatementRoutes {
     response.once("close", () => closed.abort());
     const shared = { node: this.node, caller, authorization: request.headers.authorization, signal: closed.signal };
     const entities: object[] = [];
-    const warnings: string[] = [];
+    const warnings = new Set<string>();
+    const warn = (message: string): void => void warnings.add(message);
     for (const step of steps) {
-      warnings.push(...step.warnings);
+      step.warnings.forEach(warn);
       try {
         await caller.confirm();
-        const entity = await runStatement(step.statement, { ...step, ...shared }, this.transient());
+        const entity = await runStatement(step.statement, { ...step, ...shared, warn }, this.transient());
         if (entity === undefined) continue;
-        const reported = warnings.splice(0).map((message) => ({ message }));
+        const reported = [...warnings].map((message) => ({ message }));
+        warnings.clear();
         entities.push({ ...entity, statementText: step.text, warnings: reported });
       } catch (error) {
         // Nothing has run yet, so the whole request can still go to the new leader.

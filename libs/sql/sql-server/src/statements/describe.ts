@@ -49,6 +49,13 @@ export async function describeSources(
   return { "@type": "source_descriptions", sourceDescriptions: await descriptionsOf(sources, extended, context) };
 }
 
+/** The descriptions of the streams and tables on these topics, as far as the caller may see them. */
+export async function describeTopicSources(topics: readonly string[], context: StatementContext): Promise<object[]> {
+  const { node, caller } = context;
+  const sources = [...node.store.state.catalog.sources.values()].filter(({ topic }) => topics.includes(topic));
+  return descriptionsOf(await node.authorizer.visible(caller, sources, ({ topic }) => [topic]), false, context);
+}
+
 export function describeFunction({ name }: StatementOf<"describeFunction">, { node }: StatementContext): Entity {
   const definition = node.functions.get(name);
   const functions = describeVariants(definition).map(({ parameters, returns }) => ({

@@ -66,7 +66,7 @@ export async function explainStatement(statement: Statement, context: StatementC
   // An error can describe the source that the statement would replace or insert into.
   const target = session.catalog.sources.get(("target" in statement ? statement.target : statement.name).text);
   if (target !== undefined) await node.authorizer.require(caller, "describe", [target.topic]);
-  const command = await prepare(statement, session, {
+  const command = await prepare(statement, { ...session, warn: context.warn }, {
     text,
     dryRun: true,
     authorize: ({ reads }) => authorizeTopics({ reads, writes: [], deletes: [] }, context),

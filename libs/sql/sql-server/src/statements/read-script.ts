@@ -1,6 +1,7 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { HttpError } from "@moldau/services-kit";
-import { parseStatement, splitScript, SqlError, type Statement, substituteVariables } from "@moldau/sql";
+import { createsConnector, parseStatement, splitScript, SqlError, type Statement, substituteVariables } from "@moldau/sql";
+import { publicTextOf } from "../connectors/secrets";
 import { statementErrorOf } from "../http/errors";
 import { queryPropertiesOf } from "./query-properties";
 import type { StatementContext } from "./statement-context";
@@ -49,16 +50,25 @@ export async function readScript(
         );
       } else {
         rejectUnsupported(statement);
-        steps.push({ statement, text, variables, properties: checked.accepted, warnings: checked.warnings });
+        steps.push({ statement, text: publicTextOf(text, statement), variables, properties: checked.accepted, warnings: checked.warnings });
         // Each warning is reported once.
         checked = { ...checked, warnings: [] };
       }
     } catch (error) {
-      throw statementErrorOf(error, part.text, []);
+      throw statementErrorOf(createsConnector(part.text) ? withoutExcerpt(error) : error, publicTextOf(part.text), []);
     }
     await nextIteration();
   }
   return steps;
+}
+
+/** The message of a syntax error quotes the text around it, and the word at fault. Either may be a secret. */
+function withoutExcerpt(error: unknown): unknown {
+  if (!(error instanceof SqlError) || error.position === undefined) return error;
+  const { line, column } = error.position;
+  const form = "CREATE SOURCE|SINK CONNECTOR name WITH ('key' = 'value', ...);";
+  const reason = /^Syntax error at "|^The number/.test(error.reason) ? `Syntax error. Write ${form}` : error.reason;
+  return new SqlError(`line ${line}:${column}: ${reason}`);
 }
 
 function changed<Value>(
@@ -73,7 +83,6 @@ function changed<Value>(
 }
 
 const unsupported: Partial<Record<Statement["kind"], string>> = {
-  connector: "Connectors are managed with Connect's own REST API, or with moldau connect.",
   runScript: "The server does not read files. Run the script with moldau sql -f FILE.",
   alterSystem: "ALTER SYSTEM is not supported. Change the server's configuration instead.",
   assertValues: "This ASSERT statement is not supported. Test queries with moldau sql test.",

@@ -26,7 +26,7 @@ export async function runCommand(statement: Statement, context: StatementContext
   const commandId = commandIdOf(statement);
   const { command, message, queryId, sequence } = await store.change(async (append) => {
     await authorizeChange(statement, context);
-    const session = sessionOf(node, caller, context.properties);
+    const session = { ...sessionOf(node, caller, context.properties), warn: context.warn };
     const authorize = (topics: ReturnType<typeof topicsOf>) => authorizeTopics(topics, context);
     checkCapacity(node, statement);
     const command = await prepare(statement, session, { text, authorize });

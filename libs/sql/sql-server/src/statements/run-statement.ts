@@ -1,6 +1,7 @@
 import type { Statement } from "@moldau/sql";
 import { isCommand } from "@moldau/sql-engine";
 import type { TransientQueries } from "@moldau/sql-queries";
+import * as connectors from "../connectors/connector-statements";
 import { assertSchema, assertTopic } from "./assertions";
 import { describeFunction, describeSource, describeSources } from "./describe";
 import { explainQuery, explainStatement } from "./explain";
@@ -39,6 +40,16 @@ export async function runStatement(
       return assertTopic(statement, context);
     case "assertSchema":
       return assertSchema(statement, context);
+    case "createConnector":
+      return connectors.createConnector(statement, context);
+    case "dropConnector":
+      return connectors.dropConnector(statement, context);
+    case "describeConnector":
+      return connectors.describeConnector(statement, context);
+    case "showConnectors":
+      return connectors.showConnectors(statement, context);
+    case "showConnectorPlugins":
+      return connectors.showConnectorPlugins(context);
     case "controlQuery": {
       const id = statement.queryId?.text.toUpperCase();
       const push = transient.list(context.caller).filter((query) => id === undefined || query.id.toUpperCase() === id);

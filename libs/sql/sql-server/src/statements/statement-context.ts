@@ -14,8 +14,10 @@ export interface StatementContext {
   readonly authorization: string | undefined;
   /** Aborted when the caller has disconnected. */
   readonly signal: AbortSignal;
-  /** The statement, with its variables substituted. */
+  /** The statement, with its variables substituted, and without the secrets of a connector. */
   readonly text: string;
   readonly properties: Readonly<Record<string, string>>;
   readonly variables: ReadonlyMap<string, string>;
+  /** Adds a warning to the statement's result. */
+  readonly warn: (message: string) => void;
 }

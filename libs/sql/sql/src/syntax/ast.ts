@@ -194,8 +194,15 @@ export type Statement =
           values: readonly Expression[];
         }
       | { kind: "assertSource"; source: CreateSource }
-      /** Any statement about Kafka Connect, so that the caller can reject it with a reason. */
-      | { kind: "connector"; text: string }
+      | ConnectorStatement
     >;
+
+/** A statement about Kafka Connect, without its position. */
+export type ConnectorStatement =
+  | { kind: "createConnector"; type: "SOURCE" | "SINK"; name: Name; ifNotExists: boolean; properties: readonly Property[] }
+  | { kind: "dropConnector"; name: Name; ifExists: boolean }
+  | { kind: "describeConnector"; name: Name }
+  | { kind: "showConnectors"; type?: "SOURCE" | "SINK" }
+  | { kind: "showConnectorPlugins" };
 
 export type StatementOf<Kind extends Statement["kind"]> = Statement & { readonly kind: Kind };

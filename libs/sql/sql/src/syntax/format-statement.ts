@@ -105,8 +105,16 @@ function body(node: Ast.Statement): string {
       return node.tombstone ? `ASSERT NULL VALUES ${row(node, "KEY")}` : `ASSERT VALUES ${row(node, "VALUES")}`;
     case "assertSource":
       return `ASSERT ${definition(node.source)}`;
-    case "connector":
-      return node.text;
+    case "createConnector":
+      return words(`CREATE ${node.type} CONNECTOR`, node.ifNotExists && "IF NOT EXISTS", name(node.name), properties(node.properties));
+    case "dropConnector":
+      return words("DROP CONNECTOR", node.ifExists && "IF EXISTS", name(node.name));
+    case "describeConnector":
+      return `DESCRIBE CONNECTOR ${name(node.name)}`;
+    case "showConnectors":
+      return words("SHOW", node.type, "CONNECTORS");
+    case "showConnectorPlugins":
+      return "SHOW CONNECTOR PLUGINS";
   }
 }
 

@@ -12,3 +12,4 @@ export { isComplete, type ScriptStatement, splitScript, substituteVariables } fr
 export { abbreviate, type ErrorPosition, NO_SPAN, type Span, SqlError } from "./sql-error";
 export { childrenOf, descendantsOf, isConcatenationOperator, mapChildren, rewrite } from "./traverse";
 export { checkRowSize, checkTypeSize } from "./type-size";
+export { createsConnector } from "./parse-connector";

@@ -22,7 +22,8 @@ export interface Token {
   readonly end: number;
 }
 
-const SPACE = /\s+|--[^\r\n]*/y;
+/** Old versions of ksqlDB's CLI needed a backslash to continue a statement on the next line. */
+const SPACE = /\s+|--[^\r\n]*|\\[ \t]*\r?\n/y;
 const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ["word", /[A-Za-z_][\w@]*/y],
   ["double", /(?:\d+(?:\.\d*)?|\.\d+)[eE][+-]?\d+(?![\w@])/y],

@@ -1,5 +1,6 @@
 import type { ColumnDefinition, CreateSource, Expression, Name, Property, Statement, TypeNode } from "./ast";
 import { Cursor, requireDistinct } from "./cursor";
+import { createConnector, dropConnector, showConnectors } from "./parse-connector";
 import { parseExpressionAt } from "./parse-expression";
 import { acceptLiteral, parseDuration } from "./parse-literal";
 import { parseQuery } from "./parse-query";
@@ -79,7 +80,7 @@ function sourceKind(cursor: Cursor) {
 }
 
 function create(cursor: Cursor): Body {
-  if (cursor.sees("SOURCE", "CONNECTOR") || cursor.sees("SINK", "CONNECTOR")) return connector(cursor);
+  if (cursor.sees("SOURCE", "CONNECTOR") || cursor.sees("SINK") || cursor.sees("CONNECTOR")) return createConnector(cursor, withClause);
   if (cursor.accept("TYPE")) {
     const ifNotExists = cursor.acceptPhrase("IF", "NOT", "EXISTS");
     const name = cursor.name();
@@ -104,7 +105,7 @@ function definition(cursor: Cursor): CreateSource {
     ifNotExists: cursor.acceptPhrase("IF", "NOT", "EXISTS"),
     name: cursor.name(),
     columns: cursor.sees("(") ? cursor.parenthesized(() => cursor.list(() => column(cursor))) : [],
-    properties: properties(cursor),
+    properties: withClause(cursor),
     at: cursor.since(first),
   };
 }
@@ -117,7 +118,7 @@ function column(cursor: Cursor): ColumnDefinition {
   return { name, type, constraint, headerKey, at: cursor.since(name.at) };
 }
 
-function properties(cursor: Cursor): Property[] {
+function withClause(cursor: Cursor): Property[] {
   if (!cursor.accept("WITH", "(")) return [];
   const list = cursor.list(() => {
     const name = cursor.token.kind === "string" ? cursor.string() : cursor.name("a property name");
@@ -137,7 +138,7 @@ function insert(cursor: Cursor): Body {
   cursor.expect("INTO");
   const target = cursor.name();
   if (cursor.sees("WITH") || cursor.sees("SELECT")) {
-    return { kind: "insertSelect", target, properties: properties(cursor), query: parseQuery(cursor) };
+    return { kind: "insertSelect", target, properties: withClause(cursor), query: parseQuery(cursor) };
   }
   const values = row(cursor, "VALUES");
   if (cursor.sees(",")) throw cursor.error("INSERT takes one row. Write a statement for each row.");
@@ -151,7 +152,7 @@ function row(cursor: Cursor, keyword: string) {
 }
 
 function drop(cursor: Cursor): Body {
-  if (cursor.sees("CONNECTOR")) return connector(cursor);
+  if (cursor.sees("CONNECTOR")) return dropConnector(cursor);
   const kind = cursor.accept("TYPE") ? undefined : sourceKind(cursor);
   const ifExists = cursor.acceptPhrase("IF", "EXISTS");
   const name = cursor.name();
@@ -175,7 +176,7 @@ function alter(cursor: Cursor): Body {
 }
 
 function show(cursor: Cursor): Body {
-  if (["CONNECTORS", "CONNECTOR", "SOURCE", "SINK"].some((word) => cursor.sees(word))) return connector(cursor);
+  if (["CONNECTORS", "CONNECTOR", "SOURCE", "SINK"].some((word) => cursor.sees(word))) return showConnectors(cursor);
   const all = cursor.accept("ALL", "TOPICS");
   const listing = all
     ? "TOPICS"
@@ -188,7 +189,7 @@ function show(cursor: Cursor): Body {
 function describe(cursor: Cursor): Body {
   const next = cursor.peek();
   const isBeforeName = next.kind === "quotedName" || (next.kind === "word" && next.value !== "EXTENDED");
-  if (isBeforeName && cursor.sees("CONNECTOR")) return connector(cursor);
+  if (isBeforeName && cursor.accept("CONNECTOR")) return { kind: "describeConnector", name: cursor.name() };
   if (isBeforeName && cursor.accept("FUNCTION")) return { kind: "describeFunction", name: cursor.name() };
   // Older versions of ksqlDB have EXTENDED before the name.
   const extendedFirst = isBeforeName && cursor.accept("EXTENDED");
@@ -251,18 +252,10 @@ function assert(cursor: Cursor): Body {
   const timeout = () => (cursor.accept("TIMEOUT") ? parseDuration(cursor) : undefined);
   if (cursor.expectOneOf("TOPIC", "SCHEMA") === "TOPIC") {
     const topic = externalName(cursor);
-    return { kind: "assertTopic", exists, topic, properties: properties(cursor), timeout: timeout() };
+    return { kind: "assertTopic", exists, topic, properties: withClause(cursor), timeout: timeout() };
   }
   const subject = cursor.accept("SUBJECT") ? externalName(cursor) : undefined;
   const id = cursor.accept("ID") ? cursor.integer() : undefined;
   if (subject === undefined && id === undefined) cursor.fail();
   return { kind: "assertSchema", exists, subject, id, timeout: timeout() };
-}
-
-function connector(cursor: Cursor): Body {
-  while (cursor.token.kind !== "end" && !cursor.sees(";")) {
-    if (cursor.token.kind === "unterminated") cursor.fail();
-    cursor.advance();
-  }
-  return { kind: "connector", text: cursor.source.text.slice(0, cursor.since(cursor.token).end).trim() };
 }

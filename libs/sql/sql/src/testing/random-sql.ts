@@ -99,7 +99,11 @@ const GRAMMAR = new Map(
       "ASSERT {NOT EXISTS} TOPIC <string> {<with>} {TIMEOUT <duration>}",
       "ASSERT {NOT EXISTS} SCHEMA SUBJECT <string> {ID 3}",
       "ASSERT NULL VALUES <name> (<name>) KEY (<e>)",
-      "CREATE SINK CONNECTOR <name> <with>",
+      "CREATE SINK CONNECTOR {IF NOT EXISTS} <name> \\\n <with>",
+      "DROP CONNECTOR {IF EXISTS} <name>",
+      "DESCRIBE CONNECTOR <name>",
+      "SHOW {SOURCE} CONNECTORS",
+      "SHOW CONNECTOR PLUGINS",
     ],
   }),
 );

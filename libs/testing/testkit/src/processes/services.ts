@@ -35,13 +35,15 @@ export class Services {
     };
     const registryUrl = wanted.registry ? await urlOf(startRegistry(client)) : undefined;
     const around = { client, registry: registryUrl === undefined ? undefined : { url: registryUrl } };
+    const connectUrl = wanted.connect
+      ? await urlOf(startConnect(around, wanted.connect === true ? {} : wanted.connect))
+      : undefined;
+    const aroundSql = { ...around, connect: connectUrl === undefined ? undefined : { url: connectUrl } };
     return {
       registryUrl,
       restUrl: wanted.rest ? await urlOf(startRest(around)) : undefined,
-      sqlUrl: wanted.sql ? await urlOf(startSql(around, dataDir, wanted.sql === true ? {} : wanted.sql)) : undefined,
-      connectUrl: wanted.connect
-        ? await urlOf(startConnect(around, wanted.connect === true ? {} : wanted.connect))
-        : undefined,
+      sqlUrl: wanted.sql ? await urlOf(startSql(aroundSql, dataDir, wanted.sql === true ? {} : wanted.sql)) : undefined,
+      connectUrl,
     };
   }
 
@@ -53,6 +55,7 @@ export class Services {
 interface Around {
   readonly client: ClientOptions;
   readonly registry: { url: string } | undefined;
+  readonly connect?: { url: string } | undefined;
 }
 
 async function startRegistry(client: ClientOptions): Promise<Service> {

@@ -12,6 +12,8 @@ import { Results } from "./results";
 
 const HISTORY_MAX = 50;
 const SOURCES_SHOWN_MAX = 30;
+/** The properties of a connector may be secret. */
+const CREATES_CONNECTOR = /\b(?:SOURCE|SINK)\s+CONNECTOR\b/i;
 
 interface HistoryEntry {
   script: string;
@@ -32,9 +34,11 @@ export function Workbench() {
       selectionStart < selectionEnd ? { start: selectionStart, end: selectionEnd } : { start: 0, end: value.length };
     const script = value.slice(part.start, part.end).trim();
     if (!mayQuery || script === "") return;
-    setHistory(
-      [{ script, atMs: Date.now() }, ...history.filter((each) => each.script !== script)].slice(0, HISTORY_MAX),
-    );
+    if (!CREATES_CONNECTOR.test(script)) {
+      setHistory(
+        [{ script, atMs: Date.now() }, ...history.filter((each) => each.script !== script)].slice(0, HISTORY_MAX),
+      );
+    }
     void start(value, part, offsetReset);
   };
   const insert = (name: string) => {
