@@ -109,6 +109,8 @@ export const commands: Check = {
   run: (place) =>
     withCluster(place, async (bootstrap, admin) => {
       await useCommands(place, bootstrap);
+      const failure = await run(place, "npx", ["moldau", "query", "DESCRIBE", "--bootstrap", bootstrap]).catch(String);
+      expectThat(failure.includes("npm install @duckdb/node-api"), `without DuckDB, query printed ${failure}`);
       for (const path of ["", "main.js", "main.css", "api/topic?topic=orders"]) {
         const answer = await fetch(`${admin}/console/${path}`);
         expectThat(answer.ok, `/console/${path}: ${await answer.text()}`);

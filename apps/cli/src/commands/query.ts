@@ -43,7 +43,7 @@ export function query(program: Command, session: Session): void {
     .addOption(
       new Option("--memory <megabytes>", "DuckDB's memory limit, beyond which it uses the disk")
         .argParser(wholeNumber("--memory", 128))
-        .default(512),
+        .default(384),
     )
     .option("--temp-dir <dir>", "directory for the decoded records; default: the system's temporary directory")
     .addOption(registryOption())

@@ -83,25 +83,14 @@ async function checkMemory(subject: Subject): Promise<void> {
   const count = Number(parseArgs({ options, strict: false }).values.records);
   assert.ok(count >= USERS, `--records must be at least ${USERS}`);
   await produceOrders(subject, count);
-  const measure = async (name: string, ...args: string[]) => {
-    const { rows, peakMb } = await query(subject, ...args);
-    console.log(`${name} over ${count} records: peak ${peakMb.toFixed()} MB`);
-    assert.ok(peakMb < RSS_MB_MAX, `${name} has used more than ${RSS_MB_MAX} MB`);
-    return rows;
-  };
-  const totals = "SELECT count(*), sum(id), count(DISTINCT _key), max(coupon) FROM";
-  const expected = [[count, (count * (count - 1)) / 2, USERS, 5]];
-  assert.deepEqual(await measure("an aggregate", `${totals} orders`), expected);
-  const steps = "SELECT id - lag(id) OVER (PARTITION BY _key ORDER BY id) AS step, address, item FROM orders";
-  assert.deepEqual(
-    await measure(
-      "a window function",
-      `SELECT count_if(step = ${USERS}), max(address.city), max(item) FROM (${steps})`,
-    ),
-    [[count - USERS, "city-999", "item-96"]],
-  );
-  await measure("a sorted export", "FROM orders ORDER BY price, id", "--into", "orders.parquet");
-  assert.deepEqual((await query(subject, `${totals} 'orders.parquet'`)).rows, expected);
+  // The window and the sort each need more than DuckDB's memory.
+  const sql = "SELECT *, id - lag(id) OVER (PARTITION BY _key ORDER BY id) AS step FROM orders ORDER BY price, id";
+  const { peakMb } = await query(subject, sql, "--into", "orders.parquet");
+  console.log(`a sorted window function over ${count} records: peak ${peakMb.toFixed()} MB`);
+  const totals = `count(*), sum(id), count(DISTINCT _key), count_if(step = ${USERS}), max(coupon), max(address.city)`;
+  const { rows } = await query(subject, `SELECT ${totals} FROM 'orders.parquet'`);
+  assert.deepEqual(rows, [[count, (count * (count - 1)) / 2, USERS, count - USERS, 5, "city-999"]]);
+  assert.ok(peakMb < RSS_MB_MAX, `the command has used more than ${RSS_MB_MAX} MB`);
 }
 
 async function checkResults(subject: Subject): Promise<void> {
