@@ -36,9 +36,9 @@ export const recoveryMutants: readonly Mutant[] = [
   {
     name: "snapshot-leads-before-comparison",
     ...recovery,
-    file: `${broker}/catch-up.ts`,
-    find: 'isr.length > 1)) return mayBeSnapshot ? "optional" : "none";',
-    replace: 'isr.length > 1)) return "none";',
+    file: `${broker}/tiering.ts`,
+    find: " && ![...image.isr, ...image.elr].includes(this.#context.nodeId)) ",
+    replace: ") ",
     breaks: ["wrong-records", "unavailable"],
     why: "the replicas of a snapshot are in sync with each other, and all lack the bucket's later records",
   },

@@ -120,11 +120,11 @@ const procedures: Record<Procedure, Run> = {
 
   async "older-disks"(scene, damage, event) {
     const { site, random } = scene;
-    const kind = random.pick(["backup", "snapshot"] as const);
+    const kind = random.pick(["backup", "snapshot", "snapshot"] as const);
     let older = copyOf((await saveAndContinue(scene, event)).older, kind);
     damage();
     const before = fingerprint(scene);
-    site.store.failure = random.chance(0.5) ? random.pick(["down", "key-disabled"] as const) : undefined;
+    site.store.failure = random.chance(0.75) ? random.pick(["down", "key-disabled"] as const) : undefined;
     // A supervisor restarts the nodes again and again.
     for (let starts = site.store.failure ? 1 + random.below(4) : 0; starts > 0; starts--) {
       const cluster = new Cluster(site, { disks: older });
