@@ -25,14 +25,18 @@ it("creates, lists, describes and drops a connector", async () => {
   expect(created.text).not.toContain("hunter2");
   expect(await sql.run(CREATE)).toMatchObject([{ "@type": "warning_entity" }]);
   expect((await sql.send(CREATE.replace("IF NOT EXISTS", ""))).text).toContain("already exists");
-  await eventually(() => sql.run("CREATE STREAM users (userid STRING) WITH (kafka_topic='users', value_format='JSON');"));
+  await eventually(() =>
+    sql.run("CREATE STREAM users (userid STRING) WITH (kafka_topic='users', value_format='JSON');"),
+  );
   expect(await sql.rows("SELECT userid FROM users EMIT CHANGES LIMIT 1;")).toEqual([[expect.stringMatching(/^User/)]]);
   await eventually(async () =>
-    expect(await sql.run("SHOW SOURCE CONNECTORS; SHOW SINK CONNECTORS; DESCRIBE CONNECTOR `my/users`;")).toMatchObject([
-      { connectors: [{ name: "my/users", className: "DatagenConnector", state: "RUNNING (1/1 tasks RUNNING)" }] },
-      { connectors: [] },
-      { status: { connector: { state: "RUNNING" } }, topics: ["users"], sources: [{ name: "USERS" }] },
-    ]),
+    expect(await sql.run("SHOW SOURCE CONNECTORS; SHOW SINK CONNECTORS; DESCRIBE CONNECTOR `my/users`;")).toMatchObject(
+      [
+        { connectors: [{ name: "my/users", className: "DatagenConnector", state: "RUNNING (1/1 tasks RUNNING)" }] },
+        { connectors: [] },
+        { status: { connector: { state: "RUNNING" } }, topics: ["users"], sources: [{ name: "USERS" }] },
+      ],
+    ),
   );
   expect((await sql.send("SHOW CONNECTOR PLUGINS;")).text).toMatch(/"className":"[\w.]*DatagenConnector"/);
   expect(await sql.run("DROP CONNECTOR `my/users`; DROP CONNECTOR IF EXISTS `my/users`;")).toMatchObject([

@@ -77,6 +77,7 @@ async function bundleSources(
     plugins: [
       keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
       keptApart(/^\.\/zstd-binary\.mjs$/, "./zstd-binary.cjs"),
+      keptApart(/^\.\/run-server-process$/, "./sql-server.cjs"),
       ...plugins,
     ],
   });

@@ -1,5 +1,6 @@
 export type { QueryGraph } from "./http/graph";
 export { openIsolatedSqlServer, startIsolatedSqlServer } from "./isolated/isolated-server";
+export { runServerProcess } from "./isolated/run-server-process";
 export { loadFunctions } from "./load-functions";
 export { readSettings } from "./read-settings";
 export { type RunningSqlServer, type SqlServerOptions, startSqlServer } from "./start-server";

@@ -112,7 +112,8 @@ type StreamsName<Key = ServerKey> = Key extends `ksql.streams.${infer Name}` ? N
 
 function runtimeOf(properties: Properties): RuntimeOptions {
   // ksqlDB takes the keys of Kafka Streams with and without its prefix.
-  const keyOf = (name: StreamsName): string => (properties.text(`ksql.streams.${name}`) ? `ksql.streams.${name}` : name);
+  const keyOf = (name: StreamsName): string =>
+    properties.text(`ksql.streams.${name}`) ? `ksql.streams.${name}` : name;
   const guarantee = properties.word(keyOf("processing.guarantee"), [
     "exactly_once_v2",
     "exactly_once",
@@ -134,10 +135,12 @@ async function connectOf(properties: Properties, client: ClientOptions): Promise
   const [url] = declared.list("ksql.connect.url");
   if (url === undefined) return undefined;
   const ssl = properties.under("ksql.connect.", /^ssl\./);
-  const { tls } = ssl.length > 0 ? await optionsFromProperties(new Map([...ssl, ["security.protocol", "SSL"]])) : trustOf(client);
+  const { tls } =
+    ssl.length > 0 ? await optionsFromProperties(new Map([...ssl, ["security.protocol", "SSL"]])) : trustOf(client);
   // ksqlDB's documentation omits the scheme.
   const full = url.includes("://") ? url : `http://${url}`;
-  if (!(/^https?:/.test(full) && URL.canParse(full))) throw new Error("ksql.connect.url: expected http://host:port or https://host:port");
+  if (!(/^https?:/.test(full) && URL.canParse(full)))
+    throw new Error("ksql.connect.url: expected http://host:port or https://host:port");
   return { url: full, tls, timeoutMs: declared.number("ksql.connect.request.timeout.ms") };
 }
 

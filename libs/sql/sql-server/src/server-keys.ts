@@ -16,12 +16,20 @@ const declare = <const Keys extends readonly string[]>(keys: Keys, preset: strin
 const code = (value: string | boolean): string => `\`${value}\``;
 
 export const SERVER_KEYS = [
-  declare(["bootstrap.servers", "security.protocol", "sasl.*", "ssl.*"], "`127.0.0.1:9092`", "The cluster, and the server's own credentials."),
+  declare(
+    ["bootstrap.servers", "security.protocol", "sasl.*", "ssl.*"],
+    "`127.0.0.1:9092`",
+    "The cluster, and the server's own credentials.",
+  ),
   declare(["listeners"], "`127.0.0.1:8088`", "One or more addresses. An `https` listener uses `ssl.keystore.*`."),
   declare(["ksql.advertised.listener", "advertised.listener"], "The listener", "The URL for the other servers."),
   declare(["authentication.method"], "By the cluster", "`NONE`, `BASIC` or `BEARER`."),
   declare(["sasl.oauthbearer.sub.claim.name"], "`sub`", "The claim of a caller's token that names the user."),
-  declare(["moldau.host.names", "moldau.host.check"], "None, `loopback`", "The [accepted names](security.md#browsers) in `Host`."),
+  declare(
+    ["moldau.host.names", "moldau.host.check"],
+    "None, `loopback`",
+    "The [accepted names](security.md#browsers) in `Host`.",
+  ),
   declare(["ksql.service.id"], code(defaults.serviceId), "The service."),
   declare(["ksql.schema.registry.url"], "None", "The schema registry, for Avro, Protobuf and JSON Schema."),
   declare(
@@ -34,10 +42,26 @@ export const SERVER_KEYS = [
     "None",
     "The server's access to the registry. The source `SASL_INHERIT` uses the credentials for the cluster.",
   ),
-  declare(["moldau.schema.registry.forward.credentials"], code(defaults.forwardsCredentials), "Whether the registry receives the credentials of a statement's caller."),
-  declare(["ksql.connect.url"], "None", "Connect's REST API, for [connectors](statements.md#connectors). It receives the credentials of a statement's caller."),
-  declare(["ksql.connect.ssl.*", "ksql.connect.request.timeout.ms"], `The cluster's CA, ${CONNECT_TIMEOUT_MS}`, "For requests to Connect."),
-  declare(["ksql.extension.dir", "ksql.udfs.enabled"], "None, `true`", "The folder with [functions](custom-functions.md), and whether it is loaded."),
+  declare(
+    ["moldau.schema.registry.forward.credentials"],
+    code(defaults.forwardsCredentials),
+    "Whether the registry receives the credentials of a statement's caller.",
+  ),
+  declare(
+    ["ksql.connect.url"],
+    "None",
+    "Connect's REST API, for [connectors](statements.md#connectors). It receives the credentials of a statement's caller.",
+  ),
+  declare(
+    ["ksql.connect.ssl.*", "ksql.connect.request.timeout.ms"],
+    `The cluster's CA, ${CONNECT_TIMEOUT_MS}`,
+    "For requests to Connect.",
+  ),
+  declare(
+    ["ksql.extension.dir", "ksql.udfs.enabled"],
+    "None, `true`",
+    "The folder with [functions](custom-functions.md), and whether it is loaded.",
+  ),
   declare(["ksql.streams.state.dir", "state.dir"], "In the temporary directory", "The local state."),
   declare(["ksql.streams.processing.guarantee"], "`exactly_once_v2`", "Or `at_least_once`."),
   declare(["ksql.streams.commit.interval.ms"], "100; 1000 with `at_least_once`", "The shortest time between commits."),
@@ -54,7 +78,11 @@ export const SERVER_KEYS = [
   ),
   declare(["ksql.streams.compression.type"], "`none`", "For the records of queries."),
   declare(["ksql.streams.replication.factor"], "The broker's", "For the internal topics of queries."),
-  declare(["ksql.internal.topic.replicas"], `${defaults.replicationFactor}, or the number of brokers`, "For the command topic and the processing log."),
+  declare(
+    ["ksql.internal.topic.replicas"],
+    `${defaults.replicationFactor}, or the number of brokers`,
+    "For the command topic and the processing log.",
+  ),
   declare(
     ["ksql.query.retry.backoff.initial.ms", "ksql.query.retry.backoff.max.ms"],
     `${defaults.retryInitialMs}, ${defaults.retryMaxMs}`,

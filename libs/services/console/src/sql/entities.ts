@@ -54,8 +54,10 @@ const views: Readonly<Record<string, (entity: Item) => ScriptEvent[]>> = {
   describe_function: functionEvents,
   connector_info: ({ info }) => message(`Created connector ${(info as Item).name as string}.`),
   drop_connector: ({ connectorName }) => message(`Dropped connector ${connectorName as string}.`),
-  connector_list: ({ connectors }) => table(connectors, { Name: "name", Type: "type", Class: "className", State: "state" }),
-  connector_plugins_list: ({ connectorsPlugins }) => table(connectorsPlugins, { Class: "className", Type: "type", Version: "version" }),
+  connector_list: ({ connectors }) =>
+    table(connectors, { Name: "name", Type: "type", Class: "className", State: "state" }),
+  connector_plugins_list: ({ connectorsPlugins }) =>
+    table(connectorsPlugins, { Class: "className", Type: "type", Version: "version" }),
   connector_description: connectorEvents,
 };
 

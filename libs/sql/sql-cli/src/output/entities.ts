@@ -46,8 +46,10 @@ const texts: Readonly<Record<string, (entity: Item) => string>> = {
   describe_function: functionText,
   connector_info: ({ info }) => `Created connector ${(info as Item).name as string}.`,
   drop_connector: ({ connectorName }) => `Dropped connector ${connectorName as string}.`,
-  connector_list: ({ connectors }) => list(connectors, { NAME: "name", TYPE: "type", CLASS: "className", STATE: "state" }),
-  connector_plugins_list: ({ connectorsPlugins }) => list(connectorsPlugins, { CLASS: "className", TYPE: "type", VERSION: "version" }),
+  connector_list: ({ connectors }) =>
+    list(connectors, { NAME: "name", TYPE: "type", CLASS: "className", STATE: "state" }),
+  connector_plugins_list: ({ connectorsPlugins }) =>
+    list(connectorsPlugins, { CLASS: "className", TYPE: "type", VERSION: "version" }),
   connector_description: connectorText,
   assert_topic: ({ topicName, exists }) => `Topic ${topicName as string} ${exists ? "exists" : "does not exist"}.`,
   assert_schema: ({ exists }) => `The schema ${exists ? "exists" : "does not exist"}.`,
@@ -119,7 +121,15 @@ function sourceText(source: Item): string {
 function queryText(query: Item): string {
   const { id, queryType, state, sources, sinks, statementText, queryErrors } = query;
   const errors = (queryErrors as Item[]).map(({ errorMessage }) => errorMessage).join("; ");
-  const summary = { ID: id, Type: queryType, State: state, Errors: errors, Dropped: dropsText(query.droppedRecords), Sources: sources, Sink: sinks };
+  const summary = {
+    ID: id,
+    Type: queryType,
+    State: state,
+    Errors: errors,
+    Dropped: dropsText(query.droppedRecords),
+    Sources: sources,
+    Sink: sinks,
+  };
   const parts = [details({ ...summary, Statement: statementText }), columnsText(query.fields), query.executionPlan];
   return parts.filter(Boolean).join("\n\n");
 }

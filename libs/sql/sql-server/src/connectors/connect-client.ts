@@ -47,18 +47,27 @@ export class ConnectClient {
     }
     const { timeoutMs = CONNECT_TIMEOUT_MS } = this.options;
     const url = new URL(this.options.url);
-    const headers = { accept: "application/json", "content-type": "application/json", ...(authorization && { authorization }) };
+    const headers = {
+      accept: "application/json",
+      "content-type": "application/json",
+      ...(authorization && { authorization }),
+    };
     const request = { method, url, path: url.pathname.replace(/\/$/, "") + path, headers, timeoutMs, signal };
-    const response = await this.http.send({ ...request, body: body && JSON.stringify(body) }).catch((error: unknown) => {
-      if (!(error instanceof TransportError)) throw error;
-      throw new HttpError(503, `Connect cannot be reached at ${url.origin}: ${error.reason}.`);
-    });
+    const response = await this.http
+      .send({ ...request, body: body && JSON.stringify(body) })
+      .catch((error: unknown) => {
+        if (!(error instanceof TransportError)) throw error;
+        throw new HttpError(503, `Connect cannot be reached at ${url.origin}: ${error.reason}.`);
+      });
     const { status } = response;
     const json = parsed(response.body.toString());
     if (status < 300 && (json !== undefined || status === 204)) return json as Body;
     const { message } = (json ?? {}) as { message?: unknown };
     if (typeof message === "string") throw new ConnectError(status, message);
-    throw new HttpError(503, `${url.origin} responded with status ${status}, and not as Connect; check ksql.connect.url.`);
+    throw new HttpError(
+      503,
+      `${url.origin} responded with status ${status}, and not as Connect; check ksql.connect.url.`,
+    );
   }
 
   close(): void {

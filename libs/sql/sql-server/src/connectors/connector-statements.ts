@@ -19,7 +19,10 @@ interface ConnectorStatus {
   readonly tasks: readonly { readonly state: string }[];
 }
 
-export async function createConnector(statement: StatementOf<"createConnector">, context: StatementContext): Promise<Entity> {
+export async function createConnector(
+  statement: StatementOf<"createConnector">,
+  context: StatementContext,
+): Promise<Entity> {
   const { name, ifNotExists, type } = statement;
   const config = configOf(statement);
   const exists = (): Entity => {
@@ -48,14 +51,20 @@ export async function createConnector(statement: StatementOf<"createConnector">,
   return { "@type": "connector_info", info: { ...info, config: maskConfig(info.config) } };
 }
 
-export async function dropConnector({ name, ifExists }: StatementOf<"dropConnector">, context: StatementContext): Promise<Entity> {
+export async function dropConnector(
+  { name, ifExists }: StatementOf<"dropConnector">,
+  context: StatementContext,
+): Promise<Entity> {
   const deleted = await find({ method: "DELETE", path: pathOf(name.text) }, context);
   if (deleted !== undefined) return { "@type": "drop_connector", connectorName: name.text };
   if (ifExists) return { "@type": "warning_entity", message: `Connector ${quoteName(name.text)} does not exist.` };
   throw unknownConnector(name);
 }
 
-export async function showConnectors({ type }: StatementOf<"showConnectors">, context: StatementContext): Promise<Entity> {
+export async function showConnectors(
+  { type }: StatementOf<"showConnectors">,
+  context: StatementContext,
+): Promise<Entity> {
   type Expanded = Record<string, { info: ConnectorInfo; status?: ConnectorStatus }>;
   const all = await send<Expanded>({ path: "/connectors?expand=info&expand=status" }, context);
   const connectors = Object.entries(all)
@@ -70,12 +79,18 @@ export async function showConnectors({ type }: StatementOf<"showConnectors">, co
 }
 
 export async function showConnectorPlugins(context: StatementContext): Promise<Entity> {
-  const plugins = await send<{ class: string; type: string; version?: string }[]>({ path: "/connector-plugins" }, context);
+  const plugins = await send<{ class: string; type: string; version?: string }[]>(
+    { path: "/connector-plugins" },
+    context,
+  );
   const connectorsPlugins = plugins.map(({ class: className, type, version }) => ({ className, type, version }));
   return { "@type": "connector_plugins_list", connectorsPlugins };
 }
 
-export async function describeConnector({ name }: StatementOf<"describeConnector">, context: StatementContext): Promise<Entity> {
+export async function describeConnector(
+  { name }: StatementOf<"describeConnector">,
+  context: StatementContext,
+): Promise<Entity> {
   const path = pathOf(name.text);
   const [info, status, active] = await Promise.all([
     find<ConnectorInfo>({ path }, context),

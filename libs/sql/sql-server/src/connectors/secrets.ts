@@ -32,6 +32,9 @@ export function publicTextOf(text: string, statement?: Statement): string {
 export function configOf({ properties }: StatementOf<"createConnector">): Config {
   const given = properties.filter(({ value }) => value.value !== null);
   return Object.fromEntries(
-    given.map(({ name, value: { value, text } }) => [name.text, typeof value === "string" ? value : text.toLowerCase()]),
+    given.map(({ name, value: { value, text } }) => [
+      name.text,
+      typeof value === "string" ? value : text.toLowerCase(),
+    ]),
   );
 }

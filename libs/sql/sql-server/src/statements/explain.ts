@@ -66,11 +66,15 @@ export async function explainStatement(statement: Statement, context: StatementC
   // An error can describe the source that the statement would replace or insert into.
   const target = session.catalog.sources.get(("target" in statement ? statement.target : statement.name).text);
   if (target !== undefined) await node.authorizer.require(caller, "describe", [target.topic]);
-  const command = await prepare(statement, { ...session, warn: context.warn }, {
-    text,
-    dryRun: true,
-    authorize: ({ reads }) => authorizeTopics({ reads, writes: [], deletes: [] }, context),
-  });
+  const command = await prepare(
+    statement,
+    { ...session, warn: context.warn },
+    {
+      text,
+      dryRun: true,
+      authorize: ({ reads }) => authorizeTopics({ reads, writes: [], deletes: [] }, context),
+    },
+  );
   const { started, message } = applyCommand(session.catalog, command);
   if (started === undefined) throw new SqlError(message, statement.at);
   return entityOf(describePlan(started, node));

@@ -1,6 +1,13 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { HttpError } from "@moldau/services-kit";
-import { createsConnector, parseStatement, splitScript, SqlError, type Statement, substituteVariables } from "@moldau/sql";
+import {
+  createsConnector,
+  parseStatement,
+  splitScript,
+  SqlError,
+  type Statement,
+  substituteVariables,
+} from "@moldau/sql";
 import { publicTextOf } from "../connectors/secrets";
 import { statementErrorOf } from "../http/errors";
 import { queryPropertiesOf } from "./query-properties";
@@ -50,7 +57,13 @@ export async function readScript(
         );
       } else {
         rejectUnsupported(statement);
-        steps.push({ statement, text: publicTextOf(text, statement), variables, properties: checked.accepted, warnings: checked.warnings });
+        steps.push({
+          statement,
+          text: publicTextOf(text, statement),
+          variables,
+          properties: checked.accepted,
+          warnings: checked.warnings,
+        });
         // Each warning is reported once.
         checked = { ...checked, warnings: [] };
       }

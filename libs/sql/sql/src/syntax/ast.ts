@@ -199,7 +199,13 @@ export type Statement =
 
 /** A statement about Kafka Connect, without its position. */
 export type ConnectorStatement =
-  | { kind: "createConnector"; type: "SOURCE" | "SINK"; name: Name; ifNotExists: boolean; properties: readonly Property[] }
+  | {
+      kind: "createConnector";
+      type: "SOURCE" | "SINK";
+      name: Name;
+      ifNotExists: boolean;
+      properties: readonly Property[];
+    }
   | { kind: "dropConnector"; name: Name; ifExists: boolean }
   | { kind: "describeConnector"; name: Name }
   | { kind: "showConnectors"; type?: "SOURCE" | "SINK" }

@@ -106,7 +106,12 @@ function body(node: Ast.Statement): string {
     case "assertSource":
       return `ASSERT ${definition(node.source)}`;
     case "createConnector":
-      return words(`CREATE ${node.type} CONNECTOR`, node.ifNotExists && "IF NOT EXISTS", name(node.name), properties(node.properties));
+      return words(
+        `CREATE ${node.type} CONNECTOR`,
+        node.ifNotExists && "IF NOT EXISTS",
+        name(node.name),
+        properties(node.properties),
+      );
     case "dropConnector":
       return words("DROP CONNECTOR", node.ifExists && "IF EXISTS", name(node.name));
     case "describeConnector":

@@ -29,7 +29,11 @@ export function showConnectors(cursor: Cursor): ConnectorStatement {
 export function createsConnector(text: string): boolean {
   let index = 0;
   for (const token of tokensOf(text)) {
-    if (index++ > 4 || ["DROP", "SHOW", "LIST", "DESCRIBE", "SELECT", "STREAM", "TABLE"].some((word) => isToken(token, word))) break;
+    if (
+      index++ > 4 ||
+      ["DROP", "SHOW", "LIST", "DESCRIBE", "SELECT", "STREAM", "TABLE"].some((word) => isToken(token, word))
+    )
+      break;
     if (isToken(token, "CONNECTOR")) return true;
   }
   return false;

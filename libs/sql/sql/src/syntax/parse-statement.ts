@@ -80,7 +80,8 @@ function sourceKind(cursor: Cursor) {
 }
 
 function create(cursor: Cursor): Body {
-  if (cursor.sees("SOURCE", "CONNECTOR") || cursor.sees("SINK") || cursor.sees("CONNECTOR")) return createConnector(cursor, withClause);
+  if (cursor.sees("SOURCE", "CONNECTOR") || cursor.sees("SINK") || cursor.sees("CONNECTOR"))
+    return createConnector(cursor, withClause);
   if (cursor.accept("TYPE")) {
     const ifNotExists = cursor.acceptPhrase("IF", "NOT", "EXISTS");
     const name = cursor.name();
