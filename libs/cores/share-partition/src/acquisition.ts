@@ -5,12 +5,14 @@ import { type Range, sizeOf } from "./range";
 export interface WorkerTerms {
   readonly takesSuspect: boolean;
   readonly extraLockMs: number;
-  /** If set, only these offsets are acquired: the worker still runs them, but has lost their locks. Ascending. */
-  readonly reclaimed?: readonly number[] | undefined;
+  /** If set, only these offsets are acquired: the member still runs them, but has lost their locks. Ascending. */
+  readonly reclaim?: { readonly member: string; readonly offsets: readonly number[] } | undefined;
 }
 
 export interface AcquireRequest {
+  /** The session, and the member that has opened it. */
   readonly holder: string;
+  readonly member: string;
   readonly worker?: WorkerTerms | undefined;
   /** No earlier offset is acquired. A response lists its batches in ascending order, each once. */
   readonly fromOffset: number;

@@ -1,6 +1,6 @@
 import { JobInterruptions } from "@moldau/base";
 import type { Now, ShareSettings } from "./settings";
-import type { Range } from "./range";
+import { ABSENT, type Range } from "./range";
 import type { Window } from "./window";
 
 /** Kafka's codes for the states in `__share_group_state`. */
@@ -13,10 +13,12 @@ export interface StateBatch {
   deliveryCount: number;
   /** The end of the pause; 0 or less for none. Unit: ms since the epoch. */
   notBeforeMs: number;
-  /** These three are those of `Range`. */
+  /** These are those of `Range`. */
   isScheduled?: boolean;
   interruptions?: number;
   failure?: string;
+  member?: string;
+  extraLockMs?: number;
 }
 
 /** What the share coordinator has. Offsets between the batches were acquired at most, which is not stored. */
@@ -58,6 +60,12 @@ export function restoreBatches(
       range.isRejected = deliveryCount < settings.deliveryCountLimit;
       range.failure = batch.failure ?? "";
       window.set(range, "archiving");
+    } else if (batch.member && settings.ordersByKey) {
+      // The previous leader may have renewed the lock until just now.
+      window.set(range, "acquired", ABSENT);
+      Object.assign(range, { member: batch.member, extraLockMs: batch.extraLockMs ?? 0, loss: "leader gone" });
+      range.deliveryCount++;
+      window.setDue(range, now.monotonicMs + settings.lockDurationMs + range.extraLockMs);
     } else if (notBeforeMs > now.wallMs) {
       range.isScheduled = batch.isScheduled === true;
       const pauseMsMax = range.isScheduled ? Infinity : settings.retryBackoffMaxMs;
@@ -121,7 +129,7 @@ export class StateChanges {
 }
 
 function batchOf(range: Range, now: Now): StateBatch {
-  const { firstOffset, lastOffset, state, deliveryCount, dueMs, interruptions, failure } = range;
+  const { firstOffset, lastOffset, state, deliveryCount, dueMs, interruptions, failure, member } = range;
   return {
     firstOffset,
     lastOffset,
@@ -132,6 +140,8 @@ function batchOf(range: Range, now: Now): StateBatch {
     isScheduled: state === "delayed" && range.isScheduled,
     interruptions,
     failure,
+    member,
+    extraLockMs: member === "" ? 0 : range.extraLockMs,
   };
 }
 
@@ -145,7 +155,9 @@ function append(batches: StateBatch[], batch: StateBatch): void {
     last.notBeforeMs === batch.notBeforeMs &&
     last.isScheduled === batch.isScheduled &&
     last.interruptions === batch.interruptions &&
-    last.failure === batch.failure;
+    last.failure === batch.failure &&
+    last.member === batch.member &&
+    last.extraLockMs === batch.extraLockMs;
   if (continues) last.lastOffset = batch.lastOffset;
   else batches.push(batch);
 }

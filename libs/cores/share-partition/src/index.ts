@@ -2,6 +2,6 @@ export type { Acknowledgement, Rejection } from "./acknowledgements";
 export type { AcquireRequest, Acquisition, BatchPart, WorkerTerms } from "./acquisition";
 export type { StateBatch, StateWrite } from "./durable-state";
 export type { LogBatch, LogPage, RecordDelay } from "./log-page";
+export type { Loss } from "./range";
 export type { Now, ShareSettings } from "./settings";
 export { type DeadLetter, SharePartition } from "./share-partition";
-export type { Loss } from "./transitions";

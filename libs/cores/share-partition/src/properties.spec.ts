@@ -25,6 +25,7 @@ class Run {
   /** What the present leader has delivered. */
   readonly held = new Map<number, { holder: string; untilMs: number; count: number }>();
   readonly counts = new Map<number, number>();
+  readonly restoredUntilMs = new Map<number, number>();
   readonly notBeforeMs = new Map<number, number>();
   readonly settled = new Set<number>();
   /** Accepted or written as a dead letter, under any leader. */
@@ -87,6 +88,7 @@ class Run {
         const part = acquisition.parts.find((each) => each.firstOffset <= offset && offset <= each.lastOffset);
         check(part !== undefined && this.isJob(offset), `${offset} is no job of the response`);
         check(!this.held.has(offset), `${offset} has two holders`);
+        check(now.wallMs >= (this.restoredUntilMs.get(offset) ?? 0), `${offset} has a holder at the previous leader`);
         check(!this.settled.has(offset) && !this.coordinator.isSettled(offset), `${offset} has returned`);
         check(
           deliveryCount === (this.counts.get(offset) ?? 0) + 1 && deliveryCount <= settings.deliveryCountLimit,
@@ -162,10 +164,11 @@ class Run {
   changeLeader(): void {
     if (this.write !== undefined && this.random.chance(0.5)) this.coordinator.write(this.write);
     this.write = undefined;
-    for (const each of [this.held, this.counts, this.notBeforeMs, this.settled]) each.clear();
+    for (const each of [this.held, this.counts, this.notBeforeMs, this.restoredUntilMs, this.settled]) each.clear();
     const { state } = this.coordinator;
-    for (const { firstOffset, deliveryCount, notBeforeMs } of state.batches) {
+    for (const { firstOffset, deliveryCount, notBeforeMs, member } of state.batches) {
       this.counts.set(firstOffset, deliveryCount);
+      if (member) this.restoredUntilMs.set(firstOffset, this.now.wallMs + this.settings.lockDurationMs);
       this.notBeforeMs.set(firstOffset, notBeforeMs);
     }
     this.now.monotonicMs = this.random.below(10_000);

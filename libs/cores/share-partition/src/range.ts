@@ -4,6 +4,7 @@
  *     available | suspect -> acquired      a fetch
  *     available -> delayed                 a fetch has found the record's delay header
  *     acquired  -> available | delayed     released, the lock has expired, or the session has ended
+ *     acquired  -> acquired                with order by key: the holder is absent, or its member has reclaimed the record
  *     acquired  -> archiving               rejected, or the last attempt has failed
  *     delayed   -> available               the backoff or the delay has passed
  *     blocked   -> available               the earlier records with the same key are finished
@@ -22,6 +23,11 @@ export function noRecords(): StateCounts {
 }
 
 export const NO_KEY = 0;
+/** The holder of a record whose lock has outlasted its session or its leader. */
+export const ABSENT = "";
+
+/** How a holder loses records without an acknowledgement: its session is closed or lost, its gateway or leader ends, or the lock expires. */
+export type Loss = "closed" | "lost" | "gateway gone" | "leader gone" | "expired";
 
 /** Consecutive unfinished records that have everything in common. Change `state`, `holder` and `dueMs` only through the window. */
 export interface Range {
@@ -30,6 +36,10 @@ export interface Range {
   state: RecordState;
   /** Empty unless the records are acquired. */
   holder: string;
+  /** The holder's member id, if the lock protects a key. Such a lock is stored. Otherwise empty. */
+  member: string;
+  /** How the holder counts as having lost the records when the lock ends. */
+  loss: Loss;
   /** How the holder has the records. Only a `worker` may lose them through the fault of another record. */
   holding: "consumer" | "worker" | "alone";
   /** What the holder has added to the group's lock duration. */
@@ -58,6 +68,8 @@ export function newRange(firstOffset: number, lastOffset: number): Range {
     lastOffset,
     state: "available",
     holder: "",
+    member: "",
+    loss: "expired",
     holding: "consumer",
     extraLockMs: 0,
     deliveryCount: 0,

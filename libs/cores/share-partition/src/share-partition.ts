@@ -18,9 +18,9 @@ import {
   type StoredState,
 } from "./durable-state";
 import { indexFrom, type LogBatch, type LogPage } from "./log-page";
-import { type Range, sizeOf, type StateCounts } from "./range";
+import { ABSENT, type Loss, NO_KEY, type Range, sizeOf, type StateCounts } from "./range";
 import { type Now, retryRecordsMax, type ShareSettings } from "./settings";
-import { type Loss, RECLAIM_MS, Transitions } from "./transitions";
+import { Transitions } from "./transitions";
 import { Window } from "./window";
 
 /** A fetch may exceed the lock limit to reach the end of a batch, but not by more records than this. */
@@ -49,8 +49,6 @@ export class SharePartition {
   readonly #changes = new StateChanges();
   readonly #delay = new DeliveryDelay();
   readonly #transitions: Transitions;
-  /** Until then, only reclaimed records are acquired. Unit: monotonic ms. */
-  #reclaimEndMs: number | undefined;
   /** The offset after the highest one that was acquired or restored. */
   #freshOffset = 0;
   /** While records whose pause has ended are available, they take turns with new records. */
@@ -69,11 +67,6 @@ export class SharePartition {
     this.#transitions.configure(this.#settings);
     this.#freshOffset = this.endOffset;
     this.#compact();
-  }
-
-  /** Workers may still run records of a previous leader. With order by key, these must not be delivered to others. */
-  awaitReclaims(now: Now): void {
-    if (this.#settings.ordersByKey) this.#reclaimEndMs = now.monotonicMs + RECLAIM_MS;
   }
 
   get startOffset(): number {
@@ -99,7 +92,7 @@ export class SharePartition {
   }
   /** When `expire` has to be called; Infinity for never. Unit: monotonic ms. */
   get dueMs(): number {
-    return Math.min(this.#window.dueMs, this.#delay.dueMs, this.#reclaimEndMs ?? Infinity);
+    return Math.min(this.#window.dueMs, this.#delay.dueMs);
   }
   /** The records from `endOffset` on wait for the delivery delay. */
   get isDelaying(): boolean {
@@ -135,7 +128,7 @@ export class SharePartition {
    */
   firstOffset(readableOffset: number, worker?: WorkerTerms): number {
     if (this.counts.available === 0) this.#turn = "in order";
-    if (this.#turn !== "new" || worker?.reclaimed !== undefined) return 0;
+    if (this.#turn !== "new" || worker?.reclaim !== undefined) return 0;
     return (this.nextOffset(this.#freshOffset, worker) ?? Infinity) < readableOffset ? this.#freshOffset : 0;
   }
 
@@ -145,9 +138,10 @@ export class SharePartition {
     if (this.#changes.backlog >= BACKLOG_MAX || this.#freeLocks + OVERSHOOT_MAX <= 0) return undefined;
     const knownOffset = this.#transitions.order?.knownOffset ?? window.endOffset;
     let wanted: number | undefined;
-    if (worker?.reclaimed !== undefined) {
-      wanted = worker.reclaimed.find((offset) => offset >= fromOffset && this.#isReclaimable(offset));
-    } else if (!this.#settings.isPaused && this.#reclaimEndMs === undefined) {
+    if (worker?.reclaim !== undefined) {
+      const { offsets, member } = worker.reclaim;
+      wanted = offsets.find((offset) => offset >= fromOffset && this.#isReclaimable(offset, member));
+    } else if (!this.#settings.isPaused) {
       const suspect = worker?.takesSuspect === false ? undefined : window.find(fromOffset, "suspect");
       wanted = Math.min(window.find(fromOffset, "available") ?? Infinity, suspect ?? Infinity);
     }
@@ -161,16 +155,18 @@ export class SharePartition {
     return this.#settings.maxRecordLocks - this.counts.acquired - this.counts.archiving;
   }
 
-  #isReclaimable(offset: number): boolean {
+  #isReclaimable(offset: number, member: string): boolean {
     const { order } = this.#transitions;
     if (order === undefined) return false;
     if (offset >= order.knownOffset) return true;
     const range = this.#window.at(offset);
-    if (range?.state === "delayed") return range.isScheduled && !order.isBlocked(range);
-    return range?.state === "available" || range?.state === "suspect";
+    return range?.state === "available" || range?.state === "suspect" || range?.member === member;
   }
 
-  /** Acquires records of the page, and finishes the offsets on the way that have no deliverable record. */
+  /**
+   * Acquires records of the page, and finishes the offsets on the way that have no deliverable record. With order by key, the driver
+   * delivers them only when `latestWrite` is confirmed, so that the next leader knows their locks.
+   */
   acquire<Batch extends LogBatch>(request: AcquireRequest, page: LogPage<Batch>, now: Now): Acquisition<Batch> {
     const acquisition = new Acquisition<Batch>(request);
     const { order } = this.#transitions;
@@ -182,7 +178,11 @@ export class SharePartition {
       } else if (!batch.isDeliverable) this.#skip(offset, batch.lastOffset);
       else if (offset === this.endOffset && this.#isDelayed(batch, request, now)) break;
       else if (order !== undefined && offset >= order.knownOffset) this.#learnKeys(offset, batch, page);
-      else this.#takeOrDelay(offset, batch, page, acquisition, now);
+      else {
+        this.#takeOrDelay(offset, batch, page, acquisition, now);
+        // A reclaimed record stays reclaimable by its member.
+        if (request.worker?.reclaim !== undefined) offset++;
+      }
       offset = this.nextOffset(offset, request.worker);
     }
     if (acquisition.records > 0 && this.#turn !== "in order") this.#turn = this.#turn === "new" ? "resumed" : "new";
@@ -222,7 +222,7 @@ export class SharePartition {
     now: Now,
   ): void {
     const window = this.#window;
-    const { holder, maxRecords, isRecordLimit, worker } = acquisition.request;
+    const { holder, member, maxRecords, isRecordLimit, worker } = acquisition.request;
     const retryMax = known === undefined ? Infinity : this.#retryMax(known, worker);
     const suspectCount = retryMax === Infinity ? 0 : Math.max(1, known!.deliveryCount);
     if (!acquisition.admits(batch, suspectCount) || retryMax <= acquisition.records) {
@@ -232,11 +232,16 @@ export class SharePartition {
     const room = this.#freeLocks + (isRecordLimit && known === undefined ? 0 : OVERSHOOT_MAX);
     const wanted = Math.min(retryMax, isRecordLimit ? maxRecords : Infinity) - acquisition.records;
     const range = this.#rangeOf(offset, Math.min(lastOffset, offset + Math.min(room, wanted) - 1));
+    if (range.state !== "acquired") range.deliveryCount++;
     window.set(range, "acquired", holder);
+    range.loss = "expired";
     range.holding = worker === undefined ? "consumer" : "worker";
     range.extraLockMs = this.#settings.allowsRenewal ? (worker?.extraLockMs ?? 0) : 0;
-    range.deliveryCount++;
     this.#transitions.lock(range, now);
+    if (this.#settings.ordersByKey && range.key !== NO_KEY) {
+      range.member = member;
+      this.#changes.noteUnfinished(range);
+    }
     this.#freshOffset = Math.max(this.#freshOffset, range.lastOffset + 1);
     const isFirstAttempt = range.deliveryCount === 1 && range.interruptions === 0;
     if (acquisition.add(batch, range, suspectCount) && isFirstAttempt && !this.#settings.ordersByKey) {
@@ -248,7 +253,7 @@ export class SharePartition {
   /** A worker isolates suspects itself, so its other retries need not be delivered in small groups. */
   #retryMax(range: Range, worker: WorkerTerms | undefined): number {
     if (worker === undefined) return retryRecordsMax(this.#settings, range);
-    return range.state === "suspect" && worker.reclaimed === undefined ? 1 : Infinity;
+    return range.state === "suspect" && worker.reclaim === undefined ? 1 : Infinity;
   }
 
   /** The interval must be new, or lie within one range. */
@@ -347,19 +352,29 @@ export class SharePartition {
   /** Releases all records of the holders whose sessions have ended. */
   release(hasEnded: (holder: string) => boolean, loss: Loss, now: Now): void {
     for (const range of this.#window.inState("acquired")) {
-      if (hasEnded(range.holder)) this.#transitions.lose(range, loss, now);
+      if (range.holder !== ABSENT && hasEnded(range.holder)) this.#transitions.lose(range, loss, now);
+    }
+  }
+
+  /** A worker that has lost locks has named the offsets that it still has. Releases its other stored locks, without an attempt. */
+  releaseForgotten({ holder, member }: { holder: string; member: string }, kept: ReadonlySet<number>, now: Now): void {
+    for (const held of [...this.#window.inState("acquired")]) {
+      // A late request of an earlier session must not release the records of the present one.
+      if (held.member !== member || (held.holder !== ABSENT && held.holder !== holder)) continue;
+      for (let { firstOffset: offset, lastOffset } = held; offset <= lastOffset; offset++) {
+        if (!kept.has(offset)) this.#transitions.undoDelivery(this.#rangeOf(offset, offset), 0, now);
+      }
     }
   }
 
   /** Ends the locks, backoffs and delays that are due. Returns the number of records whose lock has expired. */
   expire(now: Now): number {
     if (this.#delay.dueMs <= now.monotonicMs) this.#delay.reset();
-    if ((this.#reclaimEndMs ?? Infinity) <= now.monotonicMs) this.#reclaimEndMs = undefined;
     let expired = 0;
     this.#window.expire(now.monotonicMs, (range) => {
       if (range.state === "acquired") {
-        expired += sizeOf(range);
-        this.#transitions.lose(range, "expired", now);
+        if (range.loss === "expired") expired += sizeOf(range);
+        this.#transitions.lose(range, range.loss, now);
       } else {
         this.#transitions.makeAvailable(range);
         if (this.#turn === "in order") this.#turn = "resumed";

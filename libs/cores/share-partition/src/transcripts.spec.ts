@@ -20,6 +20,15 @@ function spanOf(text: string): { firstOffset: number; lastOffset: number } {
   return { firstOffset: firstOffset!, lastOffset: lastOffset ?? firstOffset! };
 }
 
+function offsetsOf(text: string | undefined): number[] {
+  return text?.split(",").map(Number) ?? [];
+}
+
+/** "a" and "a2" are sessions of one member. */
+function memberOf(holder: string): string {
+  return holder[0]!;
+}
+
 function newSession(): (command: string, args: Map<string, string>) => string {
   const now = { monotonicMs: 0, wallMs: 0 };
   const [log, coordinator] = [new ModelLog(), new ModelCoordinator()];
@@ -47,16 +56,19 @@ function newSession(): (command: string, args: Map<string, string>) => string {
     compact: (_, number) => void (log.batches = log.batches.filter(({ baseOffset }) => baseOffset !== number("batch"))),
     "log-start": (_, number) => `${records.onLogStartOffset(number("offset"))} lost`,
     fetch(args, number) {
-      const offset = records.nextOffset(0);
+      const holder = args.get("by")!;
+      const member = memberOf(holder);
+      const reclaim = args.has("reclaim") ? { member, offsets: offsetsOf(args.get("reclaim")) } : undefined;
+      const worker = args.has("worker") ? { takesSuspect: true, extraLockMs: number("extra", 0), reclaim } : undefined;
+      const offset = records.nextOffset(0, worker);
       if (offset === undefined) return "nothing";
       const limits = {
         maxRecords: number("max", 500),
         maxBytes: number("bytes", Infinity),
         batchSize: number("batchSize", 500),
         isRecordLimit: args.has("exact"),
-        worker: args.has("worker") ? { takesSuspect: true, extraLockMs: 0 } : undefined,
       };
-      const request = { ...anyRequest, ...limits, holder: args.get("by")!, readableOffset: log.endOffset };
+      const request = { ...anyRequest, ...limits, holder, member, worker, readableOffset: log.endOffset };
       const { ranges } = records.acquire(request, log.page(offset), now);
       return ranges.map((range) => `${span(range)} (attempt ${range.deliveryCount})`).join(", ") || "nothing";
     },
@@ -77,6 +89,10 @@ function newSession(): (command: string, args: Map<string, string>) => string {
         args.has("gateway") ? "gateway gone" : args.has("lost") ? "lost" : "closed",
         now,
       ),
+    forget(args) {
+      const holder = args.get("by")!;
+      records.releaseForgotten({ holder, member: memberOf(holder) }, new Set(offsetsOf(args.get("except"))), now);
+    },
     wait(_, number) {
       now.monotonicMs += number("ms");
       now.wallMs += number("ms");
@@ -90,7 +106,7 @@ function newSession(): (command: string, args: Map<string, string>) => string {
       records.onWritten(write);
       const batches = write.batches.map(
         (batch) =>
-          `; ${span(batch)} ${stateNames[batch.deliveryState]} after ${batch.deliveryCount}${batch.notBeforeMs > 0 ? `, not before ${batch.notBeforeMs}` : ""}`,
+          `; ${span(batch)} ${stateNames[batch.deliveryState]} after ${batch.deliveryCount}${batch.notBeforeMs > 0 ? `, not before ${batch.notBeforeMs}` : ""}${batch.member ? `, locked by ${batch.member}` : ""}`,
       );
       return `write: start ${write.startOffset}, complete ${write.deliveryCompleteCount}${batches.join("")}`;
     },

@@ -2,15 +2,9 @@ import { JOB_FAILURE_LENGTH_MAX, JobInterruptions } from "@moldau/base";
 import { type Acknowledgement, AcknowledgeType } from "./acknowledgements";
 import { DeliveryState, type StateChanges } from "./durable-state";
 import { type KeyedRecord, KeyOrder } from "./key-order";
-import { NO_KEY, type Range, sizeOf } from "./range";
+import { ABSENT, type Loss, type Range, sizeOf } from "./range";
 import { backoffMs, type Now, type ShareSettings } from "./settings";
 import type { Window } from "./window";
-
-/** With order by key, workers have this long to reclaim their running jobs after a change of leader or a lost connection. */
-export const RECLAIM_MS = 3_000;
-
-/** How a holder loses records without an acknowledgement: its session is closed or lost, its gateway ends, or the lock expires. */
-export type Loss = "closed" | "lost" | "gateway gone" | "expired";
 
 const CRASHED = "The worker crashed or lost its connection while it ran only this job.";
 const FROZE =
@@ -58,7 +52,7 @@ export class Transitions {
       case AcknowledgeType.release:
         // A handler that has run to its end has not crashed the worker.
         if (!keepsAttempt || delayMs > 0) range.interruptions = 0;
-        if (keepsAttempt) return this.#undoDelivery(range, delayMs, now);
+        if (keepsAttempt) return this.undoDelivery(range, delayMs, now);
         return this.#endAttempt(range, { backsOff: true, failure }, now);
       case AcknowledgeType.reject:
         range.isRejected = true;
@@ -66,23 +60,32 @@ export class Transitions {
       case AcknowledgeType.renew:
         if (runsAlone) range.holding = "alone";
         if (this.settings.allowsRenewal) this.lock(range, now);
+        // A former leader must not confirm a lock that outlasts the one which its successor has restored.
+        if (range.member !== "") this.changes.requestWrite();
         return;
       default:
         return this.finish(range, DeliveryState.archived);
     }
   }
 
-  /** A consumer's attempt stays counted, as in Kafka. A worker's counts only if no other job can have caused the loss. */
+  /**
+   * A consumer's attempt stays counted, as in Kafka. A worker's counts only if no other job can have caused the loss. A worker without
+   * a connection may still run its jobs, so a lock that protects a key lasts until it expires or the worker returns.
+   */
   lose(range: Range, loss: Loss, now: Now): void {
+    if (loss === "leader gone") return this.undoDelivery(range, 0, now);
     if (range.holding === "consumer") return this.#endAttempt(range, { backsOff: loss !== "closed", failure: "" }, now);
-    const reclaimMs = (loss === "lost" || loss === "gateway gone") && range.key !== NO_KEY ? RECLAIM_MS : 0;
-    if (loss === "closed" || loss === "gateway gone") return this.#undoDelivery(range, reclaimMs, now);
+    if (range.member !== "" && range.holder !== ABSENT && (loss === "lost" || loss === "gateway gone")) {
+      range.loss = loss;
+      return this.window.set(range, "acquired", ABSENT);
+    }
+    if (loss === "closed" || loss === "gateway gone") return this.undoDelivery(range, 0, now);
     if (range.holding === "alone") {
       return this.#endAttempt(range, { backsOff: true, failure: loss === "lost" ? CRASHED : FROZE }, now);
     }
     if (range.interruptions < JobInterruptions.alone) range.interruptions++;
     this.changes.noteUnfinished(range);
-    this.#undoDelivery(range, reclaimMs, now);
+    this.undoDelivery(range, 0, now);
   }
 
   /** Pauses the range for a time that is not a backoff. */
@@ -114,8 +117,9 @@ export class Transitions {
     this.#finishedKeys = this.#finishedKeys.filter(({ writeNumber }) => writeNumber > number);
   }
 
-  /** An attempt is stored only when it has ended, so taking it back needs no write. */
-  #undoDelivery(range: Range, delayMs: number, now: Now): void {
+  /** An attempt is stored only when it has ended, so taking it back needs no write unless the lock is stored. */
+  undoDelivery(range: Range, delayMs: number, now: Now): void {
+    if (range.member !== "") this.changes.noteUnfinished(range);
     range.deliveryCount--;
     if (delayMs > 0) this.schedule(range, delayMs, now);
     else this.makeAvailable(range);

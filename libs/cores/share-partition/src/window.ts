@@ -109,6 +109,7 @@ export class Window {
     this.#count(block, range, -1);
     range.state = state;
     range.holder = holder;
+    if (state !== "acquired") range.member = "";
     this.#count(block, range, 1);
   }
 

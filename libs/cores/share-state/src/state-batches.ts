@@ -3,7 +3,7 @@ export interface StateBatch {
   readonly firstOffset: number;
   /** Inclusive. */
   readonly lastOffset: number;
-  /** 0 available, 2 acknowledged, 3 archiving, 4 archived. Acquisitions are not stored. */
+  /** 0 available, 2 acknowledged, 3 archiving, 4 archived. An acquired record is stored as available. */
   readonly deliveryState: number;
   readonly deliveryCount: number;
   /** When the records may be delivered again, in milliseconds since the epoch; 0 for no pause. */
@@ -14,6 +14,9 @@ export interface StateBatch {
   readonly interruptions?: number;
   /** The error for the dead letter. */
   readonly failure?: string;
+  /** With order by key: the member that has acquired the records, and what it has added to the lock duration. */
+  readonly member?: string;
+  readonly extraLockMs?: number;
 }
 
 const ACKNOWLEDGED = 2;
@@ -85,7 +88,9 @@ function append(batches: StateBatch[], batch: StateBatch): void {
     last.notBeforeMs === batch.notBeforeMs &&
     last.isScheduled === batch.isScheduled &&
     last.interruptions === batch.interruptions &&
-    last.failure === batch.failure;
+    last.failure === batch.failure &&
+    last.member === batch.member &&
+    last.extraLockMs === batch.extraLockMs;
   if (continues) batches[batches.length - 1] = cut(last, last.firstOffset, batch.lastOffset);
   else batches.push(batch);
 }
@@ -98,15 +103,15 @@ export function cut(batch: StateBatch, firstOffset: number, lastOffset: number):
 /** Keeps the known fields that are set. The unknown tagged fields of a decoded batch are views of its message. */
 export function copyBatch(batch: StateBatch): StateBatch {
   const { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs } = batch;
-  const { isScheduled = false, interruptions = 0, failure = "" } = batch;
-  return isScheduled || interruptions !== 0 || failure !== ""
-    ? { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs, isScheduled, interruptions, failure }
-    : { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
+  const { isScheduled = false, interruptions = 0, failure = "", member = "", extraLockMs = 0 } = batch;
+  const plain = { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
+  if (member !== "") return { ...plain, interruptions, member, extraLockMs };
+  return isScheduled || interruptions !== 0 || failure !== "" ? { ...plain, isScheduled, interruptions, failure } : plain;
 }
 
 /** At least the bytes of the batch in a record or a message. */
-export function sizeOfBatch({ failure = "" }: StateBatch): number {
-  return 44 + 3 * failure.length;
+export function sizeOfBatch({ failure = "", member = "" }: StateBatch): number {
+  return 44 + 3 * (failure.length + member.length);
 }
 
 function isFinished({ deliveryState }: StateBatch): boolean {

@@ -100,9 +100,9 @@ export const queueMutants: readonly Mutant[] = [
   {
     name: "queue-new-leader-ignores-running-jobs",
     ...inModelTest,
-    file: `${CORE}/share-partition.ts`,
-    find: "now.monotonicMs + RECLAIM_MS",
-    replace: "now.monotonicMs",
+    file: `${CORE}/durable-state.ts`,
+    find: "batch.member && settings.ordersByKey",
+    replace: "false",
     breaks: ["queue-key-order"],
     why: "a job of the previous leader may still be running",
   },

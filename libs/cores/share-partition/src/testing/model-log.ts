@@ -19,6 +19,7 @@ export const defaultSettings: ShareSettings = {
 };
 
 export const anyRequest: Omit<AcquireRequest, "holder" | "readableOffset"> = {
+  member: "member",
   fromOffset: 0,
   maxRecords: 500,
   isRecordLimit: false,

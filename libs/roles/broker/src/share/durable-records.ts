@@ -140,7 +140,8 @@ export class DurableRecords {
     const part = this.#part;
     part.to = part.from;
     for (let bytes = 0; part.to < batches.length && bytes < PART_BYTES; part.to++) {
-      bytes += 44 + 3 * (batches[part.to]!.failure?.length ?? 0);
+      const { failure = "", member = "" } = batches[part.to]!;
+      bytes += 44 + 3 * (failure.length + member.length);
     }
     const stateBatches = batches.slice(part.from, part.to);
     return { partition, leaderEpoch, stateEpoch, startOffset, deliveryCompleteCount, stateBatches };

@@ -13,7 +13,7 @@ import { PageCache } from "./page-cache";
 import { isCoordinatorUnavailable, type ReadOutcome } from "./persister";
 import { readableOffset, readPage } from "./read-page";
 import type { ShareHost } from "./share-host";
-import type { FetchPart, RecordSource } from "./waiting-fetch";
+import type { FetchPart, RecordSource, WaitingFetch } from "./waiting-fetch";
 
 const RETRY_MS = 100;
 const LOG_WAIT_MS = 60_000;
@@ -25,6 +25,10 @@ const UNLOADED_IDLE_MS = 5_000;
 const notLoaded: Rejection = {
   error: KafkaError.UNKNOWN_TOPIC_OR_PARTITION,
   message: "This leader has not delivered records of the partition to the group.",
+};
+const isLoading: Rejection = {
+  error: KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
+  message: "The leader is loading the group's state.",
 };
 const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: "The group's offsets were reset." };
 
@@ -126,6 +130,20 @@ export class LedSharePartition implements RecordSource {
     return durable;
   }
 
+  /** Ends a worker's reclaim. `kept`: the offsets that it still has. */
+  releaseForgotten(fetch: WaitingFetch, kept: ReadonlySet<number>): Rejection | undefined {
+    if (this.#state === undefined) return this.#closedBy ?? isLoading;
+    this.#state.records.releaseForgotten(fetch, kept, nowOf(this.host));
+    this.serve();
+    return undefined;
+  }
+
+  /** With order by key, acquired records are delivered only when the next leader would know their locks. */
+  whenLocksAreStored(): Rejection | Promise<Rejection | undefined> | undefined {
+    if (!this.#config.orderByKey) return undefined;
+    return this.#state === undefined ? (this.#closedBy ?? wasReset) : this.#state.whenDurable();
+  }
+
   /** Ends the fetches of sessions that have ended, and releases their records. */
   release(hasEnded: (holder: string) => boolean, loss: Loss): void {
     for (const { fetch } of this.#queue.filter(({ fetch }) => hasEnded(fetch.holder))) fetch.end();
@@ -174,8 +192,6 @@ export class LedSharePartition implements RecordSource {
       const records = new SharePartition({ startOffset, batches: stored.stateBatches! }, settings, nowOf(host));
       if (stored.hasMore === true && !(await this.#restoreRest(records, stored.stateEpoch!))) continue;
       if (isNew) records.requestWrite();
-      else if (this.#leaderEpoch > 0 && startOffset < this.hosted.replica.logEndOffset)
-        records.awaitReclaims(nowOf(host));
       this.#setState(records, stored.stateEpoch!);
       return host.metrics.loadTimeMs.of().observe(host.core.clock.monotonicMs() - startedMs);
     }

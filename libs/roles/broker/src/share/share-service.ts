@@ -47,9 +47,9 @@ export class ShareService {
     const results = opened.map(() => newShareResult());
     const fetch = new WaitingFetch(partitions.host, request, call);
     const pending: Promise<void>[] = [];
-    const onlyReclaims = request.partitions.some(({ reclaimed }) => reclaimed.length > 0);
+    const onlyReclaims = request.partitions.some(({ reclaims }) => reclaims);
     request.partitions.forEach((asked, i) => {
-      const { acknowledgements, acquires, isNew, reclaimed } = asked;
+      const { acknowledgements, acquires, isNew, reclaims } = asked;
       const led = opened[i]!;
       const result = results[i]!;
       const isOpen = led instanceof LedSharePartition;
@@ -61,7 +61,7 @@ export class ShareService {
       if (!acquires || request.maxRecords <= 0) return;
       if (!isOpen) return void (result.errorCode = led.error);
       if (isNew) void led.load();
-      if (!onlyReclaims || reclaimed.length > 0) fetch.addPartition(led, asked, result);
+      if (!onlyReclaims || reclaims) fetch.addPartition(led, asked, result);
     });
     if (end !== ShareSessionEnd.SHARE_SESSION_END_UNSPECIFIED) {
       const lost = request.isGatewayGone ? "gateway gone" : "lost";
@@ -69,7 +69,19 @@ export class ShareService {
       for (const led of partitions.ofGroup(groupId)) led.release((each) => each === holder, loss);
     }
     await fetch.run(this.#fetches++);
-    for (const acknowledged of pending) await acknowledged;
+    opened.forEach((led, i) => {
+      if (!(led instanceof LedSharePartition)) return;
+      const { reclaims, reclaimed, kept } = request.partitions[i]!;
+      const result = results[i]!;
+      if (reclaims) {
+        const offsets = new Set([...reclaimed, ...kept].map(({ offset }) => offset));
+        withhold(result, led.releaseForgotten(fetch, offsets));
+      }
+      const stored = result.acquired.length > 0 ? led.whenLocksAreStored() : undefined;
+      if (stored instanceof Promise) pending.push(stored.then((rejection) => withhold(result, rejection)));
+      else withhold(result, stored);
+    });
+    for (const written of pending) await written;
     opened.forEach((led, i) => {
       if (!(led instanceof LedSharePartition)) return;
       results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
@@ -95,6 +107,11 @@ export class ShareService {
   stop(): void {
     this.#loaded?.stop();
   }
+}
+
+function withhold(result: ShareResult, rejection: Rejection | undefined): void {
+  if (rejection === undefined) return;
+  Object.assign(result, { errorCode: rejection.error, errorMessage: rejection.message, records: [], acquired: [] });
 }
 
 function setAcknowledged(result: ShareResult, rejection: Rejection | undefined): void {

@@ -42,6 +42,7 @@ export interface FetchPart {
  */
 export class WaitingFetch {
   readonly holder: string;
+  readonly member: string;
   /** Unit: monotonic ms. */
   readonly arrivedMs: number;
   readonly #parts: FetchPart[] = [];
@@ -68,6 +69,8 @@ export class WaitingFetch {
     private readonly call: CallContext,
   ) {
     this.holder = request.holder;
+    // A gateway of an earlier release does not name the member.
+    this.member = request.memberId || request.holder;
     this.arrivedMs = host.core.clock.monotonicMs();
     this.#maxBytes = Math.min(request.maxBytes, host.core.responseMemory.share());
     this.#isOverdue = request.maxWaitMs <= 0;
@@ -79,9 +82,10 @@ export class WaitingFetch {
 
   addPartition(source: RecordSource, asked: SharePartitionRequest, result: ShareResult): void {
     const { isWorker, takesSuspect, extraLockMs } = this.request;
-    const reclaimed =
-      asked.reclaimed.length === 0 ? undefined : asked.reclaimed.map(({ offset }) => offset).sort((a, b) => a - b);
-    const worker = isWorker ? { takesSuspect, extraLockMs, reclaimed } : undefined;
+    const reclaim = asked.reclaims
+      ? { member: this.member, offsets: asked.reclaimed.map(({ offset }) => offset).sort((a, b) => a - b) }
+      : undefined;
+    const worker = isWorker ? { takesSuspect, extraLockMs, reclaim } : undefined;
     this.#parts.push({ fetch: this, source, result, worker, fromOffset: 0 });
   }
 
@@ -134,6 +138,7 @@ export class WaitingFetch {
     const { holder, maxRecords, isRecordLimit, batchSize } = this.request;
     return {
       holder,
+      member: this.member,
       worker,
       fromOffset,
       readableOffset,

@@ -32,6 +32,11 @@ export interface RequestError {
   readonly errorMessage?: string;
 }
 
+interface Reclaim {
+  readonly reclaimedOffsets?: number[];
+  readonly keptOffsets?: number[];
+}
+
 /** One partition of a request or its session. */
 export interface ShareItem {
   readonly key: string;
@@ -41,7 +46,7 @@ export interface ShareItem {
   acknowledgements: ShareAcknowledgement[];
   /** The request has acknowledgements for the partition, so the response must list it. */
   readonly isAcknowledged: boolean;
-  readonly reclaimedOffsets?: number[] | undefined;
+  readonly reclaim?: Reclaim | undefined;
   /** Set if the session fetches from the partition. */
   fetched: SessionPartition | undefined;
   readonly result: ShareResult;
@@ -51,13 +56,13 @@ interface AcknowledgingRequest {
   readonly isRenewAck: boolean;
   readonly topics: readonly {
     readonly topicId: Uuid;
-    readonly partitions: readonly {
+    readonly partitions: readonly (Reclaim & {
       readonly partitionIndex: number;
       readonly acknowledgementBatches: readonly (Omit<ShareAcknowledgement, "types"> & {
         acknowledgeTypes: number[];
       })[];
-      readonly reclaimedOffsets?: number[];
-    }[];
+      readonly reclaims?: boolean;
+    })[];
   }[];
 }
 
@@ -89,7 +94,8 @@ export function sessionNameOf(
 export function itemsOf({ topics, isRenewAck }: AcknowledgingRequest): Map<string, ShareItem> {
   const items = new Map<string, ShareItem>();
   for (const { topicId, partitions } of topics) {
-    for (const { partitionIndex: partition, acknowledgementBatches: batches, reclaimedOffsets } of partitions) {
+    for (const named of partitions) {
+      const { partitionIndex: partition, acknowledgementBatches: batches } = named;
       const key = partitionKey(topicId, partition);
       const result = newShareResult();
       if (items.get(key)?.isAcknowledged === true)
@@ -114,7 +120,7 @@ export function itemsOf({ topics, isRenewAck }: AcknowledgingRequest): Map<strin
         partition,
         acknowledgements,
         isAcknowledged,
-        reclaimedOffsets,
+        reclaim: named.reclaims === true ? named : undefined,
         fetched: undefined,
         result,
       });
@@ -165,7 +171,7 @@ function fail({ result, acknowledgements, fetched, isAcknowledged }: ShareItem, 
   if (fetched !== undefined || !isAcknowledged) result.errorCode = errorCode;
 }
 
-type Limits = Omit<ShareRequest, "groupId" | "holder" | "partitions" | "end">;
+type Limits = Omit<ShareRequest, "groupId" | "holder" | "memberId" | "partitions" | "end">;
 
 /**
  * Sends the acknowledgements of the items to the session's broker, and acquires records within the limits. The call is not cancelled
@@ -183,17 +189,17 @@ export async function askBroker(
   const request: ShareRequest = {
     groupId: id.groupId,
     holder: id.holder,
+    memberId: id.memberId,
     end: closes ? ShareSessionEnd.SHARE_SESSION_END_CLOSED : ShareSessionEnd.SHARE_SESSION_END_UNSPECIFIED,
-    partitions: items.map(({ topicId, partition, acknowledgements, fetched, reclaimedOffsets = [] }) => ({
+    partitions: items.map(({ topicId, partition, acknowledgements, fetched, reclaim }) => ({
       topicId,
       partition,
       acknowledgements,
       acquires: fetched !== undefined,
       isNew: fetched?.isNew === true,
-      reclaimed: reclaimedOffsets
-        .slice(0, RECLAIMED_MAX)
-        .filter(Number.isSafeInteger)
-        .map((offset) => ({ offset })),
+      reclaims: reclaim !== undefined,
+      reclaimed: jobsAt(reclaim?.reclaimedOffsets),
+      kept: jobsAt(reclaim?.keptOffsets),
     })),
     ...limits,
   };
@@ -224,6 +230,14 @@ export async function askBroker(
   }
   // The release may have overtaken this call while the broker was opening a partition.
   if (session.hasEnded && items.some(({ result }) => result.heldRecords > 0)) gateway.shareSessions.abandon(session);
+}
+
+function jobsAt(offsets: readonly number[] | undefined): { offset: number }[] {
+  if (offsets === undefined) return [];
+  return offsets
+    .slice(0, RECLAIMED_MAX)
+    .filter(Number.isSafeInteger)
+    .map((offset) => ({ offset }));
 }
 
 /** A fetch that waits long makes several calls, and only the first has the acknowledgements. */

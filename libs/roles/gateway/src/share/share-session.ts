@@ -31,7 +31,7 @@ export class ShareSession {
   readonly #heldUntilMs = new Map<string, number>();
 
   constructor(
-    readonly id: { readonly key: string; readonly groupId: string; readonly holder: string },
+    readonly id: { readonly key: string; readonly groupId: string; readonly memberId: string; readonly holder: string },
     /** The broker of the session. At a bootstrap port it is the leader of the first partition, and undefined until then. */
     public brokerId: NodeId | undefined,
     public connection: SessionConnection,

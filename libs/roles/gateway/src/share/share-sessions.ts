@@ -68,7 +68,8 @@ export class ShareSessions {
         return KafkaError.SHARE_SESSION_LIMIT_REACHED;
       }
       const holder = `${this.context.incarnationId}${++this.#opened}`;
-      session = new ShareSession({ key, groupId: name.groupId, holder }, name.nodeId, { client, channel });
+      const { groupId, memberId, nodeId } = name;
+      session = new ShareSession({ key, groupId, memberId, holder }, nodeId, { client, channel });
       this.#sessions.set(key, session);
       this.#counts.set(nodeOf(key), count + 1);
     }
@@ -98,11 +99,12 @@ export class ShareSessions {
     this.#remove(session);
     if (session.brokerId === undefined) return;
     const { peers, nodeId } = this.context;
-    const { groupId, holder } = session.id;
+    const { groupId, memberId, holder } = session.id;
     const end = ShareSessionEnd.SHARE_SESSION_END_LOST;
     const request: ShareRequest = {
       groupId,
       holder,
+      memberId,
       end,
       partitions: [],
       ...NO_RECORDS,

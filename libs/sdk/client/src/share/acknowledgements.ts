@@ -40,7 +40,16 @@ export interface PartitionAcknowledgements {
   at: SharePartition;
   ranges: AcknowledgedRange[];
   /** Only in a fetch. */
-  reclaimedOffsets?: number[];
+  reclaim?: Reclaim;
+}
+
+/** What a worker still has of a partition in which it may have lost locks. The broker releases the member's other records. */
+export interface Reclaim {
+  at: SharePartition;
+  /** Running jobs without a lock, which the broker delivers again. */
+  reclaimedOffsets: number[];
+  /** The records of leases that are not known to be lost. */
+  keptOffsets: number[];
 }
 
 /** Appends a range, or extends the last range if the new one continues it. */
@@ -71,8 +80,10 @@ export function combined(all: readonly PartitionAcknowledgements[]): PartitionAc
 export function requestTopics(all: readonly PartitionAcknowledgements[]) {
   return [...groupBy(all, ({ at }) => at.topicId)].map(([topicId, list]) => ({
     topicId,
-    partitions: list.map(({ at, ranges, reclaimedOffsets }) => ({
-      reclaimedOffsets,
+    partitions: list.map(({ at, ranges, reclaim }) => ({
+      reclaims: reclaim !== undefined,
+      reclaimedOffsets: reclaim?.reclaimedOffsets,
+      keptOffsets: reclaim?.keptOffsets,
       partitionIndex: at.partition,
       acknowledgementBatches: ranges.map(({ firstOffset, lastOffset, type, details }) => ({
         firstOffset,

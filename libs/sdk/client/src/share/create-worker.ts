@@ -87,7 +87,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
       {
         terms: () => ({ takesSuspect: this.quarantine.hasRoom(performance.now()), extraLockMs: this.extraLockMs }),
         onLocksLost: () => this.onLocksLost(),
-        reclaimable: () => this.lostJobs.reclaimable(),
+        reclaimable: (at) => this.lostJobs.reclaimable(at),
         onReclaimed: (lease) => this.onReclaimed(lease),
       },
     );
@@ -261,7 +261,15 @@ class ShareWorker<K, V> implements Worker<K, V> {
     this.member.returnUnread();
     this.member.renewAtOnce(nowMs);
     if (this.isYielding) return;
-    this.yieldUntil(within(nowMs + lockMs * BLOCKING_SHARE, this.member.settle(), () => timedOut("acknowledge")));
+    this.yieldUntil(this.secureLocks(nowMs + lockMs * BLOCKING_SHARE));
+  }
+
+  /** Following a change of leader takes several requests, which must not each wait for a blocking handler. */
+  private async secureLocks(untilMs: number): Promise<void> {
+    await within(untilMs, this.member.settle(), () => timedOut("acknowledge"));
+    while (this.lostJobs.awaitsReclaim && performance.now() < untilMs) {
+      await new Promise((resolve) => setTimeout(resolve, STALL_MS));
+    }
   }
 
   private yieldUntil(end: Promise<unknown>): void {

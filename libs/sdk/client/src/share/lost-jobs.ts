@@ -1,5 +1,5 @@
+import type { SharePartition } from "./acknowledgements";
 import type { RunningJob } from "./running-job";
-import type { FetchTerms } from "./share-channel";
 import type { TakenRecord } from "./share-member";
 
 const REMEMBERED_MAX = 10_000;
@@ -17,10 +17,16 @@ export class LostJobs {
     if (!this.#running.has(job)) this.#running.set(job, []);
   }
 
-  reclaimable(): FetchTerms["reclaimed"] {
+  /** Whether a job whose key is ordered runs without a lock. */
+  get awaitsReclaim(): boolean {
+    return [...this.#running].some(([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(isHeld));
+  }
+
+  /** The offsets of the partition's running jobs that have no new lock yet. */
+  reclaimable({ key }: SharePartition): number[] {
     return [...this.#running]
-      .filter(([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(isHeld))
-      .map(([{ taken }]) => ({ at: taken.lease.at, offset: taken.record.offset }));
+      .filter(([{ taken }, waiting]) => taken.lease.at.key === key && !waiting.some(isHeld))
+      .map(([{ taken }]) => taken.record.offset);
   }
 
   /** Returns whether the delivery has to wait. If so, `end` returns it later. */

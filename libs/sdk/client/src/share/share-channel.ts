@@ -7,7 +7,7 @@ import { check, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import type { Connection } from "../connection";
 import { groupBy } from "../group-by";
-import { type PartitionAcknowledgements, requestTopics, type SharePartition } from "./acknowledgements";
+import { type PartitionAcknowledgements, type Reclaim, requestTopics, type SharePartition } from "./acknowledgements";
 import { shareCalls } from "./share-calls";
 
 const FINAL_EPOCH = -1;
@@ -38,8 +38,8 @@ export interface FetchTerms {
   maxWaitMs: number;
   isRecordLimit: boolean;
   worker: WorkerTerms | undefined;
-  /** If there are any, the fetch acquires only these records, and has no acknowledgements. */
-  reclaimed: readonly { at: SharePartition; offset: number }[];
+  /** If there are any, the fetch acquires only reclaimed records, and has no acknowledgements. */
+  reclaims: readonly Reclaim[];
 }
 
 /** One request at a time. After a request has rejected, the channel is closed. */
@@ -72,9 +72,7 @@ export class ShareChannel {
   fetch(terms: FetchTerms): Promise<ShareFetchResponse> {
     const { partitions, acknowledgements, maxRecords, maxBytes, maxWaitMs } = terms;
     const named = new Map(acknowledgements.map((each) => [each.at.key, each]));
-    for (const [key, jobs] of groupBy(terms.reclaimed, ({ at }) => at.key)) {
-      named.set(key, { at: jobs[0]!.at, ranges: [], reclaimedOffsets: jobs.map(({ offset }) => offset) });
-    }
+    for (const reclaim of terms.reclaims) named.set(reclaim.at.key, { at: reclaim.at, ranges: [], reclaim });
     for (const [key, at] of partitions) {
       if (!this.partitions.has(key) && !named.has(key)) named.set(key, { at, ranges: [] });
     }

@@ -14,6 +14,7 @@ import { type AcknowledgedRange, partitionKey, type SharePartition, UNUSED } fro
 import { type Demand, demandOf, NO_DEMAND } from "./demand";
 import { setOffsetReset, skippedRecordsWarning } from "./group-start";
 import type { Lease } from "./lease";
+import { Reclaims } from "./reclaims";
 import { shareCalls } from "./share-calls";
 import { type ShareAssignment, ShareMembership, withoutShareGroups } from "./share-membership";
 import { type SessionHost, type SessionSettings, ShareSession, type WorkerHooks } from "./share-session";
@@ -56,6 +57,7 @@ function isFatal(error: KafkaClientError): boolean {
 }
 
 export class ShareMember implements SessionHost {
+  readonly reclaims: Reclaims | undefined;
   private readonly cluster: Cluster;
   private readonly settings: SessionSettings;
   private readonly membership: ShareMembership;
@@ -83,6 +85,12 @@ export class ShareMember implements SessionHost {
       isRecordLimit: options.acquireMode !== "batch_optimized",
       renewLocks: options.renewLocks ?? false,
     };
+    this.reclaims =
+      worker &&
+      new Reclaims(
+        () => this.sessions.values(),
+        (at) => worker.reclaimable(at),
+      );
     this.refresh = new LeaderRefresh(this.cluster, () => this.route());
     this.membership = new ShareMembership(
       this.cluster,

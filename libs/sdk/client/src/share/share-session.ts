@@ -18,10 +18,12 @@ import {
   combined,
   type PartitionAcknowledgements,
   partitionKey,
+  type Reclaim,
   type SharePartition,
 } from "./acknowledgements";
 import { type Demand, NO_DEMAND, type Supplier } from "./demand";
 import { Lease, type LeaseOwner } from "./lease";
+import type { LockHolder, Reclaims } from "./reclaims";
 import { type FetchTerms, ShareChannel, type ShareIdentity, type WorkerTerms } from "./share-channel";
 
 export interface SessionSettings {
@@ -37,8 +39,8 @@ export interface SessionSettings {
 export interface WorkerHooks {
   terms(): WorkerTerms;
   onLocksLost(): void;
-  /** The running jobs that have lost their locks, and must not go to another worker. */
-  reclaimable(): FetchTerms["reclaimed"];
+  /** The offsets of the running jobs that have lost their locks. */
+  reclaimable(at: SharePartition): number[];
   onReclaimed(lease: Lease): void;
 }
 
@@ -46,6 +48,7 @@ export interface SessionHost {
   /** How many records this session may acquire now. */
   demand(session: ShareSession, nowMs: number): Demand;
   readonly worker: WorkerHooks | undefined;
+  readonly reclaims: Reclaims | undefined;
   /** A fetch has ended, with or without records. */
   onFetched(leases: readonly Lease[]): void;
   /** A renewal has ended. It may have extended locks that seemed to have expired. */
@@ -59,8 +62,6 @@ export interface SessionHost {
 const DEFAULT_LOCK_MS = 30_000;
 /** Locks are renewed after a third of their duration. Locks of half that age join the request. */
 const RENEW_AFTER = 1 / 3;
-/** With order by key, a busy worker has to notice a new leader while that still waits for reclaims. */
-const ORDERED_RENEW_MS = 1_000;
 const RECLAIM_INTERVAL_MS = 200;
 /** A response counts as late after this share of the lock duration. */
 const LATE_SHARE = 1 / 10;
@@ -87,8 +88,9 @@ interface PartitionResult {
   errorMessage: string | null;
 }
 
-export class ShareSession implements LeaseOwner, Supplier {
+export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   fetching: Demand | undefined;
+  fetchingFrom: ReadonlyMap<string, SharePartition> | undefined;
   fetchedAtMs = -Infinity;
   isProductive = false;
   /** Whether the broker has Moldau's extensions. Undefined before its first response. */
@@ -217,8 +219,12 @@ export class ShareSession implements LeaseOwner, Supplier {
     const flushes = this.flushes.splice(0);
     if (flushes.length > 0 && pending.length > 0) return this.acknowledgeFor(flushes, take());
     for (const resolve of flushes) resolve();
-    const reclaimed = this.isReady(nowMs) ? this.dueReclaims(nowMs) : [];
-    if (reclaimed.length > 0) return this.fetch({ records: reclaimed.length, waits: false }, [], nowMs, reclaimed);
+    const mayReclaim = this.isReady(nowMs) && nowMs >= this.reclaimNotBeforeMs && this.hasExtensions !== false;
+    const reclaims = mayReclaim ? this.host.reclaims?.take(this.partitions) : undefined;
+    if (reclaims?.length) {
+      const records = reclaims.reduce((sum, { reclaimedOffsets }) => sum + reclaimedOffsets.length, 0);
+      return this.fetch({ records: Math.max(1, records), waits: false }, [], nowMs, reclaims);
+    }
     const demand = this.isReady(nowMs) ? this.host.demand(this, nowMs) : NO_DEMAND;
     const canCarry = pending.every(({ at }) => this.partitions.has(at.key));
     if (demand.records > 0 && canCarry) return this.fetch(demand, take(), nowMs);
@@ -227,11 +233,6 @@ export class ShareSession implements LeaseOwner, Supplier {
     if (channel === undefined || this.partitions.size > 0 || leases.length > 0) return undefined;
     this.channel = undefined;
     return channel.close();
-  }
-
-  private dueReclaims(nowMs: number): FetchTerms["reclaimed"] {
-    if (nowMs < this.reclaimNotBeforeMs || this.hasExtensions === false) return [];
-    return this.host.worker?.reclaimable().filter(({ at }) => this.partitions.has(at.key)) ?? [];
   }
 
   private sleepMs(nowMs: number): number {
@@ -258,20 +259,22 @@ export class ShareSession implements LeaseOwner, Supplier {
     demand: Demand,
     acknowledgements: PartitionAcknowledgements[],
     nowMs: number,
-    reclaimed: FetchTerms["reclaimed"] = [],
+    reclaims: readonly Reclaim[] = [],
   ): Promise<void> {
     const { partitions, settings } = this;
     if (acknowledgements.length > 0) this.activeAtMs = nowMs;
     const acquired: Lease[] = [];
     this.fetching = demand;
+    this.fetchingFrom = partitions;
     this.fetchedAtMs = nowMs;
     try {
       this.channel ??= await ShareChannel.open(this.cluster, this.nodeId, settings.identity);
       const { fetchBytesMax: maxBytes, isRecordLimit } = settings;
       const maxWaitMs = demand.waits ? this.waitMs(nowMs) : 0;
       const limits = { maxRecords: Math.min(demand.records, INT32_MAX), maxBytes, maxWaitMs, isRecordLimit };
-      const terms = { partitions, acknowledgements, reclaimed, worker: this.host.worker?.terms(), ...limits };
+      const terms = { partitions, acknowledgements, reclaims, worker: this.host.worker?.terms(), ...limits };
       const response = await this.carrying(acknowledgements, this.channel.fetch(terms));
+      if (response.hasExtensions && this.host.reclaims) this.host.reclaims.isOrdered = response.ordersByKey;
       const results = byPartition(response.responses);
       this.settle(acknowledgements, (key) => {
         const data = results.get(key);
@@ -297,10 +300,13 @@ export class ShareSession implements LeaseOwner, Supplier {
       this.failures = 0;
       // A broker that responds at once without records, as while it stops, must not cause a busy loop.
       if (acquired.length === 0) this.fetchNotBeforeMs = nowMs + Math.min(maxWaitMs, EMPTY_FETCH_MS_MIN);
+    } catch (error) {
+      for (const at of partitions.values()) this.host.reclaims?.doubt(at);
+      throw error;
     } finally {
-      this.fetching = undefined;
+      this.fetching = this.fetchingFrom = undefined;
       this.fetchedAtMs = performance.now();
-      if (reclaimed.length > 0) {
+      if (reclaims.length > 0) {
         this.reclaimNotBeforeMs = this.fetchedAtMs + RECLAIM_INTERVAL_MS;
         for (const lease of acquired) this.host.worker!.onReclaimed(lease);
       }
@@ -355,6 +361,7 @@ export class ShareSession implements LeaseOwner, Supplier {
     { nodeEndpoints }: ShareFetchResponse,
   ): KafkaClientError {
     const error = refused(`share fetch from ${partitionName(at)}`, data.errorCode, data.errorMessage);
+    this.host.reclaims?.doubt(at);
     if (leaderErrors.includes(error.code)) {
       this.cluster.followHint(at, data.currentLeader, nodeEndpoints);
       this.lose(this.leasesOf(at), error);
@@ -387,7 +394,7 @@ export class ShareSession implements LeaseOwner, Supplier {
     try {
       return await request;
     } catch (error) {
-      for (const { at, ranges } of all) this.host.onAcknowledged(at, ranges, asClientError(error));
+      for (const { at, ranges } of all) this.reportAcknowledged(at, ranges, asClientError(error));
       throw error;
     }
   }
@@ -400,16 +407,20 @@ export class ShareSession implements LeaseOwner, Supplier {
       if (hasMoved) this.lose(this.leasesOf(at), error);
       const mayRepeat = error !== null && !hasMoved && this.repeatCount + 1 < ACKNOWLEDGE_ATTEMPTS;
       if (mayRepeat && isRetriable(error.code)) this.repeats.push(each);
-      else this.host.onAcknowledged(at, ranges, error);
+      else this.reportAcknowledged(at, ranges, error);
     }
     if (this.repeats.length === 0) this.repeatCount = 0;
+  }
+
+  private reportAcknowledged(at: SharePartition, ranges: AcknowledgedRange[], error: KafkaClientError | null): void {
+    if (error !== null) this.host.reclaims?.doubt(at);
+    this.host.onAcknowledged(at, ranges, error);
   }
 
   private isRenewalDue(lease: Lease, nowMs: number, afterShare: number): boolean {
     if (lease.renewal === "refused" || lease.openCount === 0) return false;
     if (lease.renewal === "requested") return true;
-    const periodMs = Math.min(lease.lockMs, lease.extensions?.ordersByKey ? ORDERED_RENEW_MS / RENEW_AFTER : Infinity);
-    return this.settings.renewLocks && nowMs - lease.lockedAtMs >= periodMs * afterShare;
+    return this.settings.renewLocks && nowMs - lease.lockedAtMs >= lease.lockMs * afterShare;
   }
 
   /** Renewals have a request of their own, because a group that forbids them would fail the acknowledgements too. */
@@ -453,7 +464,7 @@ export class ShareSession implements LeaseOwner, Supplier {
 
   private end(error: KafkaClientError): void {
     this.channel = undefined;
-    for (const { at, ranges } of this.repeats.splice(0)) this.host.onAcknowledged(at, ranges, error);
+    for (const { at, ranges } of this.repeats.splice(0)) this.reportAcknowledged(at, ranges, error);
     this.repeatCount = 0;
     this.lose([...this.leases], error);
   }
@@ -465,7 +476,7 @@ export class ShareSession implements LeaseOwner, Supplier {
     if (!this.isClosing) this.host.onError(error, this.failures, pauseMs);
   }
 
-  private leasesOf({ key }: SharePartition): Lease[] {
+  leasesOf({ key }: SharePartition): Lease[] {
     return [...this.leases].filter(({ at }) => at.key === key);
   }
 
@@ -475,6 +486,7 @@ export class ShareSession implements LeaseOwner, Supplier {
     for (const lease of leases) {
       this.leases.delete(lease);
       lease.lose(error);
+      this.host.reclaims?.doubt(lease.at);
     }
     if (count === 0) return;
     this.host.worker?.onLocksLost();

@@ -29,8 +29,6 @@ export interface JobHistory {
   /** When it last succeeded, was rejected, or failed its last attempt. */
   endedMs?: number;
   hasSucceeded: boolean;
-  /** It was running when a computation blocked its worker for longer than a new leader waits for reclaims. */
-  wasBlocked?: true;
   redrivenRuns: number;
 }
 
@@ -44,8 +42,6 @@ export class QueueModel {
   #lossyUntilMs = -1;
   /** Until then, jobs may wait although workers are free. */
   #slowUntilMs = 0;
-  /** Order is not promised for a key whose worker was blocked during a change of leader. */
-  readonly #unorderedKeys = new Set<string | null>();
 
   constructor(
     private readonly plan: QueuePlan,
@@ -81,8 +77,8 @@ export class QueueModel {
       if (nowMs < history.notBeforeMs - 2)
         this.violation("queue-early-job", `job ${job.id} is due at ${history.notBeforeMs}`);
       if (history.endedMs !== undefined || history.running > 0) this.violation("queue-repeated-job", `job ${job.id}`);
-    } else if (history.wasBlocked && history.running > 0) this.#unorderedKeys.add(job.key);
-    for (const other of this.#unorderedKeys.has(job.key) ? [] : this.#ofSameKey(history)) {
+    }
+    for (const other of this.#ofSameKey(history)) {
       const isBefore = other.place!.offset < history.place!.offset;
       if (other.running > 0 || (isBefore ? other.endedMs === undefined : other !== history && other.runs > 0)) {
         this.violation("queue-key-order", `job ${job.id} starts out of turn with job ${other.job.id}`);

@@ -13,8 +13,6 @@ import type { JobHistory, Outcome, QueueModel } from "./queue-model";
 import { JOB_TIMEOUT_MS, LOCK_MS, QUEUE, type QueuePlan, RETRY_LATER_MS } from "./queue-plan";
 
 const JOIN_MS = 1_000;
-/** With order by key, the jobs of a lost worker wait this long for it. */
-const RECLAIM_MS = 3_000;
 
 export interface WorkerSurroundings {
   readonly world: World;
@@ -62,17 +60,18 @@ export class ScriptedWorker {
   kill(): void {
     // No queue can tell this from a crash of the job, if the job has been interrupted before and runs alone.
     if (this.#runs.size === 1) for (const { history } of this.#runs) history.failures++;
-    this.#die({ noticedAfterMs: 0 });
+    this.#die({ isFrozen: false });
   }
 
-  /** The connections of a frozen worker stay open. */
-  #die({ noticedAfterMs }: { noticedAfterMs: number }): void {
+  /** The connections of a frozen worker stay open. Its jobs, and those with an ordered key, wait until their locks expire. */
+  #die({ isFrozen }: { isFrozen: boolean }): void {
     const { world, model, plan } = this.around;
     world.note(`worker ${this.process.nodeId} dies`);
     this.process.owner.alive = false;
-    if (noticedAfterMs === 0) world.network.detach(this.process, false);
+    if (!isFrozen) world.network.detach(this.process, false);
     model.excuseRepeats(0);
-    model.excuseWaiting(noticedAfterMs + (plan.orderByKey ? RECLAIM_MS : 0));
+    const lockMs = LOCK_MS + (plan.hasTimeout ? 2 * JOB_TIMEOUT_MS : 0);
+    model.excuseWaiting(isFrozen ? lockMs + 500 : plan.orderByKey ? lockMs : 0);
     this.#end();
   }
 
@@ -133,9 +132,7 @@ export class ScriptedWorker {
     if (durationMs > 0) await sleep(durationMs);
     if (script === "crash" || script === "freeze") {
       end("failed");
-      this.#die({
-        noticedAfterMs: script === "crash" ? 0 : LOCK_MS + 500 + (plan.hasTimeout ? 2 * JOB_TIMEOUT_MS : 0),
-      });
+      this.#die({ isFrozen: script === "freeze" });
       return never();
     }
     if (script === "compute") await this.#block(1.3 * LOCK_MS);
@@ -156,7 +153,6 @@ export class ScriptedWorker {
 
   /** A blocked worker can neither return the jobs that it has fetched, nor follow a change of leader. */
   #block(forMs: number): Promise<void> {
-    for (const { history } of this.#runs) history.wasBlocked = true;
     this.process.owner.pausedUntilMs = performance.now() + forMs;
     this.around.model.excuseWaiting(forMs);
     return sleep(forMs);

@@ -966,7 +966,8 @@ function sizeShareRequest(message: ShareRequest): number {
     numberFieldSize(message.isWorker ? 1 : 0) +
     numberFieldSize(message.takesSuspect ? 1 : 0) +
     numberFieldSize(message.extraLockMs) +
-    numberFieldSize(message.isGatewayGone ? 1 : 0);
+    numberFieldSize(message.isGatewayGone ? 1 : 0) +
+    stringFieldSize(message.memberId);
   for (const item of message.partitions) size += delimitedSize(sizeSharePartitionRequest(item));
   return size;
 }
@@ -990,6 +991,7 @@ function writeShareRequest(message: ShareRequest, target: Buffer, position: numb
   position = writeNumberField(target, position, 0x60, message.takesSuspect ? 1 : 0);
   position = writeNumberField(target, position, 0x68, message.extraLockMs);
   position = writeNumberField(target, position, 0x70, message.isGatewayGone ? 1 : 0);
+  position = writeStringField(target, position, 0x7a, message.memberId);
   return position;
 }
 
@@ -1009,6 +1011,7 @@ function readShareRequest(reader: WireReader): ShareRequest {
     takesSuspect: false,
     extraLockMs: 0,
     isGatewayGone: false,
+    memberId: "",
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.groupId = reader.string();
@@ -1029,6 +1032,7 @@ function readShareRequest(reader: WireReader): ShareRequest {
     else if (tag === 0x60) message.takesSuspect = reader.bool();
     else if (tag === 0x68) message.extraLockMs = reader.int32();
     else if (tag === 0x70) message.isGatewayGone = reader.bool();
+    else if (tag === 0x7a) message.memberId = reader.string();
     else reader.skip(tag);
   }
   return message;
@@ -1038,9 +1042,11 @@ function sizeSharePartitionRequest(message: SharePartitionRequest): number {
   let size = stringFieldSize(message.topicId) +
     numberFieldSize(message.partition) +
     numberFieldSize(message.acquires ? 1 : 0) +
-    numberFieldSize(message.isNew ? 1 : 0);
+    numberFieldSize(message.isNew ? 1 : 0) +
+    numberFieldSize(message.reclaims ? 1 : 0);
   for (const item of message.acknowledgements) size += delimitedSize(sizeShareAcknowledgement(item));
   for (const item of message.reclaimed) size += delimitedSize(sizeReclaimedJob(item));
+  for (const item of message.kept) size += delimitedSize(sizeReclaimedJob(item));
   return size;
 }
 
@@ -1059,6 +1065,12 @@ function writeSharePartitionRequest(message: SharePartitionRequest, target: Buff
     position = writeVarint(target, position + 1, sizeReclaimedJob(item));
     position = writeReclaimedJob(item, target, position);
   }
+  position = writeNumberField(target, position, 0x38, message.reclaims ? 1 : 0);
+  for (const item of message.kept) {
+    target[position] = 0x42;
+    position = writeVarint(target, position + 1, sizeReclaimedJob(item));
+    position = writeReclaimedJob(item, target, position);
+  }
   return position;
 }
 
@@ -1070,6 +1082,8 @@ function readSharePartitionRequest(reader: WireReader): SharePartitionRequest {
     acquires: false,
     isNew: false,
     reclaimed: [],
+    reclaims: false,
+    kept: [],
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.topicId = reader.string();
@@ -1084,6 +1098,12 @@ function readSharePartitionRequest(reader: WireReader): SharePartitionRequest {
     else if (tag === 0x32) {
       const outer = reader.enter();
       message.reclaimed.push(readReclaimedJob(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x38) message.reclaims = reader.bool();
+    else if (tag === 0x42) {
+      const outer = reader.enter();
+      message.kept.push(readReclaimedJob(reader));
       reader.leave(outer);
     }
     else reader.skip(tag);

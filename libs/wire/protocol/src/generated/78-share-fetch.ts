@@ -34,6 +34,8 @@ export interface ShareFetchRequestFetchPartition {
   partitionIndex: number;
   acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[];
   reclaimedOffsets: number[];
+  reclaims: boolean;
+  keptOffsets: number[];
   unknownTags?: TaggedField[];
 }
 
@@ -226,7 +228,7 @@ export function writeShareFetchRequest(writer: Writer, message: Draft<ShareFetch
 function readShareFetchRequestFetchTopic(reader: Reader, version: number): ShareFetchRequestFetchTopic {
   const topicId: Uuid = reader.uuid();
   let partitions: ShareFetchRequestFetchPartition[];
-  const partitionsLength = reader.compactArrayLength(6, 128);
+  const partitionsLength = reader.compactArrayLength(6, 176);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: ShareFetchRequestFetchPartition[] = [];
@@ -268,6 +270,8 @@ function readShareFetchRequestFetchPartition(reader: Reader, version: number): S
     acknowledgementBatches = list;
   }
   let reclaimedOffsets: number[] = [];
+  let reclaims: boolean = false;
+  let keptOffsets: number[] = [];
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -285,12 +289,30 @@ function readShareFetchRequestFetchPartition(reader: Reader, version: number): S
       }
       reader.endTag(tagEnd, "reclaimedOffsets");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      reclaims = reader.bool();
+      reader.endTag(tagEnd, "reclaims");
+    }
+    else if (tag === 10002) {
+      const tagEnd = reader.beginTag();
+      const keptOffsetsLength = reader.compactArrayLength(8, 32);
+      if (keptOffsetsLength < 0) throw reader.nullError("keptOffsets");
+      {
+        const list: number[] = [];
+        for (let i = 0; i < keptOffsetsLength; i++) list.push(reader.clampedInt64());
+        keptOffsets = list;
+      }
+      reader.endTag(tagEnd, "keptOffsets");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ShareFetchRequestFetchPartition = {
     partitionIndex,
     acknowledgementBatches,
     reclaimedOffsets,
+    reclaims,
+    keptOffsets,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -308,10 +330,16 @@ function writeShareFetchRequestFetchPartition(writer: Writer, message: Draft<Sha
     for (const item of acknowledgementBatches) writeShareFetchRequestAcknowledgementBatch(writer, item, version);
   }
   const reclaimedOffsets = message.reclaimedOffsets;
+  const reclaims = message.reclaims;
+  const keptOffsets = message.keptOffsets;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasReclaimedOffsets = reclaimedOffsets !== undefined && reclaimedOffsets.length > 0;
   if (hasReclaimedOffsets) tagCount++;
+  const hasReclaims = reclaims !== undefined && reclaims !== false;
+  if (hasReclaims) tagCount++;
+  const hasKeptOffsets = keptOffsets !== undefined && keptOffsets.length > 0;
+  if (hasKeptOffsets) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasReclaimedOffsets) {
@@ -323,6 +351,24 @@ function writeShareFetchRequestFetchPartition(writer: Writer, message: Draft<Sha
     else {
       writer.compactLength(reclaimedOffsets.length);
       for (const item of reclaimedOffsets) writer.int64(item);
+    }
+    writer.endTag(mark);
+  }
+  if (hasReclaims) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(reclaims ?? false);
+    writer.endTag(mark);
+  }
+  if (hasKeptOffsets) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10002);
+    const mark = writer.beginTag(10002);
+    if (keptOffsets === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(keptOffsets.length);
+      for (const item of keptOffsets) writer.int64(item);
     }
     writer.endTag(mark);
   }

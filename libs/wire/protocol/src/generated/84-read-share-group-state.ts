@@ -173,6 +173,8 @@ export interface ReadShareGroupStateResponseStateBatch {
   isScheduled: boolean;
   interruptions: number;
   failure: string;
+  member: string;
+  extraLockMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -250,7 +252,7 @@ function readReadShareGroupStateResponsePartitionResult(reader: Reader, version:
   const stateEpoch: number = reader.int32();
   const startOffset: number = reader.int64();
   let stateBatches: ReadShareGroupStateResponseStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 184);
+  const stateBatchesLength = reader.compactArrayLength(20, 232);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ReadShareGroupStateResponseStateBatch[] = [];
@@ -344,6 +346,8 @@ function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: num
   let isScheduled: boolean = false;
   let interruptions: number = 0;
   let failure: string = "";
+  let member: string = "";
+  let extraLockMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -370,6 +374,16 @@ function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: num
       failure = reader.compactString();
       reader.endTag(tagEnd, "failure");
     }
+    else if (tag === 10004) {
+      const tagEnd = reader.beginTag();
+      member = reader.compactString();
+      reader.endTag(tagEnd, "member");
+    }
+    else if (tag === 10005) {
+      const tagEnd = reader.beginTag();
+      extraLockMs = reader.int32();
+      reader.endTag(tagEnd, "extraLockMs");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ReadShareGroupStateResponseStateBatch = {
@@ -381,6 +395,8 @@ function readReadShareGroupStateResponseStateBatch(reader: Reader, _version: num
     isScheduled,
     interruptions,
     failure,
+    member,
+    extraLockMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -399,6 +415,8 @@ function writeReadShareGroupStateResponseStateBatch(writer: Writer, message: Dra
   const isScheduled = message.isScheduled;
   const interruptions = message.interruptions;
   const failure = message.failure;
+  const member = message.member;
+  const extraLockMs = message.extraLockMs;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
@@ -409,6 +427,10 @@ function writeReadShareGroupStateResponseStateBatch(writer: Writer, message: Dra
   if (hasInterruptions) tagCount++;
   const hasFailure = failure !== undefined && failure !== "";
   if (hasFailure) tagCount++;
+  const hasMember = member !== undefined && member !== "";
+  if (hasMember) tagCount++;
+  const hasExtraLockMs = extraLockMs !== undefined && extraLockMs !== 0;
+  if (hasExtraLockMs) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
@@ -433,6 +455,18 @@ function writeReadShareGroupStateResponseStateBatch(writer: Writer, message: Dra
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
     const mark = writer.beginTag(10003);
     writer.compactString(failure ?? "");
+    writer.endTag(mark);
+  }
+  if (hasMember) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10004);
+    const mark = writer.beginTag(10004);
+    writer.compactString(member ?? "");
+    writer.endTag(mark);
+  }
+  if (hasExtraLockMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10005);
+    const mark = writer.beginTag(10005);
+    writer.int32(extraLockMs ?? 0);
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

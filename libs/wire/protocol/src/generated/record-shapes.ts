@@ -600,6 +600,8 @@ export const recordShapes = {
       { name: "isScheduled", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
       { name: "interruptions", versions: [0, Infinity], type: "int8", tagged: [0, Infinity] },
       { name: "failure", versions: [0, Infinity], type: "string", tagged: [0, Infinity] },
+      { name: "member", versions: [0, Infinity], type: "string", tagged: [0, Infinity] },
+      { name: "extraLockMs", versions: [0, Infinity], type: "int32", tagged: [0, Infinity] },
     ] },
     { name: "isPartial", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
   ],
@@ -622,6 +624,8 @@ export const recordShapes = {
       { name: "isScheduled", versions: [0, Infinity], type: "bool", tagged: [0, Infinity] },
       { name: "interruptions", versions: [0, Infinity], type: "int8", tagged: [0, Infinity] },
       { name: "failure", versions: [0, Infinity], type: "string", tagged: [0, Infinity] },
+      { name: "member", versions: [0, Infinity], type: "string", tagged: [0, Infinity] },
+      { name: "extraLockMs", versions: [0, Infinity], type: "int32", tagged: [0, Infinity] },
     ] },
   ],
   TransactionLogKey: [

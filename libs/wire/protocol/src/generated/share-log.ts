@@ -56,6 +56,8 @@ export interface ShareSnapshotValueStateBatch {
   isScheduled: boolean;
   interruptions: number;
   failure: string;
+  member: string;
+  extraLockMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -70,7 +72,7 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
   const createTimestamp: number = reader.int64();
   const writeTimestamp: number = reader.int64();
   let stateBatches: ShareSnapshotValueStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 184);
+  const stateBatchesLength = reader.compactArrayLength(20, 232);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ShareSnapshotValueStateBatch[] = [];
@@ -166,6 +168,8 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
   let isScheduled: boolean = false;
   let interruptions: number = 0;
   let failure: string = "";
+  let member: string = "";
+  let extraLockMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -192,6 +196,16 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
       failure = reader.compactString();
       reader.endTag(tagEnd, "failure");
     }
+    else if (tag === 10004) {
+      const tagEnd = reader.beginTag();
+      member = reader.compactString();
+      reader.endTag(tagEnd, "member");
+    }
+    else if (tag === 10005) {
+      const tagEnd = reader.beginTag();
+      extraLockMs = reader.int32();
+      reader.endTag(tagEnd, "extraLockMs");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ShareSnapshotValueStateBatch = {
@@ -203,6 +217,8 @@ function readShareSnapshotValueStateBatch(reader: Reader, _version: number): Sha
     isScheduled,
     interruptions,
     failure,
+    member,
+    extraLockMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -221,6 +237,8 @@ function writeShareSnapshotValueStateBatch(writer: Writer, message: Draft<ShareS
   const isScheduled = message.isScheduled;
   const interruptions = message.interruptions;
   const failure = message.failure;
+  const member = message.member;
+  const extraLockMs = message.extraLockMs;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
@@ -231,6 +249,10 @@ function writeShareSnapshotValueStateBatch(writer: Writer, message: Draft<ShareS
   if (hasInterruptions) tagCount++;
   const hasFailure = failure !== undefined && failure !== "";
   if (hasFailure) tagCount++;
+  const hasMember = member !== undefined && member !== "";
+  if (hasMember) tagCount++;
+  const hasExtraLockMs = extraLockMs !== undefined && extraLockMs !== 0;
+  if (hasExtraLockMs) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
@@ -255,6 +277,18 @@ function writeShareSnapshotValueStateBatch(writer: Writer, message: Draft<ShareS
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
     const mark = writer.beginTag(10003);
     writer.compactString(failure ?? "");
+    writer.endTag(mark);
+  }
+  if (hasMember) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10004);
+    const mark = writer.beginTag(10004);
+    writer.compactString(member ?? "");
+    writer.endTag(mark);
+  }
+  if (hasExtraLockMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10005);
+    const mark = writer.beginTag(10005);
+    writer.int32(extraLockMs ?? 0);
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
@@ -308,6 +342,8 @@ export interface ShareUpdateValueStateBatch {
   isScheduled: boolean;
   interruptions: number;
   failure: string;
+  member: string;
+  extraLockMs: number;
   unknownTags?: TaggedField[];
 }
 
@@ -319,7 +355,7 @@ export function readShareUpdateValue(reader: Reader, version: number): ShareUpda
   const startOffset: number = reader.int64();
   let deliveryCompleteCount: number = -1;
   let stateBatches: ShareUpdateValueStateBatch[];
-  const stateBatchesLength = reader.compactArrayLength(20, 184);
+  const stateBatchesLength = reader.compactArrayLength(20, 232);
   if (stateBatchesLength < 0) throw reader.nullError("stateBatches");
   {
     const list: ShareUpdateValueStateBatch[] = [];
@@ -390,6 +426,8 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
   let isScheduled: boolean = false;
   let interruptions: number = 0;
   let failure: string = "";
+  let member: string = "";
+  let extraLockMs: number = 0;
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -416,6 +454,16 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
       failure = reader.compactString();
       reader.endTag(tagEnd, "failure");
     }
+    else if (tag === 10004) {
+      const tagEnd = reader.beginTag();
+      member = reader.compactString();
+      reader.endTag(tagEnd, "member");
+    }
+    else if (tag === 10005) {
+      const tagEnd = reader.beginTag();
+      extraLockMs = reader.int32();
+      reader.endTag(tagEnd, "extraLockMs");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: ShareUpdateValueStateBatch = {
@@ -427,6 +475,8 @@ function readShareUpdateValueStateBatch(reader: Reader, _version: number): Share
     isScheduled,
     interruptions,
     failure,
+    member,
+    extraLockMs,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -445,6 +495,8 @@ function writeShareUpdateValueStateBatch(writer: Writer, message: Draft<ShareUpd
   const isScheduled = message.isScheduled;
   const interruptions = message.interruptions;
   const failure = message.failure;
+  const member = message.member;
+  const extraLockMs = message.extraLockMs;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasNotBeforeMs = notBeforeMs !== undefined && notBeforeMs !== 0;
@@ -455,6 +507,10 @@ function writeShareUpdateValueStateBatch(writer: Writer, message: Draft<ShareUpd
   if (hasInterruptions) tagCount++;
   const hasFailure = failure !== undefined && failure !== "";
   if (hasFailure) tagCount++;
+  const hasMember = member !== undefined && member !== "";
+  if (hasMember) tagCount++;
+  const hasExtraLockMs = extraLockMs !== undefined && extraLockMs !== 0;
+  if (hasExtraLockMs) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasNotBeforeMs) {
@@ -479,6 +535,18 @@ function writeShareUpdateValueStateBatch(writer: Writer, message: Draft<ShareUpd
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10003);
     const mark = writer.beginTag(10003);
     writer.compactString(failure ?? "");
+    writer.endTag(mark);
+  }
+  if (hasMember) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10004);
+    const mark = writer.beginTag(10004);
+    writer.compactString(member ?? "");
+    writer.endTag(mark);
+  }
+  if (hasExtraLockMs) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10005);
+    const mark = writer.beginTag(10005);
+    writer.int32(extraLockMs ?? 0);
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

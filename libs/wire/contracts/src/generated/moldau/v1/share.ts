@@ -46,6 +46,8 @@ export interface ShareRequest {
   extraLockMs: number;
   /** With a lost session: its gateway is stopping, so no job has caused the loss. */
   isGatewayGone: boolean;
+  /** With order by key, the member's locks outlast its session and the leader. */
+  memberId: string;
 }
 
 export interface SharePartitionRequest {
@@ -57,8 +59,12 @@ export interface SharePartitionRequest {
   acquires: boolean;
   /** The session has not acquired from this partition before. The leader checks whether the group's offsets were reset. */
   isNew: boolean;
-  /** Jobs that the worker still runs after it has lost their locks. A request that has any acquires no other records. */
+  /** With `reclaims`: the jobs that the worker still runs after it has lost their locks. */
   reclaimed: ReclaimedJob[];
+  /** The worker may have lost locks. The request acquires only `reclaimed`, and releases the member's stored locks except `kept`. */
+  reclaims: boolean;
+  /** With `reclaims`: the jobs whose locks the worker still counts on. */
+  kept: ReclaimedJob[];
 }
 
 export interface ReclaimedJob {
@@ -157,6 +163,7 @@ function createBaseShareRequest(): ShareRequest {
     takesSuspect: false,
     extraLockMs: 0,
     isGatewayGone: false,
+    memberId: "",
   };
 }
 
@@ -203,6 +210,9 @@ export const ShareRequest: MessageFns<ShareRequest> = {
     }
     if (message.isGatewayGone !== false) {
       writer.uint32(112).bool(message.isGatewayGone);
+    }
+    if (message.memberId !== "") {
+      writer.uint32(122).string(message.memberId);
     }
     return writer;
   },
@@ -332,6 +342,14 @@ export const ShareRequest: MessageFns<ShareRequest> = {
             message.isGatewayGone = reader.bool();
             continue;
           }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.memberId = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -346,7 +364,16 @@ export const ShareRequest: MessageFns<ShareRequest> = {
 };
 
 function createBaseSharePartitionRequest(): SharePartitionRequest {
-  return { topicId: "", partition: 0, acknowledgements: [], acquires: false, isNew: false, reclaimed: [] };
+  return {
+    topicId: "",
+    partition: 0,
+    acknowledgements: [],
+    acquires: false,
+    isNew: false,
+    reclaimed: [],
+    reclaims: false,
+    kept: [],
+  };
 }
 
 export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
@@ -368,6 +395,12 @@ export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
     }
     for (const v of message.reclaimed) {
       ReclaimedJob.encode(v!, writer.uint32(50).fork()).join();
+    }
+    if (message.reclaims !== false) {
+      writer.uint32(56).bool(message.reclaims);
+    }
+    for (const v of message.kept) {
+      ReclaimedJob.encode(v!, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -431,6 +464,22 @@ export const SharePartitionRequest: MessageFns<SharePartitionRequest> = {
             }
 
             message.reclaimed.push(ReclaimedJob.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.reclaims = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.kept.push(ReclaimedJob.decode(reader, reader.uint32()));
             continue;
           }
         }
