@@ -39,6 +39,7 @@ const wasReset: Rejection = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message:
 export class LedSharePartition implements RecordSource {
   readonly key: SharePartitionId;
   servedFetch = -1;
+  servedTimestampMs = -1;
   readonly #leaderEpoch: number;
   readonly #queue: FetchPart[] = [];
   readonly #pages: PageCache;
@@ -105,6 +106,10 @@ export class LedSharePartition implements RecordSource {
     this.#usedMs = this.host.core.clock.monotonicMs();
     this.#queue.push(part);
     if (this.#state === undefined) void this.load();
+  }
+
+  hasRecordsFor({ worker }: FetchPart): boolean {
+    return (this.records?.nextOffset(0, worker) ?? Infinity) < readableOffset(this.hosted, this.#config.readCommitted);
   }
 
   dequeue(part: FetchPart): void {

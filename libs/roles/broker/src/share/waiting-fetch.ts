@@ -12,6 +12,8 @@ const GRACE_MS = 20;
 const EMPTY_GRACE_MS = 1_000;
 /** How long a fetch waits for the partition whose turn it is, before it takes the records of others. */
 const HEAD_START_MS = 250;
+/** Workers get jobs in the order of their age until a partition is this far behind. Then partitions take turns, so that none starves. */
+const BY_AGE_MS = 2_000;
 
 /** A share-partition, as a fetch sees it. */
 export interface RecordSource {
@@ -21,6 +23,9 @@ export interface RecordSource {
   readonly isAtRest: boolean;
   /** The number of the fetch that got its records last. */
   servedFetch: number;
+  /** The timestamp of the batch that was delivered last, which estimates the age of the next one without a read. */
+  servedTimestampMs: number;
+  hasRecordsFor(part: FetchPart): boolean;
   enqueue(part: FetchPart): void;
   dequeue(part: FetchPart): void;
   serve(): void;
@@ -89,12 +94,12 @@ export class WaitingFetch {
     this.#parts.push({ fetch: this, source, result, worker, fromOffset: 0 });
   }
 
-  /** Resolves when the results are complete. The partition that has waited longest comes first. `number` counts the broker's fetches. */
+  /** Resolves when the results are complete. `number` counts the broker's fetches. */
   run(number: number): Promise<void> | undefined {
     const parts = this.#parts;
     if (parts.length === 0 || this.call.signal?.aborted === true) return undefined;
     this.#number = number;
-    parts.sort((a, b) => a.source.servedFetch - b.source.servedFetch);
+    this.#sortParts();
     for (let i = 0; i < parts.length && !this.#isFull; i++) {
       const part = parts[i]!;
       const mayBeFavored = i < parts.length - 1 && part.source.isAtRest;
@@ -114,6 +119,17 @@ export class WaitingFetch {
         this.check();
       });
     });
+  }
+
+  /** A producer fills one partition after another. If these always took turns, new jobs would overtake a short backlog. */
+  #sortParts(): void {
+    const parts = this.#parts;
+    parts.sort((a, b) => a.source.servedFetch - b.source.servedFetch);
+    if (!this.request.isWorker || parts.length === 1) return;
+    const nowMs = this.host.core.clock.nowMs();
+    const isCurrent = (part: FetchPart) =>
+      Math.abs(nowMs - part.source.servedTimestampMs) < BY_AGE_MS || !part.source.hasRecordsFor(part);
+    if (parts.every(isCurrent)) parts.sort((a, b) => a.source.servedTimestampMs - b.source.servedTimestampMs);
   }
 
   /** False while another partition has a head start. The fetch calls `serve` when that has ended. */
@@ -157,6 +173,7 @@ export class WaitingFetch {
     else if (last !== undefined) part.fromOffset = last.batch.lastOffset + 1;
     if (last === undefined) return 0;
     part.source.servedFetch = this.#number;
+    part.source.servedTimestampMs = last.batch.maxTimestamp;
     const { buffers, core } = this.host;
     const bytes = copyBatches(acquisition.parts, buffers);
     core.responseMemory.lend(this.call, { sizeBytes: bytes.length, release: () => buffers.give(bytes) });

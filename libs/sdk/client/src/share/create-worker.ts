@@ -19,6 +19,8 @@ const DEFAULT_PREFETCH_MAX = 1_000;
 /** Kubernetes kills a pod 30 s after SIGTERM. */
 const DEFAULT_STOP_TIMEOUT_MS = 25_000;
 const PREFETCH_PERIOD_MS = 100;
+/** Prefetching hides the time of a fetch. Any further job would only wait here, while other workers start newer ones. */
+const PREFETCH_ROUND_TRIPS = 4;
 /** Prefetched jobs go back to the queue when all slots have been busy for `STALL_MS`, or after `PREFETCHED_MS`. */
 const STALL_MS = 10;
 const PREFETCHED_MS = 500;
@@ -193,7 +195,8 @@ class ShareWorker<K, V> implements Worker<K, V> {
 
   private prefetchWanted(nowMs: number): number {
     if (!this.fetchesJobs || (this.freeSlots === 0 && nowMs - this.lastStartMs >= STALL_MS)) return 0;
-    return Math.min(this.quickJobs.at(nowMs), this.options.prefetchMax ?? DEFAULT_PREFETCH_MAX);
+    const share = Math.min(1, (PREFETCH_ROUND_TRIPS * this.member.roundTripMs) / PREFETCH_PERIOD_MS);
+    return Math.min(Math.ceil(share * this.quickJobs.at(nowMs)), this.options.prefetchMax ?? DEFAULT_PREFETCH_MAX);
   }
 
   private beginSlice(): void {

@@ -110,6 +110,13 @@ export class ShareMember implements SessionHost {
     return [...this.sessions.values()].some(({ fetching, hasExtensions }) => fetching !== undefined && !hasExtensions);
   }
 
+  /** How long a fetch from a backlog takes at the slowest broker. */
+  get roundTripMs(): number {
+    let longestMs = 0;
+    for (const { roundTripMs } of this.sessions.values()) longestMs = Math.max(longestMs, roundTripMs);
+    return longestMs;
+  }
+
   get hasReturnable(): boolean {
     return this.unread.some((lease) => lease.unreadCount > 0 && lease.extensions !== undefined);
   }

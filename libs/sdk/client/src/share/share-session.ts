@@ -93,6 +93,8 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
   fetchingFrom: ReadonlyMap<string, SharePartition> | undefined;
   fetchedAtMs = -Infinity;
   isProductive = false;
+  /** The duration of the last fetch that found records without waiting for them. */
+  roundTripMs = 0;
   /** Whether the broker has Moldau's extensions. Undefined before its first response. */
   hasExtensions: boolean | undefined;
   private isRequesting = false;
@@ -306,6 +308,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
     } finally {
       this.fetching = this.fetchingFrom = undefined;
       this.fetchedAtMs = performance.now();
+      if (acquired.length > 0 && !(demand.waits && this.hasExtensions)) this.roundTripMs = this.fetchedAtMs - nowMs;
       if (reclaims.length > 0) {
         this.reclaimNotBeforeMs = this.fetchedAtMs + RECLAIM_INTERVAL_MS;
         for (const lease of acquired) this.host.worker!.onReclaimed(lease);
