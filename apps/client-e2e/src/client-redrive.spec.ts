@@ -1,4 +1,5 @@
 import { type Admin, createAdmin, createProducer, type Producer, type RecordToSend } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { redrive, type RedriveOptions } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -92,6 +93,41 @@ it.concurrent("continues at the first record that was not acknowledged", async (
   await expect(run({ to: "missing" })).rejects.toThrow("topic missing does not exist");
   await run();
   expect(await arrived()).toEqual(["a moldau.redrive.count=1", "b moldau.redrive.count=1"]);
+});
+
+/** A producer whose process ends after it has sent the records with these indexes. */
+function killedAfter(indexes: number[]) {
+  const sends: Promise<unknown>[] = [];
+  let index = 0;
+  const send = (record: RecordToSend): Promise<never> => {
+    if (indexes.includes(index++)) sends.push(producer.send(record));
+    return new Promise(() => undefined);
+  };
+  return { send, killed: until(() => sends.length === indexes.length).then(() => Promise.all(sends)) };
+}
+
+it.concurrent("sends only the rest after a run was killed, also of equal letters and in steps", async () => {
+  const { topic, bury, run, arrived } = await topics("killed");
+  for (const value of ["a", "a", "b", "c", "d"]) await bury("__dlq.errors.", value, { "__dlq.errors.group": "g" });
+  const dying = killedAfter([0, 3]);
+  void redrive({ admin, producer: dying }, { topic, groupId: "g" });
+  await dying.killed;
+  await producer.send({ topic: "killed", partition: 1, value: "b" });
+  expect(await run({ dryRun: true })).toMatchObject({ sent: 3 });
+  expect(await run({ groupId: "g", limit: 1 })).toMatchObject({ sent: 1, isComplete: false });
+  expect(await run()).toMatchObject({ sent: 2, isComplete: true });
+  expect(await run({ groupId: "g" })).toMatchObject({ sent: 0 });
+  expect((await arrived()).map((text) => text.replace(" moldau.redrive.count=1", "!")).join(" ")).toBe(
+    "a! c! b a! b! d!",
+  );
+});
+
+it.concurrent("stops one of two runs that start together", async () => {
+  const { bury, run, arrived } = await topics("concurrent");
+  await bury("dead-letter.", "a");
+  const outcomes = await Promise.all([run(), run()].map((each) => each.then(({ sent }) => sent, String)));
+  expect(outcomes).toContain(1);
+  expect(await arrived()).toHaveLength(1);
 });
 
 it.concurrent("does not repeat the letters of one group when the whole topic is sent back", async () => {

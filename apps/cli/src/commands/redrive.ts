@@ -97,7 +97,7 @@ async function run(
 }
 
 async function textOf(result: RedriveResult, isExecuted: boolean): Promise<string> {
-  const { sent, sentByTopic, skipped, skippedLetters, isComplete } = result;
+  const { sent, sentByTopic, skipped, skippedLetters, isComplete, unreadableTopics = [] } = result;
   if (sent + skipped === 0 && isComplete) return "no dead letters to send back";
   const parts: string[] = [];
   if (sent > 0) {
@@ -111,6 +111,7 @@ async function textOf(result: RedriveResult, isExecuted: boolean): Promise<strin
   const clauses = [
     `${isExecuted ? "sent" : "would send"} ${plural(sent, "record")} back`,
     ...(skipped > 0 ? [`${plural(skipped, "dead letter")} skipped`] : []),
+    ...unreadableTopics.map((name) => `without Read on ${name}, records of an interrupted run may be repeated`),
     ...(isComplete ? [] : ["more dead letters are left"]),
     ...(isExecuted || sent === 0 ? [] : ["add --execute to send"]),
   ];

@@ -10,7 +10,8 @@ export {
   readQueue,
   shareGroupOf,
 } from "./queue";
-export { type RedriveOptions, type RedriveResult, redrive, RedriveError } from "./redrive";
+export { type RedriveOptions, type RedriveResult, redrive } from "./redrive";
+export { RedriveError } from "./redrive-progress";
 export { envelopeOf, type RecordEnvelope } from "./record-envelope";
 export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
 export { readStreamsGroup, type StreamsGroupLag, streamsGroupOf } from "./streams-group";

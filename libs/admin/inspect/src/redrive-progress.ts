@@ -1,22 +1,101 @@
 // How far the dead letters of a topic have been sent back. The positions are the committed offsets of a consumer group
 // without members: one group for the whole topic, and one for each share group whose letters were sent back alone.
+// While a run works on a partition, the offset's metadata names the run, and the records that it is sending.
+import { randomUUID } from "node:crypto";
 import type { Admin, TopicDescription } from "@moldau/client";
 import { partitionName } from "./offsets";
 
+/** A run that has stored nothing for this long counts as killed. Its last requests arrive in this time too. */
+const SETTLE_MS = 2_000;
+
+/** The run has stopped at a letter, where the next run continues. */
+export class RedriveError extends Error {
+  override name = "RedriveError";
+}
+
+/** Letters of which any may have been sent. */
+export interface Sending {
+  readonly start: number;
+  /** Exclusive. */
+  readonly end: number;
+  /** Marks a record that has no room for a header. */
+  readonly timestampMs: number;
+  /** The end offsets of the target partitions before the first record was sent. */
+  readonly targets: readonly [topic: string, partition: number, offset: number][];
+}
+
+export interface Progress {
+  readonly offset: number;
+  readonly run?: string | undefined;
+  readonly sending?: Sending | undefined;
+}
+
 /** Topic names have no colon, so the ids are unambiguous. */
-export function progressGroupId(topic: string, shareGroupId?: string): string {
+function progressGroupId(topic: string, shareGroupId?: string): string {
   return `moldau-redrive:${topic}${shareGroupId === undefined ? "" : `:${shareGroupId}`}`;
 }
 
-/** The next offset by partition. Offsets of an earlier topic with this name are ignored. */
+/** The progress by partition. Offsets of an earlier topic with this name are ignored. */
 export async function readProgress(
   admin: Admin,
   { name, topicId }: TopicDescription,
   shareGroupId?: string,
-): Promise<Map<number, number>> {
-  const committed = await admin.committedOffsets(progressGroupId(name, shareGroupId));
-  const own = committed.filter(({ topic, metadata }) => topic === name && (metadata === "" || metadata === topicId));
-  return new Map(own.map(({ partition, offset }) => [partition, offset]));
+): Promise<Map<number, Progress>> {
+  const progress = new Map<number, Progress>();
+  for (const { topic, partition, offset, metadata } of await admin.committedOffsets(
+    progressGroupId(name, shareGroupId),
+  )) {
+    if (topic !== name) continue;
+    if (metadata === "" || metadata === topicId) progress.set(partition, { offset });
+    else if (metadata.startsWith(`${topicId} {`)) {
+      progress.set(partition, { ...(JSON.parse(metadata.slice(topicId.length)) as Partial<Progress>), offset });
+    }
+  }
+  return progress;
+}
+
+/** A run's hold on the position of one partition. A run that finds another's name there stops. */
+export class Claim {
+  readonly #run = randomUUID();
+
+  constructor(
+    private readonly admin: Admin,
+    private readonly at: { topic: TopicDescription; partition: number; shareGroupId: string | undefined },
+  ) {}
+
+  /** Returns where to continue, which is at least `start`. */
+  async take(start: number): Promise<Progress> {
+    const found = await this.#read();
+    if (found?.run !== undefined) {
+      await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+      if (JSON.stringify(await this.#read()) !== JSON.stringify(found)) throw this.#contested();
+    }
+    const progress = { offset: Math.max(start, found?.offset ?? 0), sending: found?.sending, run: this.#run };
+    await this.#write(progress);
+    return progress;
+  }
+
+  /** `isLast` also ends the claim. */
+  async store({ offset, sending }: Progress, { isLast = false } = {}): Promise<void> {
+    if ((await this.#read())?.run !== this.#run) throw this.#contested();
+    await this.#write({ offset, sending, run: isLast ? undefined : this.#run });
+  }
+
+  async #read(): Promise<Progress | undefined> {
+    const { topic, partition, shareGroupId } = this.at;
+    return (await readProgress(this.admin, topic, shareGroupId)).get(partition);
+  }
+
+  #write({ offset, run, sending }: Progress): Promise<void> {
+    const { topic, partition, shareGroupId } = this.at;
+    const note = run === undefined && sending === undefined ? "" : ` ${JSON.stringify({ run, sending })}`;
+    const position = { topic: topic.name, partition, offset, metadata: topic.topicId + note };
+    return this.admin.commitOffsets(progressGroupId(topic.name, shareGroupId), [position]);
+  }
+
+  #contested(): RedriveError {
+    return new RedriveError(`another redrive of ${this.at.topic.name} is running; try again when it has ended`);
+  }
 }
 
 export interface PendingRange {
@@ -44,8 +123,8 @@ export async function pendingRanges(
     const end = ends.get(partitionName(at)) ?? 0;
     const start = Math.max(
       starts.get(partitionName(at)) ?? 0,
-      ofTopic.get(partition) ?? 0,
-      ofGroup?.get(partition) ?? 0,
+      ofTopic.get(partition)?.offset ?? 0,
+      ofGroup?.get(partition)?.offset ?? 0,
     );
     return { partition, start: Math.min(start, end), end };
   });

@@ -1,12 +1,14 @@
 // Sends dead letters back to the topics from which they came.
 //
-// Nothing is lost: letters stay in their topic, and the position moves only after the records are acknowledged. A run
-// that is killed may therefore send some records twice. Nothing loops: a run ends at the offsets that it found at its
-// start, and a record that was sent back `redrivesMax` times is skipped.
-import { hasCode, JOB_DELAY_HEADER, KafkaError } from "@moldau/base";
+// Nothing is lost: letters stay in their topic, and the position moves only after the records are acknowledged. Nothing is
+// sent twice: a run stores what it is about to send, and the run after an interrupted one looks for those records. Nothing
+// loops: a run ends at the offsets that it found at its start, and a record that was sent back `redrivesMax` times is skipped.
+import { hasCode, JOB_DELAY_HEADER, KafkaError, partitionOfKey } from "@moldau/base";
 import type { Admin, IncomingRecord, OutgoingRecord, RecordSink, TopicDescription } from "@moldau/client";
 import { deadLetterOrigin, needsConnector, REDRIVE_HEADER, redrivesOf } from "./dead-letter";
-import { type PendingRange, pendingRanges, progressGroupId, readProgress } from "./redrive-progress";
+import { partitionName } from "./offsets";
+import { Claim, type PendingRange, pendingRanges, readProgress, RedriveError, type Sending } from "./redrive-progress";
+import { findSent, recordsIn } from "./redrive-recovery";
 import { LetterRestorer } from "./restore-letter";
 
 export interface RedriveOptions {
@@ -36,20 +38,24 @@ export interface RedriveResult {
   skippedLetters: { partition: number; offset: number; reason: string }[];
   /** False if `limit` or `signal` has ended the run. */
   isComplete: boolean;
-}
-
-/** The run has stopped at a letter, where the next run continues. */
-export class RedriveError extends Error {
-  override name = "RedriveError";
+  /** Topics that may have received records twice, because an earlier run was interrupted and the user may not read them. */
+  unreadableTopics?: string[];
 }
 
 const DEFAULT_REDRIVES_MAX = 3;
-const READ_BYTES = 1024 * 1024;
-/** The limits of the records between two commits, which bound both memory and duplicates. */
+/** The limits of the records between two commits. */
 const CHUNK_RECORDS = 500;
 const CHUNK_BYTES = 4 * 1024 * 1024;
+/** Their target partitions are stored in an offset's metadata, which has at most 4,096 characters by default. */
+const CHUNK_TARGETS_LENGTH = 1_500;
 const SKIPPED_LISTED = 100;
 const GROUPS_CACHED = 1_000;
+
+interface EarlierRuns {
+  position: number;
+  /** The letters after the position that an interrupted run has sent. */
+  sent?: ReadonlySet<number>;
+}
 
 interface Producers {
   producer: RecordSink;
@@ -94,9 +100,16 @@ class Redrive {
   readonly result: RedriveResult = { sent: 0, sentByTopic: [], skipped: 0, skippedLetters: [], isComplete: true };
   private readonly restorer: LetterRestorer;
   private readonly targets = new Map<string, TopicDescription>();
-  private readonly groupProgress = new Map<string, Map<number, number>>();
-  private chunk: { offset: number; record: OutgoingRecord }[] = [];
+  /** The following five fields are about the current partition. */
+  private readonly earlierRuns = new Map<string | undefined, EarlierRuns>();
+  private claim: Claim | undefined;
+  private position = 0;
+  private sending: Sending | undefined;
+  private hasFailed = false;
+  private readonly chunk: { offset: number; record: OutgoingRecord }[] = [];
   private chunkBytes = 0;
+  private readonly chunkTargets = new Map<string, { topic: string; partition: number }>();
+  private chunkTargetsLength = 0;
 
   constructor(
     private readonly admin: Admin,
@@ -108,30 +121,32 @@ class Redrive {
   }
 
   async sendBack({ partition, start, end }: PendingRange): Promise<void> {
-    let next = start;
-    if (next >= end || this.isOver()) return;
+    if (start >= end || this.isOver()) return;
+    const { dryRun, only, groupId: shareGroupId } = this.options;
+    this.claim = dryRun || only ? undefined : new Claim(this.admin, { topic: this.topic, partition, shareGroupId });
     // A user who may not commit learns that before any record is sent.
-    await this.commit(partition, next);
+    ({ offset: this.position, sending: this.sending } = (await this.claim?.take(start)) ?? { offset: start });
+    this.earlierRuns.clear();
+    let next = this.position;
     try {
-      while (next < end && !this.isOver()) {
-        const at = { topic: this.topic.name, partition, offset: next };
-        const read = await this.admin.readRecords(at, { bytesMax: READ_BYTES, isolation: "read_committed" });
-        if (read.nextOffset <= next) throw this.stoppedAt(at, "the partition has returned no records");
-        for (const letter of read.records) {
-          if (letter.offset >= end) break;
-          if (this.isOver()) return;
-          await this.add(letter);
-          next = letter.offset + 1;
-          if (this.chunk.length >= CHUNK_RECORDS || this.chunkBytes >= CHUNK_BYTES) await this.flush(partition, next);
-        }
-        next = Math.min(read.nextOffset, end);
+      const span = { topic: this.topic.name, partition, start: next, end };
+      for await (const letter of recordsIn(this.admin, span, "read_committed")) {
+        if (this.isOver()) return;
+        // The letters of an interrupted run are completed first, so that the stored targets do not accumulate.
+        if (this.isChunkFull || letter.offset >= (this.sending?.end ?? Infinity))
+          await this.flush(partition, letter.offset);
+        await this.add(letter);
+        next = letter.offset + 1;
       }
-    } catch (error) {
-      if (error instanceof SendFailure) next = error.offset;
-      throw error;
+      next = Math.max(next, end);
     } finally {
-      await this.flush(partition, next);
+      if (!this.hasFailed) await this.flush(partition, next, { isLast: true });
     }
+  }
+
+  private get isChunkFull(): boolean {
+    const { chunk, chunkBytes, chunkTargetsLength } = this;
+    return chunk.length >= CHUNK_RECORDS || chunkBytes >= CHUNK_BYTES || chunkTargetsLength >= CHUNK_TARGETS_LENGTH;
   }
 
   private isOver(): boolean {
@@ -145,7 +160,7 @@ class Redrive {
     const origin = deadLetterOrigin(letter);
     if (groupId !== undefined && origin?.groupId !== groupId) return;
     if (origin === undefined) return this.skip(letter, "its headers do not name the topic from which it came");
-    if (!only && groupId === undefined && (await this.wasSentFor(origin.groupId, letter))) return;
+    if (!only && (await this.wasSent(letter, origin.groupId))) return;
     if (origin.kind === "connect" && needsConnector(letter.headers)) {
       return this.skip(letter, "it has not passed its source connector; use moldau connect replay");
     }
@@ -159,17 +174,34 @@ class Redrive {
     const { key, value } = content;
     const headers = content.headers.filter(({ name }) => name !== REDRIVE_HEADER && name !== JOB_DELAY_HEADER);
     headers.push({ name: REDRIVE_HEADER, value: Buffer.from(String(redrives + 1)) });
-    const partition = target.name === origin.topic ? target.partitions[origin.partition ?? -1]?.partition : undefined;
-    this.chunk.push({ offset: letter.offset, record: { topic: target.name, partition, key, value, headers } });
+    const own = target.name === origin.topic ? target.partitions[origin.partition ?? -1]?.partition : undefined;
+    const count = target.partitions.length;
+    const other = key === null ? Math.floor(letter.offset / CHUNK_RECORDS) % count : partitionOfKey(key, count);
+    const at = { topic: target.name, partition: own ?? other };
+    if (!this.chunkTargets.has(partitionName(at))) this.chunkTargetsLength += at.topic.length + 30;
+    this.chunkTargets.set(partitionName(at), at);
+    this.chunk.push({ offset: letter.offset, record: { ...at, key, value, headers } });
     this.chunkBytes += [key, value, ...headers.map((h) => h.value)].reduce((sum, part) => sum + (part?.length ?? 0), 0);
   }
 
-  /** Whether a run for the letter's share group has already passed the letter. */
-  private async wasSentFor(groupId: string | null, { partition, offset }: IncomingRecord): Promise<boolean> {
-    if (groupId === null) return false;
-    const progress = this.groupProgress.get(groupId) ?? (await readProgress(this.admin, this.topic, groupId));
-    if (this.groupProgress.size < GROUPS_CACHED) this.groupProgress.set(groupId, progress);
-    return offset < (progress.get(partition) ?? 0);
+  /** Whether an earlier run has sent the letter: one for the whole topic, or one for the letter's share group. */
+  private async wasSent({ partition, offset }: IncomingRecord, groupId: string | null): Promise<boolean> {
+    for (const shareGroupId of groupId === null ? [undefined] : [undefined, groupId]) {
+      const earlier = this.earlierRuns.get(shareGroupId) ?? (await this.readEarlierRuns(partition, shareGroupId));
+      if (this.earlierRuns.size < GROUPS_CACHED) this.earlierRuns.set(shareGroupId, earlier);
+      if (offset < earlier.position || earlier.sent?.has(offset)) return true;
+    }
+    return false;
+  }
+
+  private async readEarlierRuns(partition: number, shareGroupId: string | undefined): Promise<EarlierRuns> {
+    const { admin, topic, result } = this;
+    const { offset: position = 0, sending } = (await readProgress(admin, topic, shareGroupId)).get(partition) ?? {};
+    if (sending === undefined || sending.end <= this.position) return { position };
+    const { offsets, unreadable } = await findSent(admin, { topic: topic.name, partition, shareGroupId }, sending);
+    if (unreadable.length > 0)
+      result.unreadableTopics = [...new Set([...(result.unreadableTopics ?? []), ...unreadable])];
+    return { position, sent: offsets };
   }
 
   /** A producer would create a missing topic, with the cluster's default settings. */
@@ -188,10 +220,13 @@ class Redrive {
   }
 
   /** Sends the chunk, and moves the position to `next`, or to the first record that has failed. */
-  private async flush(partition: number, next: number): Promise<void> {
-    const { chunk } = this;
-    this.chunk = [];
-    this.chunkBytes = 0;
+  private async flush(partition: number, next: number, { isLast = false } = {}): Promise<void> {
+    const chunk = this.chunk.splice(0);
+    // Unless this call returns, the stored progress must stay as it is.
+    this.hasFailed = true;
+    if (chunk.length > 0) await this.announce(next);
+    this.chunkTargets.clear();
+    this.chunkBytes = this.chunkTargetsLength = 0;
     const errors = await Promise.all(chunk.map(({ record }) => this.send(record)));
     for (const [index, { offset, record }] of chunk.entries()) {
       let error = errors[index];
@@ -202,16 +237,40 @@ class Redrive {
         this.skip({ partition, offset }, error.message);
         continue;
       }
-      await this.commit(partition, offset);
-      throw new SendFailure(this.stoppedAt({ partition, offset }, error.message).message, offset, error);
+      await this.advance(offset, { isLast: true });
+      throw this.stoppedAt({ partition, offset }, error.message, error);
     }
-    await this.commit(partition, next);
+    await this.advance(next, { isLast });
+    this.hasFailed = false;
+  }
+
+  /** Stores where the chunk's records can be found, in addition to those of an interrupted run. */
+  private async announce(end: number): Promise<void> {
+    if (this.claim === undefined) return;
+    const earlier = this.sending ?? { start: this.position, end, timestampMs: Date.now(), targets: [] };
+    const known = new Set(earlier.targets.map(([topic, partition]) => partitionName({ topic, partition })));
+    const added = [...this.chunkTargets.values()].filter((at) => !known.has(partitionName(at)));
+    const ends = await this.admin.listOffsets(added, "latest");
+    const targets = added.map((at): Sending["targets"][number] => [
+      at.topic,
+      at.partition,
+      ends.get(partitionName(at))!,
+    ]);
+    this.sending = { ...earlier, targets: [...earlier.targets, ...targets] };
+    await this.claim.store({ offset: this.position, sending: this.sending });
+  }
+
+  private async advance(offset: number, options: { isLast: boolean }): Promise<void> {
+    this.position = offset;
+    if (offset >= (this.sending?.end ?? 0)) this.sending = undefined;
+    await this.claim?.store({ offset, sending: this.sending }, options);
   }
 
   /** The topic has accepted the record once, but perhaps compressed, and without the header that counts the redrives. */
   private async sendAlone(record: OutgoingRecord): Promise<Error | undefined> {
     const { producer, compressing } = this.producers;
-    const uncounted = { ...record, headers: record.headers!.filter(({ name }) => name !== REDRIVE_HEADER) };
+    const headers = record.headers!.filter(({ name }) => name !== REDRIVE_HEADER);
+    const uncounted = { ...record, headers, timestampMs: this.sending?.timestampMs };
     let error: Error | undefined;
     for (const form of [record, uncounted]) {
       for (const sink of compressing === undefined ? [producer] : [producer, compressing]) {
@@ -241,25 +300,10 @@ class Redrive {
     else known.records++;
   }
 
-  private async commit(partition: number, offset: number): Promise<void> {
-    const { dryRun, only, groupId } = this.options;
-    const { name: topic, topicId: metadata } = this.topic;
-    if (dryRun || only) return;
-    await this.admin.commitOffsets(progressGroupId(topic, groupId), [{ topic, partition, offset, metadata }]);
-  }
-
-  private stoppedAt({ partition, offset }: { partition: number; offset: number }, reason: string): RedriveError {
-    return new RedriveError(`stopped at offset ${offset} of ${this.topic.name}-${partition}: ${reason}`);
-  }
-}
-
-class SendFailure extends RedriveError {
-  constructor(
-    message: string,
-    readonly offset: number,
-    cause: Error,
-  ) {
-    super(message, { cause });
+  private stoppedAt(at: { partition: number; offset: number }, reason: string, cause?: Error): RedriveError {
+    return new RedriveError(`stopped at offset ${at.offset} of ${this.topic.name}-${at.partition}: ${reason}`, {
+      cause,
+    });
   }
 }
 
