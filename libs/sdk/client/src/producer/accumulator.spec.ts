@@ -25,6 +25,17 @@ it("a record waits for others only while some are on their way", () => {
   expect(ready(6)).toEqual([1]);
 });
 
+it.each([
+  { records: 1, partitions: [0] },
+  { records: 2, partitions: [] },
+])("only a single record stops waiting when the earlier ones have arrived: $records", ({ records, partitions }) => {
+  const { accumulator, ready } = start(false);
+  accumulator.append("t", 1, record(), 0);
+  for (let i = 0; i < records; i++) accumulator.append("t", 0, record(), 0);
+  accumulator.remove(accumulator.ready(0).queues[0]!);
+  expect(ready(1)).toEqual(partitions);
+});
+
 it("with a time of its own it always waits", () => {
   const { accumulator, ready } = start(true);
   accumulator.append("t", 0, record(), 0);

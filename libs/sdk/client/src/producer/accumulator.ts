@@ -136,7 +136,9 @@ export class Accumulator {
       if (queue.inFlight) continue;
       const full = batch.sealed || queue.batches.length > 1 || batch.bytes >= this.lingerBytesMax;
       const flushed = batch.createdMs <= this.flushedMs;
-      const lingeredMs = full || flushed || batch.isAlone ? 0 : batch.createdMs + this.options.lingerMs;
+      // If no record has joined it during a whole request, lingering would only delay it.
+      const isLeftAlone = !this.options.lingersAlone && batch.bytes === this.bytes && countOf(batch) === 1;
+      const lingeredMs = full || flushed || batch.isAlone || isLeftAlone ? 0 : batch.createdMs + this.options.lingerMs;
       const dueMs = Math.max(lingeredMs, queue.notBeforeMs);
       if (dueMs <= nowMs) queues.push(queue);
       else nextMs = Math.min(nextMs, dueMs);
