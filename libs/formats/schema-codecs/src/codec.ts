@@ -24,6 +24,8 @@ export type MessageIndexes = "with-map-entries" | "without-map-entries";
 export interface MessageHints {
   readonly messageIndexes?: MessageIndexes | undefined;
   readonly reader?: Codec | undefined;
+  /** Called once for each message whose records are valid in both numberings, if no hint decides between them. */
+  readonly onAmbiguous?: ((warning: string) => void) | undefined;
 }
 
 /** A schema that is ready for data. All methods here and in `Codec` throw `CodecError`. */

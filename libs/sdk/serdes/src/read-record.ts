@@ -20,7 +20,7 @@ export interface ReadOptions extends RecordPart {
   readonly reader?: Codec;
   /** Keeps every digit of a JSON fraction, and rejects a value that the reader's type would change. Default: false. */
   readonly exact?: boolean;
-  /** Protobuf: how the writer counted nested messages. It is needed only if an error asks for it. */
+  /** Protobuf: how the writer counted nested messages. It is needed only if an error or a warning asks for it. */
   readonly messageIndexes?: MessageIndexes;
 }
 
@@ -32,6 +32,10 @@ export interface ReadValue {
   readonly schemaType: string;
 }
 
+function onAmbiguous(warning: string): void {
+  process.emitWarning(warning, "MoldauWarning");
+}
+
 /** Reads a key or value with the schema that it names. Rejects with `CodecError` or `SchemaRegistryError`. */
 export async function readRecord(
   registry: RegistryClient,
@@ -39,11 +43,12 @@ export async function readRecord(
   options: ReadOptions,
 ): Promise<ReadValue> {
   const { schemaId, open } = readFrame(bytes, options);
+  const { messageIndexes, reader } = options;
   const subject = options.subject ?? subjectName("topic", options, undefined);
   const { schema, compiled } = await compiledById(registry, schemaId, subject);
-  const { codec, payload } = open(compiled, options);
+  const { codec, payload } = open(compiled, { messageIndexes, reader, onAmbiguous });
   return {
-    value: withConversions(!options.exact, () => codec.decode(payload, options.form, options.reader)),
+    value: withConversions(!options.exact, () => codec.decode(payload, options.form, reader)),
     schemaType: schema.schemaType ?? "AVRO",
     ...schemaId,
   };

@@ -22,6 +22,12 @@ it("rejects a record if its fields or the reader suggest the other numbering", (
   expect(nameOf(1, "0801")).toBe("Door.Opened");
 });
 
+it("reports once that a record is valid in both numberings", () => {
+  const warnings: string[] = [];
+  for (const hex of ["0801", "0802"]) nameOf(1, hex, { onAmbiguous: (warning) => warnings.push(warning) });
+  expect(warnings).toEqual([expect.stringMatching(/read as a Door.Opened, but .* Door.Closed if Moldau 43dd64d/)]);
+});
+
 it("follows the numbering that the reader names", () => {
   expect(nameOf(1, "0801", { messageIndexes: "without-map-entries" })).toBe("Door.Closed");
   expect(nameOf(1, "1001", { messageIndexes: "with-map-entries" })).toBe("Door.Opened");
