@@ -86,6 +86,7 @@ export const nestExample: Check = {
         const app = new Running(place, "nest-app", { KAFKA });
         await app.printed(/^shipping 2 tea$/m);
         await run(place, "node", ["nest-client.cjs", KAFKA]);
+        await run(place, "node", ["nest-replies.cjs", KAFKA]);
         await app.end(null);
       });
     });
