@@ -57,6 +57,27 @@ it.concurrent("gives each record to one member, and releases the records of a cl
   expect(await a.take(3)).toBe("3-4#2 5-5#1");
 });
 
+it.concurrent("responds to the largest and smallest offsets, and keeps the session", async () => {
+  using member = await (await queue("extremes", jobs(2)))();
+  const [least, most] = [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER];
+  expect(await member.take(2)).toBe("0-1#1");
+  for (const [first, last] of [
+    [0, most],
+    [most, most],
+    [least, 0],
+  ] as const) {
+    expect(await member.acknowledge([first, last, ACCEPT])).toBe(KafkaError.INVALID_REQUEST);
+  }
+  expect(await member.acknowledge([0, 1, ACCEPT])).toBe(KafkaError.NONE);
+  member.epoch = -1;
+  await member.acknowledge();
+  const [outcome] = await admin.alterShareGroupOffsets("extremes", [{ topic: "extremes", partition: 0, offset: most }]);
+  expect(outcome!.error).toBeNull();
+  member.epoch = 0;
+  expect(await member.fetch(1)).toMatchObject({ ranges: "", errorCode: KafkaError.NONE });
+  expect(await describeQueue("extremes")).toMatchObject({ startOffset: most, lag: 0 });
+});
+
 it.concurrent("checks sessions and requests", async () => {
   using member = await (await queue("sessions", jobs(2)))();
   expect(await member.acknowledge()).toBe(KafkaError.INVALID_SHARE_SESSION_EPOCH);

@@ -94,8 +94,8 @@ async function run(session: Session, groupId: string, options: Options): Promise
     if (execute) {
       const offsets = planned.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
       const isForward = planned.some(({ before, after }) => before !== null && after > before);
-      // These targets skip records. A time asks for all records since then.
-      const keepFinished = isForward && ["shift", "offset", "file"].includes(target.kind);
+      // A shift skips records. As in Kafka, any other target asks for all records from there on.
+      const keepFinished = isForward && target.kind === "shift";
       await group.write(offsets, { keepFinished });
     }
     return planned;

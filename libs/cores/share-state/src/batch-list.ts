@@ -95,7 +95,9 @@ function packedBlocks(batches: readonly StateBatch[]): Block[] {
   const size = Math.ceil(batches.length / Math.ceil(batches.length / BLOCK_BATCHES_MAX));
   for (let from = 0; from < batches.length; from += size) {
     const some = batches.slice(from, from + size);
-    blocks.push(blockOf(some, some.some(({ failure, member }) => Boolean(failure) || Boolean(member)) ? some : pack(some)));
+    blocks.push(
+      blockOf(some, some.some(({ failure, member }) => Boolean(failure) || Boolean(member)) ? some : pack(some)),
+    );
   }
   return blocks;
 }

@@ -15,7 +15,8 @@ export interface ShareStateCalls {
   /**
    * Replaces the state by an empty one at `startOffset`. With `stateEpoch` -1 the shard chooses a new epoch. With
    * `keepExisting` nothing is replaced, so that a repeated or late request is harmless. With `keepFinished`, a start
-   * offset that does not move back keeps the state of the records from there on.
+   * offset that does not move back keeps the state of the records from there on. So does a reset by `stateEpoch` -1
+   * that skips only the first unfinished record.
    */
   initialize: {
     ask: {

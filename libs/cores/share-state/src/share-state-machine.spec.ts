@@ -39,6 +39,18 @@ it("a late write or initialization does not move the start offset back", () => {
   expect(ask({ call: "summarize", key })).toMatchObject({ startOffset: 10, deliveryCompleteCount: 3 });
 });
 
+it.each([
+  { resets: [1], kept: 2 },
+  { resets: [1, 6], kept: 1 },
+  { resets: [0], kept: 0 },
+  { resets: [3], kept: 0 },
+])("only a reset that skips one job keeps the finished jobs after it: $resets", ({ resets, kept }) => {
+  write(0, accepted(1, 4));
+  write(0, accepted(6, 9));
+  for (const startOffset of resets) ask({ call: "initialize", key, stateEpoch: -1, startOffset, keepExisting: false });
+  expect(machine.state.get(key)!.batches.length).toBe(kept);
+});
+
 it("a read by a new leader fences the former one", () => {
   ask({ call: "read", key, leaderEpoch: 4 });
   expect(write(1, { leaderEpoch: 3 })).toMatchObject({ errorCode: KafkaError.FENCED_LEADER_EPOCH });

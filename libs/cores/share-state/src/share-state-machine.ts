@@ -16,7 +16,7 @@ import {
   sizeOfShareStateRecord,
 } from "./share-state-record";
 import { applyUpdate, ShareStates, type StoredState } from "./share-states";
-import { copyBatch } from "./state-batches";
+import { copyBatch, cut, isFinished } from "./state-batches";
 
 export interface ShareStateConfig {
   /** `share.coordinator.snapshot.update.records.per.snapshot`. */
@@ -38,6 +38,8 @@ const BATCHES_MAX = 5_000_000;
 /** For the ranges of one snapshot record, or of one page of a read. */
 const PAGE_BYTES = 500_000;
 const REWRITE_BYTES_MAX = 200_000;
+/** The offset after a range must be a safe integer too. No log reaches it. */
+const OFFSET_MAX = Number.MAX_SAFE_INTEGER - 1;
 
 const done: StateResult = { errorCode: KafkaError.NONE };
 const failed = (errorCode: KafkaErrorCode, errorMessage: string): StateResult => ({ errorCode, errorMessage });
@@ -118,7 +120,9 @@ export class ShareStateMachine implements ShardMachine<
     const { snapshot: stored, batches: known = BatchList.empty } = this.state.get(key) ?? {};
     if (stored !== undefined && keepExisting) return done;
     if (stored !== undefined && isOlder(stateEpoch, stored.stateEpoch)) return fencedState;
-    const keeps = keepFinished && stored !== undefined && startOffset >= stored.startOffset;
+    const keeps =
+      stored !== undefined &&
+      (keepFinished ? startOffset >= stored.startOffset : stateEpoch === -1 && skipsOne(stored, known, startOffset));
     const batches = keeps ? known.with([], startOffset) : BatchList.empty;
     const snapshot = {
       snapshotEpoch: stored?.snapshotEpoch ?? -1,
@@ -159,9 +163,7 @@ export class ShareStateMachine implements ShardMachine<
     const unknown = this.checkPartition(ask.key);
     if (unknown !== undefined) return unknown;
     const { stateBatches } = ask;
-    if (
-      !stateBatches.every((each) => each.firstOffset <= each.lastOffset && Number.isSafeInteger(each.lastOffset + 1))
-    ) {
+    if (!stateBatches.every((each) => each.firstOffset <= each.lastOffset)) {
       return invalid("A state batch has an invalid range of offsets.");
     }
     // A write that was overtaken by a later one must not move the start offset back.
@@ -171,7 +173,9 @@ export class ShareStateMachine implements ShardMachine<
       leaderEpoch: Math.max(ask.leaderEpoch, snapshot.leaderEpoch),
       startOffset: Math.max(ask.startOffset, snapshot.startOffset),
       deliveryCompleteCount: newest.deliveryCompleteCount,
-      stateBatches: stateBatches.map(copyBatch),
+      stateBatches: stateBatches.map((each) =>
+        cut(copyBatch(each), Math.min(each.firstOffset, OFFSET_MAX), Math.min(each.lastOffset, OFFSET_MAX)),
+      ),
     };
     if (stateBatches.length > WRITE_BATCHES_MAX) return invalid(`A write is limited to ${WRITE_BATCHES_MAX} ranges.`);
     // Each new range can split a stored one.
@@ -237,6 +241,16 @@ export class ShareStateMachine implements ShardMachine<
     this.replayedWhenRewritten += step.recordCount;
     return reply;
   }
+}
+
+/** Kafka's tools can skip a job only by a reset to the offset after it, which must not repeat the finished jobs that follow. */
+function skipsOne({ startOffset }: StoredState["snapshot"], batches: BatchList, newOffset: number): boolean {
+  let unfinished = startOffset;
+  for (const batch of batches.page(startOffset, PAGE_BYTES).stateBatches) {
+    if (batch.firstOffset > unfinished || !isFinished(batch)) break;
+    unfinished = batch.lastOffset + 1;
+  }
+  return startOffset >= 0 && newOffset === unfinished + 1;
 }
 
 function isOlder(asked: number, stored: number): boolean {

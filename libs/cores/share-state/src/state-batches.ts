@@ -106,7 +106,9 @@ export function copyBatch(batch: StateBatch): StateBatch {
   const { isScheduled = false, interruptions = 0, failure = "", member = "", extraLockMs = 0 } = batch;
   const plain = { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
   if (member !== "") return { ...plain, interruptions, member, extraLockMs };
-  return isScheduled || interruptions !== 0 || failure !== "" ? { ...plain, isScheduled, interruptions, failure } : plain;
+  return isScheduled || interruptions !== 0 || failure !== ""
+    ? { ...plain, isScheduled, interruptions, failure }
+    : plain;
 }
 
 /** At least the bytes of the batch in a record or a message. */
@@ -114,7 +116,7 @@ export function sizeOfBatch({ failure = "", member = "" }: StateBatch): number {
   return 44 + 3 * (failure.length + member.length);
 }
 
-function isFinished({ deliveryState }: StateBatch): boolean {
+export function isFinished({ deliveryState }: StateBatch): boolean {
   return deliveryState === ACKNOWLEDGED || deliveryState === ARCHIVED;
 }
 

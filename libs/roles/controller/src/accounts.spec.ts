@@ -200,6 +200,25 @@ describe("delegation tokens", () => {
     });
   });
 
+  it("last at most their lifetime, whatever periods are requested", async () => {
+    const node = await start(config);
+    const most = Number.MAX_SAFE_INTEGER;
+    const { hmac, issueTimestampMs, maxTimestampMs } = await create(node, { maxLifetimeMs: most });
+    expect(maxTimestampMs - issueTimestampMs).toBe(7 * 86_400_000);
+    const change = async (key: number, periodMs: number) =>
+      (
+        await ask<RenewDelegationTokenResponse>(node, key, 2, {
+          hmac,
+          renewPeriodMs: periodMs,
+          expiryTimePeriodMs: periodMs,
+        })
+      ).response;
+    expect((await change(ApiKey.RenewDelegationToken, most)).expiryTimestampMs).toBeLessThan(maxTimestampMs);
+    expect(await change(ApiKey.ExpireDelegationToken, most)).toMatchObject({ expiryTimestampMs: maxTimestampMs });
+    expect(await change(ApiKey.ExpireDelegationToken, -most)).toMatchObject({ errorCode: 0 });
+    expect((await renew(node, hmac)).errorCode).toBe(KafkaError.DELEGATION_TOKEN_NOT_FOUND);
+  });
+
   it("are refused without a secret, and for others without the right; so are ACLs", async () => {
     let node = await start({ ...config, ...authorizer });
     const denied = await ask<CreateAclsResponse>(node, ApiKey.CreateAcls, 3, { creations: [{}, {}] });

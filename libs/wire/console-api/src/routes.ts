@@ -96,7 +96,7 @@ export interface Writes {
   "register-schema": Route<Registry.NewSchema, { version: number }>;
   "set-compatibility": Route<{ subject?: string; level: string | null }, void>;
   /** The rows of a preview. Rejected if the group has committed since. */
-  reset: Route<{ group: string; offsets: View.ResetRow[] }, void>;
+  reset: Route<{ group: string; offsets: View.ResetRow[]; isShift?: boolean }, void>;
   /** A duration or a size may have a unit. */
   config: Route<View.ConfigResource & { key: string; value: string | null }, void>;
   quota: Route<Omit<View.QuotaRow, "value"> & { value: number | null }, void>;

@@ -1,7 +1,7 @@
 // The 64-bit fields of requests, with values that a JavaScript number cannot hold.
 import { ApiKey } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
-import { scenario, utf8 } from "./scenario";
+import { extremeLongs, scenario, utf8 } from "./scenario";
 import { begin, coordinatorIsThere } from "./transactions";
 
 const name = "longs";
@@ -24,7 +24,7 @@ export const longScenarios = [
     await stage.until(ApiKey.OffsetFetch, 7, { groupId: name, topics: [] }, ({ errorCode }) => errorCode === 0);
     const { producerEpoch } = await begin(stage, name);
 
-    for (const long of [2n ** 63n - 1n, 1_798_416_000_000_000_001n, -(2n ** 63n)]) {
+    for (const long of extremeLongs) {
       const ask = (key: number, version: number, field: string, body: object) =>
         stage.ask(key, version, `${field} ${long}`, body);
       for (const field of ["fetchOffset", "logStartOffset"]) {

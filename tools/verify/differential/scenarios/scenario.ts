@@ -13,4 +13,7 @@ export const strangeId = "c3RyYW5nZXIgdG9waWMgaQ";
 export const zeroId = "AAAAAAAAAAAAAAAAAAAAAA";
 /** A producer id that no broker has assigned. */
 export const strangeProducer = 987_654;
+/** Values of 64-bit fields that a JavaScript number cannot hold. */
+export const extremeLongs = [2n ** 63n - 1n, 1_798_416_000_000_000_001n, -(2n ** 63n)];
+
 export const utf8 = (text: string) => new TextEncoder().encode(text);

@@ -2,7 +2,7 @@
 import { ApiKey } from "@moldau/protocol";
 import type { Answer, Stage } from "../stage";
 import { coordinatorIsThere } from "./groups";
-import { scenario, strangeId } from "./scenario";
+import { extremeLongs, scenario, strangeId } from "./scenario";
 
 const GROUP_RESOURCE = 32;
 
@@ -189,6 +189,31 @@ export const shareGroupScenarios = [
     await ask(READ, "after the reset", { leaderEpoch: 2 });
     await ask(DELETE, "deletes", {});
     await show("deleted");
+  }),
+
+  scenario("share groups: 64-bit fields", async (stage) => {
+    await shareStateIsThere(stage);
+    const groupId = "s-longs";
+    const topicId = await stage.topic(groupId);
+    for (const [i, long] of extremeLongs.entries()) {
+      const ask = (key: number, field: string, partition: object) =>
+        stage.ask(key, 0, `${field} ${long}`, {
+          groupId: `${groupId}-${i}`,
+          topics: [{ topicId, partitions: [partition] }],
+        });
+      const write = (field: string, change: object) =>
+        ask(ApiKey.WriteShareGroupState, field, { stateEpoch: 1, ...change });
+      await ask(ApiKey.InitializeShareGroupState, "before", { stateEpoch: 1, startOffset: 0 });
+      await write("range", {
+        stateBatches: [{ firstOffset: long, lastOffset: long, deliveryState: 2, deliveryCount: 1 }],
+      });
+      await write("startOffset", { startOffset: long });
+      await ask(ApiKey.InitializeShareGroupState, "startOffset", { stateEpoch: 2, startOffset: long });
+      await stage.ask(ApiKey.AlterShareGroupOffsets, 0, `startOffset ${long}`, {
+        groupId,
+        topics: [{ topicName: groupId, partitions: [{ partitionIndex: 0, startOffset: long }] }],
+      });
+    }
   }),
 
   scenario("share groups: settings", async (stage) => {

@@ -2,12 +2,12 @@
 import { ApiKey } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import type { Answer, Stage } from "../stage";
-import { scenario, strangeId, utf8 } from "./scenario";
+import { extremeLongs, scenario, strangeId, utf8 } from "./scenario";
 import { configureGroup, joinShareGroup, shareStateIsThere } from "./share-groups";
 
 const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4];
 const RECORD_LIMIT = 1;
-const range = (firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]) => {
+const range = (firstOffset: number | bigint, lastOffset: number | bigint, ...acknowledgeTypes: number[]) => {
   return { firstOffset, lastOffset, acknowledgeTypes };
 };
 
@@ -133,6 +133,21 @@ export const shareSessionScenarios = [
       await queue.offsets("four records are waiting");
       for (const each of [a, c]) each.stage.close();
     }
+  }),
+
+  scenario("share sessions: 64-bit fields", async (stage) => {
+    const queue = await openQueue(stage, "q-longs", 2);
+    const a = queue.session("a");
+    await produce(stage, queue.topic, 3);
+    await a.fetch("acquires");
+    for (const long of extremeLongs) {
+      await a.acknowledge(`only ${long}`, [range(long, long, ACCEPT)]);
+      await a.acknowledge(`from ${long}`, [range(long, 0, ACCEPT)]);
+      await a.acknowledge(`a type for each offset up to ${long}`, [range(0, long, ACCEPT, ACCEPT)]);
+      await a.fetch(`only ${long}`, {}, [range(long, long, ACCEPT)]);
+    }
+    await a.acknowledge("the records are still held", [range(0, 2, ACCEPT)]);
+    a.stage.close();
   }),
 
   scenario("share sessions: limits and renewal", async (stage) => {

@@ -2,7 +2,7 @@
 import { ApiKey } from "@moldau/protocol";
 import type { ScramMechanism } from "@moldau/sasl";
 import { loginWith } from "../login";
-import { scenario } from "../scenarios/scenario";
+import { extremeLongs, scenario } from "../scenarios/scenario";
 import type { Answer, Stage } from "../stage";
 import { administrator, grant, type Right, settled, stageWith, userWith } from "./rights";
 
@@ -60,7 +60,7 @@ export const tokenScenario = scenario("delegation tokens", async (stage) => {
 
   await settled(stage);
 
-  const renew = async (as: Stage, label: string, hmac: Uint8Array, renewPeriodMs: number) => {
+  const renew = async (as: Stage, label: string, hmac: Uint8Array, renewPeriodMs: number | bigint) => {
     const asked = Date.now();
     for (let version = 1; version <= 2; version++) {
       const answer = await as.ask(ApiKey.RenewDelegationToken, version, label, { hmac, renewPeriodMs });
@@ -100,7 +100,7 @@ export const tokenScenario = scenario("delegation tokens", async (stage) => {
   await renew(byToken, "by a token", token.hmac, -1);
   await describe(byToken, "by a token", null);
 
-  const expire = async (as: Stage, label: string, hmac: Uint8Array, expiryTimePeriodMs: number, from = 2) => {
+  const expire = async (as: Stage, label: string, hmac: Uint8Array, expiryTimePeriodMs: number | bigint, from = 2) => {
     for (let version = from; version <= 2; version++)
       await as.ask(ApiKey.ExpireDelegationToken, version, label, { hmac, expiryTimePeriodMs });
   };
@@ -114,6 +114,12 @@ export const tokenScenario = scenario("delegation tokens", async (stage) => {
   await expire(stage, "again", token.hmac, -1);
   await stage.login("with an expired token", withToken(token));
   await byToken.ask(ApiKey.DescribeCluster, 0, "connected before its token expired", {});
+  for (const long of extremeLongs) {
+    const extreme = await create(stage, `for ${long} ms`, { maxLifetimeMs: long });
+    await settled(stage);
+    await renew(stage, `for ${long} ms`, extreme.hmac, long);
+    await expire(stage, `in ${long} ms`, extreme.hmac, long);
+  }
   await create(stage, "for an owner of another type", { ownerPrincipalType: "Group", ownerPrincipalName: "ops" });
   for (const each of [stranger, creator, viewer, renewer, byToken]) each.close();
 });

@@ -1,6 +1,7 @@
 /**
  * AlterShareGroupOffsets, version 0 (KIP-932): sets start offsets and forgets all delivery state. The group must be
- * empty, and is created if it does not exist. With Moldau's tagged field `keepFinished`, a move forward keeps the later records' state.
+ * empty, and is created if it does not exist. With Moldau's tagged field `keepFinished`, a move forward keeps the later records' state,
+ * and so does any move just past the oldest unfinished record.
  */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { readAlterShareGroupOffsetsRequest, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
@@ -28,19 +29,19 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
     const isAllowed = mayRead(topicName);
     const topic = isAllowed ? context.image().topicsByName.get(topicName) : undefined;
     const topicId = topic?.id ?? ZERO_UUID;
-    const judge = (partition: number, startOffset: number): number => {
+    const judge = (partition: number): number => {
       if (!isAllowed) return TOPIC_AUTHORIZATION_FAILED;
-      if (topic?.partitions[partition] === undefined) return UNKNOWN_TOPIC_OR_PARTITION;
-      return startOffset < -1 ? KafkaError.INVALID_REQUEST : NONE;
+      return topic?.partitions[partition] === undefined ? UNKNOWN_TOPIC_OR_PARTITION : NONE;
     };
     return {
       topicName,
       topicId,
       partitions: partitions.map(({ partitionIndex, startOffset }) => ({
         partitionIndex,
-        errorCode: judge(partitionIndex, startOffset),
+        errorCode: judge(partitionIndex),
         errorMessage: null as string | null,
-        offset: { topicId, partition: partitionIndex, startOffset },
+        // Kafka accepts any negative offset. With -1, `share.auto.offset.reset` applies again.
+        offset: { topicId, partition: partitionIndex, startOffset: Math.max(-1, startOffset) },
       })),
     };
   });

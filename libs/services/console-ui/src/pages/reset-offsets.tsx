@@ -76,12 +76,12 @@ function Target({ group }: { group: Group }) {
           {to === "shift" && <Field label="Records" name="value" type="number" placeholder="-100 goes back" required />}
         </div>
       </Form>
-      {rows && <Preview group={group} rows={rows} />}
+      {rows && <Preview group={group} rows={rows} isShift={to === "shift"} />}
     </>
   );
 }
 
-function Preview({ group, rows }: { group: Group; rows: ResetRow[] }) {
+function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isShift: boolean }) {
   const allowsWrites = useContext(AllowsWrites);
   const [page, setPage] = useState(1);
   const sum = (sign: number) => rows.reduce((total, row) => total + Math.max(0, sign * changeOf(row)), 0);
@@ -106,7 +106,7 @@ function Preview({ group, rows }: { group: Group; rows: ResetRow[] }) {
         <Form
           isDangerous
           action={`Reset ${plural(rows.length, "offset")}`}
-          submit={() => write("reset", { group: group.id, offsets: rows }).then(closeDialog)}
+          submit={() => write("reset", { group: group.id, offsets: rows, isShift }).then(closeDialog)}
         />
       )}
     </>

@@ -23,6 +23,7 @@ const positionInput = Type.Object({ value: nonNegative });
 const shiftInput = Type.Object({ value: integerLike({ minimum: Number.MIN_SAFE_INTEGER }) });
 const resetInput = Type.Object({
   group: text,
+  isShift: Type.Optional(Type.Boolean()),
   offsets: Type.Array(
     Type.Object({
       topic: text,
@@ -116,7 +117,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
 export const groupWrites: Writers<"reset"> = {
   /** Commits exactly what the preview showed. */
   async reset(input, { admin }) {
-    const { group: id, offsets: rows } = validateInput(resetInput, input);
+    const { group: id, offsets: rows, isShift = false } = validateInput(resetInput, input);
     const offsets = rows.map(({ topic, partition, before, after }) => ({
       topic,
       partition,
@@ -131,7 +132,7 @@ export const groupWrites: Writers<"reset"> = {
       throw new HttpError(409, "the group's offsets have changed since the preview: preview again");
     if (!isShareGroup) return admin.commitOffsets(id, offsets);
     // Skipping jobs must not repeat the finished ones after them.
-    const keepFinished = offsets.some(({ before, offset }) => before !== undefined && offset > before);
+    const keepFinished = isShift && offsets.some(({ before, offset }) => before !== undefined && offset > before);
     for (const { error } of await admin.alterShareGroupOffsets(id, offsets, { keepFinished }))
       if (error !== null) throw error as Error;
   },
