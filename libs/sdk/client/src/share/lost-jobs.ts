@@ -19,7 +19,9 @@ export class LostJobs {
 
   /** Whether a job whose key is ordered runs without a lock. */
   get awaitsReclaim(): boolean {
-    return [...this.#running].some(([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(isHeld));
+    return [...this.#running].some(
+      ([{ taken }, waiting]) => taken.lease.extensions?.ordersByKey && !waiting.some(isHeld),
+    );
   }
 
   /** The offsets of the partition's running jobs that have no new lock yet. */

@@ -49,5 +49,7 @@ export class Reclaims {
 function lockedOffsets(lease: Lease): number[] {
   return lease
     .lockedRanges()
-    .flatMap(({ firstOffset, lastOffset }) => Array.from({ length: lastOffset - firstOffset + 1 }, (_, i) => firstOffset + i));
+    .flatMap(({ firstOffset, lastOffset }) =>
+      Array.from({ length: lastOffset - firstOffset + 1 }, (_, i) => firstOffset + i),
+    );
 }

@@ -16,10 +16,14 @@ export function sleep(ms: number): Promise<void> {
 /** The processes in which real clients run. */
 export class ClientProcesses {
   readonly #byOwner = new Map<Owner, SimulatedProcess>();
+  readonly #sockets: Socket[] = [];
   readonly #originals = { connect: net.connect, setTimeout: timers.setTimeout, setImmediate: timers.setImmediate };
 
   constructor(private readonly world: World) {
-    const connect = (options: SocketOptions) => new Socket(world, this.#byOwner.get(world.time.current)!, options);
+    const connect = (options: SocketOptions) => {
+      this.#sockets.push(new Socket(world, this.#byOwner.get(world.time.current)!, options));
+      return this.#sockets.at(-1);
+    };
     Object.assign(net, { connect });
     Object.assign(timers, { setTimeout: sleep, setImmediate: () => new Promise((resolve) => setImmediate(resolve)) });
   }
@@ -29,6 +33,14 @@ export class ClientProcesses {
     this.#byOwner.set(process.owner, process);
     this.world.network.attach(process);
     return process;
+  }
+
+  /** Closes the connections of a process, as the restart of a proxy does. */
+  disconnect(process: SimulatedProcess): void {
+    for (const socket of this.#sockets.filter((each) => each.process === process)) {
+      socket.destroy();
+      this.world.time.after(0, () => socket.emit("close"), process.owner);
+    }
   }
 
   restoreModules(): void {
@@ -47,7 +59,11 @@ class Socket extends EventEmitter {
   #socket: KafkaSocket | undefined;
   #unsent = Buffer.alloc(0);
 
-  constructor({ ports }: World, process: SimulatedProcess, { port, onread }: SocketOptions) {
+  constructor(
+    { ports }: World,
+    readonly process: SimulatedProcess,
+    { port, onread }: SocketOptions,
+  ) {
     super();
     const onResponse = (frame: Uint8Array): void => {
       const bytes = Buffer.concat([Buffer.alloc(4), frame]);

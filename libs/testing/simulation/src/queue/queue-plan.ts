@@ -59,6 +59,8 @@ export interface QueuePlan {
   readonly hasTightLimits: boolean;
   readonly bursts: readonly { readonly atMs: number; readonly jobs: readonly PlannedJob[] }[];
   readonly events: readonly QueueEvent[];
+  /** With order by key: what happens while a handler blocks its worker. */
+  readonly whileBlocked: "move leader" | "kill broker" | "disconnect" | undefined;
 }
 
 export function drawQueuePlan(seed: number): QueuePlan {
@@ -90,7 +92,7 @@ export function drawQueuePlan(seed: number): QueuePlan {
   // Half of the events hit a burst in progress.
   const eventMs = () => (random.chance(0.5) ? random.pick(bursts).atMs + random.below(100) : random.below(ACTIVE_MS));
   const drawEvent = () => ({ kind: random.pick(EVENTS), atMs: eventMs(), pick: random.below(840) });
-  return {
+  const plan = {
     cluster: clusterOf(seed),
     partitions: random.pick([1, 1, 2, 3, 4, 8]),
     workers: random.pick([1, 2, 2, 3, 4, 8]),
@@ -100,6 +102,10 @@ export function drawQueuePlan(seed: number): QueuePlan {
     ...{ orderByKey, hasTimeout, hasTightLimits, bursts },
     events: some(random.below(7), drawEvent).sort((a, b) => a.atMs - b.atMs),
   };
+  if (!orderByKey || !hasTimeout) return { ...plan, whileBlocked: undefined };
+  const ofOneKey = (script: Script) => ({ ...drawJob(), script, delayMs: 0, key: "computed", isLarge: false });
+  bursts.push({ atMs: random.below(ACTIVE_MS), jobs: [ofOneKey("compute"), ofOneKey("succeed")] });
+  return { ...plan, whileBlocked: random.pick(["move leader", "move leader", "kill broker", "disconnect"] as const) };
 }
 
 /** A cluster with gateways and default timeouts. */

@@ -1,8 +1,9 @@
 // One seed of the queue model test: real workers, a real producer and the real admin client against a simulated cluster.
 import { SeededRandom } from "@moldau/base";
-import { type Admin, createAdmin, createProducer, type Producer } from "@moldau/client";
+import { type Admin, createAdmin, createProducer, type Producer, type RecordSink } from "@moldau/client";
 import { deadLetterOrigin, redrive } from "@moldau/inspect";
-import { SIMULATION, type VirtualTime } from "../time/virtual-time";
+import type { SimulatedProcess } from "../node/process";
+import { type Owner, SIMULATION, type VirtualTime } from "../time/virtual-time";
 import { World } from "../world";
 import { ClientProcesses, sleep } from "./client-modules";
 import { type JobHistory, QueueModel } from "./queue-model";
@@ -35,6 +36,8 @@ export class QueueRun implements WorkerSurroundings {
   #workersGone = 0;
   #isChanging = false;
   #processes!: ClientProcesses;
+  #operator!: Owner;
+  #wasBlocked = false;
   #admin!: Admin;
   #producer!: Producer;
 
@@ -56,7 +59,8 @@ export class QueueRun implements WorkerSurroundings {
       for (const node of world.nodes.values()) node.start();
       await time.run(RUN_MS_MAX, () => world.isReady);
       let isDone = false;
-      time.after(0, () => void this.#operate().finally(() => (isDone = true)), this.#processes.spawn().owner);
+      this.#operator = this.#processes.spawn().owner;
+      time.after(0, () => void this.#operate().finally(() => (isDone = true)), this.#operator);
       await time.run(RUN_MS_MAX, () => isDone || world.violations.length > 0);
       if (!isDone && world.violations.length === 0) this.model.violation("queue-lost-job", "the queue does not drain");
     } finally {
@@ -67,6 +71,19 @@ export class QueueRun implements WorkerSurroundings {
   onGone(worker: ScriptedWorker): void {
     this.#workers.delete(worker);
     this.#workersGone++;
+  }
+
+  onBlocked(process: SimulatedProcess, partition: number): void {
+    const kind = this.plan.whileBlocked;
+    if (kind === undefined || this.#wasBlocked) return;
+    this.#wasBlocked = true;
+    const disconnect = (): void => {
+      this.#workersGone++;
+      this.model.excuseRepeats(0);
+      this.#processes.disconnect(process);
+    };
+    const apply = () => (kind === "disconnect" ? disconnect() : this.#apply({ kind, atMs: 0, pick: partition }));
+    this.world.time.after(0, apply, this.#operator);
   }
 
   async #operate(): Promise<void> {
@@ -95,14 +112,35 @@ export class QueueRun implements WorkerSurroundings {
     this.isRedriving = true;
     // A dead worker stays a member until its session expires.
     if (isStuck && (await admin.describeShareGroups([QUEUE]))[0]!.state === "Empty") {
-      await admin.alterShareGroupOffsets(QUEUE, [{ topic: QUEUE, partition: 0, offset: 1 }], { keepFinished: true });
+      await admin.alterShareGroupOffsets(QUEUE, [{ topic: QUEUE, partition: 0, offset: 1 }]);
     }
     const lag = await this.#lag();
+    await this.#killRedrive();
     for (const limit of [1, undefined, undefined])
       await redrive({ admin, producer }, { topic: LETTERS, groupId: QUEUE, limit });
     this.#workersWanted = 1;
     await this.#drain(Math.min(1, lag));
     model.checkRedrive(lettersOf);
+  }
+
+  /** Starts a redrive, and kills it when its first record has arrived. */
+  #killRedrive(): Promise<void> {
+    const { world, bootstrap } = this;
+    const process = this.#processes.spawn();
+    return new Promise((resolve) => {
+      const kill = (): void => {
+        if (!process.owner.alive) return;
+        process.owner.alive = false;
+        world.network.detach(process, false);
+        world.time.after(0, resolve, this.#operator);
+      };
+      const run = () => {
+        const [admin, real] = [createAdmin({ bootstrap }), createProducer({ bootstrap })];
+        const producer: RecordSink = { send: (record) => real.send(record).then(() => new Promise<never>(kill)) };
+        return redrive({ admin, producer }, { topic: LETTERS, groupId: QUEUE }).then(kill);
+      };
+      world.time.after(0, run, process.owner);
+    });
   }
 
   async #createQueue(): Promise<void> {

@@ -23,6 +23,7 @@ export interface WorkerSurroundings {
   /** The bugs are fixed: every job succeeds. */
   readonly isRedriving: boolean;
   onGone(worker: ScriptedWorker): void;
+  onBlocked(process: SimulatedProcess, partition: number): void;
 }
 
 /** A real worker in a process of its own, whose handler follows the scripts of the jobs. */
@@ -135,7 +136,7 @@ export class ScriptedWorker {
       this.#die({ isFrozen: script === "freeze" });
       return never();
     }
-    if (script === "compute") await this.#block(1.3 * LOCK_MS);
+    if (script === "compute") await this.#block(1.3 * LOCK_MS, partition);
     if (script === "hang once" && history.runs === 1) {
       await new Promise((resolve) => (context.signal.aborted ? resolve(null) : (context.signal.onabort = resolve)));
       end("failed");
@@ -152,7 +153,8 @@ export class ScriptedWorker {
   }
 
   /** A blocked worker can neither return the jobs that it has fetched, nor follow a change of leader. */
-  #block(forMs: number): Promise<void> {
+  #block(forMs: number, partition: number): Promise<void> {
+    this.around.onBlocked(this.process, partition);
     this.process.owner.pausedUntilMs = performance.now() + forMs;
     this.around.model.excuseWaiting(forMs);
     return sleep(forMs);
