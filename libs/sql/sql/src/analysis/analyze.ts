@@ -61,7 +61,9 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
     typeOf: (expression) => compileExpression(expression, typingScope(inputs, language)).type,
   });
   const isPull = !isPersistent && query.emit === undefined;
-  const references = new References(selected, inputs, afterGrouping);
+  const isColumn = (name: string) =>
+    joined.includes(name) || bounds.includes(name) || inputs.some(({ types }) => types.has(name));
+  const references = new References(selected, isColumn, afterGrouping);
   const groupKeys = references.groupKeys(
     query.groupBy,
     (each) => callsIn([each], "AGGREGATE", language.functions).length > 0,

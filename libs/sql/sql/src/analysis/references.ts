@@ -1,7 +1,7 @@
 // GROUP BY, HAVING and ORDER BY can refer to a selected column by its name or its position.
 import { spellingOf } from "../expressions";
 import { childrenOf, type Expression, rewrite, SqlError, STATEMENT_LENGTH_MAX } from "../syntax";
-import { idOf, type Input } from "./inputs";
+import { idOf } from "./inputs";
 import type { Selected } from "./select-list";
 
 export class References {
@@ -11,7 +11,8 @@ export class References {
 
   constructor(
     private readonly selected: readonly Selected[],
-    private readonly inputs: readonly Input[],
+    /** Whether a source, a join or a window has a column of this name. */
+    private readonly isColumn: (name: string) => boolean,
     private readonly qualify: (expression: Expression) => Expression,
   ) {
     this.byName = new Map(selected.toReversed().map(({ name, expression }) => [name.text, expression]));
@@ -30,8 +31,7 @@ export class References {
   withAliases(expression: Expression): Expression {
     return rewrite(expression, (node) => {
       if (node.kind !== "column") return undefined;
-      const isOwn = (name: string) => this.inputs.some(({ types }) => types.has(name));
-      return (isOwn(spellingOf(node.name, isOwn)) ? undefined : this.named(node)) ?? this.qualify(node);
+      return (this.isColumn(spellingOf(node.name, this.isColumn)) ? undefined : this.named(node)) ?? this.qualify(node);
     });
   }
 

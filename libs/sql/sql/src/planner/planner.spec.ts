@@ -99,8 +99,8 @@ it("compiles a selection, with hidden values for ORDER BY", () => {
   const { columns, sortKeys, matches, project, keyOnly } = compileSelection(query, orders, context);
   const row = [7, "tea", 2, "a b", 0, 0, 0];
   expect(columns).toEqual([
-    { name: "ID", type: Types.INTEGER, isKey: true },
-    { name: "WORD", type: Types.STRING, isKey: false },
+    { name: "ID", type: Types.INTEGER, isKey: true, isBound: false },
+    { name: "WORD", type: Types.STRING, isKey: false, isBound: false },
   ]);
   expect(sortKeys).toMatchObject([{ index: 2, descending: true }]);
   expect([matches(row), project(row), keyOnly(row)]).toEqual([

@@ -1,6 +1,7 @@
 // The everyday functions of PostgreSQL that ksqlDB lacks. Unlike other built-in functions, they give way to an operator's own.
+import { remainderInt64 } from "@moldau/rows";
 import { aggregateFunctions } from "../aggregate";
-import type { FunctionDefinition } from "../definition";
+import { type FunctionDefinition, scalarsOf, strict } from "../definition";
 import { scalarFunctions } from "../scalar";
 import { aggregates } from "./aggregates";
 import { dateFunctions } from "./dates";
@@ -24,8 +25,15 @@ const synonyms = Object.entries(SYNONYMS).map(([name, original]): FunctionDefini
   return { ...definition, name, description: `The same as ${original}.` };
 });
 
+const mod = scalarsOf("MATHEMATICAL")(
+  "MOD",
+  "The remainder of a division, with the sign of the dividend.",
+  ...["INT", "BIGINT"].map((type) => strict(`dividend ${type}, divisor ${type}`, type, remainderInt64)),
+);
+
 export const postgresqlFunctions: readonly FunctionDefinition[] = [
   ...synonyms,
+  mod,
   ...stringFunctions,
   ...dateFunctions,
   ...aggregates,

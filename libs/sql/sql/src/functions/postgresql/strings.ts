@@ -1,5 +1,5 @@
 // As in PostgreSQL, and unlike in ksqlDB's functions, lengths and positions count code points.
-import { type Int64, remainderInt64, Types, type Value, ValueError } from "@moldau/rows";
+import { Types, type Value, ValueError } from "@moldau/rows";
 import { converterOf } from "../../values/convert";
 import { checkLength, joinBounded } from "../../values/limits";
 import { bound, scalarsOf, strict } from "../definition";
@@ -113,11 +113,4 @@ export const stringFunctions = [
   trimming("LTRIM", "the start"),
   trimming("RTRIM", "the end"),
   trimming("BTRIM", "both ends"),
-  scalarsOf("MATHEMATICAL")(
-    "MOD",
-    "The remainder of a division, with the sign of the dividend.",
-    ...["INT", "BIGINT"].map((type) =>
-      strict(`dividend ${type}, divisor ${type}`, type, (a: Int64, b: Int64) => remainderInt64(a, b)),
-    ),
-  ),
 ];

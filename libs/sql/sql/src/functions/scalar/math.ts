@@ -1,19 +1,18 @@
-import {
-  type DataType,
-  Decimal,
-  excerpt,
-  type Int64,
-  int64,
-  type Rounding,
-  subtractInt64,
-  Types,
-  ValueError,
-} from "@moldau/rows";
+import { type DataType, Decimal, excerpt, type Int64, int64, type Rounding, Types, ValueError } from "@moldau/rows";
 import type { DecimalType } from "../../values/common-type";
 import { doubleToInt64 } from "../../values/convert";
+import { type IntegerKind, integerOperations, overflowHandler } from "../../values/integers";
 import { bound, type Implementation, nullable, scalarsOf, strict, type Variant } from "../definition";
 
 const scalar = scalarsOf("MATHEMATICAL");
+
+/** The least integer has no absolute value of its own type. */
+function absolute(type: string, kind: IntegerKind): Variant<Implementation> {
+  return bound(`value ${type}`, type, ({ environment }) => {
+    const { "-": subtract } = integerOperations(kind, overflowHandler(environment, "ABS"));
+    return (value: Int64) => (value < 0 ? subtract(0, value) : value);
+  });
+}
 
 function ofDouble(name: string, description: string, compute: (value: number) => number) {
   return scalar(name, description, strict("value DOUBLE", "DOUBLE", compute));
@@ -93,8 +92,8 @@ export const mathFunctions = [
   scalar(
     "ABS",
     "The absolute value.",
-    strict("value INT", "INT", (value: number) => Math.abs(value) | 0),
-    strict("value BIGINT", "BIGINT", (value: Int64) => (value < 0 ? subtractInt64(0, value) : value)),
+    absolute("INT", "INTEGER"),
+    absolute("BIGINT", "BIGINT"),
     ofDecimal("value DECIMAL", (value) => value.abs()),
     strict("value DOUBLE", "DOUBLE", Math.abs),
   ),
