@@ -41,7 +41,7 @@ function constructorOf({ distinct }: Call, call: AggregateCall, scope: Scope, me
   const { name, bound, constants } = call;
   const { environment } = scope;
   const isBuiltIn = BUILT_IN_AGGREGATES.has(scope.functions.find(name)!);
-  switch (isBuiltIn ? name : undefined) {
+  switch (isBuiltIn ? name : "") {
     case "COLLECT_LIST":
     case "ARRAY_AGG": {
       const limit = limitOf(environment, "COLLECT_LIST");

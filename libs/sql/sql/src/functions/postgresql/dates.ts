@@ -8,49 +8,54 @@ import {
   type Value,
   ValueError,
 } from "@moldau/rows";
-import { calendarDateOf, floorTo, monthStartMs } from "../../values/calendar";
+import { checkedTime, dateOf, modulo, monthStartMs } from "../../values/calendar";
 import { bound, type CallSite, type Implementation, scalarsOf, type Variant } from "../definition";
 
 const scalar = scalarsOf("DATE / TIME");
 
-type Units = ReadonlyMap<string, (date: Date) => number>;
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
 
-/** Monday is 1, and Sunday is 7. */
-const isoDayOf = (date: Date) => date.getUTCDay() || 7;
-const dayOfYear = (date: Date) => Math.floor((date.getTime() - monthStartMs(date.getUTCFullYear(), 0)) / DAY_MS) + 1;
+type Units = ReadonlyMap<string, (ms: number) => number>;
+
+/** Monday is 1, and Sunday is 7. The epoch was a Thursday. */
+const isoDayOf = (ms: number) => modulo(Math.floor(ms / DAY_MS) + 3, 7) + 1;
+const dayOfYear = (ms: number) => Math.floor((ms - monthStartMs(dateOf(ms).year, 0)) / DAY_MS) + 1;
 /** A week of ISO 8601 belongs to the year of its Thursday. */
-const thursdayOf = (date: Date) => new Date(date.getTime() + (4 - isoDayOf(date)) * DAY_MS);
-const toMultipleOf = (unitMs: number) => (date: Date) => floorTo(date.getTime(), unitMs);
-const toMonths = (count: number) => (date: Date) =>
-  monthStartMs(date.getUTCFullYear(), floorTo(date.getUTCMonth(), count));
+const thursdayOf = (ms: number) => ms + (4 - isoDayOf(ms)) * DAY_MS;
+const toMultipleOf = (unitMs: number) => (ms: number) => ms - modulo(ms, unitMs);
+const toMonths = (count: number) => (ms: number) => {
+  const { year, month } = dateOf(ms);
+  return monthStartMs(year, month - 1 - ((month - 1) % count));
+};
 
 const TRUNCATIONS: Units = new Map([
   ["millisecond", toMultipleOf(1)],
   ["second", toMultipleOf(1000)],
-  ["minute", toMultipleOf(60_000)],
-  ["hour", toMultipleOf(3_600_000)],
+  ["minute", toMultipleOf(MINUTE_MS)],
+  ["hour", toMultipleOf(HOUR_MS)],
   ["day", toMultipleOf(DAY_MS)],
-  ["week", (date) => floorTo(date.getTime(), DAY_MS) - (isoDayOf(date) - 1) * DAY_MS],
+  ["week", (ms) => ms - modulo(ms, DAY_MS) - (isoDayOf(ms) - 1) * DAY_MS],
   ["month", toMonths(1)],
   ["quarter", toMonths(3)],
   ["year", toMonths(12)],
 ]);
 
 const PARTS: Units = new Map([
-  ["epoch", (date) => date.getTime() / 1000],
-  ["millisecond", (date) => date.getUTCSeconds() * 1000 + date.getUTCMilliseconds()],
-  ["second", (date) => (date.getUTCSeconds() * 1000 + date.getUTCMilliseconds()) / 1000],
-  ["minute", (date) => date.getUTCMinutes()],
-  ["hour", (date) => date.getUTCHours()],
-  ["day", (date) => date.getUTCDate()],
-  ["dow", (date) => date.getUTCDay()],
+  ["epoch", (ms) => ms / 1000],
+  ["millisecond", (ms) => modulo(ms, MINUTE_MS)],
+  ["second", (ms) => modulo(ms, MINUTE_MS) / 1000],
+  ["minute", (ms) => Math.floor(modulo(ms, HOUR_MS) / MINUTE_MS)],
+  ["hour", (ms) => Math.floor(modulo(ms, DAY_MS) / HOUR_MS)],
+  ["day", (ms) => dateOf(ms).day],
+  ["dow", (ms) => isoDayOf(ms) % 7],
   ["isodow", isoDayOf],
   ["doy", dayOfYear],
-  ["week", (date) => Math.ceil(dayOfYear(thursdayOf(date)) / 7)],
-  ["month", (date) => date.getUTCMonth() + 1],
-  ["quarter", (date) => Math.floor(date.getUTCMonth() / 3) + 1],
-  ["year", (date) => date.getUTCFullYear()],
-  ["isoyear", (date) => thursdayOf(date).getUTCFullYear()],
+  ["week", (ms) => Math.ceil(dayOfYear(thursdayOf(ms)) / 7)],
+  ["month", (ms) => dateOf(ms).month],
+  ["quarter", (ms) => Math.ceil(dateOf(ms).month / 3)],
+  ["year", (ms) => dateOf(ms).year],
+  ["isoyear", (ms) => dateOf(thursdayOf(ms)).year],
 ]);
 
 const unitName = (unit: Value | undefined) => (typeof unit === "string" ? unit.toLowerCase().replace(/s$/, "") : "");
@@ -69,7 +74,7 @@ function byUnit(units: Units, returns: string): Variant<Implementation>[] {
     bound(`unit CONST STRING, time ${type}`, returns, ({ constants: [unit] }) => {
       const compute = units.get(unitName(unit));
       if (compute === undefined) throw new ValueError(`${excerpt(String(unit))} is not one of ${listOf(units)}`);
-      return (_unit: string, time: never) => compute(calendarDateOf(msOf(time)));
+      return (_unit: string, time: never) => compute(checkedTime(msOf(time)));
     }),
   );
 }
