@@ -12,13 +12,15 @@ import { nameOf, type Query } from "./queries";
 const COMMIT_INTERVAL_MS = 1_000;
 /** The heap of a TaskManager in Flink's default configuration. Here it also holds the JobManager and the planner. */
 const FLINK_HEAP = "-Xmx512m";
+/** The delay of Flink's watermark, and Moldau's grace period. */
+const DELAY_SECONDS = 4;
 const OPENED_PACKAGES = ["java.lang", "java.util", "java.util.concurrent.atomic"];
 
 export interface Engine {
   readonly name: "moldau" | "flink";
   readonly program: Program;
   /** Starts a query that reads the topics `QUERY-bid` and `QUERY-auction`, and writes `QUERY-ENGINE`. */
-  start(query: Query, graceSeconds: number): Promise<void>;
+  start(query: Query): Promise<void>;
   /** Whether the running query commits its offsets in this group. */
   ownsGroup(groupId: string): boolean;
   stop(query: Query): Promise<void>;
@@ -31,10 +33,14 @@ export interface Place {
 }
 
 /** With `profiles`, SIGUSR2 starts and ends a CPU profile in that directory. */
-export function startServer({ bootstrap, dir }: Place, profiles?: string): Promise<ServerProcess> {
+export function startServer(
+  { bootstrap, dir }: Place,
+  { profiles, placement }: { profiles: string | undefined; placement: string },
+): Promise<ServerProcess> {
   const hook = `--require ${JSON.stringify(join(__dirname, "../cpu-profile.cjs"))}`;
   return ServerProcess.start(bootstrap, join(dir, "moldau"), {
     KSQL_KSQL_STREAMS_COMMIT_INTERVAL_MS: String(COMMIT_INTERVAL_MS),
+    KSQL_MOLDAU_KEY_PLACEMENT: placement,
     ...(profiles !== undefined && { NODE_OPTIONS: hook, CPU_PROFILE_DIR: profiles }),
   });
 }
@@ -46,7 +52,7 @@ export function moldauEngine(server: ServerProcess): Engine {
   return {
     name: "moldau",
     program: server.program,
-    async start(query, graceSeconds) {
+    async start(query) {
       sink = `RESULT_${query.name.toUpperCase()}`;
       for (const kind of query.reads) {
         const [key, ...values] = columnsOf[kind];
@@ -54,7 +60,7 @@ export function moldauEngine(server: ServerProcess): Engine {
           `CREATE STREAM ${kind} (${key} KEY, ${values.join(", ")}) ${formatOf(`${query.name}-${kind}`)};`,
         );
       }
-      const select = query.moldau(`${graceSeconds} SECONDS`);
+      const select = query.moldau(`${DELAY_SECONDS} SECONDS`);
       await server.run(`CREATE ${kindOf(query)} ${sink} ${formatOf(`${query.name}-moldau`)} AS ${select};`);
     },
     ownsGroup: (groupId) => groupId.includes(`${sink}_`),
@@ -116,7 +122,10 @@ export function flinkEngine({ bootstrap, dir }: Place, classPath: string): Engin
     async start(query) {
       groupId = `flink-${query.name}`;
       const isUsed = (column: string): boolean => new RegExp(`\\b${nameOf(column)}\\b`).test(query.flink);
-      const time = ["ts TIMESTAMP_LTZ(3) METADATA FROM 'timestamp'", "WATERMARK FOR ts AS ts - INTERVAL '4' SECOND"];
+      const time = [
+        "ts TIMESTAMP_LTZ(3) METADATA FROM 'timestamp'",
+        `WATERMARK FOR ts AS ts - INTERVAL '${DELAY_SECONDS}' SECOND`,
+      ];
       for (const kind of query.reads) {
         // Moldau decodes only the columns that a query uses, so Flink's tables have no others.
         const [key, ...values] = columnsOf[kind];

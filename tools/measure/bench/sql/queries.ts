@@ -9,7 +9,6 @@ export interface Query {
   readonly reads: readonly NexmarkEvent["kind"][];
   /** The columns of the result, with Flink's types. The first one is the record's key. */
   readonly columns: readonly string[];
-  /** Moldau has no watermarks, so it needs a grace period that covers the skew between partitions. */
   moldau(grace: string): string;
   /** The column `ts` is the record's timestamp. */
   readonly flink: string;

@@ -25,6 +25,7 @@ const usage = `Compares the SQL server with Flink SQL on the same topics, with e
   --events N         events in a round (default 100000)
   --rounds N         measured rounds of each query (default 3)
   --warm-up N        rounds before them, in the same query (default 5)
+  --placement NAME   moldau.key.placement: any (default), or murmur2, with which q20 and q5 need no repartition
   --cpu-prof DIR     run only Moldau, write a CPU profile of each query's measured rounds, and print the top functions
   --pull             measure only the latency of pull queries, without Flink`;
 
@@ -107,6 +108,7 @@ async function main(): Promise<void> {
       events: { type: "string", default: "100000" },
       rounds: { type: "string", default: "3" },
       "warm-up": { type: "string", default: "5" },
+      placement: { type: "string", default: "any" },
       "cpu-prof": { type: "string" },
       pull: { type: "boolean" },
       help: { type: "boolean", short: "h" },
@@ -115,6 +117,7 @@ async function main(): Promise<void> {
   if (values.help) return console.log(usage);
   const wanted = values.queries.split(",").map((name) => oneOf("--queries", names, name));
   const chosen = queries.filter(({ name }) => wanted.includes(name));
+  const placement = oneOf("--placement", ["any", "murmur2"], values.placement);
   const options: Options = {
     events: wholeNumber("--events", values.events, 10_000),
     rounds: wholeNumber("--rounds", values.rounds, 1),
@@ -132,7 +135,7 @@ async function main(): Promise<void> {
   const place = { bootstrap: local.bootstrap, dir: mkdtempSync(join(tmpdir(), "moldau-bench-sql-")) };
   const engines: Engine[] = [];
   try {
-    const server = await startServer(place, options.profiles);
+    const server = await startServer(place, { profiles: options.profiles, placement });
     engines.push(moldauEngine(server));
     if (flink !== undefined) engines.push(flinkEngine(place, flink.classPath));
     if (!values.pull) return await compare(cluster, engines, chosen, options);

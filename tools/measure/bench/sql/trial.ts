@@ -35,9 +35,7 @@ export class Trial {
     for (const suffix of [...query.reads, ...engines.map(({ name }) => name)]) {
       await this.cluster.admin.createTopic({ name: `${query.name}-${suffix}`, partitions: PARTITIONS });
     }
-    // No record is late, even if one partition of a round is read before all others.
-    const graceSeconds = Math.ceil(this.roundEvents / EVENTS_PER_MS / 1000);
-    await Promise.all(engines.map((engine) => engine.start(query, graceSeconds)));
+    await Promise.all(engines.map((engine) => engine.start(query)));
   }
 
   /** The input is one transaction, so the engines get all of it at once and do not wait for the producer. */

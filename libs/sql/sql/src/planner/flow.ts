@@ -99,7 +99,7 @@ export class Planning {
 }
 
 function internalKeying(types: readonly DataType[], { environment }: PlanContext): Keying {
-  return { types, window: undefined, serde: internalSerde(types, environment), encoding: "internal" };
+  return { types, window: undefined, serde: internalSerde(types, environment, "key"), encoding: "internal" };
 }
 
 /** A key with a schema id is stored in the internal format, because the id depends on its producer. */

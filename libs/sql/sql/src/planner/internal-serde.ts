@@ -4,6 +4,7 @@
 import { type DataType, Decimal, type Row, type Value } from "@moldau/rows";
 import type { Serde } from "@moldau/topology";
 import type { Environment } from "../functions";
+import { integerBytes, integerText, parseIntegers } from "./integer-rows";
 import type { Layout } from "./layout";
 
 /** Neither function sees null. A type that JSON holds as it is has no mapping. */
@@ -18,13 +19,20 @@ const CACHED_TEXT_MAX = 64;
 
 const INTEGER_KINDS: ReadonlySet<DataType["kind"]> = new Set(["INTEGER", "BIGINT", "DATE", "TIME", "TIMESTAMP"]);
 
-export function internalSerde(types: readonly DataType[], environment: Environment): Serde<Row | null> {
+/** With the role "key", a row is always serialized as text. */
+export function internalSerde(
+  types: readonly DataType[],
+  environment: Environment,
+  role: "key" | "value" = "value",
+): Serde<Row | null> {
   const { write, read } = tupleMapping(types, environment);
   const isNumeric = types.every(({ kind }) => INTEGER_KINDS.has(kind));
-  const parse = (bytes: Uint8Array) => JSON.parse(environment.toText(bytes, "utf8")) as unknown[];
+  const printIntegers = role === "key" ? integerText : integerBytes;
   const serde = {
     serialize: (row: Row | null) => (isNumeric && printIntegers(row!)) || JSON.stringify(write(row!)),
-    deserialize: (bytes: Uint8Array | null) => read((isNumeric && parseIntegers(bytes!)) || parse(bytes!)),
+    deserialize: (bytes: Uint8Array | null): Row =>
+      (isNumeric && parseIntegers(bytes!, types.length)) ||
+      read(JSON.parse(environment.toText(bytes!, "utf8")) as unknown[]),
     sharesBytes: false,
     isExact: (row: Row | null) => row !== null && isSmall(row),
   };
@@ -59,32 +67,6 @@ export function labeledSerde(
     },
     sharesBytes: false,
   };
-}
-
-/** Most keys and many rows hold only integers, for which a loop is faster than the calls into the runtime. */
-function printIntegers(row: Row): string | undefined {
-  let text = "[";
-  for (let index = 0; index < row.length; index++) {
-    const value = row[index];
-    if (typeof value !== "number") return undefined;
-    text += index === 0 ? value : `,${value}`;
-  }
-  return `${text}]`;
-}
-
-/** Undefined unless the array holds only integers that are not negative. */
-function parseIntegers(bytes: Uint8Array): number[] | undefined {
-  const values: number[] = [];
-  let value = 0;
-  for (let at = 1; at < bytes.length; at++) {
-    const digit = bytes[at]! - 0x30;
-    if (digit >= 0 && digit <= 9) value = value * 10 + digit;
-    else if (at > 1 && (bytes[at] === 0x2c || bytes[at] === 0x5d)) {
-      values.push(value);
-      value = 0;
-    } else return undefined;
-  }
-  return values;
 }
 
 function isSmall(value: Value, depth = 0): boolean {

@@ -128,6 +128,7 @@ it.each<[string, Row, string]>([
   const serde = internalSerde(
     parseColumns(columns).map(({ type }) => resolveType(type)),
     environment,
+    "key",
   );
   const use = { topic: "t", isKey: false };
   expect(serde.serialize(row, use)).toBe(text);

@@ -58,12 +58,12 @@ export class Processor {
     this.setEntries(
       [...topologies].flatMap((topology) => topology.tasks?.all().map((task) => ({ task, topology })) ?? []),
     );
-    const isStateful = ({ stores }: ActiveTask): boolean => stores.plans.length > 0;
-    const share = this.services.settings.cacheBytesMax / this.active.filter(isStateful).length;
+    const usesCache = ({ subtopology }: ActiveTask): boolean => subtopology.usesCache;
+    const share = this.services.settings.cacheBytesMax / this.active.filter(usesCache).length;
     for (const { tasks, options } of new Set(this.entries.map(({ topology }) => topology))) {
-      const stateful = tasks!.active().filter(isStateful);
-      const bytesMax = Math.floor(Math.min(share, (options.cacheBytesMax ?? Infinity) / stateful.length));
-      for (const task of stateful) task.resizeCache(bytesMax);
+      const caching = tasks!.active().filter(usesCache);
+      const bytesMax = Math.floor(Math.min(share, (options.cacheBytesMax ?? Infinity) / caching.length));
+      for (const task of caching) task.resizeCache(bytesMax);
     }
   }
 

@@ -54,7 +54,7 @@ export class ActiveTask extends LocalTask {
   private readonly ends = new Map<string, number>();
 
   constructor(
-    private readonly subtopology: SubtopologyPlan,
+    readonly subtopology: SubtopologyPlan,
     readonly partition: number,
     stores: TaskStores,
     context: TaskContext,

@@ -18,7 +18,7 @@ export function combineByKey<K, V>(
   options: Combining<NonNullable<K>, NonNullable<V>>,
 ): KStream<K, V> {
   const flow = flowOf(stream);
-  return streamOf({ ...flow, node: addStep(flow, options.name, combine(options)) });
+  return streamOf({ ...flow, node: addStep(flow, options.name, combine(options), { usesCache: true }) });
 }
 
 /** Makes the readers of the repartition topic that `stream` comes from merge its writers by timestamp, although no window follows. */

@@ -39,6 +39,8 @@ export interface NodeOptions {
     { readonly graceMs?: number | undefined; readonly holdsResults: boolean; readonly looksUp?: boolean } | undefined;
   /** Its parent reads a repartition topic, whose records it needs in the order of their timestamps. */
   readonly mergesWriters?: boolean;
+  /** It holds records in the task's cache, although it has no store. */
+  readonly usesCache?: boolean;
   readonly source?: Source;
   /** `topic` is undefined if it is chosen for each record. */
   readonly sink?: { readonly topic: TopicRef | undefined };

@@ -159,6 +159,7 @@ function subtopologyPlan(
     sourceTopics: namesOf(nodes.flatMap((node) => node.source?.topics ?? [])),
     sinkTopics: sinksOf(nodes),
     stores: stores.map((store) => storePlan(application, store)),
+    usesCache: stores.length > 0 || nodes.some(({ usesCache }) => usesCache),
     createTask: (partition, host, options) => new StreamTask(template, partition, host, options),
   };
 }

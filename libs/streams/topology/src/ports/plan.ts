@@ -29,6 +29,8 @@ export interface SubtopologyPlan {
   /** Topics that are chosen for each record are not listed. */
   readonly sinkTopics: readonly string[];
   readonly stores: readonly StorePlan[];
+  /** Whether its tasks need a share of the cache. */
+  readonly usesCache: boolean;
   /** Whether results depend on the order in which its tasks take their records. */
   readonly isTimed: boolean;
   /** The groups of inputs that a task merges by time. There are several only if a repartition topic leads back to the subtopology. */
