@@ -54,3 +54,20 @@ export function describeArrivals(connection: Connection, oids: readonly number[]
     [oids],
   );
 }
+
+export interface AlteredColumn {
+  readonly name: string;
+  readonly isDropped: boolean;
+}
+
+/** The columns that this transaction or a later one has added, altered or dropped, in the order of their numbers. */
+export function columnsAlteredSince(
+  connection: Connection,
+  { oid, txId }: Record<"oid" | "txId", number>,
+): Promise<AlteredColumn[]> {
+  return connection.query(
+    `SELECT attname AS name, attisdropped AS "isDropped" FROM pg_attribute
+     WHERE attrelid = $1 AND attnum > 0 AND age(xmin) BETWEEN 0 AND age($2::xid) ORDER BY attnum`,
+    [oid, txId],
+  );
+}

@@ -2,6 +2,7 @@
 // version of a table with the previous one, which it keeps in its state.
 import { isDeepStrictEqual } from "node:util";
 import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import type { AlteredColumn } from "../catalog/storage";
 import type { Lsn } from "../lsn";
 import { parseArray } from "../types/literals";
 import type { CapturedTable, MappedColumn } from "./captured-table";
@@ -29,7 +30,11 @@ const DROPPED_MAX = 100;
 export function noteVersion(
   { context }: TableScope,
   captured: CapturedTable,
-  { isReadAgain = false, commitLsn }: { isReadAgain?: boolean; commitLsn?: Lsn } = {},
+  {
+    isReadAgain = false,
+    commitLsn,
+    altered = [],
+  }: { isReadAgain?: boolean; commitLsn?: Lsn; altered?: readonly AlteredColumn[] } = {},
 ): void {
   const { table } = captured;
   const name = qualifiedName(table);
@@ -53,7 +58,7 @@ export function noteVersion(
   const isReplaced = Number(context.state?.get(`name:${name}`) ?? table.oid) !== table.oid;
   const cause = isReplaced
     ? `${name} was replaced by another table`
-    : known && causeOfStaleRows(captured, { known, now });
+    : ((known && causeOfStaleRows(captured, { known, now })) ?? laterReplacement(captured, altered));
   if (cause && !isReadAgain) context.log.warn(staleRowsWarning(context.connectorName, table, cause));
   context.state?.set(`table:${table.oid}`, JSON.stringify(now));
   context.state?.set(`name:${name}`, String(table.oid));
@@ -103,6 +108,18 @@ function causeOfStaleRows(
     }
   }
   return undefined;
+}
+
+/**
+ * In a backlog, a column may since have been dropped and added again, and both versions then match the same column of the
+ * catalog. More columns have been dropped in that case than this version has lost.
+ */
+function laterReplacement({ table, columns }: CapturedTable, altered: readonly AlteredColumn[]): string | undefined {
+  const lost = table.columns.filter(({ name }) => !table.current.columns.some((each) => each.name === name));
+  if (altered.filter(({ isDropped }) => isDropped).length <= lost.length) return undefined;
+  const candidates = altered.slice(altered.findIndex(({ isDropped }) => isDropped));
+  const column = candidates.find(({ name }) => columns.some((each) => each.name === name));
+  return column && `The column ${column.name} of ${qualifiedName(table)} may have been replaced`;
 }
 
 /** Whether the existing rows received the default of the column's schema, which is what readers assume. */

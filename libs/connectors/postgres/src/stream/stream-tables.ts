@@ -1,4 +1,5 @@
 // The queries that messages need before they can be translated: the definitions of their tables, and missing values.
+import { columnsAlteredSince } from "../catalog/storage";
 import { describeTable } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
 import type { CapturedTable } from "../events/captured-table";
@@ -11,7 +12,7 @@ import type { SideConnection } from "./side-connection";
 
 export class StreamTables {
   private readonly tables = new WeakMap<Relation, CapturedTable | null>();
-  private commitLsn = 0;
+  private transaction = { commitLsn: 0, txId: 0 };
 
   constructor(
     private readonly scope: TaskScope,
@@ -36,7 +37,7 @@ export class StreamTables {
         if (table && needsLookup(this.scope, table, message)) incomplete.push(message);
       } else if (message.kind === "BEGIN") {
         this.side.received(message.txId);
-        this.commitLsn = message.commitLsn;
+        this.transaction = message;
       } else if (message.kind === "TRUNCATE")
         for (const relation of message.relations) if (!this.tables.has(relation)) await this.describe(relation);
     }
@@ -75,7 +76,11 @@ export class StreamTables {
         relation.columns.map(({ typeOid }) => typeOid),
       );
       table = tableOfRelation(scope, relation, await describeTable(scope, connection, relation.oid), types);
-      noteVersion(scope, table, { commitLsn: this.commitLsn });
+      const { commitLsn, txId } = this.transaction;
+      noteVersion(scope, table, {
+        commitLsn,
+        altered: await columnsAlteredSince(connection, { oid: relation.oid, txId }),
+      });
     } else noteUncaptured(scope, relation);
     this.tables.set(relation, table);
     return table;
