@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { createAdmin } from "@moldau/client";
 import { startLocalCluster } from "../../../support/cluster";
 import { debeziumVersion, javaWorkerVersion, prepareJavaWorker } from "../../../support/connect/java-worker";
-import { notWarm } from "../figures/steady";
+import { notWarm, WARM_UP_RUNS_MAX } from "../figures/steady";
 import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
 import { markdown } from "../report/table";
@@ -20,7 +20,7 @@ const usage = `Compares Moldau's change capture with Debezium in a Java worker. 
   --workers LIST     only these: ${SIDES.join(", ")}
   --rows N           rows in a snapshot, and updates in a round of streaming (default 100000)
   --rounds N         measured snapshots, and rounds of streaming (default 3)
-  --warm-up N        rounds before them, in the same process (default 2)
+  --warm-up N        rounds before them, in the same process (default 2). Debezium gets more until its JVM is warm
   --schemas          JSON with the schema in each record, instead of plain JSON`;
 
 interface Options {
@@ -42,13 +42,20 @@ const whole = (value: number): string => Math.round(value).toLocaleString("en-US
 async function measure(side: Side, setup: Setup, { rows, rounds, warmUp }: Options): Promise<Figures> {
   const trial = await Trial.start(side, setup);
   try {
-    const { snapshots, streams }: Pick<Figures, "snapshots" | "streams"> = { snapshots: [], streams: [] };
-    while (snapshots.length < warmUp + rounds) snapshots.push(await trial.snapshot(rows));
-    while (streams.length < warmUp + rounds) streams.push(await trial.measure(rows, () => setup.database.update(rows)));
+    // Each of Moldau's connectors has a new thread, so further rounds would not make it warmer.
+    const problemOf = (all: readonly Round[]) => (side === "moldau" ? undefined : notWarm(side, all.slice(-rounds)));
+    const repeat = async <R extends Round>(round: () => Promise<R>): Promise<R[]> => {
+      const all: R[] = [];
+      while (all.length < warmUp + rounds || (problemOf(all) && all.length < WARM_UP_RUNS_MAX + rounds))
+        all.push(await round());
+      return all;
+    };
+    const snapshots = await repeat(() => trial.snapshot(rows));
+    const streams = await repeat(() => trial.measure(rows, () => setup.database.update(rows)));
     const figures = { start: trial.start, snapshots, streams, peakMb: trial.peakMb };
     printDetails(`${setup.database.title}, ${side}`, figures);
-    const problem = notWarm(side, snapshots.slice(warmUp)) ?? notWarm(side, streams.slice(warmUp));
-    if (problem && side !== "moldau") console.log(problem);
+    const problem = problemOf(snapshots) ?? problemOf(streams);
+    if (problem) console.log(problem);
     return figures;
   } finally {
     await trial.close();
