@@ -2,7 +2,8 @@
 import { DataError, isStruct, type Schema, type SchemaOptions, type Struct, type Value } from "@moldau/connect";
 import { quoted } from "../java-text";
 import type { Read } from "./read-value";
-import { type Write, writeSchemaless } from "./write-value";
+import type { Write } from "./write-struct";
+import { writeSchemaless } from "./write-value";
 
 const PLAIN_TYPES = ["int8", "int16", "int32", "int64", "boolean", "string", "bytes"] as const;
 const DEPTH_MAX = 100;

@@ -5,6 +5,7 @@ import { shortestFloat, toTwosComplement } from "@moldau/rows";
 import { bufferOf } from "../bytes";
 import * as check from "../checks";
 import { decimalText, doubleText, quoted } from "../java-text";
+import { structWriter, type Write } from "./write-struct";
 
 export interface JsonDialect {
   readonly decimalFormat: "BASE64" | "NUMERIC";
@@ -14,8 +15,6 @@ export interface JsonDialect {
 }
 
 export const ONE_OF = "io.confluent.connect.json.OneOf";
-
-export type Write = (value: Value) => string;
 
 /** Returns the writer of each schema. Writers throw `DataError`. */
 export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
@@ -49,7 +48,7 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
         const scale = check.scaleOf(schema);
         return dialect.decimalFormat === "NUMERIC"
           ? (value) => decimalText(check.asDecimal(value, scale))
-          : (value) => writeBytes(Buffer.from(toTwosComplement(check.asDecimal(value, scale).unscaled)));
+          : (value) => writeShortBytes(toTwosComplement(check.asDecimal(value, scale).unscaled));
       }
       case "array": {
         const item = writerOf(schema.items);
@@ -63,23 +62,8 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
         return (value) => `[${entries(value, dialect.isJsonSchema ? namedPair : pair).join(",")}]`;
       }
       case "struct":
-        return dialect.isJsonSchema && schema.name === ONE_OF ? unionWriter(schema) : structWriter(schema);
+        return dialect.isJsonSchema && schema.name === ONE_OF ? unionWriter(schema) : structWriter(schema, writerOf);
     }
-  }
-
-  /** Generated code reads each field at a site of its own, which V8 optimizes. Names enter it only as JSON strings. */
-  function structWriter({ fields }: StructSchema): Write {
-    const writers = fields.map(({ name, schema }, index) =>
-      fieldWriter({ name, label: `${index === 0 ? "{" : ","}${quoted(name)}:` }, writerOf(schema)),
-    );
-    const calls = fields.map(({ name }, index) => {
-      const key = JSON.stringify(name);
-      const value = check.isInherited(name) ? `fieldOf(struct, ${key})` : `struct[${key}] ?? null`;
-      return `text += writers[${index}](${value});`;
-    });
-    const body = `const struct = asStruct(value); let text = ""; ${calls.join(" ")} return (text || "{") + "}";`;
-    const create = new Function("asStruct", "fieldOf", "writers", `return (value) => { ${body} };`);
-    return create(check.asStruct, fieldOf, writers) as Write;
   }
 
   function unionWriter({ fields }: StructSchema): Write {
@@ -91,35 +75,6 @@ export function jsonWriters(dialect: JsonDialect): (schema: Schema) => Write {
   }
 
   return writerOf;
-}
-
-/** Longer text is not worth keeping alive. */
-const REPEATED_LENGTH_MAX = 256;
-
-/** Many fields have the same value in consecutive records, as most of a change event does. Their text is reused. */
-function fieldWriter({ name, label }: { readonly name: string; readonly label: string }, write: Write): Write {
-  let previous: Value | undefined;
-  let repeated: Value | undefined;
-  let repeatedText = "";
-  return (value) => {
-    if (value === repeated) return repeatedText;
-    let text: string;
-    try {
-      text = write(value);
-    } catch (error) {
-      throw check.Mismatch.inField(name, error);
-    }
-    // An object may change, and 0 equals -0.
-    const isReusable =
-      value === null || (typeof value !== "object" && value !== 0 && text.length <= REPEATED_LENGTH_MAX);
-    if (isReusable && value === previous) {
-      repeated = value;
-      // Unlike `+`, `join` gives a flat string, which is copied into each record in one step.
-      return (repeatedText = [label, text].join(""));
-    }
-    if (isReusable) previous = value;
-    return label + text;
-  };
 }
 
 export function isObjectMap(keys: Schema, { isJsonSchema }: JsonDialect): boolean {
@@ -140,6 +95,26 @@ function writeDouble(value: number): string {
 
 function writeBytes(bytes: Uint8Array): string {
   return `"${bufferOf(bytes).toString("base64")}"`;
+}
+
+const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+const PAD = "=".charCodeAt(0);
+
+/** For the few bytes of a decimal, a Buffer and a native call would cost several times as much. */
+function writeShortBytes(bytes: readonly number[]): string {
+  const digit = (bits: number): number => BASE64.charCodeAt(bits & 63);
+  let text = '"';
+  for (let at = 0; at < bytes.length; at += 3) {
+    const left = bytes.length - at;
+    const bits = (bytes[at]! << 16) | (left > 1 ? bytes[at + 1]! << 8 : 0) | (left > 2 ? bytes[at + 2]! : 0);
+    text += String.fromCharCode(
+      digit(bits >> 18),
+      digit(bits >> 12),
+      left > 1 ? digit(bits >> 6) : PAD,
+      left > 2 ? digit(bits) : PAD,
+    );
+  }
+  return `${text}"`;
 }
 
 export function writeSchemaless(value: Value | undefined): string {
