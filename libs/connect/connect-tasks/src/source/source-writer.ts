@@ -22,6 +22,7 @@ const RECORD_ERRORS = [
 ];
 /** After this time, a record that seems too large causes the topic's limit to be read again. */
 const LIMIT_VALID_MS = 10_000;
+const NO_HEADERS: readonly Header[] = [];
 
 interface Topic {
   readonly bytesMax: number;
@@ -32,10 +33,11 @@ interface Topic {
 class Delivery implements DeliveryListener {
   readonly topic: string;
   readonly partition: number | undefined;
-  readonly timestampMs: number | undefined;
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  headers: readonly Header[] | undefined;
+  readonly timestampMs: number;
+  readonly bytes: number;
+  key: Uint8Array | null;
+  value: Uint8Array | null;
+  headers: readonly Header[];
   span: Span | undefined;
 
   constructor(
@@ -46,14 +48,12 @@ class Delivery implements DeliveryListener {
   ) {
     this.topic = record.topic;
     this.partition = record.partition ?? undefined;
-    this.timestampMs = record.timestampMs ?? undefined;
+    // Only a record with a timestamp and a list of headers is written into its batch at once.
+    this.timestampMs = record.timestampMs ?? Date.now();
+    this.headers = serialized.headers ?? NO_HEADERS;
     this.key = serialized.key;
     this.value = serialized.value;
-    this.headers = serialized.headers;
-  }
-
-  get bytes(): number {
-    return (this.key?.length ?? 0) + (this.value?.length ?? 0);
+    this.bytes = (this.key?.length ?? 0) + (this.value?.length ?? 0);
   }
 
   onAcknowledged(place: RecordPlace): void {
@@ -62,7 +62,8 @@ class Delivery implements DeliveryListener {
     this.writer.acknowledged(this);
   }
 
-  onFailed(error: Error): void {
+  onFailed(error: Error, _topic: string, _bytes?: number, value: Uint8Array | null = null): void {
+    this.value = value;
     this.span?.end(error.message);
     this.writer.failed(this, error);
   }
@@ -166,6 +167,9 @@ export class SourceWriter {
     if (delivery.span) delivery.headers = withTraceparent(delivery.headers, delivery.span);
     connector.scope.usesTopic(delivery.topic);
     this.producer.enqueue(delivery, delivery);
+    // The producer has copied them, and each garbage collection would copy these views. A dead letter needs the key.
+    delivery.value = null;
+    if (!this.task.isTolerant) delivery.key = null;
   }
 
   private skip(given: SourceRecord, error: unknown): undefined {

@@ -26,8 +26,8 @@ export interface ProducerOptions extends ClientOptions {
 /** Receives the outcome of records from `enqueue`. One listener can serve any number of records. It must not throw. */
 export interface DeliveryListener {
   onAcknowledged(at: RecordPlace, topic: string): void;
-  /** `bytes` is an upper bound of the record's size in an uncompressed batch. */
-  onFailed(error: Error, topic: string, bytes?: number): void;
+  /** `bytes` is an upper bound of the record's size in an uncompressed batch. `value` spares the listener a copy of its own. */
+  onFailed(error: Error, topic: string, bytes?: number, value?: Uint8Array | null): void;
 }
 
 /** What `createProducer` and `createTransactionalProducer` offer in addition, for programs that send at a high rate. */

@@ -46,7 +46,7 @@ export class ProducerRecord implements PendingRecord {
   reject(error: Error): void {
     if (!this.isOpen) return;
     this.isOpen = false;
-    this.listener.onFailed(error, this.topic, this.bytes);
+    this.listener.onFailed(error, this.topic, this.bytes, this.draft.value);
     this.ledger.failed(this, error);
   }
 }
