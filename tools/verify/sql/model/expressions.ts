@@ -170,11 +170,10 @@ export class Expressions {
       () => twoValued(sql`(${this.column("paid")} = TRUE)`),
       () => negatable(this.integer(depth), `BETWEEN 2 AND ${5 + random.below(10)}`),
       () => negatable(this.integer(depth), "IN (1, 2, 3, 5, 8)"),
-      () =>
-        negatable(
-          this.text(depth),
-          `${random.pick(["LIKE", "ILIKE"])} ${quoted(random.pick(["%r%", "G%", "_", "p%"]))}`,
-        ),
+      () => {
+        const pattern = quoted(random.pick(["%r%", "G%", "_", "p%"]));
+        return twoValued(sql`(${this.text(depth)} ${not}${random.pick(["LIKE", "ILIKE"])} ${pattern})`);
+      },
       () => sql`(${this.column("shop", "quantity", "bonus")} IS ${not}NULL)`,
       () => sql`(${this.integer(0)} IS ${not}DISTINCT FROM ${this.integer(0)})`,
     ]);
