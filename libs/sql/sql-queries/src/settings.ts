@@ -16,6 +16,8 @@ export interface QuerySettings {
   readonly start: "earliest" | "latest" | undefined;
   /** For the results of a push query. */
   readonly cacheBytesMax: number | undefined;
+  /** How long a push query with windows or a join of a stream waits for a partition without new records. */
+  readonly idleMs: number;
   readonly allowsTableScan: boolean;
   readonly allowsRangeScan: boolean;
   readonly allowsStreams: boolean;
@@ -56,6 +58,7 @@ export function querySettingsOf(properties: Properties = {}): QuerySettings {
   return {
     start: properties["auto.offset.reset"] as QuerySettings["start"],
     cacheBytesMax: cacheBytes === undefined ? undefined : Number(cacheBytes),
+    idleMs: Number(properties["moldau.upstream.idle.ms"] ?? 1000),
     allowsTableScan: isEnabled("table.scan"),
     allowsRangeScan: isEnabled("range.scan"),
     allowsStreams: isEnabled("stream"),

@@ -115,6 +115,8 @@ export class Queries {
         return {
           ...input,
           condition,
+          // Only persistent queries wait for the query that writes their table.
+          forms: table in COPIES ? ["persistent"] : CONTINUOUS,
           from: sql`${stream} a ${type} JOIN ${spelled({ moldau: sql`${table} b ON ${on}`, duckdb: current })}`,
         };
       }

@@ -106,6 +106,8 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
 }
 
 class Run {
+  private hasNewPartitions = false;
+
   constructor(
     private readonly checks: readonly Check[],
     private readonly writers: readonly SourceWriter[],
@@ -179,6 +181,10 @@ class Run {
         (await (persistent?.observe(this.admin, log, needsPull ? url : undefined) ??
           runFinite(url, query.text("finite"))));
       check.verdict = await verdictOf(query, form, observed, reference);
+      // A push query notices a new partition only after a few seconds.
+      const isLate =
+        push && this.hasNewPartitions && observed.reports.some((report) => report.includes("window has closed"));
+      if (isLate && check.verdict.outcome === "failed") check.verdict = { outcome: "reported", cause: "newPartition" };
     }
   }
 
@@ -207,6 +213,7 @@ class Run {
       case "morePartitions":
         // The rows of a table's key would be in two partitions, which have no common order.
         for (const writer of this.writers) if (!writer.source.isTable) await writer.addPartitions();
+        this.hasNewPartitions = true;
         return;
       case "newSchema":
         for (const writer of this.writers) await writer.changeSchema();

@@ -85,12 +85,9 @@ function selection(query: Query, request: QueryRequest, { reader, host, recent }
         return results.settle();
       },
     );
-    await reader.follow(
-      await reader.spansOf(source.topic, { start: startOf(request), time }),
-      run,
-      visit,
-      results.onCaughtUp,
-    );
+    await reader.follow(await reader.spansOf(source.topic, { start: startOf(request), time }), run, visit, {
+      onCaughtUp: results.onCaughtUp,
+    });
   };
   return { columns, keyCount: keyCountOf(source), execute };
 }
@@ -133,7 +130,9 @@ function stateful(query: Query, request: QueryRequest, { reader, host }: Service
         await reader.scan(contents, run, visit);
       }
       isLoading = false;
-      await reader.follow(spans, run, visit, results.onCaughtUp);
+      const dependsOnTime = plan.isWindowed || (query.joins.length > 0 && sources[0]!.kind === "STREAM");
+      const idleMs = dependsOnTime ? request.settings.idleMs : 0;
+      await reader.follow(spans, run, visit, { onCaughtUp: results.onCaughtUp, idleMs });
     } finally {
       task.close();
     }

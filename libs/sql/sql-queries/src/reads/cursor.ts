@@ -12,6 +12,8 @@ export interface PartitionSpan extends PartitionId {
 export class Cursor implements PageReceiver {
   /** Why `peek` has returned nothing. A cursor that is "fetching" is behind, so the others must wait for it. */
   state: "ready" | "fetching" | "atTail" | "ended" = "ready";
+  /** The highest timestamp that it has passed. */
+  timeMs = -Infinity;
   private offset: number;
   private page: Page | undefined;
   private index = 0;
@@ -44,7 +46,14 @@ export class Cursor implements PageReceiver {
 
   /** Passes the record that `peek` has returned. */
   advance(): void {
-    this.offset = this.page!.records[this.index++]!.offset + 1;
+    const { offset, timestampMs } = this.page!.records[this.index++]!;
+    this.offset = offset + 1;
+    this.timeMs = Math.max(this.timeMs, timestampMs);
+  }
+
+  /** When the record that `peek` has returned arrived at the end of its partition. */
+  get arrivedMs(): number {
+    return this.page!.arrivedMs ?? -Infinity;
   }
 
   /** Lets go of the page, so that a query that waits for its client keeps no records in memory. */

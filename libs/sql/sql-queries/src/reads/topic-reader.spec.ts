@@ -51,7 +51,7 @@ function setUp(timestamps: number[][], valueBytes = 0) {
   const reader = new TopicReader({ describeTopics, listOffsets: unused }, reads);
   const slices = new TimeSlices();
   /** Follows the topic from its start, and resolves with the first `limit` timestamps. */
-  const query = async (limit: number, blocked?: Promise<void>) => {
+  const query = async (limit: number, blocked?: Promise<void>, idleMs = 0) => {
     const seen: unknown[] = [];
     const sink = {
       isFull: blocked !== undefined,
@@ -67,7 +67,7 @@ function setUp(timestamps: number[][], valueBytes = 0) {
       from: 0,
       to: length,
     }));
-    await reader.follow(spans, run, ({ timestampMs }) => run.emit([timestampMs]));
+    await reader.follow(spans, run, ({ timestampMs }) => run.emit([timestampMs]), { idleMs });
     return seen;
   };
   const append = (...times: number[]): void => {
@@ -80,6 +80,27 @@ function setUp(timestamps: number[][], valueBytes = 0) {
 it("merges partitions by timestamp", async () => {
   const { query } = setUp([[1, 2, 3, 7], [4, 5, 6], []]);
   expect(await query(7)).toEqual([1, 2, 3, 4, 5, 6, 7]);
+});
+
+it("holds a new record until the other partitions have reached its time, or stay idle", async () => {
+  jest.useFakeTimers({ doNotFake: ["setImmediate", "nextTick", "queueMicrotask"] });
+  try {
+    const timestamps: number[][] = [[], []];
+    const { query, append } = setUp(timestamps);
+    const result = query(3, undefined, 1000);
+    const settle = async () => {
+      for (let count = 0; count < 10; count++) await nextIteration();
+    };
+    append(5);
+    await settle();
+    timestamps[1]!.push(1, 9);
+    append();
+    await settle();
+    await jest.advanceTimersByTimeAsync(1000);
+    expect(await result).toEqual([1, 5, 9]);
+  } finally {
+    jest.useRealTimers();
+  }
 });
 
 it("fetches each record once for all queries, and stops reading after the last one", async () => {

@@ -1,4 +1,5 @@
 // The input of one query: the records of several partitions, merged by timestamp.
+import { timerMs } from "@moldau/base";
 import type { Admin, IncomingRecord } from "@moldau/client";
 import type { Range } from "@moldau/sql";
 import type { QueryRun } from "../running/query-run";
@@ -17,6 +18,12 @@ export interface Seek {
   readonly time?: Range;
   readonly partition?: Range;
   readonly offset?: Range;
+}
+
+export interface FollowOptions {
+  readonly onCaughtUp?: () => Promise<void> | undefined;
+  /** How long a new record waits for older ones in partitions that are behind it. Windows and joins need that order. */
+  readonly idleMs?: number;
 }
 
 export type RecordVisitor = (record: IncomingRecord) => Promise<unknown> | undefined | void;
@@ -62,13 +69,8 @@ export class TopicReader {
   }
 
   /** Reads until the query has enough rows, or is ended. The spans must cover all partitions of their topics. */
-  follow(
-    spans: readonly PartitionSpan[],
-    run: QueryRun,
-    visit: RecordVisitor,
-    onCaughtUp?: () => Promise<void> | undefined,
-  ): Promise<void> {
-    return this.read(spans, true, run, visit, onCaughtUp);
+  follow(spans: readonly PartitionSpan[], run: QueryRun, visit: RecordVisitor, options?: FollowOptions): Promise<void> {
+    return this.read(spans, true, run, visit, options);
   }
 
   private async read(
@@ -76,11 +78,12 @@ export class TopicReader {
     follows: boolean,
     run: QueryRun,
     visit: RecordVisitor,
-    onCaughtUp?: () => Promise<void> | undefined,
+    { onCaughtUp, idleMs = 0 }: FollowOptions = {},
   ) {
     const fetchBytes = Math.max(FETCH_BYTES_MIN, Math.min(FETCH_BYTES_MAX, (QUERY_FETCH_BYTES / spans.length) | 0));
     let hasNews = false;
     let resume: (() => void) | undefined;
+    let timer: NodeJS.Timeout | undefined;
     const wake = (): void => {
       hasNews = true;
       resume?.();
@@ -98,8 +101,12 @@ export class TopicReader {
       run.signal.throwIfAborted();
       while (!run.isSatisfied) {
         hasNews = false;
-        const record = takeOldest(cursors);
-        if (record !== undefined) {
+        const oldest = oldestOf(cursors);
+        const waitMs =
+          oldest && idleMs > 0 && mayOvertake(oldest, cursors) ? oldest.arrivedMs + idleMs - performance.now() : 0;
+        if (oldest !== undefined && waitMs <= 0) {
+          const record = oldest.peek()!;
+          oldest.advance();
           const pending = visit(record);
           if (pending) await pending;
           if (run.isDue) await run.pause(release);
@@ -108,7 +115,9 @@ export class TopicReader {
           if (cursors.every(({ state }) => state === "atTail")) await onCaughtUp?.();
           if (run.isSatisfied) return;
           if (follows) await run.flush(release);
+          if (waitMs > 0) timer = setTimeout(wake, timerMs(waitMs));
           if (!hasNews) await new Promise<void>((resolve) => (resume = resolve));
+          clearTimeout(timer);
           await run.pause(release);
         }
       }
@@ -137,7 +146,7 @@ export class TopicReader {
 }
 
 /** Undefined if there is no record, or if a partition that is being fetched may have an older one (KIP-695). */
-function takeOldest(cursors: readonly Cursor[]): IncomingRecord | undefined {
+function oldestOf(cursors: readonly Cursor[]): Cursor | undefined {
   let oldest: IncomingRecord | undefined;
   let owner: Cursor | undefined;
   let isFetching = false;
@@ -148,7 +157,11 @@ function takeOldest(cursors: readonly Cursor[]): IncomingRecord | undefined {
     oldest = record;
     owner = cursor;
   }
-  if (isFetching) return undefined;
-  owner?.advance();
-  return oldest;
+  return isFetching ? undefined : owner;
+}
+
+/** Whether a partition without a record at hand has not yet reached the time of the cursor's next record. */
+function mayOvertake(cursor: Cursor, cursors: readonly Cursor[]): boolean {
+  const { timestampMs } = cursor.peek()!;
+  return cursors.some(({ state, timeMs }) => state === "atTail" && timeMs < timestampMs);
 }

@@ -8,6 +8,7 @@ export class RecordErrors {
   private total = 0;
   private first: string | undefined;
   private reported = 0;
+  private readonly kinds = new Set<LogEntry["kind"]>();
   private readonly notes = new Set<string>();
   private readonly unreportedNotes: string[] = [];
   /** Called at the first error. */
@@ -24,7 +25,10 @@ export class RecordErrors {
   readonly count = (entry: LogEntry): void => {
     if (entry.isKept && entry.stage === "deserialization") return this.note(entry.message);
     this.total++;
-    if (this.first !== undefined) return;
+    if (this.kinds.has(entry.kind)) return;
+    this.kinds.add(entry.kind);
+    // One kind of error must not hide another, such as a late record after a NULL key.
+    if (this.first !== undefined) return this.note(describe(entry));
     this.first = describe(entry);
     this.onFirst?.();
   };
@@ -45,6 +49,7 @@ export class RecordErrors {
   include(earlier: RecordErrors): void {
     this.total += earlier.total;
     this.first ??= earlier.first;
+    for (const kind of earlier.kinds) this.kinds.add(kind);
     for (const message of earlier.notes) this.note(message);
   }
 

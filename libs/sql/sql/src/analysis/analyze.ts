@@ -90,7 +90,7 @@ export function analyze(query: Query, sources: readonly Source[], language: Lang
     resultKind: groupBy ? "TABLE" : inputs[0]!.source.kind,
   };
   checkClauses(analysis);
-  if (!isPull && groupBy?.length && !having && inputs[0]!.source.kind === "TABLE")
+  if (!isPull && groupBy?.length && !needsRows(having) && inputs[0]!.source.kind === "TABLE")
     language.environment.warn?.(DEPARTURES.emptyGroup);
   if (query.distinct) checkDistinct(analysis, isPersistent);
   if (query.offset !== undefined && !isPull)
@@ -185,6 +185,16 @@ function checkDistinct({ query, selected, orderBy, resultKind }: Analysis, isPer
   const ids = new Set(selected.map(({ expression }) => idOf(expression)));
   const hidden = orderBy.find(({ expression }) => !ids.has(idOf(expression)));
   if (hidden) throw new SqlError("With SELECT DISTINCT, ORDER BY can only use selected columns.", hidden.at);
+}
+
+/** Whether the condition evidently excludes a group without rows, as `COUNT(*) > 0` does. */
+function needsRows(having: Expression | undefined): boolean {
+  if (having?.kind === "logical") return having.operands[having.operator === "AND" ? "some" : "every"](needsRows);
+  if (having?.kind !== "comparison") return false;
+  const { left, operator, right } = having;
+  if (left.kind !== "call" || left.name.text !== "COUNT" || right.kind !== "literal") return false;
+  const bound = Number(right.text);
+  return operator === ">" ? bound >= 0 : (operator === ">=" || operator === "=") && bound > 0;
 }
 
 function checkClauses({ query, inputs, groupBy, partitionBy, aggregates, having, tableFunctions }: Analysis): void {
