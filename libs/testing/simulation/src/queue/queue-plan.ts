@@ -103,7 +103,12 @@ export function drawQueuePlan(seed: number): QueuePlan {
     events: some(random.below(7), drawEvent).sort((a, b) => a.atMs - b.atMs),
   };
   if (!orderByKey || !hasTimeout) return { ...plan, whileBlocked: undefined };
-  const ofOneKey = (script: Script) => ({ ...drawJob(), script, delayMs: 0, key: "computed", isLarge: false });
+  const ofOneKey = (script: Script): PlannedJob => {
+    const job = drawJob();
+    // A long job that also computes would exceed its time limit.
+    const durationMs = script === "compute" ? Math.min(job.durationMs, 150) : job.durationMs;
+    return { ...job, script, durationMs, delayMs: 0, key: "computed", isLarge: false };
+  };
   bursts.push({ atMs: random.below(ACTIVE_MS), jobs: [ofOneKey("compute"), ofOneKey("succeed")] });
   return { ...plan, whileBlocked: random.pick(["move leader", "move leader", "kill broker", "disconnect"] as const) };
 }

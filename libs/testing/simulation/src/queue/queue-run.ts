@@ -83,7 +83,7 @@ export class QueueRun implements WorkerSurroundings {
       this.#processes.disconnect(process);
     };
     const apply = () => (kind === "disconnect" ? disconnect() : this.#apply({ kind, atMs: 0, pick: partition }));
-    this.world.time.after(0, apply, this.#operator);
+    this.world.time.after(0, () => void apply(), this.#operator);
   }
 
   async #operate(): Promise<void> {
@@ -139,7 +139,7 @@ export class QueueRun implements WorkerSurroundings {
         const producer: RecordSink = { send: (record) => real.send(record).then(() => new Promise<never>(kill)) };
         return redrive({ admin, producer }, { topic: LETTERS, groupId: QUEUE }).then(kill);
       };
-      world.time.after(0, run, process.owner);
+      world.time.after(0, () => void run(), process.owner);
     });
   }
 
