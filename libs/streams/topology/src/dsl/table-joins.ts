@@ -6,6 +6,7 @@ import {
   respondToSubscriptions,
   sendSubscriptions,
   storeSubscriptions,
+  unretractedKeys,
 } from "../operators/foreign-key-join";
 import { type Response, responseSerde, subscriptionSerde } from "../operators/foreign-key-messages";
 import type { Joiner, ValueFunction } from "../operators/stateless";
@@ -104,6 +105,7 @@ export function joinByForeignKey(
       leftValue: format(leftSerdes.value, `${subscriptionTopic}-vh`, false),
       rightValue: format(rightSerdes.value, responseTopic, false),
     },
+    unretracted: unretractedKeys(),
     ...functions,
   };
 

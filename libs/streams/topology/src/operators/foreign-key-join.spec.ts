@@ -21,3 +21,34 @@ it("keeps no foreign row that was created and deleted between two flushes", () =
   harness.commit();
   expect(harness.table()).toEqual({ o: "unknown" });
 });
+
+it.each([
+  ["-1", "-2"],
+  ["-1", null],
+  ["-1", "x2"],
+  ["x1", "x2"],
+  [null, "x2"],
+  [null, "-2"],
+])("deletes the result of an inner join whose row becomes %s, and %s before the response", (first, second) => {
+  const builder = new StreamsBuilder();
+  const customers = builder.table("customers", { name: "customers", ...strings });
+  builder
+    .table("orders", { name: "orders", caching: false, ...strings })
+    .join(
+      customers,
+      (order) => (order.startsWith("-") ? null : order[0]),
+      (_order, name) => name,
+      { name: "named" },
+    )
+    .toStream()
+    .to("out", strings);
+  const harness = new Harness(builder);
+  harness.pipe("customers", "c", "Ada", 1);
+  harness.pipe("orders", "o", "c0", 2);
+  expect(harness.table()).toEqual({ o: "Ada" });
+  // A task takes the record with the lower timestamp first.
+  harness.add("orders", "o", first, 4);
+  harness.add("orders", "o", second, 3);
+  harness.commit();
+  expect(harness.table()).toEqual({});
+});

@@ -4,7 +4,7 @@ import { afterPrefix, int32Key, sameBytes } from "../bytes/binary";
 import { murmur3 } from "../bytes/murmur3";
 import { toStoreKey } from "../bytes/text";
 import { synchronous } from "../errors";
-import type { Operator } from "../graph/step";
+import type { Operator, TaskContext } from "../graph/step";
 import type { StoreKey } from "../ports";
 import type { Change } from "../serdes/change";
 import type { Codec, Format } from "../serdes/codec";
@@ -22,6 +22,7 @@ export interface ForeignKeyJoin {
   readonly right: { readonly view: TableView; readonly isVersioned: boolean };
   /** An id is the length of the foreign key, the foreign key and the primary key. */
   readonly subscriptions: StoreDefinition<InternalRecords>;
+  readonly unretracted: ReturnType<typeof unretractedKeys>;
   readonly formats: Readonly<Record<"primaryKey" | "foreignKey" | "leftValue" | "rightValue", Format>>;
 }
 
@@ -35,14 +36,24 @@ function hashOf(values: Codec, value: unknown): Uint8Array | null {
   return bytes && murmur3(bytes);
 }
 
+/**
+ * In an inner join, the primary keys whose former result may still need a tombstone. The left side drops the response that would cause it
+ * if the row changes again in the meantime, so the next subscription must get a response even without a partner. Java leaves the result.
+ */
+export function unretractedKeys(): (task: TaskContext) => Set<StoreKey> {
+  const create = () => new Set<StoreKey>();
+  return (task) => task.shared(create);
+}
+
 /** Source: SubscriptionSendProcessorSupplier. */
-export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats }: ForeignKeyJoin): Operator {
+export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats, unretracted }: ForeignKeyJoin): Operator {
   const extract: ValueFunction = (value, key) =>
     value === null ? null : (synchronous(foreignKeyOf(value, key)) ?? null);
   return ({ task, forward, label }) => {
     const primaryKeys = task.codec(formats.primaryKey);
     const foreignKeys = task.codec(formats.foreignKey);
     const values = task.codec(formats.leftValue);
+    const pending = unretracted(task);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;
       if (left.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
@@ -53,13 +64,15 @@ export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats }: Forei
       const shared = { hash: hashOf(values, newValue), primaryKey: primaryKeys.bytes(key)!, partition: task.partition };
       const send = (foreignKey: unknown, instruction: number) =>
         forward(foreignKey, { instruction, ...shared } satisfies Subscription, timestampMs, headers);
+      if (hasMoved && !isLeft) pending.add(toStoreKey(shared.primaryKey));
       if (newKey === null && !isLeft) {
         if (newValue !== null) task.dropNull(label, "key");
         if (hasMoved) send(oldKey, Instruction.deleteAndRespond);
         return;
       }
       if (hasMoved) send(oldKey, Instruction.delete);
-      send(newKey, isLeft || hasMoved ? Instruction.respondAlways : Instruction.respondIfPresent);
+      const needsResponse = isLeft || (pending.size > 0 && pending.has(toStoreKey(shared.primaryKey)));
+      send(newKey, needsResponse ? Instruction.respondAlways : Instruction.respondIfPresent);
     };
   };
 }
@@ -125,15 +138,29 @@ export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJ
 }
 
 /** Source: ResponseJoinProcessorSupplier. */
-export function resolveResponses({ left, joiner, isLeft, formats }: ForeignKeyJoin): Operator {
+export function resolveResponses({
+  left,
+  joiner,
+  isLeft,
+  formats,
+  foreignKeyOf,
+  unretracted,
+}: ForeignKeyJoin): Operator {
   return ({ task, forward }) => {
     const lookup = left.view.open(task, true);
     const leftValues = task.codec(formats.leftValue);
     const rightValues = task.codec(formats.rightValue);
+    const primaryKeys = task.codec(formats.primaryKey);
+    const pending = unretracted(task);
+    const isUnsubscribed = (row: unknown, key: unknown) =>
+      !isLeft && (row === null || (synchronous(foreignKeyOf(row, key)) ?? null) === null);
     return (key, value, timestampMs, headers) => {
       const { hash, foreignValue } = value as Response;
       const current = lookup(key)?.value ?? null;
-      if (!sameBytes(hash, hashOf(leftValues, current))) return;
+      const isOutdated = !sameBytes(hash, hashOf(leftValues, current));
+      // A row without a foreign key gets no later response.
+      if (isOutdated && (foreignValue !== null || !isUnsubscribed(current, key))) return;
+      if (pending.size > 0) pending.delete(primaryKeys.storeKey(key));
       const hasRow = current !== null && (isLeft || foreignValue !== null);
       forward(
         key,
