@@ -192,7 +192,9 @@ const procedures: Record<Procedure, Run> = {
     await scene.compare(store.failure === "full" || store.failure === "read-only" ? TOPICS : ["compacted", "local"]);
     await expectUnhealthy(scene, "plain");
     if (store.failure === "full" && offset > logs.plain.startOffset) {
+      store.freesSpace = true;
       await deleteRecords(scene.cluster, "plain", offset);
+      store.freesSpace = false;
       logs.plain.drop(0, (logs.plain.startOffset = offset));
       scene.damage.forgetVersions();
     }

@@ -35,8 +35,10 @@ export interface StoredObject {
 export class SimulatedStore {
   readonly objects = new Map<string, StoredObject>();
   conditions = calmStore;
-  /** A lasting failure. A full store has room again after the deletion of a segment. */
+  /** A lasting failure. */
   failure: "down" | "full" | "read-only" | "key-disabled" | undefined;
+  /** Whether a full store has room again after the deletion of a segment. Otherwise other writers take that room. */
+  freesSpace = false;
   /** Called before each change; `bytes` is undefined for a deletion. */
   onChange: (key: string, bytes: Buffer | undefined) => void = () => undefined;
   #writes = 0;
@@ -107,7 +109,7 @@ export class SimulatedStore {
         reason: failure === "full" ? failure : undefined,
       });
     }
-    if (failure === "full" && key.endsWith(".log")) this.failure = undefined;
+    if (failure === "full" && this.freesSpace && key.endsWith(".log")) this.failure = undefined;
     this.set(key, bytes);
   }
 
