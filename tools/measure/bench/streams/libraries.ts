@@ -13,8 +13,13 @@ export interface Library {
 
 const work = join(__dirname, "../.work/streams");
 
-/** With `profiles`, SIGUSR2 starts and ends a CPU profile in that directory. */
-export async function buildMoldau(profiles: string | undefined): Promise<Library> {
+export interface Profiles {
+  readonly kind: "cpu" | "allocation";
+  readonly directory: string;
+}
+
+/** With `profiles`, SIGUSR2 starts and ends a profile. */
+export async function buildMoldau(profiles: Profiles | undefined): Promise<Library> {
   const outfile = join(work, "application.cjs");
   await build({
     entryPoints: [join(__dirname, "application.ts")],
@@ -27,8 +32,9 @@ export async function buildMoldau(profiles: string | undefined): Promise<Library
     external: ["lmdb", "koffi", "snappy", "@opentelemetry/api"],
     logLevel: "error",
   });
-  const hook = profiles === undefined ? [] : ["--require", join(__dirname, "../cpu-profile.cjs")];
-  const env = { ...process.env, CPU_PROFILE_DIR: profiles };
+  const hooks = { cpu: "../cpu-profile.cjs", allocation: "allocation-profile.cjs" };
+  const hook = profiles === undefined ? [] : ["--require", join(__dirname, hooks[profiles.kind])];
+  const env = { ...process.env, CPU_PROFILE_DIR: profiles?.directory };
   return { name: "moldau", launch: (args, dir) => Program.node([...hook, outfile, ...args, dir], { env }) };
 }
 

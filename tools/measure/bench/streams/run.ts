@@ -11,7 +11,7 @@ import { median } from "../figures/statistics";
 import { oneOf, wholeNumber } from "../options";
 import { topOfProfile } from "../profile-summary";
 import { markdown } from "../report/table";
-import { buildJava, buildMoldau, type Library } from "./libraries";
+import { buildJava, buildMoldau, type Library, type Profiles } from "./libraries";
 import { type Cluster, type Round, type Start, Trial } from "./trial";
 import { STATE_VALUE_BYTES, stateWorkload, type Workload, workloads } from "./workloads";
 
@@ -23,12 +23,13 @@ const usage = `Compares moldau/streams with Kafka Streams on one cluster, with e
   --workloads LIST   only these: ${names.join(", ")}
   --rounds N         measured rounds, and starts (default 3)
   --warm-up N        rounds before them, in the same process (default 5)
-  --cpu-prof DIR     run only moldau/streams, write a CPU profile of its measured rounds, and print the top functions`;
+  --cpu-prof DIR     run only moldau/streams, write a CPU profile of its measured rounds, and print the top functions
+  --alloc-prof DIR   the same with a profile of its allocations`;
 
 interface Options {
   readonly rounds: number;
   readonly warmUp: number;
-  readonly profiles: string | undefined;
+  readonly profiles: Profiles | undefined;
 }
 
 interface Figures {
@@ -70,10 +71,10 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
   }
 }
 
-async function printProfile({ pid }: Trial, profiles: string): Promise<void> {
+async function printProfile({ pid }: Trial, { kind, directory }: Profiles): Promise<void> {
   process.kill(pid, "SIGUSR2");
-  const top = await eventually(() => topOfProfile(readFileSync(join(profiles, `${pid}.cpuprofile`), "utf8"), 30));
-  console.log(top.join("\n"));
+  const read = (suffix: string): string => readFileSync(join(directory, `${pid}.${suffix}`), "utf8");
+  console.log(await eventually(() => (kind === "cpu" ? topOfProfile(read("cpuprofile"), 30).join("\n") : read("allocations"))));
 }
 
 /** The series of rates shows whether the warm-up was long enough. */
@@ -125,18 +126,20 @@ async function main(): Promise<void> {
       rounds: { type: "string", default: "3" },
       "warm-up": { type: "string", default: "5" },
       "cpu-prof": { type: "string" },
+      "alloc-prof": { type: "string" },
       help: { type: "boolean", short: "h" },
     },
   });
   if (values.help) return console.log(usage);
   const chosen = values.workloads.split(",").map((name) => oneOf("--workloads", names, name));
+  const directory = values["cpu-prof"] ?? values["alloc-prof"];
   const options: Options = {
     rounds: wholeNumber("--rounds", values.rounds, 1),
     warmUp: wholeNumber("--warm-up", values["warm-up"], 0),
-    profiles: values["cpu-prof"],
+    profiles: directory === undefined ? undefined : { kind: values["cpu-prof"] ? "cpu" : "allocation", directory },
   };
   if (!existsSync("/proc/self/stat")) return console.log("SKIPPED: CPU time and memory are read from Linux's /proc");
-  if (options.profiles !== undefined) mkdirSync(options.profiles, { recursive: true });
+  if (options.profiles !== undefined) mkdirSync(options.profiles.directory, { recursive: true });
   const java = options.profiles === undefined ? buildJava() : undefined;
   if (typeof java === "string") return console.log(`SKIPPED: ${java}`);
   const moldau = await buildMoldau(options.profiles);
