@@ -74,7 +74,9 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
 async function printProfile({ pid }: Trial, { kind, directory }: Profiles): Promise<void> {
   process.kill(pid, "SIGUSR2");
   const read = (suffix: string): string => readFileSync(join(directory, `${pid}.${suffix}`), "utf8");
-  console.log(await eventually(() => (kind === "cpu" ? topOfProfile(read("cpuprofile"), 30).join("\n") : read("allocations"))));
+  console.log(
+    await eventually(() => (kind === "cpu" ? topOfProfile(read("cpuprofile"), 30).join("\n") : read("allocations"))),
+  );
 }
 
 /** The series of rates shows whether the warm-up was long enough. */

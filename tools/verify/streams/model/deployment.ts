@@ -100,7 +100,10 @@ export class Deployment {
     const records = [];
     for (const row of rows.filter(({ topic }) => this.inputs.includes(topic))) {
       const { topic, key, kind, timeMs: timestampMs } = row;
-      const partition = partitionOfKey(Buffer.from(key), topic === "a" ? this.spread : this.plan.partitions);
+      const count = topic === "a" ? this.spread : this.plan.partitions;
+      // A partition that was added gets the most frequent key.
+      const isMoved = count > this.plan.partitions && key === this.plan.keys[0];
+      const partition = isMoved ? count - 1 : partitionOfKey(Buffer.from(key), count);
       records.push({
         topic,
         partition,

@@ -144,7 +144,7 @@ export const events: Readonly<Record<EventKind, Event>> = {
       await app.admin.createPartitions("a", ++app.spread);
       await app.reconnect();
     };
-    await (random.chance(0.5) ? app.whileStopped(extend) : extend());
+    await (random.chance(0.3) ? app.whileStopped(extend) : extend());
   },
 
   newSchema: (app) => app.evolveSchema(),

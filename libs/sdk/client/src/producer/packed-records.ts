@@ -1,5 +1,7 @@
 // Records of `enqueue` are written into their batch at once. As objects, they would live until their acknowledgment, and the garbage
 // collector would spend more time on copying them than the producer spends on sending them.
+// The global is a getter, which would be called for each record.
+import { Buffer } from "node:buffer";
 import { partitionOfKey } from "@moldau/base";
 import {
   type BatchDraft,

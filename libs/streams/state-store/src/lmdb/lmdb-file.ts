@@ -18,6 +18,7 @@ const SCAN_ENTRIES_FIRST = 16;
 const SCAN_ENTRIES_MAX = 256;
 /** Sorts after the hashes of all long keys. */
 const AFTER_HASHES = "\xff".repeat(33);
+const UNREAD = new Uint8Array(0);
 /** MDB_PAGE_NOTFOUND, MDB_CORRUPTED, MDB_VERSION_MISMATCH and MDB_INVALID of lmdb.h. */
 const DAMAGE_CODES: readonly unknown[] = [-30797, -30796, -30794, -30793];
 
@@ -143,7 +144,7 @@ export class LmdbFile {
     return stored && this.#decode(storedKey, stored)[1];
   }
 
-  *#range(table: number, { from = "", to, reverse = false }: KeyRange): Iterable<Entry> {
+  *#range(table: number, { from = "", to, reverse = false, needsValues = true }: KeyRange): Iterable<Entry> {
     // The bounds in LMDB include all long keys that start like a bound.
     let low = from.slice(0, SHORT_KEY_BYTES_MAX);
     let high = to !== undefined && to.length > SHORT_KEY_BYTES_MAX ? afterGroupOf(to) : to;
@@ -152,7 +153,7 @@ export class LmdbFile {
       high === undefined || low < high;
       limit = Math.min(limit * 4, SCAN_ENTRIES_MAX)
     ) {
-      let entries = this.#scan(table, low, high, reverse, limit);
+      let entries = this.#scan(table, low, high, reverse, limit, needsValues);
       if (entries.length === 0) return;
       const last = entries.length === limit ? entries[limit - 1]![0] : undefined;
       if (last !== undefined && last.length > SHORT_KEY_BYTES_MAX) {
@@ -174,10 +175,23 @@ export class LmdbFile {
     }
   }
 
-  #scan(table: number, low: string, high: string | undefined, reverse: boolean, limit: number | undefined): Entry[] {
+  #scan(
+    table: number,
+    low: string,
+    high: string | undefined,
+    reverse: boolean,
+    limit: number | undefined,
+    needsValues = true,
+  ): Entry[] {
     const options = reverse
       ? { start: high, end: low, exclusiveStart: high !== undefined, inclusiveEnd: true, reverse, limit }
       : { start: low, end: high, limit };
+    const keys = needsValues ? undefined : (this.#read(table, (entries) => [...entries.getKeys(options)]) ?? []);
+    // The rest of a long key is in its value.
+    if (keys?.every(({ length }) => length <= SHORT_KEY_BYTES_MAX)) {
+      mappedPages.willAccess(keys.length >>> 3);
+      return keys.map((key) => [key, UNREAD]);
+    }
     const stored = this.#read(table, (entries) => [...entries.getRange(options)]) ?? [];
     mappedPages.willAccess(stored.length >>> 3);
     return stored.map(({ key, value }) => this.#decode(key, value));

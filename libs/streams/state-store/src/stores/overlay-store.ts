@@ -21,6 +21,10 @@ export class OverlayStore implements ByteStore {
   readonly #overlay = new OrderedMap<Uint8Array | null>();
   /** The overlay's entries at the last commit; undefined if it had none. */
   readonly #undo = new OrderedMap<Uint8Array | null | undefined>();
+  /** Keys that the overlay did not have at the last commit. They override the undo log, and cost a write no lookup in it. */
+  #added: StoreKey[] = [];
+  /** What the next commit adds to `unwrittenBytes`. */
+  #growthBytes = 0;
   /** Changes when entries leave the overlay or the undo log in bulk. Scans then find their position again. */
   #generation = 0;
   /** A range without entries. A store that serves as a queue would otherwise pass all its deleted keys in every scan. */
@@ -58,8 +62,7 @@ export class OverlayStore implements ByteStore {
     }
     const from = range.from ?? "";
     const gap = this.#gap;
-    const rest =
-      gap && from >= gap.from && from < gap.to ? { from: gap.to, to: range.to, reverse: range.reverse } : range;
+    const rest = gap && from >= gap.from && from < gap.to ? { ...range, from: gap.to } : range;
     let isFirst = !range.reverse;
     const onDeleted = (key: StoreKey): void => {
       if (isFirst) this.#gap = { from, to: `${key}\0` };
@@ -78,28 +81,24 @@ export class OverlayStore implements ByteStore {
   /** The store as of the last commit. */
   readonly committed: ByteStore = {
     get: (key) => {
-      if (!this.#undo.has(key)) return this.get(key);
+      if (!this.#completeUndoLog().has(key)) return this.get(key);
       const value = this.#undo.get(key);
       return value === undefined ? this.#file?.get(key) : (value ?? undefined);
     },
-    range: (range) => this.#merge(range, this.#undo, this, this.committed.get),
+    range: (range) => this.#merge(range, this.#completeUndoLog(), this, this.committed.get),
     approximateCount: () => this.approximateCount(),
     put: rejectWrite,
     delete: rejectWrite,
   };
 
   commit(): void {
-    if (this.#undo.size === 0) return;
-    if (this.#file) {
-      for (const [key, replaced] of this.#undo.unorderedEntries()) {
-        this.unwrittenBytes += sizeOf(key, this.#overlay.get(key)) - sizeOf(key, replaced);
-      }
-    }
+    if (this.uncommittedBytes === 0) return;
+    if (this.#file) this.unwrittenBytes += this.#growthBytes;
     this.#dropUndoLog();
   }
 
   rollback(): void {
-    for (const [key, value] of this.#undo.unorderedEntries()) {
+    for (const [key, value] of this.#completeUndoLog().unorderedEntries()) {
       if (value === undefined) this.#overlay.delete(key);
       else this.#overlay.set(key, value);
     }
@@ -109,7 +108,7 @@ export class OverlayStore implements ByteStore {
 
   /** The overlay in key order. Call it directly after a commit or a rollback. */
   changes(): Change[] {
-    assert(this.#undo.size === 0, "uncommitted changes are written to a file");
+    assert(this.uncommittedBytes === 0, "uncommitted changes are written to a file");
     return this.#overlay.sortedKeys().map((key) => [key, this.#overlay.get(key)!]);
   }
 
@@ -122,13 +121,25 @@ export class OverlayStore implements ByteStore {
 
   #dropUndoLog(): void {
     this.#undo.clear();
+    this.#added = [];
+    this.#growthBytes = 0;
     this.uncommittedBytes = 0;
     this.#generation++;
   }
 
+  #completeUndoLog(): OrderedMap<Uint8Array | null | undefined> {
+    for (const key of this.#added.splice(0)) this.#undo.set(key, undefined);
+    return this.#undo;
+  }
+
   #remember(key: StoreKey, value: Uint8Array | null): void {
     const replaced = this.#overlay.get(key);
-    if (this.#undo.has(key)) {
+    this.#growthBytes += sizeOf(key, value) - sizeOf(key, replaced);
+    // With a file, no key leaves the overlay between two commits.
+    if (replaced === undefined && this.#file) {
+      this.#added.push(key);
+      this.uncommittedBytes += sizeOf(key, value);
+    } else if (this.#undo.has(key)) {
       this.uncommittedBytes += (value?.length ?? 0) - (replaced?.length ?? 0);
     } else {
       this.#undo.set(key, replaced);
@@ -158,7 +169,7 @@ export class OverlayStore implements ByteStore {
         if (value) yield [key, value];
         else onDeleted?.(key);
         if (generation !== this.#generation) {
-          range = reverse ? { from: range.from, to: key, reverse } : { from: `${key}\0`, to: range.to };
+          range = reverse ? { ...range, to: key } : { ...range, from: `${key}\0` };
           continue restart;
         }
         if (key === upperKey) upperKey = nextUpper();

@@ -45,7 +45,9 @@ export class ActiveTask extends LocalTask {
   private hasWork = false;
   private nextDeadlineMs = Infinity;
   private stepEndsMs = 0;
-  private readonly isOverdue = (): boolean => performance.now() > this.stepEndsMs;
+  /** The global is a getter, which would be called for each record. */
+  private readonly clock = performance;
+  private readonly isOverdue = (): boolean => this.clock.now() > this.stepEndsMs;
   private cacheBytesMax = 0;
   private counted = { processed: 0, droppedLate: 0, droppedInvalid: 0 };
   /** Entries that stores had before they had a changelog. */

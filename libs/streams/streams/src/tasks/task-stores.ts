@@ -65,6 +65,8 @@ export class TaskStores {
   private readonly tails = new Map<string, ChangelogTail>();
   /** The changelogs that have had records since the last commit. */
   private readonly grown = new Set<Changelog>();
+  /** What was acknowledged, in a form that costs a record no lookup. The next commit takes it over. */
+  private readonly written = new Map<Changelog, { end: number; hasGrown: boolean }>();
   /** Stores with entries from a time without a changelog. The entries are kept if the changelog turns out to be empty. */
   private readonly unlogged = new Set<string>();
   /** By store: the changelog has no committed record from this offset on. */
@@ -169,15 +171,15 @@ export class TaskStores {
   /** For an active task, which has one partition of each changelog. */
   writesTo(topic: string): ChangelogWrites {
     const changelog = this.changelogs.find((each) => each.topic === topic)!;
-    const { store, partition } = changelog;
     const tail = this.tails.get(nameOf(changelog))!;
+    const written = { end: this.ends.get(changelog.store.name)!, hasGrown: false };
+    this.written.set(changelog, written);
     const onLogged = (offset: number): void => {
       tail.onLogged(offset);
-      this.grown.add(changelog);
+      written.hasGrown = true;
       if (offset < 0) return;
-      if (offset < this.ends.get(store.name)!) this.onTruncated(changelog, offset);
-      this.setOffset(store.name, partition, offset + 1);
-      this.ends.set(store.name, offset + 1);
+      if (offset < written.end) this.onTruncated(changelog, offset);
+      written.end = offset + 1;
     };
     return { tail, onLogged };
   }
@@ -188,6 +190,13 @@ export class TaskStores {
     if (hasProcessed)
       this.writer = this.plans.length > this.changelogs.length ? hashOf(directory!.processId) : undefined;
     for (const changelog of this.changelogs) this.setCurrentAt(changelog, Date.now());
+    for (const [changelog, written] of this.written) {
+      if (!written.hasGrown) continue;
+      written.hasGrown = false;
+      this.grown.add(changelog);
+      this.ends.set(changelog.store.name, written.end);
+      this.setOffset(changelog.store.name, changelog.partition, written.end);
+    }
     const stores = this.changelogs.map(({ store: { name, layout }, topic }) => {
       return { store: name, layout, topicId: topics.get(topic)!.topicId, end: this.ends.get(name) };
     });
@@ -206,6 +215,7 @@ export class TaskStores {
 
   rollback(): void {
     this.state?.rollback();
+    this.written.clear();
     this.grown.clear();
     this.pending = new Map();
   }

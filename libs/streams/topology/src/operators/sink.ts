@@ -3,7 +3,7 @@ import { toBytes } from "../bytes/text";
 import { abandon, isPromise, synchronous } from "../errors";
 import type { Operator, OrderedQueue, Receiver, Step } from "../graph/step";
 import type { Header } from "../ports";
-import type { Formats } from "../serdes/codec";
+import type { Codec, Formats } from "../serdes/codec";
 import { type BuiltInSerde, defined, kept, type SerdeContext } from "../serdes/serde";
 import { advanceTime, type Mark } from "../stores/definition";
 import { sentTimeMark } from "../time/writer-header";
@@ -41,6 +41,10 @@ function keptLater(serde: BuiltInSerde<unknown>, data: PromiseLike<Data>): Promi
   return Promise.resolve(data).then((bytes) => kept(serde, bytes));
 }
 
+function contextOf({ context, ignoresHeaders }: Codec, topic: string, headers: Header[]): SerdeContext {
+  return ignoresHeaders && topic === context.topic ? context : { topic, isKey: context.isKey, headers };
+}
+
 function checkedData(data: Data): Data {
   if (typeof data === "string" || data === null || ArrayBuffer.isView(data)) return data;
   throw new TypeError(`its serde returned ${typeof data} instead of bytes, a string or null`);
@@ -48,6 +52,8 @@ function checkedData(data: Data): Data {
 
 class Sink {
   private readonly topic: string;
+  private readonly keyCodec: Codec;
+  private readonly valueCodec: Codec;
   private readonly keys: BuiltInSerde<unknown>;
   private readonly values: BuiltInSerde<unknown>;
   /** For a topic whose readers merge its writers by time. */
@@ -62,8 +68,10 @@ class Sink {
     private readonly options: SinkOptions,
   ) {
     this.topic = step.task.topicName(options.formats.key.topic);
-    this.keys = step.task.codec(options.formats.key).serde;
-    this.values = step.task.codec(options.formats.value).serde;
+    this.keyCodec = step.task.codec(options.formats.key);
+    this.valueCodec = step.task.codec(options.formats.value);
+    this.keys = this.keyCodec.serde;
+    this.values = this.valueCodec.serde;
     const { task } = step;
     const { topic } = options.formats.key;
     const inTime = options.topicOf ? undefined : task.writerHeader(topic, false);
@@ -83,10 +91,10 @@ class Sink {
     // A serializer may change the headers, which other branches share.
     const headers = shared.length === 0 ? [] : shared.slice();
     // Both serializers may use the same buffer.
-    const keyData = kept(this.keys, serialize(this.keys, key, { topic, isKey: true, headers }));
+    const keyData = kept(this.keys, serialize(this.keys, key, contextOf(this.keyCodec, topic, headers)));
     const isKeyPending = isPromise(keyData);
     if (isKeyPending) abandon(keyData);
-    const valueData = serialize(this.values, value, { topic, isKey: false, headers });
+    const valueData = serialize(this.values, value, contextOf(this.valueCodec, topic, headers));
     if (isKeyPending || isPromise(valueData) || (this.queue && !this.queue.isIdle)) {
       this.sendLater(topic, partitions, Promise.all([keyData, kept(this.values, valueData)]), timestampMs, headers);
     } else {

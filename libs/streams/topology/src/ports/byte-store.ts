@@ -9,6 +9,8 @@ export interface KeyRange {
   /** Exclusive; absent for the end of the store. */
   readonly to?: StoreKey | undefined;
   readonly reverse?: boolean | undefined;
+  /** If false, the store may return empty values. */
+  readonly needsValues?: boolean | undefined;
 }
 
 /** An ordered map of bytes. Key-value, window, session and versioned stores are layouts on top of it. */

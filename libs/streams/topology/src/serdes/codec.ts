@@ -8,6 +8,7 @@ import {
   type PrepareContext,
   type SerdeContext,
   serializeNow,
+  withoutHeaders,
 } from "./serde";
 
 /** A topic of a topology. The name of an internal topic lacks the application id until the topology is planned. */
@@ -38,11 +39,16 @@ export function formatsOf(serdes: { key: AnySerde; value: AnySerde }, topic: Top
 
 /** A format in a planned topology. Its methods are synchronous, and map null to null. */
 export class Codec {
+  /** Such a serde is never replaced. */
+  readonly ignoresHeaders: boolean;
+
   constructor(
     /** Replaced by the prepared serde. */
     public serde: BuiltInSerde<unknown>,
     readonly context: SerdeContext,
-  ) {}
+  ) {
+    this.ignoresHeaders = withoutHeaders.has(serde);
+  }
 
   bytes(value: unknown): Uint8Array | null {
     return bytesNow(this.serde, value, this.context);

@@ -66,6 +66,9 @@ function now<T>(result: T | Promise<T>, { topic, isKey }: SerdeContext): T {
   );
 }
 
+/** Serdes that do not look at headers, so that all records can share one context. A property would survive a copy with other methods. */
+export const withoutHeaders: WeakSet<object> = new WeakSet();
+
 /** Writing undefined as null would delete keys by accident. */
 export function defined<T>(value: T, { isKey }: SerdeContext): T {
   if (value !== undefined) return value;

@@ -1,6 +1,6 @@
 import { readInt32, readInt64, writeInt32, writeInt64 } from "../bytes/binary";
 import { decodeUtf8 } from "../bytes/text";
-import type { BuiltInSerde, Serde } from "./serde";
+import { type BuiltInSerde, type Serde, withoutHeaders } from "./serde";
 import { sessionWindowedSerde, timeWindowedSerde, type Windowed } from "./windowed";
 
 const scratch = new Uint8Array(8);
@@ -38,6 +38,7 @@ function fixedSize<T>(type: {
     sharesBytes: false,
     isExact: type.isLossy ? undefined : accepts,
   };
+  withoutHeaders.add(serde);
   return serde;
 }
 
@@ -63,6 +64,7 @@ const string: BuiltInSerde<string> = {
   deserialize: (bytes) => (bytes === null ? (null as never) : decodeUtf8(bytes)),
   sharesBytes: false,
 };
+withoutHeaders.add(string);
 
 const bytes: Serde<Uint8Array> = {
   serialize(value) {

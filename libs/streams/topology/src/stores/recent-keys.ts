@@ -48,8 +48,11 @@ export class RecentKeys {
     if (stored === undefined) return isPresent;
     if (entries.length === RECENT_ENTRIES_MAX) recent.entries = undefined;
     else {
-      entries.splice(index, 0, [id, stored]);
-      this.account(sizeOf(entries[index]!));
+      const entry = [id, stored] as const;
+      // An array that grows reserves 17 slots, and most keys have one entry.
+      if (entries.length === 0) recent.entries = [entry];
+      else entries.splice(index, 0, entry);
+      this.account(sizeOf(entry));
     }
     return isPresent;
   }

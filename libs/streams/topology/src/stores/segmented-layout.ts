@@ -208,7 +208,8 @@ export class SegmentedLayout implements Layout {
   /** Returns whether the range is empty afterwards. */
   private deleteSome(range: KeyRange, count: number): boolean {
     const locations: StoreKey[] = [];
-    for (const [location] of this.bytes.range(range)) if (locations.push(location) === count) break;
+    for (const [location] of this.bytes.range({ ...range, needsValues: false }))
+      if (locations.push(location) === count) break;
     for (const location of locations) this.bytes.delete(location);
     return locations.length < count;
   }

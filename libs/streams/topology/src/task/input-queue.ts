@@ -21,8 +21,13 @@ export function bytesOfRecord({ key, value, headers }: InputRecord): number {
   return bytes;
 }
 
-function deserialize({ serde, context }: Codec, bytes: Uint8Array | null, { headers }: InputRecord): unknown {
-  return bytes === null ? null : serde.deserialize(bytes, { topic: context.topic, isKey: context.isKey, headers });
+function deserialize(
+  { serde, context, ignoresHeaders }: Codec,
+  bytes: Uint8Array | null,
+  { headers }: InputRecord,
+): unknown {
+  if (bytes === null) return null;
+  return serde.deserialize(bytes, ignoresHeaders ? context : { topic: context.topic, isKey: context.isKey, headers });
 }
 
 function ownBytes({ serde }: Codec, bytes: Uint8Array | null): Uint8Array | null {

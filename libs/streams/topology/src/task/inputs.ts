@@ -24,6 +24,8 @@ export class Inputs {
   /** Queues that have records, but no decoded head. */
   private readonly undecoded = new Fifo<InputQueue>();
   private readonly isMerging: boolean;
+  /** Set if there is nothing to choose. */
+  private readonly only: InputQueue | undefined;
   private isLookingUp = false;
 
   constructor(
@@ -33,6 +35,7 @@ export class Inputs {
     private readonly lookUpEnds: TaskOptions["lookUpEnds"],
   ) {
     this.isMerging = partitions.some(({ merging }) => merging !== undefined);
+    this.only = partitions.length === 1 && !this.isMerging ? partitions[0]!.queues[0] : undefined;
     this.ready = new Heap(partitions.some(({ awaitsWriters }) => awaitsWriters) ? byTimeAndRank : byTime);
   }
 
@@ -44,6 +47,7 @@ export class Inputs {
 
   add(partition: InputPartition, records: readonly InputRecord[], isShared: boolean): void {
     if (records.length === 0) return;
+    if (this.only) return partition.add(records, isShared);
     const hadRecords = partition.queues.map(({ isEmpty }) => !isEmpty);
     partition.add(records, isShared);
     partition.queues.forEach((queue, index) => {
@@ -53,6 +57,11 @@ export class Inputs {
 
   /** The queue whose head is next, if the task need not wait. The caller passes it to `take`. */
   next(nowMs: number): InputQueue | undefined {
+    const { only } = this;
+    if (only) {
+      only.decodeHead();
+      return only.hasHead ? only : !only.isEmpty && only.needsRecords ? this.request(only) : undefined;
+    }
     this.deadlineMs = Infinity;
     this.awaitedWriter = this.awaitedPartition = undefined;
     for (let queue = this.undecoded.at(0); queue; queue = this.undecoded.at(0)) {
@@ -68,7 +77,7 @@ export class Inputs {
 
   take(queue: InputQueue): InputRecord {
     const record = queue.take();
-    if (!queue.isEmpty) this.undecoded.push(queue);
+    if (!queue.isEmpty && !this.only) this.undecoded.push(queue);
     return record;
   }
 
