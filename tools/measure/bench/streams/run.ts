@@ -16,6 +16,8 @@ import { type Cluster, type Round, type Start, Trial } from "./trial";
 import { STATE_VALUE_BYTES, stateWorkload, type Workload, workloads } from "./workloads";
 
 const names = [...workloads.map(({ topology }) => topology), "state"];
+/** The timestamps of more rounds would reach the future. */
+const ROUNDS_MAX = 100;
 const STATE_KEYS = [20_000, 200_000];
 
 const usage = `Compares moldau/streams with Kafka Streams on one cluster, with exactly-once. It needs Linux, a JDK and Maven.
@@ -23,12 +25,14 @@ const usage = `Compares moldau/streams with Kafka Streams on one cluster, with e
   --workloads LIST   only these: ${names.join(", ")}
   --rounds N         measured rounds, and starts (default 3)
   --warm-up N        rounds before them, in the same process (default 5)
+  --seconds N        how long further rounds may take for each workload, until the JVM is warm (default 90)
   --cpu-prof DIR     run only moldau/streams, write a CPU profile of its measured rounds, and print the top functions
   --alloc-prof DIR   the same with a profile of its allocations`;
 
 interface Options {
   readonly rounds: number;
   readonly warmUp: number;
+  readonly seconds: number;
   readonly profiles: Profiles | undefined;
 }
 
@@ -53,7 +57,10 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
         if (start < options.rounds) await trial.close();
       }
     }
-    for (let round = -options.warmUp; round < options.rounds; round++) {
+    const coldness = () => figures[1] && notWarm(libraries[1]!.name, figures[1].rounds.slice(-options.rounds));
+    const untilMs = performance.now() + 1000 * options.seconds;
+    const needsMore = () => coldness() && performance.now() < untilMs && figures[0]!.rounds.length < ROUNDS_MAX;
+    for (let round = -options.warmUp; round < options.rounds || needsMore(); round++) {
       if (round === 0 && options.profiles !== undefined) process.kill(trials[0]!.pid, "SIGUSR2");
       for (const [i, trial] of trials.entries()) figures[i]!.rounds.push(await trial.round());
     }
@@ -63,7 +70,7 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
       await trial.verify();
       printDetails(`${workload.title}, ${trial.library.name}`, figures[i]!);
     }
-    const problem = figures[1] && notWarm(libraries[1]!.name, figures[1].rounds.slice(-options.rounds));
+    const problem = coldness();
     if (problem) console.log(problem);
     return figures;
   } finally {
@@ -127,6 +134,7 @@ async function main(): Promise<void> {
       workloads: { type: "string", default: names.join(",") },
       rounds: { type: "string", default: "3" },
       "warm-up": { type: "string", default: "5" },
+      seconds: { type: "string", default: "90" },
       "cpu-prof": { type: "string" },
       "alloc-prof": { type: "string" },
       help: { type: "boolean", short: "h" },
@@ -138,6 +146,7 @@ async function main(): Promise<void> {
   const options: Options = {
     rounds: wholeNumber("--rounds", values.rounds, 1),
     warmUp: wholeNumber("--warm-up", values["warm-up"], 0),
+    seconds: wholeNumber("--seconds", values.seconds, 0),
     profiles: directory === undefined ? undefined : { kind: values["cpu-prof"] ? "cpu" : "allocation", directory },
   };
   if (!existsSync("/proc/self/stat")) return console.log("SKIPPED: CPU time and memory are read from Linux's /proc");
