@@ -27,7 +27,7 @@ export const streamsMutants: readonly Mutant[] = [
     arena: "streams",
     profile: "window regrouped",
     file: "libs/streams/topology/src/time/upstream-progress.ts",
-    find: "atMs - sinceMs < this.idleMs",
+    find: "atMs - writer.sinceMs! < this.idleMs",
     replace: "true",
     breaks: ["stuck"],
     why: "A partition without records would hold all results back.",

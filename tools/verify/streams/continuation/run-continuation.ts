@@ -4,56 +4,98 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaStreams } from "@moldau/streams";
+import { build } from "esbuild";
+import { entryOf, hasCommit, releaseTree } from "../../releases/releases";
 import type { JavaPrograms } from "../java-programs";
 import { buildTopology } from "../scenario/build-topology";
 import { APPLICATION_ID } from "../scenario/scenario";
 import { APPLICATION, generateInput, OUTPUTS } from "./scenario";
 import { type TestCluster, withTestCluster } from "./test-cluster";
 
-/** Returns whether an application that Java starts and Moldau continues has the results of one that Java runs alone. */
-export async function checkContinuation(java: JavaPrograms): Promise<boolean> {
+/** The first release with Streams. */
+const RELEASE = "2e6674d7";
+
+interface Predecessor {
+  readonly name: string;
+  readonly command: string;
+  readonly argsOf: (bootstrap: string, stateDir: string) => string[];
+  /** Whether its state directory can be continued. */
+  readonly leavesState: boolean;
+}
+
+/** Returns whether an application that Java or a release starts, and this checkout continues, has the results of one that Java runs alone. */
+export async function checkContinuation({ options }: JavaPrograms): Promise<boolean> {
   const [first, second] = generateInput();
   const root = mkdtempSync(join(tmpdir(), "moldau-continuation-"));
+  const argsOf = (...args: string[]) => [...options, "Application", ...args, JSON.stringify(APPLICATION)];
+  const java: Predecessor = { name: "Java", command: "java", argsOf, leavesState: false };
   try {
     const expected = await withTestCluster(async (cluster) => {
       await cluster.send([...first, ...second]);
-      await runJava(java, cluster, join(root, "uninterrupted"));
+      await run(java, cluster, join(root, "uninterrupted"));
       return cluster.results();
     });
-    const { halfway, actual } = await withTestCluster(async (cluster) => {
-      // Both use one state directory, as they would on the same machine.
-      const stateDir = join(root, "continued");
-      await cluster.send(first);
-      await runJava(java, cluster, stateDir);
-      const halfway = await cluster.results();
-      await cluster.send(second);
-      await runMoldau(cluster, stateDir);
-      return { halfway, actual: await cluster.results() };
-    });
-    console.log(`Started in Java and continued in TypeScript, with ${first.length} and ${second.length} records:`);
-    return OUTPUTS.map(({ title }, index) => report(title, expected[index]!, halfway[index]!, actual[index]!)).every(
-      Boolean,
-    );
+    if (!hasCommit(RELEASE)) console.log(`SKIPPED: the repository lacks release ${RELEASE}`);
+    let hasPassed = true;
+    for (const predecessor of hasCommit(RELEASE) ? [java, await buildRelease(root)] : [java]) {
+      const { halfway, actual, restored } = await withTestCluster(async (cluster) => {
+        // Both use one state directory, as they would on the same machine.
+        const stateDir = join(root, `after-${predecessor.name}`);
+        await cluster.send(first);
+        await run(predecessor, cluster, stateDir);
+        const halfway = await cluster.results();
+        await cluster.send(second);
+        const restored = await runMoldau(cluster, stateDir);
+        return { halfway, actual: await cluster.results(), restored };
+      });
+      const counts = `${first.length} and ${second.length} records; ${restored} changelog records were restored`;
+      console.log(`Started in ${predecessor.name} and continued in this checkout, with ${counts}:`);
+      const results = OUTPUTS.map(({ title }, index) =>
+        report(title, expected[index]!, halfway[index]!, actual[index]!),
+      );
+      if (predecessor.leavesState && restored > 0) console.log("  FAILED: the local state was not kept");
+      hasPassed &&= results.every(Boolean) && !(predecessor.leavesState && restored > 0);
+    }
+    return hasPassed;
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
 }
 
-async function runJava(java: JavaPrograms, cluster: TestCluster, stateDir: string): Promise<void> {
-  const args = [...java.options, "Application", cluster.bootstrap.join(), stateDir, JSON.stringify(APPLICATION)];
-  const application = spawn("java", args, { stdio: ["pipe", "inherit", "inherit"] });
+async function buildRelease(root: string): Promise<Predecessor> {
+  const tree = releaseTree(RELEASE, root);
+  const outfile = join(root, "application.cjs");
+  await build({
+    entryPoints: [join(__dirname, "application.ts")],
+    outfile,
+    bundle: true,
+    platform: "node",
+    conditions: ["@moldau/source"],
+    alias: { "@moldau/streams": entryOf(tree, "streams")! },
+    supported: { "dynamic-import": false },
+    external: ["lmdb", "koffi", "snappy", "@opentelemetry/api"],
+    logLevel: "error",
+  });
+  return { name: RELEASE, command: process.execPath, argsOf: (...args) => [outfile, ...args], leavesState: true };
+}
+
+async function run({ name, command, argsOf }: Predecessor, cluster: TestCluster, stateDir: string): Promise<void> {
+  const application = spawn(command, argsOf(cluster.bootstrap.join(), stateDir), {
+    stdio: ["pipe", "inherit", "inherit"],
+  });
   const exited = once(application, "exit");
   try {
     await Promise.race([cluster.caughtUp(), exited]);
     application.stdin.end();
     const [status] = (await exited) as [number | null];
-    if (status !== 0) throw new Error(`The Java application exited with status ${status}.`);
+    if (status !== 0) throw new Error(`The application of ${name} exited with status ${status}.`);
   } finally {
     application.kill("SIGKILL");
   }
 }
 
-async function runMoldau(cluster: TestCluster, stateDir: string): Promise<void> {
+/** Returns the number of restored changelog records. */
+async function runMoldau(cluster: TestCluster, stateDir: string): Promise<number> {
   const streams = new KafkaStreams(buildTopology(APPLICATION), {
     applicationId: APPLICATION_ID,
     bootstrap: cluster.bootstrap,
@@ -63,6 +105,7 @@ async function runMoldau(cluster: TestCluster, stateDir: string): Promise<void> 
   try {
     await streams.start();
     await Promise.race([cluster.caughtUp(), streams.stopped]);
+    return streams.status().restored;
   } finally {
     await streams.close();
   }
@@ -72,7 +115,7 @@ function report(title: string, expected: string[], halfway: string[], actual: st
   const isEqual = expected.join() === actual.join();
   // The check would prove nothing if either half had no effect.
   const passes = isEqual && halfway.length > 0 && halfway.join() !== actual.join();
-  const counts = `${halfway.length} results after Java, ${actual.length} at the end, ${expected.length} without interruption`;
+  const counts = `${halfway.length} results halfway, ${actual.length} at the end, ${expected.length} without interruption`;
   console.log(`  ${passes ? "equal" : "FAILED"}: ${title} (${counts})`);
   for (const line of expected.filter((each) => !actual.includes(each)).slice(0, 3)) console.log(`    missing ${line}`);
   for (const line of actual.filter((each) => !expected.includes(each)).slice(0, 3))
