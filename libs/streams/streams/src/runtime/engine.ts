@@ -392,6 +392,7 @@ export class Engine {
         await purgeRepartitionTopics(this.admin, topology);
       }
     });
+    every(RECOMMIT_MS, () => this.output.renewIdentity());
     every(RECOMMIT_MS, () =>
       this.exclusively(() => this.forEachTopology((tasks) => tasks.active().forEach((task) => task.requestCommit()))),
     );

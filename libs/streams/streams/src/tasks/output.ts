@@ -152,6 +152,11 @@ export class Output {
     ));
   }
 
+  /** The cluster forgets a transactional id that is not used, after which nobody could fence it. */
+  renewIdentity(): void {
+    if (this.isFenceable) this.producer.identifyWith(() => this.nextIdentity());
+  }
+
   /** As `flush`, for the held records. */
   release(): Promise<void> {
     assert(this.overflow.bytes === 0 && this.producer.pendingBytes === 0, "state is written before its results");

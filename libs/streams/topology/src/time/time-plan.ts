@@ -73,8 +73,8 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
 }
 
 /**
- * The steps whose time follows the watermark of the source of the `first` steps, parents first; none unless one of them holds results back. The watermark does
- * not pass a step whose output can be older than its input.
+ * The steps whose time follows the watermark of the source of the `first` steps, parents first; none unless one of them holds results
+ * back. The watermark does not pass a step whose output can be older than its input.
  */
 export function followersOf(first: readonly Node[], nodes: Part): Node[] {
   const reached = new Set(first);
