@@ -114,6 +114,7 @@ export const queueMutants: readonly Mutant[] = [
     replace: "settings.lockDurationMs",
     breaks: ["queue-key-order"],
     why: "a worker that computes cannot reclaim its jobs",
+    direct: "a new leader keeps the whole lock of a key",
   },
   {
     name: "queue-frees-keys-of-disconnected-worker",
@@ -123,6 +124,7 @@ export const queueMutants: readonly Mutant[] = [
     replace: "false",
     breaks: ["queue-key-order"],
     why: "a worker without a connection may still run its jobs",
+    direct: "a worker without a connection keeps its key",
   },
   {
     name: "queue-reclaim-releases-running-jobs",

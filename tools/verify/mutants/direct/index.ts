@@ -3,6 +3,7 @@ import { scenarios as controlScenarios } from "./control";
 import { scenarios as controllerScenarios } from "./controller";
 import { scenarios as coordinatorScenarios } from "./coordinator";
 import { scenarios as partitionScenarios } from "./partition";
+import { scenarios as queueScenarios } from "./queues";
 import { scenarios as raftScenarios } from "./raft";
 import { scenarios as replicationScenarios } from "./replication";
 import type { Scenario } from "./scenario";
@@ -18,6 +19,7 @@ export const scenarioFiles: Readonly<Record<string, Readonly<Record<string, Scen
   controller: controllerScenarios,
   coordinator: coordinatorScenarios,
   partition: partitionScenarios,
+  queues: queueScenarios,
   raft: raftScenarios,
   replication: replicationScenarios,
   shards: shardScenarios,
