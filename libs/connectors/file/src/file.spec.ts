@@ -49,6 +49,7 @@ it("appends strings as they are, and other values as JSON", async () => {
   writeFileSync(file, "old\n");
   const sink = await testSink(fileSink, { config: { file } });
   await sink.put([{ value: "text" }, { value: { id: 2n ** 60n } }]);
+  await expect(sink.put([{ value: { text: "__debezium_unavailable_value" } }])).rejects.toThrow("lacks the value");
   await sink.close();
   expect(readFileSync(file, "utf8")).toBe('old\ntext\n{"id":1152921504606846976}\n');
 });

@@ -133,6 +133,13 @@ describe("the sink", () => {
     expect(sink.rejected.map(({ record }) => record.key)).toEqual(["..", ""]);
   });
 
+  it("sends no placeholder of a large value", async () => {
+    const sink = await open({ "behavior.on.unavailable.values": "omit" });
+    await sink.put([{ value: { id: 1, text: "__debezium_unavailable_value" } }]);
+    await sink.close();
+    expect(requests.map(({ body }) => body)).toEqual(['{"id":1}']);
+  });
+
   it("finds the record that the server rejects", async () => {
     respond = ({ body }) => ({ status: body.includes("2") ? 422 : 200 });
     const sink = await open({ "request.body.format": "json", "batch.max.size": 4 });

@@ -31,6 +31,10 @@ export function lacksField({ headers }: ConnectRecord, name: string): boolean {
   return headers?.some(({ key, value }) => key === FIELD_HEADER && value === `field:${name}`) ?? false;
 }
 
+export function lacksAnyField({ headers }: ConnectRecord): boolean {
+  return headers?.some(({ key }) => key === FIELD_HEADER) ?? false;
+}
+
 /** The values could not be read again because the row no longer has this key. An event that deletes the key follows. */
 export function isSuperseded({ headers }: ConnectRecord): boolean {
   return headers?.some(({ key }) => key === SUPERSEDED_HEADER) ?? false;

@@ -10,7 +10,7 @@ import {
   parseJson,
 } from "@moldau/connect";
 import type { Schema, SinkRecord, Struct, Value } from "@moldau/connect";
-import { isSuperseded, lacksField, Placeholder, placeholderKey } from "./unavailable-values";
+import { isSuperseded, lacksAnyField, lacksField, Placeholder, placeholderKey } from "./unavailable-values";
 
 export const unavailableValueKeys = {
   "behavior.on.unavailable.values": {
@@ -46,7 +46,7 @@ export function withoutPlaceholders({
     const { value, valueSchema } = record;
     // StringConverter leaves an event as text.
     const isText = typeof value === "string";
-    const whole = isText && (placeholder.occursIn(value) || record.headers?.length) ? parsed(value) : value;
+    const whole = isText && (placeholder.occursIn(value) || lacksAnyField(record)) ? parsed(value) : value;
     if (!isStruct(whole)) return record;
     const row = rowOf(whole);
     const names = Object.keys(row).filter((name) => placeholder.matches(row[name]!) || lacksField(record, name));

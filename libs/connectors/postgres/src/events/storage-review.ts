@@ -67,7 +67,7 @@ export async function reviewStorage({ context }: TableScope, connection: Connect
     state.set(`storage:${oid}`, JSON.stringify({ name: qualifiedName(streamed.get(oid)!), parts, columns }));
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
   state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
-  state.set(SKIPPED, null);
+  if (skipped.length > 0) state.set(SKIPPED, null);
 }
 
 /** Call it for a change that the filters leave out, if its table has had no events. A rename can bring it into the filters. */
