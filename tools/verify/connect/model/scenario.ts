@@ -55,7 +55,10 @@ export class Scenario {
     // The keys that the release wrote for a timestamp differ between its snapshot and its stream.
     const key = dialect.types.key.filter(([sql]) => !release || sql !== "timestamp(3)");
     const traits = this.setting === "partial" || release ? ["plain"] : dialect.traits;
-    this.workload = new Workload({ ...dialect, traits, types: { ...dialect.types, key } }, dice);
+    this.workload = new Workload(
+      { ...dialect, traits, publishesAllTables: this.setting === "all_tables", types: { ...dialect.types, key } },
+      dice,
+    );
     this.config = {
       ...dialect.sourceConfig,
       "topic.prefix": "p",

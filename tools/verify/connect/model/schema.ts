@@ -43,8 +43,6 @@ export interface Table {
   readonly trait: string;
   /** A migration may have changed its rows without events, so the connector may say that its copy is outdated. */
   mayBeStale: boolean;
-  hasGainedColumn: boolean;
-  wasVacuumed: boolean;
 }
 
 export type Row = Record<string, string | null>;

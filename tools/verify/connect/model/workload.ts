@@ -6,7 +6,9 @@ export class Workload {
   private counter = 0;
 
   constructor(
-    private readonly dialect: Pick<Dialect, "isPostgres" | "traits" | "types">,
+    private readonly dialect: Pick<Dialect, "isPostgres" | "traits" | "types"> & {
+      readonly publishesAllTables: boolean;
+    },
     private readonly dice: Dice,
   ) {}
 
@@ -18,8 +20,6 @@ export class Workload {
       id: "id",
       trait,
       mayBeStale: false,
-      hasGainedColumn: false,
-      wasVacuumed: false,
       secondKey: trait === "partitioned" ? ["int"] : dice.oneIn(2) ? dice.pick(dialect.types.key) : undefined,
       columns: Array.from({ length: 2 + dice.below(5) }, () => this.newColumn(dice.pick(dialect.types.all))),
     };
@@ -71,16 +71,16 @@ export class Workload {
     return [...statements, this.insert(table, 1)];
   }
 
-  /** The stream shows neither statement, and only the first changes values. */
+  /** The stream shows none of these statements. */
   private silentRewrite(table: Table): string[] {
-    if (this.dice.oneIn(2)) {
-      table.mayBeStale = true;
+    table.mayBeStale = true;
+    if (this.dice.oneIn(2) || !this.dialect.publishesAllTables || table.trait === "partitioned")
       return [`ALTER TABLE ${table.name} ALTER secret TYPE int USING secret + 1`];
-    }
-    // The catalog does not tell which came first, the rewrite or the new column.
-    table.mayBeStale ||= table.hasGainedColumn;
-    table.wasVacuumed = true;
-    return [`VACUUM FULL ${table.name}`];
+    return [
+      `ALTER TABLE ${table.name} SET UNLOGGED`,
+      `UPDATE ${table.name} SET secret = secret + 1`,
+      `ALTER TABLE ${table.name} SET LOGGED`,
+    ];
   }
 
   private partitionMigration(table: Table): string[] {
@@ -124,8 +124,6 @@ export class Workload {
       isAdded: true,
     };
     table.columns.push(column);
-    table.hasGainedColumn = true;
-    table.mayBeStale ||= table.wasVacuumed;
     return [`${alter} ADD ${definitionOf(column)} ${this.position()}`];
   }
 

@@ -2,16 +2,22 @@
 import type { Connection } from "../connection/connection";
 
 export interface TableStorage {
-  /** By OID, the table itself or its partitions. A rewrite and a truncation change `fileNumber`. */
-  readonly parts: Readonly<Record<string, readonly [name: string, fileNumber: number]>>;
+  /** By OID, the table itself or its partitions. A rewrite and a truncation change `fileNumber`; of those, only ALTER TABLE changes `toastOid`. */
+  readonly parts: Readonly<Record<string, readonly [name: string, fileNumber: number, toastOid: number]>>;
   /** By `attnum`. `version` is the transaction that last altered the column. */
   readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
+  /** By OID, the labels of the enums in its columns. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** The entries of the publication that include it, each with the version of the publication. */
+  readonly memberships: readonly string[];
 }
 
 export interface StoredTable extends TableStorage {
   readonly oid: number;
   /** The transaction that created the table. */
   readonly creation: string;
+  /** The publication names it, so the server rejects SET UNLOGGED. */
+  readonly isNamed: boolean;
 }
 
 /** How a table or a partition came to be published. */
@@ -28,17 +34,30 @@ export interface Arrival {
 const WITH_CREATION = "pg_class c JOIN pg_attribute creation ON creation.attrelid = c.oid AND creation.attnum = -1";
 
 /** It takes no locks, unlike pg_partition_tree, so a migration that is running does not hold up the stream. */
-export function describeStorage(connection: Connection, oids: readonly number[]): Promise<StoredTable[]> {
+export function describeStorage(
+  connection: Connection,
+  oids: readonly number[],
+  publication: string,
+): Promise<StoredTable[]> {
   return connection.query(
     `SELECT c.oid, creation.xmin::text AS creation,
        (WITH RECURSIVE tree (oid) AS (
           SELECT c.oid UNION ALL SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid WHERE c.relkind = 'p'
-        ) SELECT coalesce(json_object_agg(oid, json_build_array(relname, relfilenode::int8)), '{}')
+        ) SELECT coalesce(json_object_agg(oid, json_build_array(relname, relfilenode::int8, reltoastrelid::int8)), '{}')
           FROM tree JOIN pg_class USING (oid) WHERE relkind = 'r') AS parts,
        (SELECT coalesce(json_object_agg(attnum, json_build_array(attname, xmin::text) ORDER BY attnum), '{}')
-        FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns
-     FROM ${WITH_CREATION} WHERE c.oid = ANY ($1)`,
-    [oids],
+        FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
+       (SELECT coalesce(json_object_agg(e.oid, enumlabel ORDER BY e.oid), '{}') FROM pg_enum e WHERE enumtypid IN (
+          SELECT unnest(ARRAY[t.oid, typelem, typbasetype]) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+          WHERE attrelid = c.oid AND attnum > 0
+        )) AS labels,
+       ARRAY(
+         SELECT p.xmin::text || ':' || coalesce(r.oid, 0) FROM pg_publication_rel r RIGHT JOIN (SELECT) one
+         ON prpubid = p.oid AND (prrelid = c.oid OR prrelid IN (SELECT relid FROM pg_partition_ancestors(c.oid))) ORDER BY 1
+       ) AS memberships,
+       EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = c.oid) AS "isNamed"
+     FROM ${WITH_CREATION} JOIN pg_publication p ON pubname = $2 WHERE c.oid = ANY ($1)`,
+    [oids, publication],
   );
 }
 

@@ -1,22 +1,31 @@
-import { causeOfUnsentRows, type Comparison } from "./storage-review";
+import { causeOfUnsentRows, type Comparison, mayHaveBeenUnlogged } from "./storage-review";
 
-const plain = { oid: 10, creation: "7", parts: { 10: ["t", 10] }, columns: { 1: ["id", "7"], 2: ["n", "7"] } } as const;
-const root = { ...plain, parts: { 11: ["t_1", 11] } } as const;
-const rewritten = { 10: ["t", 20] } as const;
+const plain = {
+  oid: 10,
+  name: "t",
+  creation: "7",
+  isNamed: false,
+  labels: { 3: "new" },
+  memberships: ["6:9"],
+  parts: { 10: ["t", 10, 5] },
+  columns: { 1: ["id", "7"], 2: ["n", "7"] },
+} as const;
+const root = { ...plain, parts: { 11: ["t_1", 11, 5] } } as const;
+const rewritten = { 10: ["t", 20, 5] } as const;
 const altered = { ...plain.columns, 2: ["n", "8"] } as const;
 const arrival = { oid: 10, hasRows: true, isAttached: false, isPublishedLater: false };
-const grown = { ...root, parts: { ...root.parts, 12: ["t_2", 12] } } as const;
+const grown = { ...root, parts: { ...root.parts, 12: ["t_2", 12, 5] } } as const;
 
-const causeOf = (changes: Partial<Comparison>) =>
-  causeOfUnsentRows({
-    name: "t",
-    now: plain,
-    known: plain,
-    filled: [],
-    wasSkipped: false,
-    publishesAllTables: true,
-    ...changes,
-  });
+const compared = (changes: Partial<Comparison>): Comparison => ({
+  name: "t",
+  now: plain,
+  known: plain,
+  filled: [],
+  wasSkipped: false,
+  publishesAllTables: true,
+  ...changes,
+});
+const causeOf = (changes: Partial<Comparison>) => causeOfUnsentRows(compared(changes));
 
 test.each<[string, Partial<Comparison>]>([
   ["VACUUM FULL", { now: { ...plain, parts: rewritten } }],
@@ -42,8 +51,19 @@ test.each<[string, Partial<Comparison>]>([
   ],
   ["before it was captured", { known: undefined, wasSkipped: true, filled: [arrival] }],
   ["before it was captured", { known: undefined, filled: [{ ...arrival, isPublishedLater: true }] }],
+  ["n of t was renamed or replaced", { now: { ...plain, columns: { 1: ["id", "7"], 2: ["m", "8"] } } }],
+  ["n of t was renamed or replaced", { now: { ...plain, columns: { 1: ["id", "7"], 3: ["n", "8"] } } }],
+  ["value new of an enum", { now: { ...plain, labels: { 3: "fresh" } } }],
+  ["publication was altered", { now: { ...plain, memberships: ["6:14"] } }],
   ["t_2 has left t", { known: grown, now: root }],
-  ["t_1 was rewritten or truncated", { known: root, now: { ...root, parts: { 11: ["t_1", 21] } } }],
+  ["t_1 was rewritten or truncated", { known: root, now: { ...root, parts: { 11: ["t_1", 21, 5] } } }],
 ])("the cause has the words %j (%#)", (words, changes) => {
   expect(causeOf(changes)).toContain(words);
+});
+
+test("a rewrite that replaces the TOAST table may have been SET UNLOGGED, unless the publication forbids that", () => {
+  const now = { ...plain, parts: { 10: ["t", 20, 23] } } as const;
+  expect(mayHaveBeenUnlogged(compared({ now }))).toBe(true);
+  expect(mayHaveBeenUnlogged(compared({ now: { ...now, isNamed: true } }))).toBe(false);
+  expect(mayHaveBeenUnlogged(compared({ now: { ...plain, parts: rewritten } }))).toBe(false);
 });

@@ -30,12 +30,13 @@ const NEWEST = "storage:newest";
 /** The tables after that OID whose changes the filters have left out. */
 const SKIPPED = "storage:skipped";
 
-export async function reviewStorage({ context }: TableScope, connection: Connection, review: Review): Promise<void> {
+export async function reviewStorage(scope: TableScope, connection: Connection, review: Review): Promise<void> {
+  const { context, config } = scope;
   const { state, log, connectorName } = context;
   if (state === undefined) return;
   const newest = read<number>(state, NEWEST);
   const streamed = new Map(review.streamed.map((table) => [table.oid, table]));
-  const tables = (await describeStorage(connection, [...streamed.keys()])).map((now) => ({
+  const tables = (await describeStorage(connection, [...streamed.keys()], config["publication.name"])).map((now) => ({
     now,
     known: read<KnownStorage>(state, `storage:${now.oid}`),
   }));
@@ -46,15 +47,20 @@ export async function reviewStorage({ context }: TableScope, connection: Connect
 
   for (const { now, known } of checked) {
     const table = streamed.get(now.oid)!;
-    const cause = causeOfUnsentRows({
+    const comparison = {
       name: qualifiedName(table),
       now,
       known,
       filled: arrivals.filter(({ oid, hasRows }) => hasRows && oid in now.parts),
       wasSkipped: now.oid <= newest! || skipped.includes(now.oid),
       publishesAllTables: review.publishesAllTables,
-    });
+    };
+    const cause = causeOfUnsentRows(comparison);
     if (cause) log.warn(staleRowsWarning(connectorName, table, cause));
+    else if (mayHaveBeenUnlogged(comparison)) {
+      const rewrite = `${comparison.name} was rewritten. That is harmless after VACUUM FULL, CLUSTER or TRUNCATE, but after SET UNLOGGED its changes were not logged`;
+      scope.warnOnce(staleRowsWarning(connectorName, table, rewrite));
+    }
   }
   const existing = new Set(review.all.map(({ oid }) => oid));
   for (const oid of (read<number[]>(state, TABLES) ?? []).filter((oid) => !streamed.has(oid))) {
@@ -63,8 +69,11 @@ export async function reviewStorage({ context }: TableScope, connection: Connect
       log.warn(`${known.name} was dropped, but its topic and its copies keep their rows.`);
     state.set(`storage:${oid}`, null);
   }
-  for (const { oid, parts, columns } of tables.map(({ now }) => now))
-    state.set(`storage:${oid}`, JSON.stringify({ name: qualifiedName(streamed.get(oid)!), parts, columns }));
+  for (const { oid, parts, columns, labels, memberships } of tables.map(({ now }) => now))
+    state.set(
+      `storage:${oid}`,
+      JSON.stringify({ name: qualifiedName(streamed.get(oid)!), parts, columns, labels, memberships }),
+    );
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
   state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
   if (skipped.length > 0) state.set(SKIPPED, null);
@@ -88,7 +97,7 @@ export interface Comparison {
   readonly name: string;
   readonly now: StoredTable;
   /** Undefined if the table was not streamed at the previous review. */
-  readonly known: TableStorage | undefined;
+  readonly known: KnownStorage | undefined;
   /** Its new parts that have rows. */
   readonly filled: readonly Arrival[];
   /** If `known` is undefined, whether the table has existed outside the filters or the publication. */
@@ -106,6 +115,8 @@ export function causeOfUnsentRows({
 }: Comparison): string | undefined {
   if (known === undefined && filled.some(({ isPublishedLater }) => wasSkipped || isPublishedLater))
     return `${name} may have had rows before it was captured`;
+  const edit = known && causeOfEdit(name, now, known);
+  if (edit) return edit;
   // A publication of all tables has sent the rows of a partition under the partition's own name.
   const attached = filled.find(({ oid, isAttached }) => isAttached && !(publishesAllTables && oid === now.oid));
   if (attached) return `${now.parts[attached.oid]![0]} may have had rows when it was attached as a partition`;
@@ -128,6 +139,31 @@ export function causeOfUnsentRows({
   return Number(rewritten[0]) === now.oid
     ? undefined
     : `The partition ${rewritten[1][0]} was rewritten or truncated. After a truncation, a copy keeps its rows until you empty the copy`;
+}
+
+/** The stream shows a rename only with the table's next change, and the other edits never. */
+function causeOfEdit(name: string, now: TableStorage, known: KnownStorage): string | undefined {
+  if (known.name !== name) return `${known.name} was renamed to ${name}`;
+  const names = new Set(Object.values(now.columns).map(([each]) => each));
+  for (const [number, [old]] of Object.entries(known.columns)) {
+    const current = now.columns[number]?.[0];
+    if (current === undefined ? names.has(old) : current !== old)
+      return `The column ${old} of ${name} was renamed or replaced`;
+  }
+  const label = Object.entries(known.labels).find(([oid, old]) => (now.labels[oid] ?? old) !== old);
+  if (label) return `The value ${label[1]} of an enum in ${name} was renamed`;
+  return known.memberships.some((each) => now.memberships.includes(each))
+    ? undefined
+    : `The publication was altered or recreated, so it may have left out changes of ${name}`;
+}
+
+/** SET UNLOGGED and SET LOGGED leave only a new file. Without a TOAST table, VACUUM FULL looks the same. */
+export function mayHaveBeenUnlogged({ now, known, filled }: Comparison): boolean {
+  if (now.isNamed || (known === undefined && filled.length === 0)) return false;
+  return Object.entries(now.parts).some(([oid, [, file, toastOid]]) => {
+    const [, oldFile = Number(oid), oldToastOid] = known?.parts[oid] ?? [];
+    return file !== oldFile && (toastOid === 0 || toastOid !== oldToastOid);
+  });
 }
 
 function read<T>(state: SourceState, name: string): T | undefined {
