@@ -31,3 +31,11 @@ test.each([
 
 test("names follow lower_case_table_names", () =>
   expect(summaryOf("TRUNCATE Shop.Orders", true)).toBe("truncate shop.orders"));
+
+test.each([
+  ["ALTER IGNORE TABLE a ADD UNIQUE (b)", { kind: "rows" }],
+  ["ALTER TABLE a ADD b varchar(9) DEFAULT 'é'", { fill: "default" }],
+  ["ALTER TABLE a ADD b varchar(9) DEFAULT 'é😀'", { fill: "computed" }],
+])("what %s does to existing rows", (sql, edit) =>
+  expect(parseStatement(sql, { database: "db", lowersNames: false })).toMatchObject({ changes: [{ edits: [edit] }] }),
+);

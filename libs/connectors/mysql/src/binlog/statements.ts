@@ -60,7 +60,10 @@ export function parseStatement(sql: string, options: { database: string; lowersN
 
 function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
   const dropsTables = tokens.accept("OR") || type === "DROP";
-  tokens.skipAll("REPLACE", "ONLINE", "IGNORE", "UNIQUE", "FULLTEXT", "SPATIAL");
+  tokens.skipAll("REPLACE", "ONLINE");
+  // MariaDB's ALTER IGNORE deletes the rows that a new unique index rejects, and cuts values that do not fit.
+  const ignoresErrors = tokens.accept("IGNORE");
+  tokens.skipAll("ONLINE", "UNIQUE", "FULLTEXT", "SPATIAL");
   if (tokens.accept("INDEX")) {
     const isKey = tokens.accept("`PRIMARY`");
     tokens.skipPast("ON");
@@ -83,6 +86,7 @@ function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
     return { kind: "tables", changes: [{ type, table, isConditional, edits: parseCreation(tokens) }] };
   if (type === "ALTER") {
     const edits = parseAlteration(tokens);
+    if (ignoresErrors) edits.push({ kind: "rows" });
     const target = edits.flatMap((edit) => (edit.kind === "move" ? edit.table : [])).at(-1);
     return {
       kind: "tables",

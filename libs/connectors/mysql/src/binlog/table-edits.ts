@@ -119,12 +119,14 @@ function parseColumn(tokens: Tokens, names: Pick<ColumnEdit, "name" | "from">): 
   )
     return UNKNOWN;
   const members = items?.map((item) => item.text().replace(/ +$/, ""));
+  // The catalog shows a default in utf8mb3, with a question mark for each character of four bytes.
+  const isShownExactly = !/[\u{10000}-\u{10ffff}]/u.test(tokens.rest);
   const words = tokens.keywords("FIRST", "AFTER");
   const after = tokens.accept("FIRST") ? null : tokens.accept("AFTER") ? tokens.text() : undefined;
   // Neither word is reserved, so it may have been the name of something else.
   if (!/^ (; |PARTITION .*|REMOVE .*)?$/.test(tokens.keywords()) || words.endsWith(" REFERENCES ")) return UNKNOWN;
   const isConstant = / DEFAULT (\?|[-+.\d]|TRUE |FALSE |(B|X|N|_\w+) \?)/.test(words);
   const isComputed = type === "SERIAL" || / (AS|AUTO_INCREMENT|NOT NULL|DEFAULT(?! NULL)) /.test(words);
-  const fill = isConstant ? "default" : isComputed ? "computed" : "null";
+  const fill = isConstant && isShownExactly ? "default" : isComputed ? "computed" : "null";
   return [{ kind: "column", ...names, type, members, after, isKey: /(?<! UNIQUE) KEY /.test(words), fill }];
 }

@@ -31,6 +31,11 @@ export class Tokens {
     return taken;
   }
 
+  /** The text after the next token. */
+  get rest(): string {
+    return this.sql.slice(this.offset);
+  }
+
   /** Takes the next token if it is one of the keywords. */
   accept(...keywords: string[]): boolean {
     return this.next !== undefined && keywords.includes(this.next.toUpperCase()) && this.take() !== undefined;

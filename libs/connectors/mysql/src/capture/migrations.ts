@@ -46,7 +46,7 @@ function causeOf(edit: TableEdit, remembered: readonly string[]): string | undef
       if (remembered.includes(name) || (from !== undefined && !KEEPS_VALUES.test(type)))
         return `the column ${name} was redefined, which may have changed its values`;
       return from === undefined && fill === "computed"
-        ? `the column ${name} was added with values that are not a constant default`
+        ? `the column ${name} was added with values that its events do not have as their default`
         : undefined;
     }
     case "default":
@@ -56,7 +56,7 @@ function causeOf(edit: TableEdit, remembered: readonly string[]): string | undef
     case "key":
       return "the primary key has changed";
     case "rows":
-      return "the rows of a partition or a tablespace were removed or replaced";
+      return "ALTER IGNORE, or a change of a partition or a tablespace, may have removed or replaced rows";
     case "unknown":
       return "the columns have changed";
     case "drop":

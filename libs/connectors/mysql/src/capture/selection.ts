@@ -20,7 +20,7 @@ export interface Selection {
 
 /** @throws ConfigError */
 export function createSelection(
-  { config, properties }: Pick<ConnectorContext, "config" | "properties">,
+  { config, properties, log }: Pick<ConnectorContext, "config" | "properties"> & Partial<Pick<ConnectorContext, "log">>,
   connector: Flavor,
 ): Selection {
   const topic = config["topic.prefix"];
@@ -33,12 +33,21 @@ export function createSelection(
   });
   const includesDatabase = includedNames(config, "database");
   const { sourcePartition } = capture;
+  let hasAdjusted = false;
+  const onYearAdjusted = (): void => {
+    if (!hasAdjusted)
+      log?.warn(
+        "Dates before the year 100 are captured as dates between 1970 and 2069. To keep them, set enable.time.adjuster=false.",
+      );
+    hasAdjusted = true;
+  };
+  const modes = { ...config, onYearAdjusted };
   return {
     capture,
     source,
     schemaChanges: config["include.schema.changes"] ? new SchemaChanges(source, { topic, sourcePartition }) : undefined,
     hasDatabase: (name) => !isSystemDatabase(name) && includesDatabase(name),
     hasTable: (id) => !isSystemDatabase(id.namespace) && capture.captures(id),
-    table: (definition, origin) => new CapturedTable(definition, { capture, modes: config, origin }),
+    table: (definition, origin) => new CapturedTable(definition, { capture, modes, origin }),
   };
 }

@@ -30,7 +30,7 @@ export type Modes = Pick<
   | "binary.handling.mode"
   | "bigint.unsigned.handling.mode"
   | "enable.time.adjuster"
->;
+> & { onYearAdjusted?(): void };
 
 /** Debezium writes the fraction of a TIMESTAMP with all its digits, except in snapshots. */
 export type Origin = "snapshot" | "binlog";
@@ -145,7 +145,10 @@ function isZero({ month, day }: LocalDateTime): boolean {
 }
 
 function daysOf({ year, month, day }: LocalDateTime, modes: Modes): number {
-  if (year < 100 && modes["enable.time.adjuster"]) year += year < 70 ? 2000 : 1900;
+  if (year < 100 && modes["enable.time.adjuster"]) {
+    year += year < 70 ? 2000 : 1900;
+    modes.onYearAdjusted?.();
+  }
   const days = epochDays(year, month, day);
   // The SQL mode ALLOW_INVALID_DATES accepts February 31.
   if (day > 28 && month < 12 && days >= epochDays(year, month + 1, 1)) {
