@@ -1,6 +1,8 @@
 // `moldau connect snapshot`, signals and `moldau connect verify` in a running cluster, under live writes.
 import assert from "node:assert/strict";
 import { createProducer } from "@moldau/client";
+import { testSink } from "@moldau/connect";
+import { debeziumSink } from "@moldau/connectors-jdbc";
 import { until } from "@moldau/e2e-support";
 import { launcher, type LocalCluster, Program, startLocalCluster } from "../../../support/cluster";
 import type { ConnectApi } from "../../../support/connect/connect-api";
@@ -150,6 +152,45 @@ for (const name of ["postgresql", "mysql"] as const) {
         (await api.offsets(name)).map(({ partition }) => partition),
         [{ server: name }],
       );
+    });
+
+    test("verify finds the digits that a column of the copy lacks", async () => {
+      await server.query("copy", `ALTER TABLE t ${isPostgres ? "ALTER at TYPE" : "MODIFY at"} timestamp(0)`);
+      assert.match(await moldau(1, "verify", name, table, "--sink", sink), /Rows: 0 equal, 3000 different/);
+    });
+
+    test("a truncation among several partitions, an adjusted year and a key that ignores case cause warnings", async () => {
+      const warned = (words: string) =>
+        until(words, () => worker.program.output.includes(words), { timeoutMs: 60_000 });
+      await server.query(
+        "shop",
+        "CREATE TABLE u (k varchar(9) PRIMARY KEY, day date); INSERT INTO u VALUES ('a', '0001-01-01')",
+      );
+      await api.put("other", {
+        ...server.sourceConfig,
+        ...(isPostgres && { "slot.name": "other" }),
+        "connector.class": isPostgres ? "PostgresConnector" : "MySqlConnector",
+        "topic.prefix": `${name}-other`,
+        "table.include.list": `${namespace}.u`,
+        "skipped.operations": "none",
+        "topic.creation.default.partitions": 2,
+        "topic.creation.default.replication.factor": 1,
+      });
+      await until(
+        "the snapshot has ended",
+        async () => (await api.offsets("other")).some(({ offset }) => !offset?.snapshot),
+        { intervalMs: 200 },
+      );
+      await server.query("shop", "TRUNCATE u");
+      await warned("was truncated, and that topic has 2 partitions");
+      if (isPostgres) return;
+      await warned("enable.time.adjuster=false");
+      await server.query("copy", "CREATE TABLE test (k varchar(9) PRIMARY KEY)");
+      const lines: string[] = [];
+      const config = { ...server.sinkConfig, "insert.mode": "upsert", "pk.mode": "record_value" };
+      const direct = await testSink(debeziumSink, { config, onLog: (_, line) => lines.push(line) });
+      await direct.put([{ value: { k: "a" } }]).finally(() => direct.close());
+      assert.match(lines.join(), /keys that differ only in case/);
     });
   });
 }

@@ -1,7 +1,7 @@
 // The path of one source record: transforms, converters, producer.
 import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import type { DeliveryListener, Header, Producer, ProducerQueue, RecordPlace } from "@moldau/client";
-import { ConfigError, type ConnectRecord, type Position, type SourceRecord } from "@moldau/connect";
+import { ConfigError, type ConnectRecord, isStruct, type Position, type SourceRecord } from "@moldau/connect";
 import { BadRecord, placeOfSource, type Step } from "../connector/failures";
 import { isPromise, type SerializedRecord } from "../connector/record-codec";
 import type { Task } from "../connector/task";
@@ -105,6 +105,31 @@ export class SourceWriter {
 
   /** Sends a record that has been converted. */
   send(record: ConnectRecord, serialized: SerializedRecord, sourceOffset?: Position): Promise<void> | undefined {
+    if (serialized.key === null && isTruncation(record)) return this.sendTruncation(record, serialized, sourceOffset);
+    return this.deliver(record, serialized, sourceOffset);
+  }
+
+  /** A truncate event has no key, so it is in order only with the records of one partition. */
+  private async sendTruncation(
+    record: ConnectRecord,
+    serialized: SerializedRecord,
+    sourceOffset?: Position,
+  ): Promise<void> {
+    await this.deliver(record, serialized, sourceOffset);
+    const partitions = await this.producer.partitionCount(record.topic);
+    if (partitions === 1) return;
+    this.task.connector.scope.log.warn(
+      `The table of ${record.topic} was truncated, and that topic has ${partitions} partitions. A sink can apply the truncation ` +
+        "before older rows or after newer ones. When the sink has caught up, empty its copy and run moldau connect snapshot. " +
+        "Use one partition for a table that is truncated.",
+    );
+  }
+
+  private deliver(
+    record: ConnectRecord,
+    serialized: SerializedRecord,
+    sourceOffset?: Position,
+  ): Promise<void> | undefined {
     const delivery = new Delivery(this, record, serialized, sourceOffset);
     const topic = this.topics.get(record.topic);
     const isKnown = topic && (delivery.bytes <= topic.bytesMax || performance.now() - topic.checkedMs < LIMIT_VALID_MS);
@@ -204,6 +229,10 @@ export class SourceWriter {
     this.topics.set(name, topic);
     return topic;
   }
+}
+
+function isTruncation({ value }: ConnectRecord): boolean {
+  return isStruct(value) && value.op === "t" && isStruct(value.source);
 }
 
 function checkTopic(topic: string): void {

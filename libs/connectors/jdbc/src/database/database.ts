@@ -51,6 +51,8 @@ export interface Column extends ColumnType {
   readonly mayReadAsNull?: boolean;
   /** Part of a deferrable primary key, which ON CONFLICT cannot use. */
   readonly isDeferrableKey?: boolean;
+  /** Set if the column treats different strings as equal, such as `a` and `A`. */
+  readonly looseCollation?: string | undefined;
 }
 
 /** A value in the database's text format. Times are in UTC. */

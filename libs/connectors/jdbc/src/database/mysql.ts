@@ -135,14 +135,15 @@ class Mysql implements Database {
 
   async describe({ namespace = this.name, name }: TableName): Promise<Column[]> {
     const rows = await this.query<(string | number | null)[][]>(`
-      SELECT column_name, is_nullable, data_type, numeric_scale, extra FROM information_schema.columns
+      SELECT column_name, is_nullable, data_type, numeric_scale, extra, collation_name FROM information_schema.columns
       WHERE table_schema = ${mysql.escape(namespace)} AND table_name = ${mysql.escape(name)} ORDER BY ordinal_position`);
-    return rows.map(([name, isNullable, type, scale, extra]) => ({
+    return rows.map(([name, isNullable, type, scale, extra, collation]) => ({
       name: String(name),
       nativeName: String(type),
       isGenerated: /(VIRTUAL|STORED) GENERATED/.test(String(extra)),
       isAutoIncremented: String(extra).includes("auto_increment"),
       isNullable: isNullable === "YES",
+      looseCollation: String(collation).endsWith("_ci") ? String(collation) : undefined,
       mayReadAsNull: this.login.readsZeroDatesAsNull && DATE_KINDS.has(typeOfName(String(type), 0).kind),
       ...typeOfName(String(type), Number(scale)),
     }));

@@ -27,6 +27,8 @@ export interface Change {
   readonly keys: readonly FieldValue[];
   readonly others: readonly FieldValue[];
   readonly isEvent?: boolean;
+  /** The kind of database that an event comes from. */
+  readonly origin?: Value | undefined;
   /** Set if the record lacks values, which the existing row keeps. After `superseded`, another record deletes the row. */
   readonly partial?: "current" | "superseded" | undefined;
 }
@@ -73,6 +75,7 @@ export function changeOf(record: SinkRecord, settings: SinkSettings, placeholder
     keys,
     others,
     isEvent: event !== undefined,
+    origin: event && (event.source as Struct).connector,
     partial,
   };
 }

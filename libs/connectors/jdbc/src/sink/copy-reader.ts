@@ -1,11 +1,11 @@
-// Reads the sink's table for `moldau connect verify`. Records pass through a temporary table with the same column types, so
+// Reads the sink's table for `moldau connect verify`. Records pass through a temporary table with the same column types, at full precision, so
 // that the database itself gives both sides the same text.
 import { type ComparableRow, ConfigError, type CopyReader, formatJson, type SinkRecord } from "@moldau/connect";
 import { compactJson, Placeholder } from "@moldau/connectors-kit";
-import { zoneOf } from "@moldau/rows";
+import { shortestFloat, zoneOf } from "@moldau/rows";
 import { connect, type ConnectionContext } from "../database/connect";
-import type { Cell } from "../database/database";
-import { type Change, changeOf } from "./changes";
+import type { Cell, Column } from "../database/database";
+import { type Change, changeOf, type FieldValue } from "./changes";
 import type { SinkSettings } from "./config";
 import { statementsOf } from "./statements";
 import { TargetTable } from "./target-table";
@@ -44,12 +44,20 @@ export async function openCopy(
     columnOf: (field: string) => columns.get(field),
   };
   await database.execute(`CREATE TEMPORARY TABLE ${scratch.quoted} AS SELECT ${list} FROM ${table.quoted} t LIMIT 0`);
+  const forms = all.map((field) => formOf(field, columns.get(field.name)!));
+  // A column that rounds would round both sides alike, and hide the loss.
+  for (const [index, { name }] of all.entries()) {
+    const { quoted, kind } = columns.get(name)!;
+    if (index < first.keys.length || (forms[index] !== "time" && forms[index] !== "double")) continue;
+    const type = database.typeName({ kind: forms[index] === "double" ? "float64" : kind });
+    const clause = database.dialect === "postgresql" ? `ALTER ${quoted} TYPE` : `MODIFY ${quoted}`;
+    await database.execute(`ALTER TABLE ${scratch.quoted} ${clause} ${type}`);
+  }
 
-  const isJson = all.map(({ schema }) => schema?.name === "io.debezium.data.Json");
   async function* read(from: string): AsyncGenerator<ComparableRow[]> {
     for await (const { rows } of database.select(`SELECT ${list} FROM ${from} t`, BATCH_ROWS)) {
       yield rows.map((row) => {
-        const texts = row.map((cell, index) => textOf(cell, isJson[index]!));
+        const texts = row.map((cell, index) => textOf(cell, forms[index]));
         return {
           key: formatJson(new Map(first.keys.map(({ name }, index) => [name, texts[index]!]))),
           cells: texts.slice(first.keys.length),
@@ -86,8 +94,20 @@ export async function openCopy(
   };
 }
 
-/** MySQL's JSON has spaces in a snapshot, and none in the binlog. */
-function textOf(cell: Cell, isJson: boolean): string | null {
+type Form = "json" | "time" | "double" | undefined;
+
+function formOf({ schema }: FieldValue, { kind, nativeName }: Column): Form {
+  if (schema?.name === "io.debezium.data.Json") return "json";
+  if (kind === "time" || kind === "timestamp" || kind === "instant") return "time";
+  return schema?.type === "float64" && (nativeName === "float4" || nativeName === "float") ? "double" : undefined;
+}
+
+/** MySQL's JSON has spaces in a snapshot, and none in the binlog. Its times have as many digits as their column. */
+function textOf(cell: Cell, form: Form): string | null {
   if (typeof cell !== "string") return cell && Buffer.from(cell).toString("hex");
-  return isJson ? compactJson(cell) : cell;
+  if (form === "time") return cell.replace(/(?:\.|(\.\d*[1-9]))0*$/, "$1");
+  // MySQL returns a float with the digits of a double.
+  if (form === "double")
+    return String(Math.fround(Number(cell)) === Number(cell) ? shortestFloat(Number(cell)) : Number(cell));
+  return form === "json" ? compactJson(cell) : cell;
 }

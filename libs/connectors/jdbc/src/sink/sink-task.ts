@@ -72,9 +72,25 @@ export class JdbcSinkTask implements SinkTask {
     const table = this.tables.get(name) ?? new TargetTable(database, name, this.settings, this.context.log);
     this.tables.set(name, table);
     for (const change of changes) if (!table.fits(change)) await table.adapt(change);
+    this.warnOfLooseKeys(
+      table,
+      changes.find(({ kind }) => kind === "write"),
+    );
     return table.exists
       ? statementsOf(changes, { database, table, mode: this.settings["insert.mode"], zone: this.zone })
       : [];
+  }
+
+  /** The keys of a MySQL table usually have the same collation as those of its copy. */
+  private warnOfLooseKeys(table: TargetTable, change: Change | undefined): void {
+    if (change === undefined || change.origin === "mysql" || change.origin === "mariadb") return;
+    for (const { name, value, schema } of change.keys) {
+      const collation = table.columnOf(name)?.looseCollation;
+      if (!collation || typeof value !== "string" || schema?.name !== undefined) continue;
+      this.warnOnce(
+        `The key column ${name} of ${change.table} has the collation ${collation}, so keys that differ only in case or accents become one row. Give it a binary collation.`,
+      );
+    }
   }
 
   private warnOnce(message: string): void {
