@@ -35,6 +35,8 @@ function eventOf({ key, value, headers }: TextRecord): Event {
   // Debezium lists the tables of a transaction in the order of a hash map.
   event.value?.payload.data_collections?.sort((a, b) => a.data_collection.localeCompare(b.data_collection));
   if (source === undefined) return event;
+  // Debezium's null relies on converters that replace it with this default. Here, both workers keep NULLs.
+  source.snapshot ??= "false";
   // In a snapshot, this is the time of reading.
   if (source.snapshot !== "false") Object.assign(source, { ts_ms: 0, ts_us: 0, ts_ns: 0 });
   // Debezium derives the table from the statement, and Moldau reads it from the catalog.

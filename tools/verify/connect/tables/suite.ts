@@ -159,7 +159,7 @@ for (const name of ["postgresql", "mysql"] as const) {
       assert.match(await moldau(1, "verify", name, table, "--sink", sink), /Rows: 0 equal, 3000 different/);
     });
 
-    test("a truncation among several partitions, an adjusted year and a key that ignores case cause warnings", async () => {
+    test("a truncation among several partitions, an adjusted year and keys that collide cause warnings", async () => {
       const warned = (words: string) =>
         until(words, () => worker.program.output.includes(words), { timeoutMs: 60_000 });
       await server.query(
@@ -185,12 +185,12 @@ for (const name of ["postgresql", "mysql"] as const) {
       await warned("was truncated, and that topic has 2 partitions");
       if (isPostgres) return;
       await warned("enable.time.adjuster=false");
-      await server.query("copy", "CREATE TABLE test (k varchar(9) PRIMARY KEY)");
+      await server.query("copy", "CREATE TABLE test (k varchar(9) PRIMARY KEY, u int UNIQUE)");
       const lines: string[] = [];
-      const config = { ...server.sinkConfig, "insert.mode": "upsert", "pk.mode": "record_value" };
+      const config = { ...server.sinkConfig, "insert.mode": "upsert", "pk.mode": "record_value", "pk.fields": "k" };
       const direct = await testSink(debeziumSink, { config, onLog: (_, line) => lines.push(line) });
-      await direct.put([{ value: { k: "a" } }]).finally(() => direct.close());
-      assert.match(lines.join(), /keys that differ only in case/);
+      await direct.put([{ value: { k: "a", u: 1 } }]).finally(() => direct.close());
+      assert.match(lines.join(), /keys that differ only in case.*through the unique index u/);
     });
   });
 }

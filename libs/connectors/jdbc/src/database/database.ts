@@ -53,6 +53,8 @@ export interface Column extends ColumnType {
   readonly isDeferrableKey?: boolean;
   /** Set if the column treats different strings as equal, such as `a` and `A`. */
   readonly looseCollation?: string | undefined;
+  /** The unique indexes that include it, if an upsert matches rows through each of them, as in MySQL. */
+  readonly upsertIndexes?: readonly string[];
 }
 
 /** A value in the database's text format. Times are in UTC. */

@@ -137,12 +137,16 @@ class Mysql implements Database {
     const rows = await this.query<(string | number | null)[][]>(`
       SELECT column_name, is_nullable, data_type, numeric_scale, extra, collation_name FROM information_schema.columns
       WHERE table_schema = ${mysql.escape(namespace)} AND table_name = ${mysql.escape(name)} ORDER BY ordinal_position`);
+    const indexes = await this.query<string[][]>(`
+      SELECT column_name, index_name FROM information_schema.statistics
+      WHERE table_schema = ${mysql.escape(namespace)} AND table_name = ${mysql.escape(name)} AND non_unique = 0`);
     return rows.map(([name, isNullable, type, scale, extra, collation]) => ({
       name: String(name),
       nativeName: String(type),
       isGenerated: /(VIRTUAL|STORED) GENERATED/.test(String(extra)),
       isAutoIncremented: String(extra).includes("auto_increment"),
       isNullable: isNullable === "YES",
+      upsertIndexes: indexes.flatMap(([column, index]) => (column === name ? index! : [])),
       looseCollation: String(collation).endsWith("_ci") ? String(collation) : undefined,
       mayReadAsNull: this.login.readsZeroDatesAsNull && DATE_KINDS.has(typeOfName(String(type), 0).kind),
       ...typeOfName(String(type), Number(scale)),

@@ -40,7 +40,11 @@ const COORDINATES = [
 ];
 
 /** A string is the reason why the record changes nothing. @throws DataError */
-export function changeOf(record: SinkRecord, settings: SinkSettings, placeholder: Placeholder): Change | string {
+export function changeOf(
+  record: SinkRecord,
+  settings: SinkSettings,
+  placeholder: Pick<Placeholder, "matches">,
+): Change | string {
   const event = isChangeEvent(record) ? (record.value as Struct) : undefined;
   if (event?.op === "m") return "logical decoding messages belong to no table";
   if (event?.op === "t") {

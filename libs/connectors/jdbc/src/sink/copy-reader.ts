@@ -1,7 +1,7 @@
 // Reads the sink's table for `moldau connect verify`. Records pass through a temporary table with the same column types, at full precision, so
 // that the database itself gives both sides the same text.
 import { type ComparableRow, ConfigError, type CopyReader, formatJson, type SinkRecord } from "@moldau/connect";
-import { compactJson, Placeholder } from "@moldau/connectors-kit";
+import { compactJson } from "@moldau/connectors-kit";
 import { shortestFloat, zoneOf } from "@moldau/rows";
 import { connect, type ConnectionContext } from "../database/connect";
 import type { Cell, Column } from "../database/database";
@@ -18,7 +18,8 @@ export async function openCopy(
   sample: SinkRecord,
   fields: readonly string[],
 ): Promise<CopyReader> {
-  const placeholder = new Placeholder(settings["unavailable.value.placeholder"]);
+  // The rows come from the table itself, so a value that looks like a placeholder is data.
+  const placeholder = { matches: () => false };
   const first = changeOf(sample, settings, placeholder) as Change;
   if (!settings["pk.mode"].startsWith("record_"))
     throw new ConfigError(

@@ -72,18 +72,17 @@ export class JdbcSinkTask implements SinkTask {
     const table = this.tables.get(name) ?? new TargetTable(database, name, this.settings, this.context.log);
     this.tables.set(name, table);
     for (const change of changes) if (!table.fits(change)) await table.adapt(change);
-    this.warnOfLooseKeys(
-      table,
-      changes.find(({ kind }) => kind === "write"),
-    );
+    const write = changes.find(({ kind }) => kind === "write");
+    if (write) this.warnOfLooseKeys(table, write);
+    if (write && this.settings["insert.mode"] === "upsert") this.warnOfOtherIndexes(table, write);
     return table.exists
       ? statementsOf(changes, { database, table, mode: this.settings["insert.mode"], zone: this.zone })
       : [];
   }
 
   /** The keys of a MySQL table usually have the same collation as those of its copy. */
-  private warnOfLooseKeys(table: TargetTable, change: Change | undefined): void {
-    if (change === undefined || change.origin === "mysql" || change.origin === "mariadb") return;
+  private warnOfLooseKeys(table: TargetTable, change: Change): void {
+    if (change.origin === "mysql" || change.origin === "mariadb") return;
     for (const { name, value, schema } of change.keys) {
       const collation = table.columnOf(name)?.looseCollation;
       if (!collation || typeof value !== "string" || schema?.name !== undefined) continue;
@@ -91,6 +90,15 @@ export class JdbcSinkTask implements SinkTask {
         `The key column ${name} of ${change.table} has the collation ${collation}, so keys that differ only in case or accents become one row. Give it a binary collation.`,
       );
     }
+  }
+
+  private warnOfOtherIndexes(table: TargetTable, { table: name, keys, others }: Change): void {
+    const indexesOf = (field: { name: string }) => table.columnOf(field.name)?.upsertIndexes ?? [];
+    const index = others.flatMap(indexesOf).find((each) => !keys.every((key) => indexesOf(key).includes(each)));
+    if (index === undefined) return;
+    this.warnOnce(
+      `An upsert into ${name} also matches rows through the unique index ${index}, so a record can overwrite the row of another key. Make that index not unique.`,
+    );
   }
 
   private warnOnce(message: string): void {

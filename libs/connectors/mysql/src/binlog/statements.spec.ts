@@ -33,9 +33,19 @@ test("names follow lower_case_table_names", () =>
   expect(summaryOf("TRUNCATE Shop.Orders", true)).toBe("truncate shop.orders"));
 
 test.each([
+  ["ALTER TABLE a CONVERT TO CHARACTER SET latin1", { kind: "rows" }],
   ["ALTER IGNORE TABLE a ADD UNIQUE (b)", { kind: "rows" }],
   ["ALTER TABLE a ADD b varchar(9) DEFAULT 'é'", { fill: "default" }],
   ["ALTER TABLE a ADD b varchar(9) DEFAULT 'é😀'", { fill: "computed" }],
 ])("what %s does to existing rows", (sql, edit) =>
   expect(parseStatement(sql, { database: "db", lowersNames: false })).toMatchObject({ changes: [{ edits: [edit] }] }),
+);
+
+test.each([
+  ["CREATE OR REPLACE TABLE a (b int)", { isReplacing: true, cascades: false }],
+  ["ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES c (d) ON DELETE CASCADE", { cascades: true }],
+  ["ALTER TABLE a CONVERT TO CHARACTER SET utf8mb4", { edits: [] }],
+  ["ALTER TABLE a CONVERT TO CHARSET utf8mb4 COLLATE utf8mb4_bin", { edits: [] }],
+])("what %s does to its table", (sql, change) =>
+  expect(parseStatement(sql, { database: "db", lowersNames: false })).toMatchObject({ changes: [change] }),
 );

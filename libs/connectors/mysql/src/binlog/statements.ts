@@ -10,6 +10,10 @@ export interface TableChange {
   readonly edits?: readonly TableEdit[];
   /** CREATE TABLE IF NOT EXISTS, which MySQL also logs if the table exists. */
   readonly isConditional?: boolean;
+  /** MariaDB's CREATE OR REPLACE TABLE. */
+  readonly isReplacing?: boolean;
+  /** It defines a foreign key that changes the table's rows. */
+  readonly cascades?: boolean;
 }
 
 export type Statement =
@@ -82,15 +86,19 @@ function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
   const isConditional = tokens.accept("IF");
   tokens.skipAll("NOT", "EXISTS");
   const table = tokens.table();
+  const cascades = /\bON\s+(DELETE|UPDATE)\s+(CASCADE|SET\s)/i.test(tokens.rest);
   if (type === "CREATE")
-    return { kind: "tables", changes: [{ type, table, isConditional, edits: parseCreation(tokens) }] };
+    return {
+      kind: "tables",
+      changes: [{ type, table, isConditional, isReplacing: dropsTables, cascades, edits: parseCreation(tokens) }],
+    };
   if (type === "ALTER") {
     const edits = parseAlteration(tokens);
     if (ignoresErrors) edits.push({ kind: "rows" });
     const target = edits.flatMap((edit) => (edit.kind === "move" ? edit.table : [])).at(-1);
     return {
       kind: "tables",
-      changes: [target ? { type, table: target, renamedFrom: table, edits } : { type, table, edits }],
+      changes: [target ? { type, table: target, renamedFrom: table, edits } : { type, table, cascades, edits }],
     };
   }
   const changes: TableChange[] = [{ type, table }];

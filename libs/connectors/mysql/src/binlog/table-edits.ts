@@ -26,7 +26,7 @@ export type TableEdit =
   /** Without columns, it drops the primary key. */
   | { readonly kind: "key"; readonly columns: readonly string[] }
   | { readonly kind: "like" | "move"; readonly table: TableId }
-  /** `rows` adds or removes rows without events. After `unknown`, the columns cannot be derived. */
+  /** `rows` adds, changes or removes rows without events. After `unknown`, the columns cannot be derived. */
   | { readonly kind: "rows" | "unknown" };
 
 /** They are reserved, so none is the name of a column. */
@@ -77,7 +77,8 @@ function parseClause(tokens: Tokens): TableEdit[] {
       return tokens.keywords().includes(" DEFAULT ") ? [{ kind: "default", name }] : [];
     }
     case "CONVERT":
-      return tokens.accept("TO") ? [] : [{ kind: "rows" }];
+      // Only utf8mb4 has every character.
+      return tokens.accept("TO") && /^\s*(SET\s+)?['"`]?utf8mb4\b/i.test(tokens.rest) ? [] : [{ kind: "rows" }];
     case "TRUNCATE":
     case "EXCHANGE":
     case "IMPORT":

@@ -19,7 +19,7 @@ import type { ServerSettings } from "../server/server-settings";
 import { BinlogProgress } from "./binlog-progress";
 import type { CapturedTable } from "./captured-table";
 import { MappedTables } from "./mapped-tables";
-import { migrationWarning } from "./migrations";
+import { cascadeWarning, migrationWarning } from "./migrations";
 import { formatOffset, type Offset } from "./offset";
 import { appendChange, decodeChanges, type RowChange } from "./row-changes";
 import type { Selection } from "./selection";
@@ -241,8 +241,8 @@ export class ChangeStream {
     for (const change of changes) {
       if (![change.table, change.renamedFrom].some((id) => id && selection.hasTable(id))) continue;
       this.tables.forgetDefinitions();
-      const warning = migrationWarning(context, selection, change);
-      if (warning) context.log.warn(warning);
+      for (const warning of [migrationWarning(context, selection, change), cascadeWarning(change)])
+        if (warning) context.log.warn(warning);
       // The snapshot reads tables in the order of their names, so it would never come back to this one.
       const isPassed = start.snapshot && change.renamedFrom && compareTables(change.table, start.snapshot.table) <= 0;
       if (isPassed && selection.capture.snapshots(change.table)) snapshots?.request(change.table);

@@ -13,10 +13,11 @@ const KEEPS_VALUES = /^(VARCHAR|VARBINARY|ENUM|\w*TEXT|\w*BLOB)$/;
 export function migrationWarning(
   { connectorName, state }: Pick<ReadContext, "connectorName" | "state">,
   selection: Pick<Selection, "hasTable">,
-  { type, table, renamedFrom, edits = [] }: TableChange,
+  { type, table, renamedFrom, isReplacing, edits = [] }: TableChange,
 ): string | undefined {
   const name = qualifiedName(table);
-  if (type === "CREATE") return undefined;
+  if (type === "CREATE")
+    return isReplacing ? `${name} was replaced, but its topic and its copies keep its earlier rows.` : undefined;
   if (type === "DROP") return `${name} was dropped, but its topic and its copies keep their rows.`;
   if (renamedFrom) {
     const cause = `${qualifiedName(renamedFrom)} was renamed to ${name}`;
@@ -33,6 +34,11 @@ export function migrationWarning(
     state?.set(entry, JSON.stringify([...remembered, ...dropped, ...added].slice(-REMEMBERED_COLUMNS_MAX)));
   const cause = edits.map((edit) => causeOf(edit, [...remembered, ...dropped])).find(Boolean);
   return cause && staleRowsWarning(connectorName, table, `In ${name}, ${cause}`);
+}
+
+export function cascadeWarning({ table, cascades }: TableChange): string | undefined {
+  if (!cascades) return undefined;
+  return `${qualifiedName(table)} has a new foreign key with a cascading action. MariaDB and MySQL before 9.6 do not log such actions, so its copies need the same foreign key.`;
 }
 
 function causeOf(edit: TableEdit, remembered: readonly string[]): string | undefined {
@@ -56,7 +62,7 @@ function causeOf(edit: TableEdit, remembered: readonly string[]): string | undef
     case "key":
       return "the primary key has changed";
     case "rows":
-      return "ALTER IGNORE, or a change of a partition or a tablespace, may have removed or replaced rows";
+      return "ALTER IGNORE, or a change of the character set, a partition or a tablespace, may have changed or removed rows";
     case "unknown":
       return "the columns have changed";
     case "drop":

@@ -33,6 +33,16 @@ export async function unloggedChanges(
     );
   }
 
+  if (settings.flavor === "mariadb") {
+    const versioned = await connection.query<TableId>(
+      "SELECT TABLE_SCHEMA AS namespace, TABLE_NAME AS name FROM information_schema.TABLES WHERE TABLE_TYPE = 'SYSTEM VERSIONED'",
+    );
+    about(
+      versioned.filter((id) => selection.hasTable(id)).map(qualifiedName),
+      "System-versioned tables are not supported: their first change fails the task, or their history appears as rows. Add them to table.exclude.list",
+    );
+  }
+
   // From MySQL 9.6, the server logs the cascading actions of foreign keys.
   const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
   if (settings.flavor === "mysql" && major * 100 + minor >= 906) return warnings;
