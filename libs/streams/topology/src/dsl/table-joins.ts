@@ -105,7 +105,7 @@ export function joinByForeignKey(
       leftValue: format(leftSerdes.value, `${subscriptionTopic}-vh`, false),
       rightValue: format(rightSerdes.value, responseTopic, false),
     },
-    unretracted: unretractedKeys(),
+    unretracted: unretractedKeys(name),
     ...functions,
   };
 

@@ -52,3 +52,30 @@ it.each([
   harness.commit();
   expect(harness.table()).toEqual({});
 });
+
+it("deletes that result also if the task restarts between the two changes", () => {
+  const builder = new StreamsBuilder();
+  const customers = builder.table("customers", { name: "customers", ...strings });
+  builder
+    .table("orders", { name: "orders", caching: false, ...strings })
+    .join(
+      customers,
+      (order) => order[0],
+      (_order, name) => name,
+      { name: "named" },
+    )
+    .toStream()
+    .to("out", strings);
+  const harness = new Harness(builder);
+  harness.pipe("customers", "c", "Ada", 1);
+  harness.pipe("orders", "o", "c0", 2);
+  const subscriptions = "app-named-subscription-registration-topic";
+  const { length } = harness.topics.get(subscriptions)!;
+  harness.add("orders", "o", "x1", 4);
+  harness.task.process(1, 0);
+  harness.task.flush(0);
+  harness.restart();
+  harness.task.add(subscriptions, harness.topics.get(subscriptions)!.slice(length));
+  harness.pipe("orders", "o", "x2", 3);
+  expect(harness.table()).toEqual({});
+});

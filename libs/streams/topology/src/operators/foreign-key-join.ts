@@ -8,7 +8,7 @@ import type { Operator, TaskContext } from "../graph/step";
 import type { StoreKey } from "../ports";
 import type { Change } from "../serdes/change";
 import type { Codec, Format } from "../serdes/codec";
-import type { StoreDefinition } from "../stores/definition";
+import type { Mark, StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
 import { Instruction, type Response, type Subscription } from "./foreign-key-messages";
 import type { Joiner, ValueFunction } from "./stateless";
@@ -40,8 +40,36 @@ function hashOf(values: Codec, value: unknown): Uint8Array | null {
  * In an inner join, the primary keys whose former result may still need a tombstone. The left side drops the response that would cause it
  * if the row changes again in the meantime, so the next subscription must get a response even without a partner. Java leaves the result.
  */
-export function unretractedKeys(): (task: TaskContext) => Set<StoreKey> {
-  const create = () => new Set<StoreKey>();
+class UnretractedKeys {
+  private readonly keys = new Set<StoreKey>();
+  /** The keys are not committed. A task whose predecessor had any takes every row for one of them, which only causes more tombstones. */
+  private readonly isIncomplete: boolean;
+
+  constructor(private readonly hasAny: Mark) {
+    this.isIncomplete = hasAny.value > 0;
+  }
+
+  get isEmpty(): boolean {
+    return this.keys.size === 0;
+  }
+
+  mayHave(key: Uint8Array): boolean {
+    return this.isIncomplete || (!this.isEmpty && this.keys.has(toStoreKey(key)));
+  }
+
+  add(key: Uint8Array): void {
+    this.keys.add(toStoreKey(key));
+    this.hasAny.value = 1;
+  }
+
+  delete(key: StoreKey): void {
+    this.keys.delete(key);
+    if (this.isEmpty && !this.isIncomplete) this.hasAny.value = -1;
+  }
+}
+
+export function unretractedKeys(join: string): (task: TaskContext) => UnretractedKeys {
+  const create = (task: TaskContext) => new UnretractedKeys(task.mark(`moldau.unretracted ${join}`, -1));
   return (task) => task.shared(create);
 }
 
@@ -64,14 +92,14 @@ export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats, unretra
       const shared = { hash: hashOf(values, newValue), primaryKey: primaryKeys.bytes(key)!, partition: task.partition };
       const send = (foreignKey: unknown, instruction: number) =>
         forward(foreignKey, { instruction, ...shared } satisfies Subscription, timestampMs, headers);
-      if (hasMoved && !isLeft) pending.add(toStoreKey(shared.primaryKey));
+      if (hasMoved && !isLeft) pending.add(shared.primaryKey);
       if (newKey === null && !isLeft) {
         if (newValue !== null) task.dropNull(label, "key");
         if (hasMoved) send(oldKey, Instruction.deleteAndRespond);
         return;
       }
       if (hasMoved) send(oldKey, Instruction.delete);
-      const needsResponse = isLeft || (pending.size > 0 && pending.has(toStoreKey(shared.primaryKey)));
+      const needsResponse = isLeft || pending.mayHave(shared.primaryKey);
       send(newKey, needsResponse ? Instruction.respondAlways : Instruction.respondIfPresent);
     };
   };
@@ -160,7 +188,7 @@ export function resolveResponses({
       const isOutdated = !sameBytes(hash, hashOf(leftValues, current));
       // A row without a foreign key gets no later response.
       if (isOutdated && (foreignValue !== null || !isUnsubscribed(current, key))) return;
-      if (pending.size > 0) pending.delete(primaryKeys.storeKey(key));
+      if (!pending.isEmpty) pending.delete(primaryKeys.storeKey(key));
       const hasRow = current !== null && (isLeft || foreignValue !== null);
       forward(
         key,
