@@ -35,6 +35,9 @@ function installNode(say) {
       { cwd: nodeHome },
     );
   }
+}
+
+function compileRdkafka(say) {
   const rdkafka = join(nodeHome, "node_modules/node-rdkafka");
   if (existsSync(rdkafka) && !existsSync(join(rdkafka, "build/Release/node-librdkafka.node"))) {
     say("compiling node-rdkafka (a few minutes) …");
@@ -271,8 +274,12 @@ export const clients = [
   },
 ];
 
-/** Installs the clients as far as possible; never fails, since missing clients are reported by name. */
-export function installClients(say) {
+/**
+ * Installs the clients as far as possible; never fails, since missing clients are reported by name. Cases borrow tools from each other,
+ * so `wanted` only decides about node-rdkafka, which takes minutes to compile.
+ */
+export function installClients(say, wanted) {
   mkdirSync(work, { recursive: true });
   for (const install of new Set(clients.map((client) => client.install))) install(say);
+  if (wanted?.includes("node-rdkafka") ?? true) compileRdkafka(say);
 }

@@ -403,8 +403,6 @@ if (options.cases?.split(",").some(isOfService)) {
   if (status !== 0 || options.cases.split(",").every(isOfService)) process.exit(status ?? 1);
 }
 
-if (!options["no-install"]) installClients(say);
-if (options["install-only"]) process.exit(0);
 const wantedClients = options.clients?.split(",").map((start) => {
   const names = [...clients.map(({ name }) => name), twins, kafkaTools, kafkaStreams];
   const name = names.find((each) => each.startsWith(start));
@@ -412,6 +410,8 @@ const wantedClients = options.clients?.split(",").map((start) => {
   console.error(`--clients ${start}: no name begins so; the names are ${names.join(", ")}`);
   process.exit(2);
 });
+if (!options["no-install"]) installClients(say, wantedClients);
+if (options["install-only"]) process.exit(0);
 const present = [];
 const absent = [];
 for (const client of clients) {
