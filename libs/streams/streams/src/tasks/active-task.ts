@@ -150,8 +150,8 @@ export class ActiveTask extends LocalTask {
   }
 
   resizeCache(bytesMax: number): void {
-    this.cacheBytesMax = bytesMax;
-    this.task?.resizeCache(bytesMax);
+    this.cacheBytesMax = this.context.watermarks.order.eager.has(this.subtopology.id) ? 0 : bytesMax;
+    this.task?.resizeCache(this.cacheBytesMax);
   }
 
   override stop(): void {

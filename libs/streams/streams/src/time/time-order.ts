@@ -26,6 +26,8 @@ export interface TimeOrder {
   readonly partitionCounts: ReadonlyMap<string, number>;
   /** By subtopology, the number of its tasks, if they name themselves in output topics. */
   readonly outputWriters: ReadonlyMap<number, number>;
+  /** The subtopologies whose every update matters, because a later topology depends on time. They have no cache. */
+  readonly eager: ReadonlySet<number>;
   /** What makes the order incomplete, and what to do about it. */
   readonly warnings: readonly string[];
 }
@@ -69,6 +71,7 @@ export class Chain {
     const upstreams = new Map<string, Upstream[]>();
     const partitionCounts = new Map(own.partitionCounts);
     const outputWriters = new Map<number, number>();
+    const eager = new Set<number>();
     const warnings: string[] = [];
     // A writer that depends on its own output would wait for itself, so it is left out.
     const trace = (topic: string): Upstream[] => {
@@ -101,11 +104,13 @@ export class Chain {
     };
     for (const part of merges(own) ? partsOf(own) : []) {
       const { subtopology, tasks } = part;
+      const feedsTime = ordersOutput && this.feedsTime(part);
+      if (feedsTime && subtopology.stores.length > 0) eager.add(subtopology.id);
       for (const topic of subtopology.sourceTopics) {
         const internal = own.plan.repartitionTopics.find(({ name }) => name === topic);
-        if (internal?.isOrdered) merge(topic, WRITERS_MAX);
+        if (internal && (internal.isOrdered || (feedsTime && trace(topic).length > 0))) merge(topic, WRITERS_MAX);
         else if (internal !== undefined || !ordersOutput) continue;
-        else if (this.feedsTime(part)) merge(topic, OUTPUT_WRITERS_MAX);
+        else if (subtopology.isTimed || feedsTime) merge(topic, OUTPUT_WRITERS_MAX);
         // A topology that is added later may need the order of the output that has been written by then.
         else if (isPassThrough(part)) writers.set(topic, []);
       }
@@ -117,16 +122,18 @@ export class Chain {
         );
       }
     }
-    return { writers, upstreams, partitionCounts, outputWriters, warnings };
+    return { writers, upstreams, partitionCounts, outputWriters, eager, warnings };
   }
 
-  /** Whether the part, or one that reads its output topics, depends on time. */
+  /** Whether the results of the part reach, through an output topic, a part that depends on time. */
   private feedsTime(first: Part): boolean {
     const reached = new Set([first]);
     for (const { link, subtopology } of reached) {
-      if (subtopology.isTimed) return true;
-      for (const topic of subtopology.sinkTopics.filter((each) => !isInternal(link, each))) {
-        for (const reader of this.readers.get(topic) ?? []) reached.add(reader);
+      for (const topic of subtopology.sinkTopics) {
+        for (const reader of this.readers.get(topic) ?? []) {
+          if (reader.subtopology.isTimed && !isInternal(link, topic)) return true;
+          reached.add(reader);
+        }
       }
     }
     return false;
@@ -162,6 +169,6 @@ function upstreamOf({ link, subtopology, tasks }: Part, topic: string): Upstream
 }
 
 /** Equal for two orders if tasks that follow one need no restart to follow the other. */
-export function signatureOf({ writers, upstreams, partitionCounts }: TimeOrder): string {
-  return JSON.stringify([[...writers], [...upstreams], [...partitionCounts]]);
+export function signatureOf({ writers, upstreams, partitionCounts, eager }: TimeOrder): string {
+  return JSON.stringify([[...writers], [...upstreams], [...partitionCounts], [...eager]]);
 }
