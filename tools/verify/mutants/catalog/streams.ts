@@ -83,6 +83,16 @@ export const streamsMutants: readonly Mutant[] = [
     why: "The lane that leads would delete the versions that the other lane has yet to look up.",
   },
   {
+    name: "streams-waiting-record-sees-later-horizon",
+    arena: "streams",
+    profile: "selfJoin",
+    file: "libs/streams/topology/src/task/stages.ts",
+    find: "task.horizons = slot.horizons;",
+    replace: "",
+    breaks: ["wrong-result"],
+    why: "A record of the leading lane would close the windows of those that wait behind it for an asynchronous step.",
+  },
+  {
     name: "streams-new-partition-ignored",
     arena: "streams",
     profile: "window regrouped extendInput",

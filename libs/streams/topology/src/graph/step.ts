@@ -20,6 +20,8 @@ export interface TaskContext extends RecordScope {
   readonly partition: number;
   readonly nowMs: number;
   streamTimeMs: number;
+  /** The horizon of each lane; undefined with one lane. Work that has waited must see those of its own turn. */
+  horizons: readonly number[] | undefined;
   readonly counters: { droppedInvalid: number };
   /** Counts and reports that the current record has come too late for a step. */
   dropLate(step: string, timestampMs: number): void;

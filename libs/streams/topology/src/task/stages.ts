@@ -17,6 +17,7 @@ interface Slot {
   action: (() => void) | undefined;
   readonly record: InputRecord | undefined;
   readonly streamTimeMs: number;
+  readonly horizons: readonly number[] | undefined;
   readonly bytes: number;
   resultBytes: number;
 }
@@ -56,18 +57,20 @@ export class StageQueue implements OrderedQueue, Pending {
     return (key, value, timestampMs, headers) => {
       // The task stops at the limit, so only a step with a large fan-out reaches twice as much.
       if (overflow.isEmpty && this.bytes < 2 * QUEUED_BYTES_MAX) return receiver(key, value, timestampMs, headers);
-      const route = { receiver: later, record: task.record, streamTimeMs: task.streamTimeMs };
+      const { record, streamTimeMs, horizons } = task;
+      const route = { receiver: later, record, streamTimeMs, horizons };
       overflow.push(route, key, value, timestampMs, headers);
     };
   }
 
   reserve(value?: unknown): (action: () => void, result?: unknown) => void {
-    const { record, streamTimeMs } = this.task;
+    const { record, streamTimeMs, horizons } = this.task;
     const slot: Slot = {
       action: undefined,
       resultBytes: 0,
       record,
       streamTimeMs,
+      horizons,
       bytes: SLOT_BYTES + heapBytesOf(value) + (record ? bytesOfRecord(record) : 0),
     };
     this.slots.push(slot);
@@ -89,16 +92,18 @@ export class StageQueue implements OrderedQueue, Pending {
 
   poll(): void {
     const { task } = this;
-    const { streamTimeMs } = task;
+    const { streamTimeMs, horizons } = task;
     this.runFinished();
     while (!this.overflow.isEmpty && this.bytes + this.resultBytes < QUEUED_BYTES_MAX) {
       this.overflow.shift((route, record) => {
         task.record = route.record;
         task.streamTimeMs = route.streamTimeMs;
+        task.horizons = route.horizons;
         route.receiver(...record);
       });
     }
     task.streamTimeMs = streamTimeMs;
+    task.horizons = horizons;
   }
 
   close(): void {
@@ -114,6 +119,7 @@ export class StageQueue implements OrderedQueue, Pending {
       this.resultBytes -= slot.resultBytes;
       task.record = slot.record;
       task.streamTimeMs = slot.streamTimeMs;
+      task.horizons = slot.horizons;
       slot.action();
     }
   }

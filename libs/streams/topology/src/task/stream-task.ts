@@ -281,7 +281,8 @@ export class StreamTask implements Task {
   /** Runs between records, so that no operator is in the middle of an update. */
   private limitCaches(): void {
     const { cache } = this.scope;
-    if (cache.bytes <= cache.bytesMax) return;
+    // With several lanes, a flush would apply a horizon that the waiting records have not reached. The next commit drains them.
+    if (cache.bytes <= cache.bytesMax || (this.lanes.length > 1 && !this.isIdle())) return;
     this.flushCaches();
     const fraction = (CACHE_FILL_AFTER_EVICTION * cache.bytesMax) / cache.bytes;
     if (fraction < 1) for (const store of this.stores) store.shrinkCache(fraction);

@@ -70,6 +70,20 @@ export class TaskScope implements TaskContext {
     this.horizonMs = laneTimes[lane]?.horizonMs ?? (this.futureMsMax === Infinity ? Infinity : -1);
   }
 
+  get horizons(): readonly number[] | undefined {
+    const { laneTimes } = this;
+    if (laneTimes.length === 0) return undefined;
+    const length = Math.max(laneTimes.length, this.lane + 1);
+    return Array.from({ length }, (_, lane) => (lane === this.lane ? this.horizonMs : laneTimes[lane]!.horizonMs));
+  }
+
+  set horizons(horizons: readonly number[] | undefined) {
+    horizons?.forEach((horizonMs, lane) => {
+      if (lane === this.lane) this.horizonMs = horizonMs;
+      else this.laneTimes[lane]!.horizonMs = horizonMs;
+    });
+  }
+
   advanceTo(timeMs: number): void {
     if (timeMs > this.streamTimeMs) this.streamTimeMs = timeMs;
     if (timeMs > this.horizonMs) this.horizonMs = timeMs;
