@@ -38,12 +38,13 @@ function hashOf(values: Codec, value: unknown): Uint8Array | null {
 
 /**
  * In an inner join, the primary keys whose former result may still need a tombstone. The left side drops the response that would cause it
- * if the row changes again in the meantime, so the next subscription must get a response even without a partner. Java leaves the result.
+ * if the row changes again in the meantime, and a row without a partner gets no later response. Java leaves the result.
  */
 class UnretractedKeys {
-  private readonly keys = new Set<StoreKey>();
-  /** The keys are not committed. A task whose predecessor had any takes every row for one of them, which only causes more tombstones. */
-  private readonly isIncomplete: boolean;
+  /** True if the response that is certain to come belongs to an earlier value of the row. */
+  private readonly keys = new Map<StoreKey, boolean>();
+  /** The keys are not committed. A task whose predecessor had any requests a response for every row, which only causes more tombstones. */
+  readonly isIncomplete: boolean;
 
   constructor(private readonly hasAny: Mark) {
     this.isIncomplete = hasAny.value > 0;
@@ -53,12 +54,13 @@ class UnretractedKeys {
     return this.keys.size === 0;
   }
 
-  mayHave(key: Uint8Array): boolean {
-    return this.isIncomplete || (!this.isEmpty && this.keys.has(toStoreKey(key)));
+  isOrphaned(key: StoreKey): boolean {
+    return this.keys.get(key) === true;
   }
 
-  add(key: Uint8Array): void {
-    this.keys.add(toStoreKey(key));
+  onChanged(key: Uint8Array, hasMoved: boolean): void {
+    if (!hasMoved && (this.isEmpty || !this.keys.has(toStoreKey(key)))) return;
+    this.keys.set(toStoreKey(key), !hasMoved);
     this.hasAny.value = 1;
   }
 
@@ -92,14 +94,14 @@ export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats, unretra
       const shared = { hash: hashOf(values, newValue), primaryKey: primaryKeys.bytes(key)!, partition: task.partition };
       const send = (foreignKey: unknown, instruction: number) =>
         forward(foreignKey, { instruction, ...shared } satisfies Subscription, timestampMs, headers);
-      if (hasMoved && !isLeft) pending.add(shared.primaryKey);
+      if (!isLeft) pending.onChanged(shared.primaryKey, hasMoved);
       if (newKey === null && !isLeft) {
         if (newValue !== null) task.dropNull(label, "key");
         if (hasMoved) send(oldKey, Instruction.deleteAndRespond);
         return;
       }
       if (hasMoved) send(oldKey, Instruction.delete);
-      const needsResponse = isLeft || pending.mayHave(shared.primaryKey);
+      const needsResponse = isLeft || hasMoved || pending.isIncomplete;
       send(newKey, needsResponse ? Instruction.respondAlways : Instruction.respondIfPresent);
     };
   };
@@ -180,14 +182,15 @@ export function resolveResponses({
     const rightValues = task.codec(formats.rightValue);
     const primaryKeys = task.codec(formats.primaryKey);
     const pending = unretracted(task);
-    const isUnsubscribed = (row: unknown, key: unknown) =>
-      !isLeft && (row === null || (synchronous(foreignKeyOf(row, key)) ?? null) === null);
+    const getsNoResponse = (row: unknown, key: unknown) =>
+      pending.isIncomplete
+        ? row === null || (synchronous(foreignKeyOf(row, key)) ?? null) === null
+        : !pending.isEmpty && pending.isOrphaned(primaryKeys.storeKey(key));
     return (key, value, timestampMs, headers) => {
       const { hash, foreignValue } = value as Response;
       const current = lookup(key)?.value ?? null;
       const isOutdated = !sameBytes(hash, hashOf(leftValues, current));
-      // A row without a foreign key gets no later response.
-      if (isOutdated && (foreignValue !== null || !isUnsubscribed(current, key))) return;
+      if (isOutdated && (foreignValue !== null || !getsNoResponse(current, key))) return;
       if (!pending.isEmpty) pending.delete(primaryKeys.storeKey(key));
       const hasRow = current !== null && (isLeft || foreignValue !== null);
       forward(

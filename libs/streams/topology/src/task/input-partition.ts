@@ -149,7 +149,7 @@ export class InputPartition {
     const from = this.readOffset!;
     assert(records[0]!.offset >= from, `${this.topic} was read before offset ${from}`);
     const shareBytes = this.bytes < bytesMax ? Infinity : bytesMax / queues.length;
-    const closed = queues.filter(({ nextOffset, bytes }) => nextOffset < from || bytes >= shareBytes);
+    const closed = queues.filter((each) => each.nextOffset < from || (each.bytes >= shareBytes && !each.needsRecords));
     const isSparse = from < this.furthestOffset || closed.length > 0;
     for (const record of records) {
       const writer = writerOf(record.headers, isInternal);
