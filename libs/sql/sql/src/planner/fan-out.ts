@@ -1,8 +1,12 @@
 // One record can have many results: from stream joins, table functions and hopping windows, whose factors multiply.
 import { ValueError } from "@moldau/rows";
-import type { StreamFlow } from "./flow";
 
 export const FAN_OUT_MAX = 100_000;
+
+interface Countable {
+  readonly isCounted?: boolean | undefined;
+  readonly stream: { peek(action: () => void): unknown };
+}
 
 /** Counts the rows that one input record produces. The tasks of a query share it, because they process a record synchronously. */
 export class FanOut {
@@ -14,7 +18,7 @@ export class FanOut {
   }
 
   /** Starts a new count for each record, unless an earlier step of the same task has started one. */
-  counted(flow: StreamFlow): StreamFlow {
+  counted<Flow extends Countable>(flow: Flow): Flow {
     if (flow.isCounted) return flow;
     return { ...flow, isCounted: true, stream: flow.stream.peek(() => void (this.count = 0)) };
   }

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { hasCode, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 
 const RESULTS = "-results";
@@ -70,6 +70,6 @@ export async function fenceResultsOfDeparted(
         throw error;
       },
     );
-    await delay(hasCollided ? randomInt(FENCE_PAUSE_MS_MAX) : 10, undefined, { signal });
+    await delay(timerMs(hasCollided ? randomInt(FENCE_PAUSE_MS_MAX) : 10), undefined, { signal });
   }
 }
