@@ -62,7 +62,7 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
   const lostEndOf = lostEndFinder(await readProgress(check.store, { generation, signal: check.signal }));
   let [done, partitions, sizeBytes] = [0, 0, 0];
   await forEachAtOnce(places, PARTITIONS_AT_ONCE, async (place) => {
-    const checked = await checkPartition({ ...check, ...place, generation });
+    const checked = await checkPartition({ ...check, ...place, generation, lostEndOf });
     for (const finding of checked.findings) findings.push(finding);
     const isUnreadable = !checked.manifest && checked.findings.length > 0;
     const lostEnd = !isUnreadable && lostEndOf(place.partition, checked.manifest?.endOffset ?? 0);

@@ -15,6 +15,7 @@ import {
 } from "@moldau/tiering";
 import { abandonSegment, assumeAborted } from "./abandon";
 import { type CheckOptions, type Finding, rebuiltOutcome } from "./finding";
+import type { LostEndFinder } from "./lost-ends";
 import { PartitionReader } from "./partition-reader";
 import { rebuildIndex } from "./rebuild-index";
 import { extendManifest, rebuildManifest, segmentsOf } from "./rebuild-manifest";
@@ -28,6 +29,7 @@ export interface PartitionCheck extends CheckOptions {
   readonly generation: number;
   /** Without it, only the manifest, its pages, the last index and the list of objects are read. */
   readonly readsRecords: boolean;
+  readonly lostEndOf?: LostEndFinder | undefined;
 }
 
 export interface CheckedPartition {
@@ -67,7 +69,9 @@ async function checkOnce(check: PartitionCheck): Promise<CheckedPartition> {
   if (stored.defect === MISSING && reader.segmentNames().length === 0) return nothing;
 
   const rebuilt = await (stored.manifest
-    ? extendManifest(reader, stored.manifest)
+    ? extendManifest(reader, stored.manifest, {
+        isOutdated: check.lostEndOf?.(check.partition, stored.manifest.endOffset) !== undefined,
+      })
     : rebuildManifest(reader, blankOf(check)));
   let manifest = rebuilt ?? stored.manifest!;
   const { findings, losses, replaced } = await checkSegments(reader, manifest, check);

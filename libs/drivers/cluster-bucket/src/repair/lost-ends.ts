@@ -10,11 +10,14 @@ import {
 export type LostEndFinder = (
   partition: BucketPartition,
   endOffset: number,
+  /** `withTail` is for an end that includes the partition's tail. */
+  options?: { withTail: boolean },
 ) => { key: string; defect: string } | undefined;
 
-/** The reports must have been read before the manifests. `withTails` is for ends that include the partition's tail. */
-export function lostEndFinder(reports: readonly ProgressReport[], { withTails = false } = {}): LostEndFinder {
-  const endOf = (each?: PartitionProgress) => (withTails ? each?.tailOffset : undefined) ?? each?.uploadedOffset ?? 0;
+/** The reports must have been read before the manifests. */
+export function lostEndFinder(reports: readonly ProgressReport[]): LostEndFinder {
+  const endOf = (each: PartitionProgress | undefined, withTail = true) =>
+    (withTail ? each?.tailOffset : undefined) ?? each?.uploadedOffset ?? 0;
   const latest = new Map<string, PartitionProgress>();
   for (const each of reports.flatMap(({ partitions }) => partitions)) {
     const key = manifestKey(bucketPartitionOf(each));
@@ -22,9 +25,9 @@ export function lostEndFinder(reports: readonly ProgressReport[], { withTails = 
     const isLater = !other || (each.leaderEpoch - other.leaderEpoch || endOf(each) - endOf(other)) > 0;
     if (isLater) latest.set(key, each);
   }
-  return (partition, endOffset) => {
+  return (partition, endOffset, { withTail } = { withTail: false }) => {
     const key = manifestKey(partition);
-    const uploadedOffset = endOf(latest.get(key));
+    const uploadedOffset = endOf(latest.get(key), withTail);
     if (endOffset >= uploadedOffset) return undefined;
     return {
       key,

@@ -28,15 +28,20 @@ export async function rebuildManifest(reader: PartitionReader, blank: Manifest):
 /**
  * Adds the segments that were uploaded after `known` was written, which then is an earlier version of the manifest, or
  * was about to be replaced. Returns undefined if there are none. Unlisted segments of earlier claims are failed uploads.
+ * `isOutdated`: a broker has reported a later end, so a segment without an index is not an unfinished upload.
  */
-export async function extendManifest(reader: PartitionReader, known: Manifest): Promise<Manifest | undefined> {
+export async function extendManifest(
+  reader: PartitionReader,
+  known: Manifest,
+  { isOutdated = false } = {},
+): Promise<Manifest | undefined> {
   if (known.mode === "deleted") return undefined;
   const recent = reader
     .segmentNames()
     .filter(({ claimNumber }) => claimNumber >= known.claim.number)
     .filter(({ baseOffset }) => known.mode !== "tiered" || baseOffset >= known.endOffset);
   // An upload writes its index last.
-  if (!recent.some(({ name }) => reader.listing.has(reader.keyOf(name, "index")))) return undefined;
+  if (!isOutdated && !recent.some(({ name }) => reader.listing.has(reader.keyOf(name, "index")))) return undefined;
   const { segments } = await segmentsOf(reader, known, { storesPages: false });
   const names = new Set(segments.map(({ name }) => name));
   const unlisted = await describeAll(

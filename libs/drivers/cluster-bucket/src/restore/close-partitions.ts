@@ -111,7 +111,9 @@ export async function closePartitions(
       let problem = stored?.loss();
       // The leader of a copy has to download all of it, whereas a tiered partition serves its other segments.
       if (problem !== undefined && stored?.manifest.mode === "copy") throw new DamagedPartition(problem);
-      const lostEnd = lostEndOf(bucketPartitionOf({ topicId: topic.id, partition }), stored?.manifest.endOffset ?? 0);
+      const lostEnd = lostEndOf(bucketPartitionOf({ topicId: topic.id, partition }), stored?.manifest.endOffset ?? 0, {
+        withTail: true,
+      });
       problem ??= stored?.tailLoss();
       problem ??= lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`;
       const correct = corrections.get(topic.name);
@@ -148,6 +150,7 @@ export async function closePartitions(
             topic,
             partition,
             isCompacted: isCompacted(topic),
+            lostEndOf,
             signal,
           }))
         : [],

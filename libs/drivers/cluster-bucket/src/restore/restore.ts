@@ -123,11 +123,7 @@ async function planRestore(
   const { image } = former;
   const closing = { store, generation, hasOverlay: settings.hasOverlay, nowMs: options.nowMs(), signal };
   const reports = await readProgress(store, { generation: former.stored.owner.state!.generation, signal });
-  const { byTopic, groups, cutOffsets } = await closePartitions(
-    image,
-    closing,
-    lostEndFinder(reports, { withTails: true }),
-  );
+  const { byTopic, groups, cutOffsets } = await closePartitions(image, closing, lostEndFinder(reports));
   const findings = await settleWorkloads(image, { byTopic, reports }, closing);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,

@@ -30,6 +30,7 @@ import {
 import { BucketError } from "../bucket-error";
 import { nameOf } from "../owner";
 import { type CheckedPartition, checkPartition } from "../repair/check-partition";
+import type { LostEndFinder } from "../repair/lost-ends";
 import { readTail, type Tail } from "../repair/tail";
 import type { ClosingSegment } from "./closing-segment";
 
@@ -44,6 +45,7 @@ export interface PartitionPlace extends CallOptions {
   readonly partition: number;
   /** Needed only to rebuild a manifest from the segments of an earlier release. */
   readonly isCompacted?: boolean;
+  readonly lostEndOf?: LostEndFinder;
 }
 
 const CHUNK_BYTES = 2 * 1024 * 1024;
@@ -66,9 +68,9 @@ export class StoredPartition {
     place: PartitionPlace,
     action: "verify" | "repair" = "verify",
   ): Promise<StoredPartition | undefined> {
-    const { store, topic, isCompacted = false, signal } = place;
+    const { store, topic, isCompacted = false, lostEndOf, signal } = place;
     const partition = { partition: keysOf(place), topic: topic.name, isCompacted, generation: 0 };
-    const checked = await checkPartition({ store, action, readsRecords: false, signal, ...partition });
+    const checked = await checkPartition({ store, action, readsRecords: false, lostEndOf, signal, ...partition });
     if (checked.manifest) return new StoredPartition(place, checked.manifest, checked.version, checked);
     const [unreadable] = checked.findings;
     if (unreadable) throw new DamagedPartition(`${nameOf(store, unreadable.key)} ${unreadable.defect}`);
