@@ -95,8 +95,9 @@ async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
     producer.send(["orders", "prices", "local"].map((topic) => ({ topic, key: "k", value })));
   await producer.transaction(() => send("committed"));
   await producer.transaction(() => send("aborted").then(() => Promise.reject(new Error("no")))).catch(() => undefined);
+  // Offset 1 is a transaction marker, which the leader skips as soon as it reads the queue's figures.
   await admin.alterShareGroupOffsets("jobs", [
-    { topic: "orders", partition: 0, offset: 1 },
+    { topic: "orders", partition: 0, offset: 2 },
     { topic: "local", partition: 0, offset: 2 },
   ]);
   await admin.commitOffsets("billing", [
@@ -146,7 +147,7 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   expect(Object.fromEntries(committed.map(({ topic, offset }) => [topic, offset]))).toEqual({ orders: 1, local: 0 });
   const shared = await admin.describeShareGroupOffsets("jobs");
   expect(Object.fromEntries(shared.map(({ topic, startOffset }) => [topic, startOffset]))).toEqual({
-    orders: 1,
+    orders: 2,
     local: 0,
   });
 
