@@ -152,7 +152,7 @@ export class Output {
     ));
   }
 
-  /** The cluster forgets a transactional id that is not used, after which nobody could fence it. */
+  /** The cluster forgets a transactional id that is not used, after which it cannot be fenced. */
   renewIdentity(): void {
     if (this.isFenceable) this.producer.identifyWith(() => this.nextIdentity());
   }
