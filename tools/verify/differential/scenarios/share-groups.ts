@@ -195,7 +195,12 @@ export const shareGroupScenarios = [
     await shareStateIsThere(stage);
     const groupId = "s-longs";
     const topicId = await stage.topic(groupId);
+    // Kafka's share coordinator learns of a new topic after its broker does.
+    const probe = { groupId, topics: [{ topicId, partitions: [{ stateEpoch: 1, startOffset: 0 }] }] };
     for (const [i, long] of extremeLongs.entries()) {
+      await stage.until(ApiKey.InitializeShareGroupState, 0, { ...probe, groupId: `${groupId}-${i}` }, (answer) =>
+        /"errorCode":0/.test(JSON.stringify(answer.results)),
+      );
       const ask = (key: number, field: string, partition: object) =>
         stage.ask(key, 0, `${field} ${long}`, {
           groupId: `${groupId}-${i}`,
