@@ -41,8 +41,8 @@ async function follow(page: string, postgres?: PostgresServer): Promise<void> {
       else if (ENDLESS.test(step.line)) {
         running.push(start(`exec env ${step.line}`, env));
         await eventually(() => expectOutput(step, running.at(-1)!), PATIENCE);
-      } else if (REPEATABLE.test(step.line)) await eventually(() => run(step, env), PATIENCE);
-      else if (!step.line.startsWith("npm install")) await run(step, env);
+      } else if (REPEATABLE.test(step.line)) await eventually(() => run(step, env, text!), PATIENCE);
+      else if (!step.line.startsWith("npm install")) await run(step, env, text!);
     }
     assert(cluster, `${page} starts no cluster`);
   } finally {
@@ -79,12 +79,13 @@ function start(line: string, env: Record<string, string>): Program {
   return new Program(spawn("sh", ["-c", script], { cwd, env, stdio: ["ignore", "pipe", "pipe"], timeout: 300_000 }));
 }
 
-async function run(command: Command, env: Record<string, string>): Promise<void> {
+async function run(command: Command, env: Record<string, string>, page: string): Promise<void> {
   const program = start(command.line, env);
   let errors = "";
   program.child.stderr!.on("data", (text: string) => (errors += text));
   assert.equal(await program.ended, 0, `${command.line}\nfailed:\n${program.output}`);
-  assert.equal(errors, "", `${command.line}\nprinted to standard error`);
+  const unexpected = errors.split("\n").filter((line) => line !== "" && !page.includes(`\n${line}\n`));
+  assert.deepEqual(unexpected, [], `${command.line}\nprinted to standard error what the page does not show`);
   expectOutput(command, program);
 }
 

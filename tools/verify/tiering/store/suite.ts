@@ -10,21 +10,22 @@ import { Bucket, describeWithMinio } from "../tiered-cluster";
 const PART_BYTES = 5 * 1024 * 1024;
 
 async function keepsContract({ bucket, env }: MinioServer): Promise<string> {
-  let failedRequests = 0;
-  for (const [index, check] of Object.values(CONTRACT).entries()) {
+  const failedRequests: string[] = [];
+  for (const [index, [name, check]] of Object.entries(CONTRACT).entries()) {
     const open = () =>
       openObjectStore(`s3://${bucket}/contract/${index}`, {
         env,
         partBytes: PART_BYTES,
         checksum: "crc32c",
-        onRequest: ({ outcome }) => (failedRequests += Number(outcome === "error")),
+        onRequest: ({ operation, outcome }) =>
+          void (outcome === "error" && failedRequests.push(`${name}: ${operation}`)),
       });
     const [store, other] = await Promise.all([open(), open()]);
     await check({ store, other, partBytes: PART_BYTES });
     for (const each of [store, other]) each.close();
   }
   // A failed request would be a fallback to MD5.
-  assert.equal(failedRequests, 0);
+  assert.deepEqual(failedRequests, []);
   return `${Object.keys(CONTRACT).length} checks`;
 }
 
