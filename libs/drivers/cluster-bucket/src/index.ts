@@ -9,3 +9,4 @@ export { PartitionReader } from "./repair/partition-reader";
 export { rebuildIndex } from "./repair/rebuild-index";
 export { extendManifest, rebuildManifest, segmentsOf } from "./repair/rebuild-manifest";
 export { readTail, readTailChunk } from "./repair/tail";
+export type { Finding } from "./repair/finding";

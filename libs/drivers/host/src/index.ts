@@ -56,3 +56,4 @@ export { type NodeIdentity, identityOf, identityUri, alternativeNames, roleNames
 export { markProtected } from "./protection/earlier-data";
 export { nodeCertificateFiles } from "./protection/node-certificate";
 export { mergeMetrics } from "./process/merge-metrics";
+export { within } from "./within";

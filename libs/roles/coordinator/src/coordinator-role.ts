@@ -92,7 +92,9 @@ function startCoordinator(context: RoleContext): RunningRole {
     async drain() {
       const { readAheadMs, handoverMs } = stopTimes(context.config);
       isLeaving = true;
+      const deadlineMs = context.clock.monotonicMs() + readAheadMs;
       await prepareSuccessors(context, readAheadMs);
+      await transactions.commits.drain(Math.max(0, deadlineMs - context.clock.monotonicMs()));
       await registration?.shutDown(handoverMs);
     },
     stop() {

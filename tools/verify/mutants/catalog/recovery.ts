@@ -70,6 +70,15 @@ export const recoveryMutants: readonly Mutant[] = [
     why: "a restore would commit a transaction that its producer never has",
   },
   {
+    name: "commit-acknowledged-before-markers",
+    ...recovery,
+    file: "libs/roles/coordinator/src/transactions/transaction-coordinator.ts",
+    find: "const awaitsMarkers = committed &&",
+    replace: "const awaitsMarkers = !committed &&",
+    breaks: ["wrong-records"],
+    why: "a restore after a clean stop would abort an acknowledged commit where its marker was late",
+  },
+  {
     name: "restore-reuses-schema-ids",
     ...recovery,
     file: "libs/drivers/workloads/src/schema-ids.ts",

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
+import { within } from "@moldau/host";
 import { type AbortedTransaction, type PartitionLog, type ReadRequest, StorageError } from "@moldau/segment-store";
-import { within } from "../tiering/limits";
 import type { HostedPartition } from "./hosted-partition";
 import type { LogRead, LogReadRequest } from "./log-read";
 

@@ -1,10 +1,9 @@
 import { KafkaError } from "@moldau/base";
 import type { DeleteRecordsPartition, DeleteRecordsReply, DeleteRecordsRequest } from "@moldau/contracts";
-import { mapInTurns } from "@moldau/host";
+import { mapInTurns, within } from "@moldau/host";
 import { isInternalTopic } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
-import { within } from "../tiering/limits";
 
 /**
  * Moves log start offsets up (KIP-107); -1 means the high watermark. Responds when the in-sync followers, which get the new

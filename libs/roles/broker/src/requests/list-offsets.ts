@@ -2,11 +2,10 @@ import { KafkaError } from "@moldau/base";
 import type { OffsetsPartition, OffsetsReply, OffsetsRequest, OffsetsResult } from "@moldau/contracts";
 import { CompressionError } from "@moldau/compression";
 import { CorruptBatchError } from "@moldau/record-batch";
-import { mapInTurns } from "@moldau/host";
+import { mapInTurns, within } from "@moldau/host";
 import type { ReaderKind } from "@moldau/partition";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
-import { within } from "../tiering/limits";
 import { RemoteOffsets } from "../tiering/remote-offsets";
 
 /** Kafka's special timestamps. */

@@ -1,4 +1,5 @@
 import { backoffMs, KafkaError } from "@moldau/base";
+import { within } from "@moldau/host";
 import { bucketClaimOf } from "@moldau/metadata";
 import {
   bucketPartitionOf,
@@ -14,7 +15,7 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
 import type { LedPartition } from "./led-partition";
-import { sleep, within } from "./limits";
+import { sleep } from "./limits";
 import { ManifestWriter } from "./manifest-writer";
 import { BucketAhead, Fenced, PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";

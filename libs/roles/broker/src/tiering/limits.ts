@@ -1,5 +1,6 @@
 /** Limits on the work for remote storage. Their keys may change at run time, so they read them at each use. */
 import { type Clock, timerMs } from "@moldau/base";
+import { within } from "@moldau/host";
 
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, timerMs(ms)).unref());
@@ -70,15 +71,4 @@ export async function withinExtended(
 ): Promise<void> {
   const done = work.then(() => true);
   for (let waitMs = timeoutMs; waitMs > 0 && !(await within(waitMs, done, false));) waitMs = extensionMs();
-}
-
-/** Waits for `work` at most `timeoutMs`, and returns `otherwise` after that. The work itself continues. */
-export async function within<T, U>(timeoutMs: number, work: Promise<T>, otherwise: U): Promise<T | U> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<U>((resolve) => (timer = setTimeout(() => resolve(otherwise), timerMs(timeoutMs))));
-  try {
-    return await Promise.race([work, timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
 }

@@ -1,5 +1,5 @@
 import { InvariantError, NO_NODE, timerMs, type Uuid } from "@moldau/base";
-import { checkCopiedDisks, markOriginalDisks, type NodeDirectories, type RoleContext } from "@moldau/host";
+import { checkCopiedDisks, markOriginalDisks, type NodeDirectories, type RoleContext, within } from "@moldau/host";
 import {
   bucketClaimOf,
   isActive,
@@ -19,7 +19,7 @@ import { catchUpOf, restartAtRemoteEnd } from "./catch-up";
 import { DiskGrowth } from "./disk-growth";
 import { isLastLeader, isStalled, uploadLast } from "./last-uploads";
 import { LeaderTask, type TaskMode, type TaskOptions, type UploadProgress } from "./leader-task";
-import { sleep, within } from "./limits";
+import { sleep } from "./limits";
 import { listObjects, PartitionObjects } from "./partition-objects";
 import { ProgressReports } from "./progress-reports";
 import { RemoteSegments } from "./remote-segments";

@@ -1,6 +1,6 @@
 /**
- * EndTxn, versions 0–5: answered when the decision is committed; the markers are written afterwards. Since v5 the producer continues with
- * the epoch in the answer (KIP-890).
+ * EndTxn, versions 0–5: responds when the decision is committed, and in a cluster with a bucket when a commit's markers are written too.
+ * Since v5 the producer continues with the epoch in the response (KIP-890).
  */
 import { readEndTxnRequest, writeEndTxnResponse } from "@moldau/protocol";
 import {
@@ -23,7 +23,7 @@ export const endTxn: ApiHandler = async (call, context, signal) => {
     });
   }
   const ask = { caller: callerOf(call), body };
-  const answer = await context.transactions.askWithProducerId(body.transactionalId, "endTxn", ask, signal);
+  const answer = await context.transactions.endTransaction(ask, signal);
   const reply = "refused" in answer ? { errorCode: answer.refused, producerId: -1, producerEpoch: -1 } : answer.reply;
   return encode(call, writeEndTxnResponse, reply);
 };

@@ -1,4 +1,4 @@
-import { backoffMs, KafkaError, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
+import { backoffMs, KafkaError, kafkaErrorName, type NodeId, offAbort, onAbort, type Uuid } from "@moldau/base";
 import type { TransactionMarker, WriteMarkersReply, WriteMarkersRequest } from "@moldau/contracts";
 import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
@@ -81,18 +81,20 @@ export class MarkerSender {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Resolves when every partition has its marker. Never resolves if `signal` is aborted before. */
+  /** Resolves when every partition has its marker, or when `signal` is aborted. */
   async write(transaction: DecidedTransaction, signal: AbortSignal): Promise<void> {
     const { partitions } = transaction;
-    if (partitions.length === 0) return;
+    if (partitions.length === 0 || signal.aborted) return;
     let done = (): void => undefined;
     const written = new Promise<void>((resolve) => (done = resolve));
     const job: Job = { transaction, left: partitions.length, signal, done };
+    onAbort(signal, done);
     for (const [at, { topic, partition }] of partitions.entries()) {
       if (at > 0 && at % ROUTED_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
       this.route({ of: job, topic, partition, attempts: 0 });
     }
     await written;
+    offAbort(signal, done);
   }
 
   private route(marker: PendingMarker): void {

@@ -1,11 +1,12 @@
 import { setMaxListeners } from "node:events";
 import { backoffMs, KafkaError, type NodeId } from "@moldau/base";
 import type { ProducerIds } from "@moldau/host";
-import type { MetadataDelta, MetadataImage } from "@moldau/metadata";
+import { bucketClaimOf, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
 import { type Logger, rateLimited } from "@moldau/telemetry";
 import type { NeedsProducerId, TransactionCalls, TransactionConfig, TransactionEvent } from "@moldau/transactions";
 import { ImageWatch } from "../image-watch";
+import { AwaitedCommits } from "./awaited-commits";
 import { logTransactionEvent } from "./log-transaction-event";
 import { MarkerSender } from "./marker-sender";
 import type { Answer, Refusal } from "../shards/owned-shard";
@@ -36,6 +37,7 @@ type EndTransaction = Extract<TransactionEvent, { event: "end transaction" }>;
  */
 export class TransactionCoordinator {
   readonly shards: TransactionShards;
+  readonly commits = new AwaitedCommits();
   private readonly watch = new ImageWatch();
   private readonly stopping = new AbortController();
   private readonly markers: MarkerSender;
@@ -86,6 +88,13 @@ export class TransactionCoordinator {
     return answer as { reply: Exclude<TransactionCalls[K]["reply"], NeedsProducerId> } | Refusal;
   }
 
+  endTransaction(ask: TransactionCalls["endTxn"]["ask"], signal: AbortSignal | undefined) {
+    const { transactionalId, committed } = ask.body;
+    const decide = () => this.askWithProducerId(transactionalId, "endTxn", ask, signal);
+    const awaitsMarkers = committed && bucketClaimOf(this.context.image()) !== undefined;
+    return awaitsMarkers ? this.commits.commit(transactionalId, decide) : decide();
+  }
+
   stop(): void {
     this.stopping.abort();
     this.shards.stop();
@@ -113,7 +122,11 @@ export class TransactionCoordinator {
     const each = partitions.flatMap(({ topic, partitions: numbers }) =>
       numbers.map((partition) => ({ topic, partition })),
     );
-    await this.markers.write({ ...event, coordinatorEpoch: shard.ownerEpoch, partitions: each }, signal);
+    const writing = this.markers.write({ ...event, coordinatorEpoch: shard.ownerEpoch, partitions: each }, signal);
+    await this.commits.track(
+      transactionalId,
+      writing.then(() => !signal.aborted),
+    );
     const ask = { transactionalId, producerId, producerEpoch, decidedMs, partitions };
     for (let attempt = 0; !signal.aborted; attempt++) {
       const answer = await this.shards.askPartition(shard.partition, "markersWritten", ask);

@@ -44,6 +44,7 @@ export class Cluster {
   /** Why a node has given up. */
   failure: Error | undefined;
   readonly #nodes: SimulatedNode[];
+  readonly #network: Network;
 
   constructor(
     readonly site: Site,
@@ -51,7 +52,7 @@ export class Cluster {
   ) {
     const { seed, time, trace, store, controllers: voters, segmentsPerPage } = site;
     const random = new SeededRandom(seed ^ time.steps);
-    const network = new Network(time, random, trace);
+    const network = (this.#network = new Network(time, random, trace));
     const objects = store.connect();
     const roles = {
       controller: createControllerRole({ openStore: async () => objects }),
@@ -125,6 +126,13 @@ export class Cluster {
       if (this.failure) throw new Violation("unavailable", `a node gave up: ${this.failure.stack}`);
     }
     throw new Violation("unavailable", `timed out: ${what}`);
+  }
+
+  /** Keeps the coordinator from reaching the leader of a topic for a while. */
+  delayMarkers(topic: string, ms: number): void {
+    const { leader } = this.admin.client.imageOf({ topic, partition: 0 })!.image;
+    this.#network.cut(COORDINATOR, leader);
+    void this.sleep(ms).then(() => this.#network.mend(COORDINATOR, leader));
   }
 
   /** Stops the brokers one after another, or all at once. */

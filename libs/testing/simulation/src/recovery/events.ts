@@ -18,6 +18,7 @@ const PROCEDURES = [
   "second-cluster",
   "failing-store",
   "undelete",
+  "last-commit",
 ] as const;
 const OBJECTS = ["log", "log", "index", "index", "page", "manifest", "manifest", "manifest", "owner", "state"] as const;
 
@@ -49,7 +50,7 @@ export function drawEvents(seed: number): RecoveryEvent[] {
 }
 
 function objectsFor(kind: Procedure, objects: readonly Damage["object"][]): Damage["object"][] {
-  if (kind === "failing-store" || kind === "snapshot") return [];
+  if (kind === "failing-store" || kind === "snapshot" || kind === "last-commit") return [];
   const mayLoseRecords = ["upload", "offload", "repair", "restore"].includes(kind);
   return objects
     .filter((object) => object !== "log" || mayLoseRecords)

@@ -104,6 +104,12 @@ const procedures: Record<Procedure, Run> = {
     await restore(scene);
   },
 
+  async "last-commit"(scene) {
+    await scene.commitWithLateMarker();
+    await scene.stop();
+    await restore(scene);
+  },
+
   async disaster(scene, damage) {
     await scene.cluster.kill();
     damage();

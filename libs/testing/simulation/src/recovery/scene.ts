@@ -1,8 +1,9 @@
 import { SeededRandom } from "@moldau/base";
-import { checkBucket } from "@moldau/cluster-bucket";
-import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
+import { checkBucket, type Finding } from "@moldau/cluster-bucket";
+import { GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
 import { Cluster, type Disks, type Site } from "./cluster";
+import { beginTransaction } from "./coordinated-transaction";
 import { BucketDamage } from "./damage";
 import { check, type Entry, ModelLog, ModelSchemas, type Topic, TOPICS } from "./model";
 import { registeredSchemas, registerSchema, SCHEMAS_TOPIC } from "./registry";
@@ -23,7 +24,10 @@ const CONFIGS = {
   local: {},
   [SCHEMAS_TOPIC]: { ...COMPACTED, "internal.segment.bytes": "1000" },
   [GROUP_METADATA_TOPIC]: COMPACTED,
+  [TRANSACTION_STATE_TOPIC]: { "cleanup.policy": "compact" },
 };
+/** The client chooses most producer ids itself, above those that the coordinator assigns. */
+const FIRST_PRODUCER_ID = 1_000_000;
 
 /** The current cluster, its workload, and the model that it is compared with. */
 export class Scene {
@@ -87,7 +91,7 @@ export class Scene {
     }
     // Transactions overlap each other and the ends of segments.
     const open = Array.from({ length: 1 + random.below(3) }, () => ({
-      producerId: ++this.#serial,
+      producerId: FIRST_PRODUCER_ID + ++this.#serial,
       entries: [] as Entry[],
     }));
     while (open.length > 0) {
@@ -110,7 +114,7 @@ export class Scene {
    */
   async writeAfterOpenTransaction(topic: Topic, { overlaps = false } = {}): Promise<() => Promise<void>> {
     const begin = async () => {
-      const producerId = ++this.#serial;
+      const producerId = FIRST_PRODUCER_ID + ++this.#serial;
       const entries = await this.#append(topic, { producerId, baseSequence: 0 });
       return async () => {
         const commit = this.random.chance(0.5);
@@ -123,6 +127,17 @@ export class Scene {
     await endEarlier?.();
     this.logs[topic].entries.push(...(await this.#append(topic)));
     return end;
+  }
+
+  /** Commits through the coordinator, which cannot write one of the markers at first. */
+  async commitWithLateMarker(): Promise<void> {
+    const { cluster, random } = this;
+    const topics = ["transactional", "compacted"] as const;
+    const { commit, ...producer } = await beginTransaction(cluster, `t${++this.#serial}`, topics);
+    for (const topic of topics)
+      this.logs[topic].entries.push(...(await this.#append(topic, { ...producer, baseSequence: 0 })));
+    cluster.delayMarkers(random.pick(topics), random.pick([200, 3_000, 8_000]));
+    await commit();
   }
 
   async compare(topics: readonly Topic[] = TOPICS): Promise<void> {
@@ -142,7 +157,7 @@ export class Scene {
   }
 
   /** `moldau bucket verify` or `repair`. */
-  async checkBucket(action: "verify" | "repair" | "accept-loss") {
+  async checkBucket(action: "verify" | "repair" | "accept-loss"): Promise<readonly Finding[]> {
     const { findings } = await checkBucket({
       store: this.site.store.connect(),
       action,
@@ -170,7 +185,10 @@ export class Scene {
     this.schemas.add(await registerSchema(this.cluster, { subject: name, schema }), schema);
   }
 
-  async #append(topic: Topic, transaction?: { producerId: number; baseSequence: number }): Promise<Entry[]> {
+  async #append(
+    topic: Topic,
+    transaction?: { producerId: number; producerEpoch?: number; baseSequence: number },
+  ): Promise<Entry[]> {
     const { random } = this;
     const drafts = Array.from({ length: 1 + random.below(2) }, () => ({
       key: `k${random.below(6)}`,
@@ -183,7 +201,7 @@ export class Scene {
     }));
     const batch = buildBatch({
       records,
-      ...(transaction && { ...transaction, producerEpoch: 0, transactional: true }),
+      ...(transaction && { producerEpoch: 0, ...transaction, transactional: true }),
     });
     const baseOffset = await append(this.cluster, topic, batch);
     this.acked += drafts.length;
