@@ -57,6 +57,20 @@ it.each<[ScramMechanism, ScramMechanism]>([
   expect(await accepts("new")).toEqual([true, 200]);
 });
 
+it("the open connection of a Kafka client ends when its user is removed", async () => {
+  await setPassword("kim", "secret");
+  const sasl = { mechanism: "SCRAM-SHA-512", username: "kim", password: "secret" } as const;
+  const kim = createAdmin({ bootstrap: cluster.bootstrap, sasl });
+  try {
+    // The first request uses the bootstrap connection.
+    for (let request = 0; request < 2; request++) await kim.describeCluster();
+    await remove("kim");
+    await eventually(() => expect(kim.describeCluster()).rejects.toThrow("authentication failed"));
+  } finally {
+    await kim.close();
+  }
+});
+
 it("a stream of records ends when its user is removed", async () => {
   await setPassword("sam", "secret");
   await admin.createTopic({ name: "stream", partitions: 1 });

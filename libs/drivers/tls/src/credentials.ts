@@ -8,6 +8,7 @@ import { contextOptionsOf, type PemCredentials, pemOf } from "./secure-context";
 import { keyStoreFiles, openKeyStore, openTrustStore } from "./stores";
 import { TlsError } from "./tls-error";
 import type { ClientAuth, TlsSettings } from "./tls-settings";
+import { TrustedConnections } from "./trusted-connections";
 import { WatchedFiles } from "./watched-files";
 
 export interface CredentialsOptions {
@@ -34,9 +35,11 @@ const RETRY_MS = 1_000;
 
 /**
  * Key, certificates and trusted certificates of a server or client, read again when their files change. New connections use `context`
- * as it is then; open ones go on with what they have. Changed files that cannot be used change nothing.
+ * as it is then; open ones continue, unless they are in `connections` and trust has ended.
+ * Changed files that cannot be used change nothing.
  */
 export class Credentials {
+  readonly connections = new TrustedConnections();
   private loaded!: Loaded;
   private files: WatchedFiles | undefined;
   private work: Promise<unknown> = Promise.resolve();
@@ -70,6 +73,10 @@ export class Credentials {
 
   get pem(): PemCredentials {
     return this.loaded.pem;
+  }
+
+  get trusted(): readonly X509Certificate[] {
+    return this.loaded.trusted;
   }
 
   get settings(): TlsSettings {
@@ -121,6 +128,11 @@ export class Credentials {
 
   private take(loaded: Loaded): void {
     this.loaded = loaded;
+    const closed = this.connections.trust(loaded.trusted);
+    if (closed > 0) {
+      const text = `a certificate has left the trust store; connections that must authenticate again: ${closed}`;
+      this.options.onProblem?.(new TlsError(text));
+    }
     this.files?.close();
     const files = filesOf(loaded.settings);
     const isWatched = files.length > 0 || this.options.onProblem !== undefined;

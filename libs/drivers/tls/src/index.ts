@@ -19,3 +19,4 @@ export {
   tlsSettingsOf,
   type TrustStoreSettings,
 } from "./tls-settings";
+export { TrustedConnections } from "./trusted-connections";

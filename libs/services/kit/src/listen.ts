@@ -125,5 +125,6 @@ async function createSecureServer(tls: TlsSettings, { onProblem, http2 }: Server
     ...(http2 && { ALPNProtocols: ["h2", "http/1.1"] }),
     ...credentials.contextOptions,
   });
+  if (tls.clientAuth !== "none") server.on("connection", (socket: Socket) => credentials.connections.add(socket));
   return server.once("close", () => credentials.close());
 }

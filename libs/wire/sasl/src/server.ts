@@ -30,6 +30,8 @@ export interface Account {
   /** Undefined if the login does not expire by itself. */
   readonly expiresAtMs?: number | undefined;
   readonly byDelegationToken?: boolean | undefined;
+  /** Of the delegation token. */
+  readonly tokenId?: string | undefined;
 }
 
 export function refused(reason: string, user?: string): Refused {

@@ -31,7 +31,7 @@ export function adminAccess(isGuarded: boolean, tls: ClusterTls | undefined): Ad
 
 /** Serves HTTP and HTTPS at one port: probes often know only one of them. */
 function withTls(http: Server, tls: ClusterTls): Server {
-  const { server: secure, start } = tlsServer(() => tls.context, { ALPNProtocols: ["http/1.1"] });
+  const { server: secure, start } = tlsServer(tls, { ALPNProtocols: ["http/1.1"] });
   secure.on("secureConnection", (socket) => void http.emit("connection", socket));
   const listener = createServer({ noDelay: true }, (socket) => {
     const timer = setTimeout(() => socket.destroy(), SILENCE_MS);

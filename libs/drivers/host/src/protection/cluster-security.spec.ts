@@ -1,9 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect } from "node:tls";
 import { loadConfig } from "@moldau/config";
 import { until } from "@moldau/e2e-support";
-import { identityUri, type RoleName } from "@moldau/rpc";
+import { identityUri, type RoleName, tlsServer } from "@moldau/rpc";
 import { type CertificateAndKey, createAuthority, issueCertificate } from "@moldau/tls";
 import { type ClusterSecurity, openClusterSecurity } from "./cluster-security";
 
@@ -87,6 +90,30 @@ it("takes up changed files, and keeps the former certificate if they cannot be u
   await writeCertificate(1, ["broker", "gateway"]);
   await until(() => security.tls!.context !== first);
   expect(security.tls!.identity.roles).toEqual(["broker", "gateway"]);
+});
+
+it("keeps connections when a CA is added, and closes them when one is removed", async () => {
+  const tls = (await start(await writeCertificate(1))).tls!;
+  const secure = tlsServer(tls, {});
+  secure.server.on("secureConnection", (socket) => socket.on("error", () => undefined).pipe(socket));
+  const listener = createServer((socket) => secure.start(socket)).listen(0, "127.0.0.1");
+  await once(listener, "listening");
+  const { port } = listener.address() as AddressInfo;
+  const first = tls.context;
+  const peer = connect({ host: "127.0.0.1", port, secureContext: first, checkServerIdentity: () => undefined });
+  await once(
+    peer.on("error", () => undefined),
+    "secureConnect",
+  );
+  listener.close();
+
+  const [file, next] = [join(directory, "certificates/ca.crt"), (await createAuthority("next")).certificate];
+  appendFileSync(file, next);
+  await until(() => tls.context !== first);
+  peer.write("x");
+  expect(String(await once(peer, "data"))).toBe("x");
+  writeFileSync(file, next);
+  await until(() => peer.closed);
 });
 
 describe("a node with a certificate for any cluster knows its own", () => {

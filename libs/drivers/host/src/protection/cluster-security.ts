@@ -2,6 +2,7 @@ import { timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { ClusterTls, Refusal, RoleName } from "@moldau/rpc";
 import type { Logger, Metrics } from "@moldau/telemetry";
+import { TrustedConnections } from "@moldau/tls";
 import { decideProtection, type Protection } from "./decide";
 import { hasEarlierData, markProtected } from "./earlier-data";
 import { openListenerStores } from "./listener-stores";
@@ -75,6 +76,7 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   }
   const tls: ClusterTls = {
     acceptsPlaintext,
+    connections: certificate.connections,
     get context() {
       return certificate.now.credentials.context;
     },
@@ -91,10 +93,12 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
 async function followedCertificate(
   folder: string,
   { nodeId, roles, log, metrics, checkMs = CHECK_MS }: ClusterSecurityOptions,
-): Promise<{ readonly now: NodeCertificate; close(): void }> {
+): Promise<{ readonly now: NodeCertificate; readonly connections: TrustedConnections; close(): void }> {
   const read = () => readNodeCertificate(folder, { nodeId, roles });
   let stamp = await stampOf(folder).catch(() => "");
   let now = await read();
+  const connections = new TrustedConnections();
+  connections.trust(now.credentials.trusted);
   const expiresAtMs = (): number => now.credentials.certificate!.expiresAtMs;
   const note = (what: string): void => {
     const { subject, issuer } = now.credentials.certificate!;
@@ -119,6 +123,8 @@ async function followedCertificate(
       stamp = latest;
       complaint = "";
       note("new connections to other roles use the new certificate");
+      const closed = connections.trust(now.credentials.trusted);
+      if (closed > 0) log.info({ closed }, "a CA is no longer trusted, so the other nodes must authenticate again");
     } catch (error) {
       // Files that are replaced one after the other do not fit together for a moment: it counts when it is still so at the next check.
       const { message } = error as Error;
@@ -128,6 +134,7 @@ async function followedCertificate(
   };
   const timer = setInterval(() => void check(), timerMs(checkMs)).unref();
   return {
+    connections,
     get now() {
       return now;
     },

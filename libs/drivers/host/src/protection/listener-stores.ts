@@ -55,6 +55,7 @@ export async function openListenerStores(
     get context() {
       return credentials.context;
     },
+    connections: credentials.connections,
     identity: anyNode,
     defaultIdentity: anyNode,
     acceptsPlaintext: false,

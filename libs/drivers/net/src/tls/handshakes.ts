@@ -10,6 +10,8 @@ export interface TlsPort {
   readonly context: SecureContext;
   /** Whether clients show a certificate. One that is not trusted is refused in either case. */
   readonly clientAuth: "none" | "requested" | "required";
+  /** Gets each connection that is asked for a certificate, and closes it when trust in that ends. */
+  readonly connections?: { add(socket: Socket): void };
   /** Whether a certificate that OpenSSL took for self-signed was issued by a trusted CA with the same subject. */
   trustsNamesake?(certificate: X509Certificate): boolean;
 }
@@ -72,6 +74,7 @@ export class Handshakes {
         requireCert,
       });
       socket = secure;
+      if (port.clientAuth !== "none") port.connections?.add(secure);
       const closed = () => handshake.fail("the client disconnected during the TLS handshake");
       secure.on("error", failedBy).on("_tlsError", failedBy).on("close", closed);
       secure.once("secure", () => {

@@ -1,4 +1,5 @@
 import type { X509Certificate } from "node:crypto";
+import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import type { NodeIdentity } from "./node-identity";
 
@@ -6,6 +7,8 @@ import type { NodeIdentity } from "./node-identity";
 export interface ClusterTls {
   /** Key and certificate of this process, and the authorities that it trusts. */
   readonly context: SecureContext;
+  /** Gets each connection before its handshake, and closes it when a CA is no longer trusted. */
+  readonly connections?: { add(socket: Socket): void };
   /** What the certificate says about this process. */
   readonly identity: NodeIdentity;
   /** What a trusted certificate stands for if it names no identity. Default: it is rejected. */

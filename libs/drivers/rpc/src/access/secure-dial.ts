@@ -42,6 +42,7 @@ export async function secureDialled(below: Socket, security: DialSecurity): Prom
 }
 
 function handshake(below: Socket, { tls, protocol }: DialSecurity): Promise<TLSSocket> {
+  tls.connections?.add(below);
   return new Promise((resolve, reject) => {
     const socket = connect({
       socket: below,

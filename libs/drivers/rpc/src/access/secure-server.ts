@@ -31,7 +31,7 @@ export function secureConnections(
   accept: (connection: SecuredConnection) => void,
   onRefused: (refusal: Refusal) => void,
 ): (socket: Socket) => void {
-  const { server, start } = tlsServer(() => tls.context, { ALPNProtocols: SERVED_PROTOCOLS });
+  const { server, start } = tlsServer(tls, { ALPNProtocols: SERVED_PROTOCOLS });
   /** By the peer's address and port. */
   const shaking = new Map<string, Socket>();
   const done = (peer: string): Socket | undefined => {

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { createServer, type SecureContext, type Server, type TlsOptions } from "node:tls";
+import type { ClusterTls } from "./cluster-tls";
 
 /** The private member of Node's TLS server with the context of its next connections. */
 interface ServerInternals {
@@ -14,7 +15,7 @@ export const HANDSHAKE_MS = 5_000;
  * check makes sure that an upgrade cannot undo this unnoticed. Peers without a certificate, or with a bad one, are not refused here.
  */
 export function tlsServer(
-  context: () => SecureContext,
+  tls: Pick<ClusterTls, "context" | "connections">,
   options: Pick<TlsOptions, "ALPNProtocols">,
 ): { readonly server: Server; start(socket: Socket): void } {
   const server: Server & ServerInternals = createServer({
@@ -29,7 +30,8 @@ export function tlsServer(
   return {
     server,
     start(socket) {
-      server._sharedCreds = context();
+      server._sharedCreds = tls.context;
+      tls.connections?.add(socket);
       server.emit("connection", socket);
     },
   };

@@ -90,6 +90,10 @@ export class ListenerCertificates implements TlsPort {
     return this.credentials.context;
   }
 
+  get connections(): Credentials["connections"] {
+    return this.credentials.connections;
+  }
+
   get settings(): TlsSettings {
     return this.credentials.settings;
   }

@@ -6,6 +6,7 @@ import { createHmac, randomBytes } from "node:crypto";
 import { BoundedMap } from "@moldau/base";
 import { type MetadataImage, type ScramCredentialImage, ScramMechanismCode } from "@moldau/metadata";
 import {
+  type Account,
   credentialOf,
   decoyCredential,
   fits,
@@ -63,6 +64,13 @@ export class Accounts {
     const stored = this.sources.image().scramCredentials.get(name)?.get(ScramMechanismCode[mechanism]);
     if (stored === undefined) return { credential: decoy, account: undefined };
     return { credential: { ...stored, mechanism }, account: { user: name } };
+  }
+
+  /** Whether the metadata still has the user, or the delegation token, of a session. */
+  exists({ user, tokenId }: Account): boolean {
+    const image = this.sources.image();
+    if (tokenId === undefined) return image.scramCredentials.has(user);
+    return (image.delegationTokens.get(tokenId)?.expirationTimestamp ?? 0) > this.sources.nowMs();
   }
 
   /** Of the user's credentials for these mechanisms, the one that was set last. Another one may have an older password. */
@@ -123,7 +131,7 @@ export class Accounts {
       this.tokens.set(key, credential);
     }
     const user = token.owner.startsWith(USER) ? token.owner.slice(USER.length) : token.owner;
-    return { credential, account: { user, byDelegationToken: true, expiresAtMs: token.expirationTimestamp } };
+    return { credential, account: { user, byDelegationToken: true, tokenId, expiresAtMs: token.expirationTimestamp } };
   }
 
   private keyedHash(password: string): Uint8Array {

@@ -1,6 +1,7 @@
 /** How clients log in at a listener, from its configuration as it is at the time of each login. */
 import { randomBytes } from "node:crypto";
 import {
+  type Account,
   accountOfToken,
   type Mechanism,
   oauthServer,
@@ -43,6 +44,17 @@ export class ListenerLogins extends LoginSettings {
           find: (name, byDelegationToken) => accounts.forScram(mechanism, name, byDelegationToken, host),
           isLatest: (name) => accounts.latestMechanism(name, this.mechanisms) === mechanism,
         });
+    }
+  }
+
+  /** An OAuth token cannot be revoked; its session ends when it expires. */
+  isRevoked(account: Account, mechanism: string): boolean {
+    if (mechanism === "OAUTHBEARER" || this.options.accounts.exists(account)) return false;
+    try {
+      return mechanism !== "PLAIN" || !this.plainAccounts().has(account.user);
+    } catch {
+      // An unreadable list of accounts revokes nothing, and is reported at each authentication.
+      return false;
     }
   }
 

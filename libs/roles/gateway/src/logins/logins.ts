@@ -16,6 +16,7 @@ import { Login, type LoginRules, SessionEnded, UnexpectedRequest } from "./login
 import { LoginRecords } from "./login-records";
 import { LoginSettings } from "./login-settings";
 import { PasswordHashing, HashingOverloaded } from "./password-hashing";
+import { Revocations } from "./revocations";
 import { keyUrl, TokenKeys } from "./token-keys";
 
 export interface LoginsOptions {
@@ -48,7 +49,8 @@ function allowedKeyUrl(text: string): URL {
 
 /** The logins at all listeners of a gateway. */
 export class Logins {
-  private readonly rules = new Map<string, LoginRules>();
+  private readonly rules = new Map<string, LoginRules & Pick<ListenerLogins, "isRevoked">>();
+  private readonly revocations = new Revocations();
   private readonly keys = new Map<string, TokenKeys>();
   private readonly accounts: Accounts;
   private readonly records: LoginRecords;
@@ -87,6 +89,7 @@ export class Logins {
         return logins.mechanisms;
       },
       begin: (mechanism, host) => logins.begin(mechanism as Mechanism, host),
+      isRevoked: (account, mechanism) => logins.isRevoked(account, mechanism),
       maxSessionMs: (mechanism) => logins.maxSessionMs(mechanism),
       answerVersions: (call) => options.answerVersions(call, options.gateway()),
       budgetOf: (apiKey) => options.gateway().budgets.of(apiKey),
@@ -121,6 +124,8 @@ export class Logins {
       const { user, byDelegationToken } = entered.account;
       connection.data.identity = identityOf(user, connection.remoteAddress, byDelegationToken);
       this.records.entered(connection, entered);
+      const isRevoked = () => this.rules.get(connection.label)?.isRevoked(entered.account, entered.mechanism) === true;
+      this.revocations.watch(connection, { user, isRevoked });
     }
     if (!ends) return answer;
     const delayMs = this.options.context.config.number("connection.failed.authentication.delay.ms");
@@ -141,6 +146,7 @@ export class Logins {
   stop(): void {
     for (const keys of this.keys.values()) keys.stop();
     this.records.stop();
+    this.revocations.stop();
   }
 
   private keysAt(text: string, listener: string): TokenKeys {
