@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { parseCommand } from "@moldau/offline";
 import { TlsError } from "@moldau/tls";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { issuedFolders, openAuthority } from "./certificate-folder";
+import { isJoined, issuedFolders, JOINED_PREFIX, openAuthority, writeCertified } from "./certificate-folder";
 import { invite } from "./invite";
 import { clientRequest, issueInto, nodeRequest, renew, serverRequest } from "./issue";
 import { join as joinCluster } from "./join";
@@ -13,6 +13,8 @@ import { rotate } from "./rotate";
 import { show, table } from "./show";
 
 type RoleName = (typeof roleNames)[number];
+
+const COPY_TO_JOINED = "copy its two files next to the tls.key of that node";
 
 function whole(minimum: number, maximum: number) {
   return (text: string): number => {
@@ -132,7 +134,11 @@ Examples:
       run = async () => {
         const renewed = folders.length > 0 ? folders : issuedFolders(given.dir);
         await renew(given.dir, renewed, given.days);
-        for (const folder of renewed) say(`${folder}: copy it to its machine; it is loaded without a restart`);
+        for (const folder of renewed) {
+          say(
+            `${folder}: ${isJoined(folder) ? COPY_TO_JOINED : "copy it to its machine"}; it is loaded without a restart`,
+          );
+        }
       };
     });
   command("rotate", "replace the CA in three rounds; after each round, copy the directories to the nodes")
@@ -143,6 +149,7 @@ Examples:
         say(
           `round ${round} of 3: ${did}. Copy the directories to their machines${round < 3 ? ", then run this again" : ""}`,
         );
+        for (const folder of issuedFolders(given.dir).filter(isJoined)) say(`${folder}: ${COPY_TO_JOINED}`);
       };
     });
   command("token <id>", "invite a new node: print a token, and wait until the node has fetched its certificate")
@@ -164,12 +171,13 @@ Examples:
         const name = at[1]!.replace(/^\[|\]$/g, "");
         const identity = { clusterId: given.cluster, roles: given.roles, nodeId: nodeIdOf(id) };
         const authority = await openAuthority(given.dir);
-        const { token, accepted } = await invite(authority, nodeRequest(identity, given.host ?? [], given.days), {
-          host: name,
-          port: Number(at[2]),
-          advertised: name,
-          minutes: given.minutes,
-        });
+        const folder = join(given.dir, JOINED_PREFIX + identity.nodeId);
+        const { token, accepted } = await invite(
+          authority,
+          nodeRequest(identity, given.host ?? [], given.days),
+          { host: name, port: Number(at[2]), advertised: name, minutes: given.minutes },
+          (certificate) => writeCertified(folder, { certificate, trusted: authority.certificate }),
+        );
         say(`On the new node, within ${given.minutes} minutes:\n\n  echo ${token} | moldau cert join\n`);
         say(`${await accepted} has received its certificate`);
       };

@@ -1,4 +1,4 @@
-import { X509Certificate } from "node:crypto";
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createAuthority, issueCertificate } from "@moldau/tls";
-import { certificatesIn, issuedFolders, readAuthority, readCertificate } from "./certificate-folder";
+import { certificatesIn, issuedFolders, readAuthority, readCertificate, writeCertified } from "./certificate-folder";
 import { invite } from "./invite";
 import { issueInto, nodeRequest, renew, serverRequest } from "./issue";
 import { join as joinCluster } from "./join";
@@ -74,6 +74,21 @@ describe("a token", () => {
     expect(readCertificate(folder).checkIssued(readCertificate(folder))).toBe(false);
     expect(show([folder], Date.now())[0]!.purpose).toBe("node 4: broker");
     await expect(joinCluster(token, join(directory, "second"))).rejects.toThrow("cannot be reached");
+  });
+
+  it("gives a node a place in the rotation, which certifies the key that the node has", async () => {
+    const [ca, machine] = [join(directory, "ca"), join(directory, "machine")];
+    await issueInto(ca, "node-1", nodeRequest(broker, []));
+    const [authority, folder] = [readAuthority(ca), join(ca, "joined-node-4")];
+    const { token } = await invite(authority, nodeRequest(broker, ["a.example"]), where, (certificate) =>
+      writeCertified(folder, { certificate, trusted: authority.certificate }),
+    );
+    await joinCluster(token, machine);
+    for (let round = 0; round < 3; round++) await rotate(ca);
+    const renewed = readCertificate(folder);
+    expect(renewed.verify(new X509Certificate(readAuthority(ca).certificate).publicKey)).toBe(true);
+    expect(renewed.checkPrivateKey(createPrivateKey(readFileSync(join(machine, "tls.key"))))).toBe(true);
+    expect(renewed.subjectAltName).toBe(readCertificate(machine).subjectAltName);
   });
 
   it("is served only under the name that it contains", async () => {

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { nodeCertificateFiles, UsageError } from "@moldau/host";
 import { type CertificateAndKey, createAuthority } from "@moldau/tls";
 
@@ -10,6 +10,8 @@ import { type CertificateAndKey, createAuthority } from "@moldau/tls";
  */
 export const authorityFiles = { certificate: "ca.crt", key: "ca.key" } as const;
 const { certificate: OWN, key: KEY, authorities: TRUSTED } = nodeCertificateFiles;
+
+export const JOINED_PREFIX = "joined-node-";
 
 /** Writes a file in one step. Keys may be read by their owner only. */
 export function writePem(path: string, text: string): void {
@@ -59,6 +61,21 @@ export function writeIssued(
   writePem(join(folder, KEY), issued.key);
   writePem(join(folder, OWN), issued.certificate);
   if (hasKeystore) writePem(join(folder, KEYSTORE), issued.key + issued.certificate);
+}
+
+/** Writes the folder of a node that keeps its private key to itself. */
+export function writeCertified(
+  folder: string,
+  { certificate, trusted }: { certificate: string; trusted: string },
+): void {
+  mkdirSync(folder, { recursive: true });
+  writePem(join(folder, TRUSTED), trusted);
+  writePem(join(folder, OWN), certificate);
+}
+
+/** Whether the folder is the CA's record of a node that has joined with a token. */
+export function isJoined(folder: string): boolean {
+  return basename(folder).startsWith(JOINED_PREFIX) && !existsSync(join(folder, KEY));
 }
 
 /** The folders with certificates that an authority has issued. */

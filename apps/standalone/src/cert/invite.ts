@@ -38,6 +38,7 @@ export async function invite(
   authority: CertificateAndKey,
   request: CertificateRequest,
   { host, port, advertised, minutes }: { host: string; port: number; advertised: string; minutes: number },
+  onIssued?: (certificate: string) => void,
 ): Promise<Invitation> {
   const secret = randomBytes(24).toString("base64url");
   const own = await issueCertificate(authority, { subject: "CN=invitation", days: 1 });
@@ -65,6 +66,7 @@ export async function invite(
         if (isUsed) return answer(403, "the token has already been used");
         isUsed = true;
         const certificate = certifyKey(authority, String(asked.publicKey), request);
+        onIssued?.(certificate);
         const granted: JoinResponse = { certificate, authorities: authority.certificate };
         response.once("finish", () => accept(incoming.socket.remoteAddress ?? "a new node"));
         answer(200, JSON.stringify(granted));

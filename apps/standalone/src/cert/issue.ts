@@ -2,8 +2,21 @@ import { isIP } from "node:net";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { alternativeNames, identityUri, type NodeIdentity, UsageError } from "@moldau/host";
-import { type CertificateAndKey, type CertificateRequest, distinguishedName, issueCertificate } from "@moldau/tls";
-import { openAuthority, readAuthority, readCertificate, writeIssued } from "./certificate-folder";
+import {
+  type CertificateAndKey,
+  type CertificateRequest,
+  certifyKey,
+  distinguishedName,
+  issueCertificate,
+} from "@moldau/tls";
+import {
+  isJoined,
+  openAuthority,
+  readAuthority,
+  readCertificate,
+  writeCertified,
+  writeIssued,
+} from "./certificate-folder";
 
 /** Any node's certificate is also valid for this name, for tools that insist on one. */
 const COMMON_NAME = "moldau";
@@ -54,19 +67,29 @@ export async function issueInto(authorityFolder: string, name: string, request: 
 
 /** A new key and certificate with the same names. */
 export function reissue(folder: string, authority: CertificateAndKey, days?: number): Promise<CertificateAndKey> {
+  return issueCertificate(authority, requestOf(folder, days));
+}
+
+function requestOf(folder: string, days: number | undefined): CertificateRequest {
   const certificate = readCertificate(folder);
   const names = alternativeNames(certificate.subjectAltName);
   const of = (wanted: string): string[] => names.filter(({ type }) => type === wanted).map(({ value }) => value);
-  return issueCertificate(authority, {
+  return {
     subject: distinguishedName(certificate.raw),
     dnsNames: of("DNS"),
     addresses: of("IP Address"),
     uris: of("URI"),
     ...lasting(days),
-  });
+  };
 }
 
 export async function renew(authorityFolder: string, folders: readonly string[], days?: number): Promise<void> {
   const authority = readAuthority(authorityFolder);
-  for (const folder of folders) writeIssued(folder, await reissue(folder, authority, days), authority.certificate);
+  const trusted = authority.certificate;
+  for (const folder of folders) {
+    if (isJoined(folder)) {
+      const certificate = certifyKey(authority, readCertificate(folder).publicKey, requestOf(folder, days));
+      writeCertified(folder, { certificate, trusted });
+    } else writeIssued(folder, await reissue(folder, authority, days), trusted);
+  }
 }
