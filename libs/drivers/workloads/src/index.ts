@@ -13,3 +13,4 @@ export {
 } from "./restored-cluster";
 export { reviewWorkloads } from "./review";
 export { schemaOf } from "./schema-ids";
+export { isConnectorConfig } from "./service-topics";

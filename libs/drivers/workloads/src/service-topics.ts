@@ -31,9 +31,13 @@ async function kindOfTopic(cluster: RestoredCluster, topic: RestoredTopic): Prom
   return undefined;
 }
 
+export function isConnectorConfig({ key, value }: TextRecord): boolean {
+  return key.startsWith("connector-") && "connector.class" in Object(fieldsOf(value).properties);
+}
+
 function kindOfRecord({ key, value }: TextRecord): keyof ServiceTopics | undefined {
   if (key.includes('"keytype"') && fieldsOf(key).keytype === "SCHEMA") return "schemas";
-  if (key.startsWith("connector-") && "connector.class" in Object(fieldsOf(value).properties)) return "configs";
+  if (isConnectorConfig({ key, value })) return "configs";
   if (/^status-(connector|task)-/.test(key) && "worker_id" in fieldsOf(value)) return "statuses";
   return key.startsWith('["') && typeof fieldsOf(key)[1] === "object" ? "offsets" : undefined;
 }

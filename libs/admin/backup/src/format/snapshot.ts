@@ -20,6 +20,8 @@ export interface SavedPartition {
   sinceMs: number;
   /** The files are in offset order. */
   files: RecordFile[];
+  /** Whether it has had the configuration of a connector, which can contain passwords. */
+  hasConnectors?: true;
 }
 
 export interface SavedTopic {

@@ -101,6 +101,11 @@ async function addSnapshot(
   const kept = await stillThere(admin, topics);
   const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
   if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
+  for (const { name } of [...kept].filter((topic) => topic.partitions.some((saved) => saved.hasConnectors))) {
+    options.onWarning?.(
+      `the connector configurations in ${name} are stored unencrypted, with any passwords in them; restrict access to the backup, use config providers, or add --exclude ${name}`,
+    );
+  }
   const groups = groupsOf(settings.groups, [...kept]);
   const shareGroups = groupsOf(settings.shareGroups, [...kept]);
   const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups, shareGroups, activity };

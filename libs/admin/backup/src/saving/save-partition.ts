@@ -1,6 +1,7 @@
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
+import { isConnectorConfig, textRecordOf } from "@moldau/workloads";
 import { recordSha256, writeRecordFiles } from "../format/record-files";
 import type { RecordFile, SavedPartition } from "../format/snapshot";
 import { offsetOf, type PartitionReader } from "../partition-reader";
@@ -26,6 +27,7 @@ export interface PartitionToSave {
 }
 
 const ATTEMPTS_MAX = 5;
+const CONNECTOR_KEY = Buffer.from("connector-");
 
 /** Begins again, with the files that still count, if retention deletes records before they are read. */
 export async function savePartition(saving: Saving, partition: PartitionToSave, signal: AbortSignal): Promise<void> {
@@ -40,8 +42,16 @@ export async function savePartition(saving: Saving, partition: PartitionToSave, 
 
 async function save(saving: Saving, { at, endOffset, saved }: PartitionToSave, signal: AbortSignal): Promise<void> {
   const { admin, reader, store, snapshot, fileBytes } = saving;
+  async function* read(range: { from: number; to: number }) {
+    for await (const records of reader.read(at, range, signal)) {
+      // Only the records whose keys fit are decoded.
+      const candidates = records.filter(({ key }) => key && CONNECTOR_KEY.every((byte, i) => key[i] === byte));
+      if (candidates.map(textRecordOf).some(isConnectorConfig)) saved.hasConnectors = true;
+      yield records;
+    }
+  }
   const copy = (from: number, to: number) =>
-    writeRecordFiles(store, reader.read(at, { from, to }, signal), { snapshot, at, fileBytes, signal });
+    writeRecordFiles(store, read({ from, to }), { snapshot, at, fileBytes, signal });
   const isStillThere = async ({ lastOffset, lastRecordSha256 }: RecordFile): Promise<boolean> => {
     let found = false;
     for await (const [record] of reader.read(
