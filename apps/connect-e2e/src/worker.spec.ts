@@ -145,7 +145,8 @@ it("limits a caller to their connectors and to their own credentials", async () 
   }
 
   // Ann may not write to the topic, so her connector cannot either.
-  expect((await ann("PUT /connectors/anns-1/config", own)).status).toBe(201);
+  const withOneLogin = { ...source, "admin.override.sasl.jaas.config": loginOf("ann") };
+  expect((await ann("PUT /connectors/anns-1/config", withOneLogin)).status).toBe(201);
   await untilStates(ann, "anns-1", "RUNNING FAILED");
   const all = await ann("GET /connectors?expand=status&expand=info&expand=statistics");
   expect(Object.keys(all.body)).toEqual(["anns-1"]);

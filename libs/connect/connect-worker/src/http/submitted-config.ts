@@ -3,6 +3,7 @@ import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig, ValidatedKey, Validation } from "@moldau/connect-tasks";
 import { HttpError } from "@moldau/services-kit";
 import { pluginOf } from "../herder/services";
+import { shareCredentials } from "../security/connector-credentials";
 import { resolveConfig } from "../security/resolve-config";
 import { maskConfig, unmaskConfig } from "../security/secrets";
 import type { Call } from "./call";
@@ -22,7 +23,10 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   const stored = herder.store.config.connectors.get(name)?.config ?? {};
   const unmasked = unmaskConfig(given, stored, await herder.runtime.secretKeys(stored));
   if (unmasked.problem) return { config: given, resolved: { properties: given }, problems: [unmasked.problem] };
-  const { config, restoredKeys } = unmasked;
+  const { restoredKeys } = unmasked;
+  // As in Kafka, the other clients of an administrator's connector have the worker's credentials.
+  const isAdministrator = await permissions.isAdministrator();
+  const config = isAdministrator ? unmasked.config : shareCredentials(unmasked.config, restoredKeys);
   await permissions.requireOwnCredentials(config, restoredKeys, await pluginOf(herder, config));
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
   // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.

@@ -8,11 +8,10 @@ import type { AclOperation } from "@moldau/client";
 import type { Properties } from "@moldau/connect";
 import type { PluginInfo } from "@moldau/connect-tasks";
 import { type Caller, CLUSTER, HttpError, type PermissionCache } from "@moldau/services-kit";
+import { CREDENTIAL_KEYS, loginOf } from "./connector-credentials";
 import { REFERENCE } from "./secrets";
 
 export type ConnectorOperation = "describe" | "alter";
-
-const CREDENTIAL_KEYS = ["producer", "consumer", "admin"].map((client) => `${client}.override.sasl.jaas.config`);
 
 /** What the caller of one request may do. Without a caller, everything is allowed. */
 export class Permissions {
@@ -20,6 +19,10 @@ export class Permissions {
     private readonly groupId: string,
     private readonly of?: { readonly caller: Caller; readonly acls: ReturnType<PermissionCache["of"]> },
   ) {}
+
+  get principal(): string | undefined {
+    return this.of?.caller.principal;
+  }
 
   async isAdministrator(): Promise<boolean> {
     if (this.of === undefined) return true;
@@ -70,14 +73,14 @@ export class Permissions {
       throw this.forbidden(`needs the alter permission on the cluster to use a config provider in ${reference}`);
     }
     if (client.sasl === undefined || CREDENTIAL_KEYS.some((key) => !config[key]?.trim())) {
-      throw this.forbidden(`may not use the worker's credentials. Set ${CREDENTIAL_KEYS.join(", ")}`);
+      throw this.forbidden(`may not use the worker's credentials. Set one of ${CREDENTIAL_KEYS.join(", ")}`);
     }
     const missing = plugin?.keys.find(
       ({ name, aliases = [], replacesWorkerCredentials }) =>
         replacesWorkerCredentials && ![name, ...aliases].some((key) => config[key]?.trim()),
     );
     if (missing !== undefined) throw this.forbidden(`may not use the worker's credentials. Set ${missing.name}`);
-    const userOf = (key: string) => /\susername\s*=\s*"([^"]*)"/.exec(config[key]!)?.[1];
+    const userOf = (key: string) => loginOf(config[key])?.username;
     const foreign = CREDENTIAL_KEYS.find((key) => restoredKeys.includes(key) && `User:${userOf(key)}` !== principal);
     if (foreign !== undefined) {
       throw this.forbidden(`may not reuse the stored credentials of another user. Send the value of ${foreign}`);

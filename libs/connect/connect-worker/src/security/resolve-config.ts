@@ -5,7 +5,8 @@ import { basename, dirname, join, resolve } from "node:path";
 import { type ProviderSources, provideSettings } from "@moldau/base";
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig } from "@moldau/connect-tasks";
-import { REFERENCE, secretsInUrls } from "./secrets";
+import { ownLoginOf } from "./connector-credentials";
+import { REFERENCE, embeddedSecrets } from "./secrets";
 
 export interface ResolveOptions {
   /** The worker's `config.providers` and the keys below it. */
@@ -39,8 +40,12 @@ export function resolveConfig(
       }
     });
   const resolved = Object.fromEntries(Object.entries(given).map(([key, value]) => [key, resolveValue(key, value)]));
-  const properties = { ...registryDefaults(resolved, options.defaultRegistry), ...resolved };
-  for (const secret of Object.values(properties).flatMap(secretsInUrls)) secrets.add(secret);
+  const properties = {
+    ...registryDefaults(resolved, options.defaultRegistry),
+    ...resolved,
+    ...registryLogins(resolved, options.defaultRegistry),
+  };
+  for (const secret of embeddedSecrets(properties)) secrets.add(secret);
   return { config: { properties, secrets: [...secrets] }, problems };
 }
 
@@ -83,8 +88,7 @@ function registryDefaults(properties: Properties, registry: Properties | undefin
   if (registry === undefined) return {};
   // A connector with its own credentials for the cluster does not get the worker's for the registry.
   const hasOwnCredentials = Object.keys(properties).some((key) => key.endsWith(".override.sasl.jaas.config"));
-  const entries = ["key.converter", "value.converter"].flatMap((converter) => {
-    if (!/avro|protobuf|jsonschema/i.test(properties[converter] ?? "")) return [];
+  const entries = registryConvertersOf(properties).flatMap((converter) => {
     if (`${converter}.${REGISTRY_URL}` in properties) return [];
     const hasRegistryKeys = Object.keys(properties).some((key) => key.startsWith(`${converter}.schema.registry.`));
     return Object.entries(registry)
@@ -92,4 +96,27 @@ function registryDefaults(properties: Properties, registry: Properties | undefin
       .map(([key, value]): [string, string] => [`${converter}.${key}`, value]);
   });
   return Object.fromEntries(entries);
+}
+
+/** A connector's own credentials go to the cluster's registry by default, and to another one only with `SASL_INHERIT`. */
+function registryLogins(properties: Properties, registry: Properties | undefined): Properties {
+  const login = ownLoginOf(properties);
+  if (login === undefined) return {};
+  const entries = registryConvertersOf(properties).flatMap((converter): [string, string][] => {
+    const [source, userInfo] = [`${converter}.basic.auth.credentials.source`, `${converter}.basic.auth.user.info`];
+    const hasOwnKeys = Object.keys(properties).some(
+      (key) => key.startsWith(converter) && /\.(?:schema\.registry|basic\.auth|bearer\.auth)\./.test(key),
+    );
+    const isDefault = registry?.["basic.auth.user.info"] !== undefined && !hasOwnKeys;
+    if (!isDefault && properties[source]?.trim().toUpperCase() !== "SASL_INHERIT") return [];
+    return [
+      [source, "USER_INFO"],
+      [userInfo, `${login.username}:${login.password}`],
+    ];
+  });
+  return Object.fromEntries(entries);
+}
+
+function registryConvertersOf(properties: Properties): string[] {
+  return ["key.converter", "value.converter"].filter((key) => /avro|protobuf|jsonschema/i.test(properties[key] ?? ""));
 }

@@ -9,7 +9,27 @@ it.each([
   ["https://api/v1?api_key=s3cret#top", "https://api/v1?api_key=[hidden]#top"],
   ["mysql://ann:${file:/run/db:password}@db", "mysql://ann:${file:/run/db:password}@db"],
   ["https://api/users/ann@example.com", "https://api/users/ann@example.com"],
+  ["https://fn/run?code=abcdefghijklmnopq&lang=en", "https://fn/run?code=[hidden]&lang=en"],
+  ["https://a/?x=1,https://b/?token=s3cret", "https://a/?x=1,https://b/?token=[hidden]"],
+  ["https://chat/services/T01/B01/aZ3kQ9mPx2LrT7vBn4WcY8sD", "https://chat/services/T01/B01/[hidden]"],
+  ["https://api/bot1234:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw/send", "https://api/[hidden]/send"],
+  ["https://in/0b9c41de-7a52-4c1e-9f30-5d1c2a7e8b64", "https://in/[hidden]"],
+  ["https://hooks.example/catch/12/abc/", "https://hooks.example/catch/12/[hidden]/"],
 ])("shows %s as %s", (value, shown) => expect(maskValue(value, false)).toBe(shown));
+
+it.each([
+  "https://api/v2/getCustomerOrders/order-line-items-v2?code=DE&since=2001-02-03T04%3A05%3A06Z",
+  "https://api/${topic}?page_token=${offset}",
+  "jdbc:mysql://db/shop?serverTimezone=America/Los_Angeles",
+])("shows all of %s", (value) => expect(maskValue(value, false)).toBe(value));
+
+it.each([
+  ['{"user": "ann", "login": {"password": "s\\"3"}}', '{"user": "ann", "login": {"password": "[hidden]"}}'],
+  ["client_secret=s3cret&scope=all", "client_secret=[hidden]&scope=all"],
+  ['<a><w:Password type="text">s3cret</w:Password></a>', '<a><w:Password type="text">[hidden]</w:Password></a>'],
+])("shows the body %s as %s", (body, shown) =>
+  expect(maskConfig({ "http.request.body": body }, new Set())).toEqual({ "http.request.body": shown }),
+);
 
 it("shows the reference in a password, but no other text", () => {
   expect(["${env:DB}", "x${env:DB}", "s3cret"].map((value) => maskValue(value, true))).toEqual([

@@ -1,0 +1,48 @@
+// A connector has three Kafka clients and a registry client, and its owner gives the credentials for them once.
+import type { Properties } from "@moldau/connect";
+import { readJaas } from "@moldau/sasl";
+
+const JAAS = "sasl.jaas.config";
+const PREFIXES = ["producer", "consumer", "admin"].map((client) => `${client}.override.`);
+export const CREDENTIAL_KEYS = PREFIXES.map((prefix) => prefix + JAAS);
+
+/** Undefined for text that is not a login module with a username and a password. */
+export function loginOf(jaasConfig = ""): { username: string; password: string } | undefined {
+  try {
+    const { options } = readJaas(jaasConfig);
+    const [username, password] = [options.get("username"), options.get("password")];
+    return username === undefined || password === undefined ? undefined : { username, password };
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Copies the credentials that a request has sent to the clients that have none, or that have the same user's earlier ones. The copies
+ * are stored, because a worker of an earlier release would use its own credentials for a client without any.
+ * @param restoredKeys the keys whose values are stored secrets, which the request has not sent
+ */
+export function shareCredentials(config: Properties, restoredKeys: readonly string[]): Properties {
+  const given = PREFIXES.filter((prefix) => config[prefix + JAAS]?.trim());
+  const isSent = (prefix: string) => !restoredKeys.includes(prefix + JAAS);
+  const from = given.find(isSent) ?? given[0];
+  if (from === undefined) return config;
+  const userOf = (prefix: string) => loginOf(config[prefix + JAAS])?.username;
+  const shared = { ...config };
+  for (const prefix of PREFIXES) {
+    const isOutdated = isSent(from) && !isSent(prefix) && userOf(from) !== undefined && userOf(prefix) === userOf(from);
+    if (given.includes(prefix) && !isOutdated) continue;
+    shared[prefix + JAAS] = config[from + JAAS]!;
+    const mechanism = config[`${from}sasl.mechanism`];
+    if (mechanism !== undefined) shared[`${prefix}sasl.mechanism`] ??= mechanism;
+  }
+  return shared;
+}
+
+/** The login of the client that moves the connector's records. */
+export function ownLoginOf(config: Properties): ReturnType<typeof loginOf> {
+  const isSink = config["topics"] || config["topics.regex"];
+  const prefix = isSink ? "consumer.override." : "producer.override.";
+  // Credentials for another cluster are not sent to this cluster's registry.
+  return config[`${prefix}bootstrap.servers`] ? undefined : loginOf(config[prefix + JAAS]);
+}

@@ -1,0 +1,45 @@
+// Finds the secrets that are a part of a value: in a URL, a query string or a request body.
+
+const SECRET_NAME = /(?:passw(?:or)?d|passphrase|pwd|secret|token|key|signature|sig|credentials?|auth|authorization)$/i;
+/** The password in `scheme://user:password@host`, or a token in place of both. */
+const USER_INFO = /(:\/\/(?:[^/?#@:\s]*:)?)([^/?#\s]+)(?=@)/g;
+/** A parameter of a URL, a form or a JDBC connection string. */
+const PARAMETER = /((?:^|[?&;])([\w.-]{1,60})=)((?:(?![,\s]\s?\w+:\/\/)[^&;#])+)/g;
+const JSON_FIELD = /("([\w.-]{1,60})"\s{0,20}:\s{0,20}")((?:[^"\\]|\\.)+)/g;
+const XML_ELEMENT = /(<([\w.:-]{1,60})(?:\s[^<>]{0,300})?>)([^<]+)/g;
+const HTTP_PATH = /(https?:\/\/([^/?#\s,]*))([^?#\s,"]*)/gi;
+/** Keys whose values become a part of a request. */
+const REQUEST_PART = /(?:^|\.)(?:body|payload|parameters|params|batch\.(?:prefix|suffix)|regex\.replacements)$/;
+
+/** Whether a text looks generated: a UUID, long hexadecimal digits, or letters and digits that alternate more often than in words. */
+function isToken(text: string): boolean {
+  if (!/^[\w.~:@%+/=-]{16,}$/.test(text)) return false;
+  if (/[\da-f]{24}|[\da-f]{8}(?:-[\da-f]{4}){4}/i.test(text)) return true;
+  const changes = text.replace(/%../g, "-").match(/[a-z](?=[A-Z\d])|[A-Z](?=\d)|\d(?=[a-zA-Z])/g) ?? [];
+  return changes.length >= Math.min(8, text.length / 5);
+}
+
+/** Replaces each secret in the value of a key. */
+export function replaceEmbedded(
+  { key, value }: { key: string; value: string },
+  replace: (secret: string) => string,
+): string {
+  const field = (all: string, before: string, name: string, text: string): string => {
+    // Azure Functions take their key as `code`, which is a short identifier in other APIs.
+    const isSecret = SECRET_NAME.test(name) || (name === "code" && text.length >= 16) || isToken(text);
+    return isSecret ? before + replace(text) : all;
+  };
+  const path = (_: string, origin: string, host: string, text: string): string => {
+    const segments = text.split("/");
+    // The URL of a hosted webhook is its only credential, however short its last segment is.
+    const last = /^(?:web)?hooks?\./i.test(host) ? segments.findLastIndex(Boolean) : -1;
+    return origin + segments.map((each, at) => (at === last || isToken(each) ? replace(each) : each)).join("/");
+  };
+  const isRequestPart = REQUEST_PART.test(key);
+  if (!isRequestPart && !value.includes("://")) return value;
+  const text = isRequestPart ? value.replace(JSON_FIELD, field).replace(XML_ELEMENT, field) : value;
+  return text
+    .replace(USER_INFO, (_, before: string, secret: string) => before + replace(secret))
+    .replace(HTTP_PATH, path)
+    .replace(PARAMETER, field);
+}
