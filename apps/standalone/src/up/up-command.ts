@@ -14,6 +14,7 @@ import {
   planTopology,
   type ProcessLife,
   refuseDataOfKafka,
+  reportWaiting,
   runUntilStopped,
   type StopTimes,
   stopTimes,
@@ -21,7 +22,7 @@ import {
   startHost,
   UsageError,
 } from "@moldau/host";
-import { createTelemetry, type FinishedSpan, writeStandard } from "@moldau/telemetry";
+import { createTelemetry, type FinishedSpan, openAuditLog, writeStandard } from "@moldau/telemetry";
 import { allRoles } from "../all-roles";
 import { checkAdminPort } from "./admin-port";
 import { removeAddresses, writeAddresses } from "./background/addresses-file";
@@ -83,6 +84,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   if (exposure) writeStandard(2, `warning: ${exposure}\n`);
   for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);
   const release = await claimDataDirectory(options.dataDir);
+  for (const note of options.notes) writeStandard(2, `note: ${note}\n`);
   announceRestore(configs[0]!.config);
   const password = await secure?.create(plans);
   const telemetry = createTelemetry({
@@ -118,6 +120,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         sql: options.sql,
         logDirs: configs.flatMap(({ plan, config }) => (plan.roles.includes("broker") ? config.list("log.dirs") : [])),
         log: telemetry.log,
+        audit: openAuditLog(said, 0),
         tracing: telemetry.tracing,
         bootstrap: () => ready.then(() => cluster.bootstrap()),
         subjectClaim: listenerSecurity(gateway, "SASL_SSL").read("sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"),
@@ -145,7 +148,9 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         const names = gateway.list("moldau.admin.hosts");
         admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, names, source: cluster, console });
         await services.listen(servicePlans);
-        await Promise.race([ready, cluster.refused, life.ended]);
+        const report = (text: string) => writeStandard(2, `${text}\n`);
+        const endReports = reportWaiting({ notReady: () => cluster.notReady(), report });
+        await Promise.race([ready, cluster.refused, life.ended]).finally(endReports);
         if (!life.isEnding()) {
           await printRestoreReport(configs[0]!.config);
           const bootstrap = (await cluster.bootstrap()).join(",");

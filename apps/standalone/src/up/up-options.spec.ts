@@ -15,3 +15,14 @@ it("--brokers auto starts every broker that has data, also with fewer cores than
   expect(shapeOf("auto")).toMatchObject({ brokers: 99, split: true, advertise: "self" });
   expect(shapeOf("2")?.brokers).toBe(2);
 });
+
+it("starts the nodes of an earlier start, and reports options that name fewer", () => {
+  const data = join(dataDir, "earlier");
+  for (const name of ["broker-3", "controller-203"]) mkdirSync(join(data, name), { recursive: true });
+  writeFileSync(join(data, "broker-3", "meta.properties"), "cluster.id=ours\n");
+  expect(parseUpArguments(["--data", data])).toMatchObject({ brokers: 3, controllers: 3, split: false });
+  expect(parseUpArguments(["--data", data, "--brokers", "1", "--controllers", "3"])).toMatchObject({
+    brokers: 1,
+    notes: [expect.stringContaining("has 3 brokers, but --brokers 1")],
+  });
+});

@@ -1,12 +1,13 @@
 import { parseCommand } from "@moldau/offline";
 import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { inHomeDirectory } from "@moldau/config";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { automaticProcessCount, clusterIdIn, type ClusterShape, splitOption, UsageError } from "@moldau/host";
+import { automaticProcessCount, type ClusterShape, splitOption, UsageError } from "@moldau/host";
 import type { SqlFlags } from "./http/http-services";
 import type { ConnectFlags } from "./http/open-connect";
 import type { ServiceFlags } from "./http/plan-services";
+import { storedNodeCounts } from "./stored-nodes";
 
 /** The options of `moldau up`, with defaults. */
 export interface UpArguments extends ClusterShape {
@@ -25,17 +26,11 @@ export interface UpArguments extends ClusterShape {
   restore: boolean;
   readOnly: boolean;
   force: boolean;
+  /** Where the numbers of nodes differ between the options and the data directory. */
+  notes: string[];
 }
 
 const BROKERS_MAX = 99;
-
-/** Never fewer than have data: with a lower CPU or memory limit than before, their partitions would be offline. */
-function automaticBrokerCount(dataDir: string): number {
-  const suitable = Math.min(BROKERS_MAX, automaticProcessCount());
-  let count = BROKERS_MAX;
-  while (count > suitable && clusterIdIn(join(dataDir, `broker-${count}`)) === undefined) count--;
-  return count;
-}
 
 function wholeNumber(minimum: number, maximum: number) {
   return (text: string): number => {
@@ -215,11 +210,26 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
   if (given.readOnly && given.force) throw new UsageError("--read-only never takes the bucket; remove --force");
   const isAuto = given.brokers === "auto";
   const dataDir = resolve(inHomeDirectory(given.data));
-  const brokers = given.brokers === "auto" ? automaticBrokerCount(dataDir) : given.brokers;
+  const stored = storedNodeCounts(dataDir);
+  const notes: string[] = [];
+  const countOf = (nodes: keyof typeof stored, wanted: number): number => {
+    if (stored[nodes] <= wanted) return wanted;
+    const isGiven = command.getOptionValueSource(nodes) === "cli" && given[nodes] !== "auto";
+    const effect = isGiven
+      ? `, but --${nodes} ${wanted} starts fewer; the cluster may wait for the others`
+      : ", so all of them start";
+    notes.push(`the data directory has ${stored[nodes]} ${nodes}${effect}`);
+    return isGiven ? wanted : stored[nodes];
+  };
+  const brokers = countOf(
+    "brokers",
+    given.brokers === "auto" ? Math.min(BROKERS_MAX, automaticProcessCount()) : given.brokers,
+  );
   const split = given.split || (isAuto && brokers > 1);
   return {
     split,
-    controllers: given.controllers,
+    controllers: countOf("controllers", given.controllers),
+    notes,
     brokers,
     coordinators: given.coordinators,
     gateways: given.gateways,

@@ -41,6 +41,7 @@ interface Invocation {
   readonly tables: readonly string[];
 }
 
+const NOTICE_MS = 10_000;
 const POLL_MS = 100;
 const PROGRESS_MS = 1000;
 
@@ -77,13 +78,17 @@ async function checkBeforeStoring({ session, api }: Invocation, config: Connecto
 async function settledStatus({ session, api }: Invocation, name: string): Promise<Status | undefined> {
   const { terminal } = session;
   const deadlineMs = terminal.nowMs() + session.settings().timeoutMs;
-  for (;;) {
+  for (let noticeMs = terminal.nowMs() + NOTICE_MS; ;) {
     // Kafka responds with 404 until the connector has started.
     const status = await optional(api.call<Status>("GET", `${pathOf(name)}/status`));
     const entries = status ? [status.connector, ...status.tasks] : [];
     const isStarting = entries.some(({ state }) => state === "UNASSIGNED" || state === "RESTARTING");
     const awaitsTasks = status?.connector.state === "RUNNING" && status.tasks.length === 0;
     if ((status && !isStarting && !awaitsTasks) || terminal.nowMs() > deadlineMs) return status;
+    if (terminal.nowMs() > noticeMs) {
+      await terminal.notes.write(`waiting: the tasks of ${printable(name)} are starting\n`);
+      noticeMs = Infinity;
+    }
     await terminal.sleep(POLL_MS, new AbortController().signal);
   }
 }

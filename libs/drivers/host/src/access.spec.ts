@@ -4,9 +4,8 @@ import { join } from "node:path";
 import { loadConfig } from "@moldau/config";
 import { emptyImage, imageOf, record } from "@moldau/metadata";
 import { AclOperation, AclResourceType, AclsUnknown } from "@moldau/security";
-import { createTestTelemetry } from "@moldau/telemetry";
+import { openAuditLog, createTestTelemetry } from "@moldau/telemetry";
 import { createAccess } from "./access";
-import { openAuditLog } from "./audit-log";
 
 const { READ, ALTER_CONFIGS } = AclOperation;
 const { TOPIC, TRANSACTIONAL_ID } = AclResourceType;

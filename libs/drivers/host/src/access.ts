@@ -2,8 +2,7 @@ import type { Clock } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { MetadataImage } from "@moldau/metadata";
 import { type Access, AclAccess, openAccess } from "@moldau/security";
-import type { Logger } from "@moldau/telemetry";
-import type { AuditLog } from "./audit-log";
+import type { AuditLog, Logger } from "@moldau/telemetry";
 import { DenialLog } from "./denial-log";
 
 export interface AccessParts {

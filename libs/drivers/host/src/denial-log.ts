@@ -1,7 +1,6 @@
 import type { Clock } from "@moldau/base";
 import { AclOperation, AclResourceType, type Denial, wordOfCode } from "@moldau/security";
-import { type Logger, rateLimited } from "@moldau/telemetry";
-import type { AuditLog } from "./audit-log";
+import { type AuditLog, type Logger, rateLimited } from "@moldau/telemetry";
 
 const WINDOW_MS = 60_000;
 /** Lines a minute, and so the denials that are remembered. A client may ask for any number of names. */

@@ -12,10 +12,16 @@ import {
   type Peers,
   type RpcServer,
 } from "@moldau/rpc";
-import { type FinishedSpan, Loggers, type SpanQuery, type Telemetry } from "@moldau/telemetry";
+import {
+  type AuditLog,
+  openAuditLog,
+  type FinishedSpan,
+  Loggers,
+  type SpanQuery,
+  type Telemetry,
+} from "@moldau/telemetry";
 import type { Access } from "@moldau/security";
 import { createAccess } from "./access";
-import { type AuditLog, openAuditLog } from "./audit-log";
 import { clusterSpans } from "./cluster-spans";
 import { ClusterView } from "./console/cluster-view";
 import { followDynamicConfig, followTraceSettings } from "./follow-dynamic-config";

@@ -1,7 +1,7 @@
 export { type AdminServer, type AdminSource, ListenError, startAdminServer } from "./admin-server";
 export { type Access, openAccess } from "@moldau/security";
 export { type AccessParts, createAccess } from "./access";
-export { auditedNames, type AuditEvent, type AuditLog } from "./audit-log";
+export { auditedNames, type AuditEvent, type AuditLog } from "@moldau/telemetry";
 export { type ConsoleMount, type LoadConsole, mountConsole } from "./console/mount-console";
 export { followDynamicConfig } from "./follow-dynamic-config";
 export { type HostOptions, type NodeSpec, type RunningHost, startHost, systemEnvironment } from "./host";
@@ -57,3 +57,4 @@ export { markProtected } from "./protection/earlier-data";
 export { nodeCertificateFiles } from "./protection/node-certificate";
 export { mergeMetrics } from "./process/merge-metrics";
 export { within } from "./within";
+export { reportWaiting } from "./process/report-waiting";

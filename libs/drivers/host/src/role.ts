@@ -5,9 +5,8 @@ import type { MetadataImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { Peers, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
-import type { AuditLog } from "./audit-log";
 import type { SharedPort } from "./shared-port";
-import type { Telemetry } from "@moldau/telemetry";
+import type { AuditLog, Telemetry } from "@moldau/telemetry";
 
 /** Clock, random numbers and disk. A simulation replaces them. */
 export interface Environment {

@@ -1,3 +1,4 @@
+export { auditedNames, type AuditEvent, type AuditLog, auditServiceLine, openAuditLog } from "./audit-log";
 export type { Logger } from "pino";
 export { createTelemetry, createTestTelemetry, type OwnedTelemetry, type TelemetryOptions } from "./create-telemetry";
 export { createLogger, type LoggingOptions } from "./logging";

@@ -1,3 +1,4 @@
+export { auditChange } from "./audit";
 export { BodyBudget, encodingOf, parseJson, readBody, readJson } from "./body";
 export { createForwarder, type Forwarder, type ForwardOptions, isForwarded } from "./forward";
 export { HttpError } from "./http-error";

@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { loadTelemetryConfig } from "@moldau/config";
 import type { ConfiguredService, ServiceDefinition } from "@moldau/services-kit";
-import { createTelemetry, type OwnedTelemetry } from "@moldau/telemetry";
+import { auditServiceLine, createTelemetry, openAuditLog, type OwnedTelemetry } from "@moldau/telemetry";
 
 /** A start may wait for the cluster without end, and has no work to hand over. */
 const UNFINISHED_START_MS = 2_000;
@@ -29,9 +29,16 @@ export async function runService(
   const { log, tracing } = telemetry;
   for (const warning of [...service.warnings, ...warnings]) log.warn(warning);
 
+  const audit = openAuditLog(config, 0);
   const life = watchProcess(telemetry);
   const abandoned = life.ended.then(() => delay(UNFINISHED_START_MS));
-  const starting = service.start({ tracing, log: (level, message, fields = {}) => log[level](fields, message) });
+  const starting = service.start({
+    tracing,
+    log: (level, message, fields = {}) => {
+      auditServiceLine(audit, fields);
+      log[level](fields, message);
+    },
+  });
   const running = await Promise.race([starting, abandoned]);
   if (running) {
     running.failed.catch(life.fail);

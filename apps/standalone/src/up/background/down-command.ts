@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Command } from "commander";
 import { errnoOf, isProcessAlive } from "@moldau/disk";
-import { UsageError } from "@moldau/host";
+import { reportWaiting, UsageError } from "@moldau/host";
 import { parseCommand } from "@moldau/offline";
 import { clusterCommand, clusterPidOf, dataDirOf } from "./find-cluster";
 
@@ -28,6 +28,10 @@ export async function downCommand(args: readonly string[]): Promise<void> {
   const pid = await clusterPidOf(dataDir);
   if (pid === undefined) return void process.stdout.write(`no cluster is running in ${dataDir}\n`);
   terminate(pid);
+  reportWaiting({
+    notReady: () => [`process ${pid} is shutting down`],
+    report: (text) => process.stderr.write(`${text}\n`),
+  });
   for (const deadlineMs = performance.now() + STOP_MS; isProcessAlive(pid); await delay(POLL_MS)) {
     if (performance.now() < deadlineMs) continue;
     process.stderr.write(`moldau: process ${pid} is still running; see the logs in ${dataDir}, or kill it\n`);

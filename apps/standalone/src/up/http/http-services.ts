@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
 import type { Log } from "@moldau/services-kit";
-import { type Logger, type Tracing, writeStandard } from "@moldau/telemetry";
+import { type AuditLog, auditServiceLine, type Logger, type Tracing, writeStandard } from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
 import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
@@ -22,6 +22,7 @@ export interface ServiceEnvironment {
   readonly logDirs?: readonly string[];
   readonly sql?: SqlFlags;
   readonly log: Logger;
+  readonly audit?: AuditLog | undefined;
   readonly tracing?: Tracing;
   /** Resolves when the cluster is ready. */
   bootstrap(): Promise<string[]>;
@@ -195,7 +196,10 @@ export class HttpServices {
   }
 
   private telemetryOf(name: ServiceName) {
-    const log: Log = (level, message, fields = {}) => this.around.log[level](fields, `${name}: ${message}`);
+    const log: Log = (level, message, fields = {}) => {
+      auditServiceLine(this.around.audit, fields);
+      this.around.log[level](fields, `${name}: ${message}`);
+    };
     return { log, tracing: this.around.tracing };
   }
 

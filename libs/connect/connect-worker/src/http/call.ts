@@ -8,6 +8,8 @@ export interface Call extends Pick<Exchange, "params" | "query"> {
   readonly herder: Herder;
   readonly permissions: Permissions;
   readonly body: Buffer;
+  /** What the request is about, for the audit log. It begins with the parameters of the path. */
+  readonly names: string[];
   /** Sends a GET request with the caller's credentials to another worker, and resolves with its JSON. */
   getFrom(this: void, worker: string, path: string): Promise<unknown>;
 }
@@ -17,6 +19,8 @@ export interface WorkerRoute {
   readonly path: string;
   /** The permission that the caller needs for the connector in the path. Routes without one check for themselves. */
   readonly needs?: ConnectorOperation;
+  /** For a route that changes nothing although its method is not GET. */
+  readonly isReadOnly?: true;
   /** How long a forwarded request may take, if that is longer than usual. */
   readonly timeoutMs?: number;
   /** It may throw `Elsewhere`, and then runs again on another worker. */

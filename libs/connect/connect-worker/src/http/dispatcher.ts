@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import {
+  auditChange,
   type Authenticator,
   createAuthenticator,
   type Exchange,
@@ -59,7 +60,14 @@ export class Dispatcher {
     for (;;) {
       await herder.refresh();
       try {
-        return await route.handle({ herder, permissions, params, query, body, getFrom });
+        const names = Object.values(params);
+        const result = await route.handle({ herder, permissions, params, query, body, names, getFrom });
+        if (route.method !== "GET" && !route.isReadOnly) {
+          // The worker's loggers are bypassed, because callers can change their levels.
+          const api = `${route.method} ${route.path}`;
+          auditChange(herder.settings.log, { request, principal: permissions.principal, api, names });
+        }
+        return result;
       } catch (error) {
         if (!(error instanceof Elsewhere)) throw error;
         const problem = await this.forward(exchange, body, error.url, route.timeoutMs);

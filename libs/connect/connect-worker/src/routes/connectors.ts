@@ -69,6 +69,7 @@ async function create(call: Call): Promise<Reply> {
   if (state !== null && initialState === undefined)
     throw new HttpError(400, "initial_state must be RUNNING, PAUSED or STOPPED.");
   await call.permissions.require("alter", name);
+  call.names.push(name);
   return change(call, name, (write) => {
     if (call.herder.store.config.connectors.has(name)) throw new HttpError(409, `Connector ${name} already exists`);
     return store(call, write, given, initialState);

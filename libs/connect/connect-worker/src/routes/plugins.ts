@@ -17,8 +17,8 @@ const debeziumClasses: ReadonlyMap<string, string> = new Map([
 export const pluginRoutes: readonly WorkerRoute[] = [
   { method: "GET", path: "/connector-plugins", handle: list },
   { method: "GET", path: "/connector-plugins/:plugin/config", handle: definitions },
-  { method: "PUT", path: "/connector-plugins/:plugin/config/validate", handle: validateConfig },
-  { method: "PUT", path: "/debezium/:database/validate/connection", handle: validateConnection },
+  { method: "PUT", path: "/connector-plugins/:plugin/config/validate", isReadOnly: true, handle: validateConfig },
+  { method: "PUT", path: "/debezium/:database/validate/connection", isReadOnly: true, handle: validateConnection },
 ];
 
 const isConnector = (plugin: PluginInfo): plugin is PluginInfo & { kind: "source" | "sink" } =>

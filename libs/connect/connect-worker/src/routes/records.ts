@@ -7,7 +7,7 @@ import { configView } from "../http/views";
 import { errorView } from "./statistics";
 
 export const recordRoutes: readonly WorkerRoute[] = [
-  { method: "POST", path: "/connectors/:connector/dry-run", needs: "alter", handle: dryRun },
+  { method: "POST", path: "/connectors/:connector/dry-run", needs: "alter", isReadOnly: true, handle: dryRun },
   { method: "POST", path: "/connectors/:connector/replay", needs: "alter", timeoutMs: REPLAY_MS, handle: replay },
 ];
 

@@ -25,7 +25,7 @@ export function tableRoutes(): WorkerRoute[] {
   const path = "/connectors/:connector/verifications";
   return [
     { method: "POST", path: "/connectors/:connector/snapshot", needs: "alter", handle: snapshot },
-    { method: "POST", path, needs: "alter", handle: (call) => startVerification(call, runs) },
+    { method: "POST", path, needs: "alter", isReadOnly: true, handle: (call) => startVerification(call, runs) },
     { method: "GET", path: `${path}/:id`, needs: "alter", handle: (call) => showVerification(call, runs) },
   ];
 }

@@ -198,7 +198,7 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "string",
     "moldau.audit.log.file",
     "",
-    "File for the audit log: JSON lines about authentication, denied requests and cluster changes; empty " +
+    "File for the audit log: JSON lines about authentication, denied requests and changes; empty " +
       "disables it. It is rotated like moldau.log.file, and recreated if it is renamed or removed.",
   ),
   define("int", "moldau.log.file.max.count", 10, "Number of log files to keep, including the current one.", {

@@ -9,6 +9,7 @@ import { refuseDataOfKafka } from "../kafka-data";
 import { isOfKafka, nodeOfKafka } from "../kafka-node";
 import { linkToParent } from "./parent-link";
 import { runUntilStopped, UsageError } from "./process-life";
+import { reportWaiting } from "./report-waiting";
 import { stopTimes } from "./stop-times";
 import type { Role } from "../role";
 
@@ -111,7 +112,9 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   await runUntilStopped(telemetry, stopTimes(config), async (life) => {
     const host = await startHost({ nodes: [{ nodeId, config, roles }], telemetry, onFatal: life.fatal });
     let admin: AdminServer | undefined;
+    const endReports = reportWaiting({ notReady: () => host.notReady(), report: (text) => telemetry.log.info(text) });
     const stop = async () => {
+      endReports();
       await host.stop();
       await admin?.close();
       await telemetry.shutdown();

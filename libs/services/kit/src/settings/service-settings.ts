@@ -11,6 +11,7 @@ export type Endpoint = Pick<ListenOptions, "host" | "port" | "tls">;
 
 /** The keys that a service shares with the roles. `@moldau/config` defines them. */
 export const TELEMETRY_KEYS = [
+  "moldau.audit.log.file",
   "moldau.log.level",
   "moldau.log.file",
   "moldau.log.file.max.bytes",

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import {
+  auditChange,
   type Exchange,
   createAuthenticator,
   type Forwarder,
@@ -52,7 +53,9 @@ export class Dispatcher {
     const caller = await this.authenticator.authenticate(request);
     const permissions = this.authenticator.required ? permissionsOf(caller, this.permissions) : allowAll;
     const handle = (body?: Buffer) =>
-      this.leader.serve(exchange, body, () => this.handleLocally(route, exchange, permissions, body));
+      this.leader.serve(exchange, body, () =>
+        this.handleLocally(route, exchange, { principal: caller.principal, permissions }, body),
+      );
     if (route.method !== "POST" && route.method !== "PUT") return handle();
     return this.withBody(request, async (body) => {
       // The body may have taken minutes to arrive.
@@ -64,13 +67,21 @@ export class Dispatcher {
   private async handleLocally(
     route: RegistryRoute,
     exchange: Exchange,
-    permissions: Permissions,
+    { principal, permissions }: { principal: string; permissions: Permissions },
     body: Buffer | undefined,
   ): Promise<unknown> {
     const handle = async (): Promise<unknown> => {
       const ctx = new RequestContext(this.store, permissions, exchange, body, route.alias);
       if (route.permission !== "authenticated") await permissions.require(route.permission, [ctx.subject]);
-      return route.handle(ctx);
+      try {
+        return await route.handle(ctx);
+      } finally {
+        if (ctx.hasChanged) {
+          const names = Object.values({ ...ctx.params, context: "", subject: ctx.subject });
+          const api = `${route.method} ${route.path}`;
+          auditChange(this.store.settings.log, { request: exchange.request, principal, api, names });
+        }
+      }
     };
     if (route.isImmutable) {
       try {

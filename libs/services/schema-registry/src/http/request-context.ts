@@ -38,6 +38,8 @@ export class RequestContext {
   /** The path's subject with its context, after aliases. Without one, the context. */
   readonly subject: string;
 
+  hasChanged = false;
+
   constructor(
     readonly store: RegistryStore,
     readonly permissions: Permissions,
@@ -51,6 +53,20 @@ export class RequestContext {
     this.scope = scopeNamed(params["context"] ?? ".");
     this.subject = this.subjectNamed(params["subject"] ?? "");
   }
+
+  /** Like the store's method, but notes for the audit log whether a record was written. */
+  readonly exclusively: RegistryStore["exclusively"] = (work, kind) =>
+    this.store.exclusively(
+      (commit) =>
+        work(async (decision) => {
+          const result = await commit(decision);
+          this.hasChanged ||= decision.writes.length > 0;
+          return result;
+        }),
+      kind,
+    );
+
+  readonly change: RegistryStore["change"] = (decide, kind) => this.exclusively((commit) => commit(decide()), kind);
 
   subjectNamed(name: string): string {
     const subject = qualify(name, this.scope);

@@ -40,7 +40,7 @@ export const associationRoutes = [
     return putAll(ctx, resource, false);
   }),
   route(`DELETE ${RESOURCE}`, "authenticated", (ctx) =>
-    ctx.store.exclusively((commit) => {
+    ctx.exclusively((commit) => {
       const going = ctx.schemas.associations({ resourceId: ctx.params["resource"], ...filterOf(ctx) });
       if (going.length === 0)
         throw new RegistryError(Code.associationNotFound, "this resource has no such association");
@@ -49,7 +49,7 @@ export const associationRoutes = [
   ),
   route("POST /associations::batchGet", "authenticated", (ctx) => batch(ctx, (request) => get(ctx, request))),
   route("POST /associations::batchMutate", "authenticated", (ctx) =>
-    ctx.store.exclusively((commit) => batch(ctx, (request) => mutate(ctx, commit, request))),
+    ctx.exclusively((commit) => batch(ctx, (request) => mutate(ctx, commit, request))),
   ),
 ];
 
@@ -95,7 +95,7 @@ async function get(ctx: RequestContext, request: unknown) {
 }
 
 async function putAll(ctx: RequestContext, resource: AssociationRequest, isCreate: boolean) {
-  const made = await ctx.store.exclusively((commit) => put(ctx, commit, { resource, isCreate }, resource.associations));
+  const made = await ctx.exclusively((commit) => put(ctx, commit, { resource, isCreate }, resource.associations));
   return responseOf(resource, made);
 }
 

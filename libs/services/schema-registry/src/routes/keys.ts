@@ -81,8 +81,8 @@ function kekOf(ctx: RequestContext) {
   return ctx.store.keys.kek(nameOf(ctx), ctx);
 }
 
-function change({ store }: RequestContext, decide: (keys: RegisteredKeys) => Decision<undefined>): Promise<undefined> {
-  return store.change(() => decide(store.keys), "keys");
+function change(ctx: RequestContext, decide: (keys: RegisteredKeys) => Decision<undefined>): Promise<undefined> {
+  return ctx.change(() => decide(ctx.store.keys), "keys");
 }
 
 function filterOf(ctx: RequestContext): DekFilter {

@@ -38,7 +38,7 @@ export const contextRoutes = [
   route(
     "DELETE /contexts/:context",
     "alter-configs",
-    ({ store, schemas, scope }) => store.change(() => deleteContext(schemas, contextOf(scope))),
+    ({ change, schemas, scope }) => change(() => deleteContext(schemas, contextOf(scope))),
     own,
   ),
 ];
@@ -61,7 +61,7 @@ async function getConfig(ctx: RequestContext) {
 
 /** The level is called `compatibility` here, and `compatibilityLevel` everywhere else. */
 async function putConfig(ctx: RequestContext) {
-  const { store, schemas, subject } = ctx;
+  const { change, schemas, subject } = ctx;
   const { compatibility, ...update } = ctx.body();
   if (compatibility !== undefined) update["compatibilityLevel"] = compatibility;
   // Requests of other users for this subject will act on the alias.
@@ -72,12 +72,12 @@ async function putConfig(ctx: RequestContext) {
     "alter-configs",
     aliases.map((alias) => qualify(alias, subject)),
   );
-  const { compatibilityLevel, ...rest } = await store.change(() => updateConfig(schemas, subject, update));
+  const { compatibilityLevel, ...rest } = await change(() => updateConfig(schemas, subject, update));
   return { compatibility: compatibilityLevel, ...rest };
 }
 
-function removeConfig({ store, schemas, subject }: RequestContext) {
-  return store.change(() => deleteConfig(schemas, subject));
+function removeConfig({ change, schemas, subject }: RequestContext) {
+  return change(() => deleteConfig(schemas, subject));
 }
 
 async function getMode(ctx: RequestContext) {
@@ -93,12 +93,12 @@ async function putMode(ctx: RequestContext) {
   requireMutable(ctx);
   // An import chooses ids, which all subjects share.
   if (mode === "IMPORT") await ctx.permissions.require("alter-configs", [WHOLE_REGISTRY]);
-  return ctx.store.change(() => setMode(ctx.schemas, ctx.subject, mode, ctx.flag("force")));
+  return ctx.change(() => setMode(ctx.schemas, ctx.subject, mode, ctx.flag("force")));
 }
 
 function removeMode(ctx: RequestContext) {
   requireMutable(ctx);
-  return ctx.store.change(() => deleteMode(ctx.schemas, ctx.subject, ctx.flag("recursive")));
+  return ctx.change(() => deleteMode(ctx.schemas, ctx.subject, ctx.flag("recursive")));
 }
 
 function requireMutable({ store }: RequestContext): void {

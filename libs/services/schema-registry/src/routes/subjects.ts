@@ -32,14 +32,14 @@ export const subjectRoutes = [
     return entityOf(ctx, lookUp(ctx.schemas, await schemaRequestOf(ctx), options));
   }),
   route(`DELETE ${SUBJECT}`, "delete", (ctx) =>
-    ctx.store.change(() => deleteSubject(ctx.schemas, ctx.subject, ctx.flag("permanent"))),
+    ctx.change(() => deleteSubject(ctx.schemas, ctx.subject, ctx.flag("permanent"))),
   ),
   route(`GET ${SUBJECT}/metadata`, "describe", latestWithMetadata),
   route(`GET ${SUBJECT}/versions`, "describe", listVersions),
   route(`POST ${SUBJECT}/versions`, "write", async (ctx) => {
-    const { store, schemas } = ctx;
+    const { change, schemas } = ctx;
     const request = await schemaRequestOf(ctx);
-    return entityOf(ctx, alreadyRegistered(schemas, request) ?? (await store.change(() => register(schemas, request))));
+    return entityOf(ctx, alreadyRegistered(schemas, request) ?? (await change(() => register(schemas, request))));
   }),
   route(`GET ${VERSION}`, "describe", async (ctx) => entityOf(ctx, await findVersion(ctx))),
   route(`GET ${VERSION}/schema`, "describe", async (ctx) => textOf(ctx, await findVersion(ctx))),
@@ -48,12 +48,12 @@ export const subjectRoutes = [
     return ctx.page(distinct(users.map(({ id }) => id)).sort((a, b) => a - b));
   }),
   route(`DELETE ${VERSION}`, "delete", (ctx) =>
-    ctx.store.change(() => deleteVersion(ctx.schemas, ctx.subject, ctx.version, ctx.flag("permanent"))),
+    ctx.change(() => deleteVersion(ctx.schemas, ctx.subject, ctx.version, ctx.flag("permanent"))),
   ),
   route(`POST ${VERSION}/tags`, "write", async (ctx) => {
-    const { store, schemas, subject, version } = ctx;
+    const { change, schemas, subject, version } = ctx;
     const request = read(tagRequestJson, ctx.body());
-    return entityOf(ctx, await store.change(() => retag(schemas, schemas.find(subject, version), request)));
+    return entityOf(ctx, await change(() => retag(schemas, schemas.find(subject, version), request)));
   }),
   route(`POST /compatibility${SUBJECT}/versions`, "describe", (ctx) =>
     testCompatibility(ctx, ctx.schemas.versionsOf(ctx.subject)),

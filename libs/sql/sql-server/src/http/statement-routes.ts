@@ -1,6 +1,7 @@
 // POST /ksql, and the routes that are shorthands for statements.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import {
+  auditChange,
   BodyBudget,
   type Caller,
   CLUSTER,
@@ -19,6 +20,7 @@ import type { SqlNode } from "../sql-node";
 import { ASSERT_TIMEOUT_MS_MAX } from "../statements/assertions";
 import { readScript, type ScriptStep } from "../statements/read-script";
 import { needsLeader, runStatement } from "../statements/run-statement";
+import type { StatementContext } from "../statements/statement-context";
 import { statementErrorOf } from "./errors";
 
 const BODY_LIMITS = { bodyBytesMax: 4 * 1024 * 1024, heldBytesMax: 32 * 1024 * 1024 };
@@ -113,11 +115,13 @@ export class StatementRoutes {
     const entities: object[] = [];
     const warnings = new Set<string>();
     const warn = (message: string): void => void warnings.add(message);
+    const audit: StatementContext["audit"] = (names) =>
+      auditChange(this.node.settings.log, { request, principal: caller.principal, api: "POST /ksql", names });
     for (const step of steps) {
       step.warnings.forEach(warn);
       try {
         await caller.confirm();
-        const entity = await runStatement(step.statement, { ...step, ...shared, warn }, this.transient());
+        const entity = await runStatement(step.statement, { ...step, ...shared, warn, audit }, this.transient());
         if (entity === undefined) continue;
         const reported = [...warnings].map((message) => ({ message }));
         warnings.clear();

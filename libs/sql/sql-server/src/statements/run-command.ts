@@ -37,6 +37,7 @@ export async function runCommand(statement: Statement, context: StatementContext
     return { ...result, sequence: await append({ commandId, principal: caller.principal, ...launch, command }) };
   });
   if (sequence === undefined && statement.kind.startsWith("create")) return { "@type": "warning_entity", message };
+  if (sequence !== undefined) context.audit([commandId, queryId ?? undefined]);
   if (sequence !== undefined && topicsOf(command).deletes.length > 0) {
     // A query that still used the topic could block its server, or create the topic again.
     await node.cleaner.awaitRelease(store.state.lastTermination);

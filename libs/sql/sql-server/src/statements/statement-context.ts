@@ -18,6 +18,8 @@ export interface StatementContext {
   readonly text: string;
   readonly properties: Readonly<Record<string, string>>;
   readonly variables: ReadonlyMap<string, string>;
+  /** Records in the audit log that the statement has changed these sources, types or queries. */
+  readonly audit: (names: readonly (string | undefined)[]) => void;
   /** Adds a warning to the statement's result. */
   readonly warn: (message: string) => void;
 }

@@ -1,6 +1,6 @@
 import type { NodeId } from "@moldau/base";
 import type { Config } from "@moldau/config";
-import { createLogger } from "@moldau/telemetry";
+import { createLogger } from "./logging";
 
 /** What an audit log tells, a JSON line each. */
 export type AuditEvent =
@@ -11,7 +11,8 @@ export type AuditEvent =
       event: "change" | "read";
       principal: string;
       host: string;
-      clientId: string;
+      /** HTTP requests have none. */
+      clientId?: string;
       api: string;
       names: string[];
       count: number;
@@ -54,4 +55,9 @@ export function openAuditLog(config: Pick<Config, "string" | "number">, nodeId: 
     fileMaxCount: config.number("moldau.log.file.max.count"),
   });
   return { write: (event) => log.info(event) };
+}
+
+/** The HTTP services report a change as a line of their log, which also leaves a child process. This copies such lines. */
+export function auditServiceLine(audit: AuditLog | undefined, fields: Readonly<Record<string, unknown>>): void {
+  if (fields["event"] === "change") audit?.write(fields as AuditEvent);
 }
