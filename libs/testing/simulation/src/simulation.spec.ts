@@ -50,6 +50,9 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
     for (let seed = 1; seed <= 3 * SEEDS_PER_PROFILE; seed++) await expectKept(seed, "recovery");
   });
 
+  it("a broker on older disks waits while the controller repairs the owner of the bucket", () =>
+    expectKept(71, "recovery"));
+
   it("writes are acknowledged while all controllers are down or unreachable", async () => {
     for (let seed = 1, checked = 0; checked < 2 * SEEDS_PER_PROFILE; seed++) {
       const { controllers, nodes, chaosMs } = drawPlan(seed, "calm");

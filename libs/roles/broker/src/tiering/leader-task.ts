@@ -30,6 +30,7 @@ const BACKOFF = { firstMs: 100, maxMs: 10_000 };
 const CHECKS_PER_INTERVAL = 10;
 /** A leader whose catch-up is optional waits this long for the manifest. */
 const OPTIONAL_CATCH_UP_MS = 5_000;
+const CLAIM_BACKOFF = { firstMs: 50, maxMs: 1_000 };
 const LAST_UPLOAD_BACKOFF = { firstMs: 100, maxMs: 1_000 };
 const UPLOAD_REQUESTS_MAX = 8;
 
@@ -294,17 +295,11 @@ export class LeaderTask {
   }
 
   async #continueFromBucket(): Promise<void> {
-    const { writer, hosted, shared } = this.#led;
-    const { isOptional, needsFence, isUnclean } = this.#catchUp!;
-    const claim = writer.claim().catch((error: unknown) => {
-      // Reading is enough to continue from a store that rejects writes.
-      const isRejected = isFull(error) || !(isUnavailable(error) || error instanceof Fenced);
-      if (!isRejected || needsFence) throw error;
-      return shared.requireCurrentDisks().then(() => writer.read());
-    });
-    // The next claim reports the failure.
-    const unlessAhead = (error: unknown) => (error instanceof BucketAhead ? Promise.reject(error) : undefined);
-    const manifest = await (isOptional ? within(OPTIONAL_CATCH_UP_MS, claim.catch(unlessAhead), undefined) : claim);
+    const { writer, hosted } = this.#led;
+    const { isOptional, isUnclean } = this.#catchUp!;
+    const manifest = await (isOptional
+      ? within(OPTIONAL_CATCH_UP_MS, this.#claimIfAvailable(), undefined)
+      : this.#claimOrRead());
     if (!manifest) return;
     // Only an unclean election may discard acknowledged records.
     if (!isUnclean && hasReusedOffsets(manifest, hosted.log)) this.#stopPartition(manifest);
@@ -315,6 +310,33 @@ export class LeaderTask {
     } catch (error) {
       if (!mayLead || !isUnavailable(error)) throw error;
     }
+  }
+
+  #claimOrRead(): Promise<Manifest> {
+    const { writer, shared } = this.#led;
+    return writer.claim().catch((error: unknown) => {
+      // Reading is enough to continue from a store that rejects writes.
+      const isRejected = isFull(error) || !(isUnavailable(error) || error instanceof Fenced);
+      if (!isRejected || this.#catchUp!.needsFence) throw error;
+      return shared.requireCurrentDisks().then(() => writer.read());
+    });
+  }
+
+  /**
+   * Undefined if the store fails, which the next claim reports. A store that responds may have a damaged cluster object, which the
+   * controller is about to replace. Leading meanwhile could reuse the offsets of records in the bucket.
+   */
+  async #claimIfAvailable(): Promise<Manifest | undefined> {
+    for (let attempt = 0; this.#state === "catching-up"; attempt++) {
+      try {
+        return await this.#claimOrRead();
+      } catch (error) {
+        if (error instanceof BucketAhead) throw error;
+        if ((error as Error).name === "ObjectStoreError") break;
+      }
+      await sleep(backoffMs(CLAIM_BACKOFF, attempt, Math.random()));
+    }
+    return undefined;
   }
 
   async #check(manifest: Manifest): Promise<void> {
