@@ -121,6 +121,11 @@ describe("the type of a JSON field", () => {
     expect(await rowsOf({ t }, "SELECT min(refund), max(refund), count(*) FROM t")).toEqual([[9, 1000, 1000]]);
   });
 
+  it("may be absent from an object beside names that differ only in case", async () => {
+    const t = ['{"s":{"a":1},"id":1}', '{"s":{"a":1,"b":2},"ID":1}'];
+    expect(await rowsOf({ t }, "SELECT sum(s.a), sum(s.b) FROM t")).toEqual([[2, 2]]);
+  });
+
   it("is a column of its own even if its name is taken", async () => {
     const t = ['{"id":1,"ID":"x","_offset":7,"":{"a":[2]}}', "[3]"];
     const { lines, notes } = await query(

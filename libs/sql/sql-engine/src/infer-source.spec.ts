@@ -44,6 +44,17 @@ describe("columns from JSON samples", () => {
     expect(formatType(columns[0]!.type)).toBe("DECIMAL(38, 0)");
   });
 
+  it("keep fractions that a double would round", async () => {
+    const { columns } = await infer('{"a":12345678901234567.89,"b":[9007199254740993,0.5],"c":0.10000000000000001}');
+    expect(columns.map(({ type }) => formatType(type))).toEqual(["DECIMAL(38, 2)", "ARRAY<DECIMAL(38, 1)>", "DOUBLE"]);
+  });
+
+  it("warn about a field with the name of a system column", async () => {
+    const sample = '{"id":1,"n":2,"rowtime":5}';
+    const { read } = sourceCodec(await infer(sample), undefined, new Set(["ID", "ROWTIME"]));
+    expect((await read(recordOf(sample))).misfit).toContain("Field rowtime is left out");
+  });
+
   it("warn once in the processing log of a persistent query", async () => {
     const bench = new Workbench();
     await infer('{"id":1}', bench.ports);

@@ -21,7 +21,7 @@ import {
   type SchemaSource,
   writeSchemaId,
 } from "@moldau/schema-codecs";
-import { abbreviate, columnsOf, type DataFormat, type Source, SqlError } from "@moldau/sql";
+import { abbreviate, columnsOf, type DataFormat, isSystemColumn, type Source, SqlError } from "@moldau/sql";
 import type { Serde, SerdeContext } from "@moldau/topology";
 import { type RegistryPort, subjectOf } from "./ports";
 
@@ -89,13 +89,13 @@ function misfitListener(
   columns: readonly Field[],
   warn: (message: string) => void,
 ): MisfitListener {
-  // A query that names its columns does not miss another one.
+  // A query that names its columns does not miss another one, except a field that a system column hides.
   const readsAll = columns.length === columnsOf(source, role).length;
   const isBare = formatOfRole(source, role).unwrapped === true;
   const messages = new WeakMap<Misfit, string>();
   return (misfit) => {
     const { kind, path } = misfit;
-    if (kind === "hidden" && path.length === 1 && !readsAll) return;
+    if (kind === "hidden" && path.length === 1 && !readsAll && !isSystemColumn(path[0]!.toUpperCase())) return;
     if (!messages.has(misfit)) {
       const name = abbreviate([...(isBare ? [columns[0]!.name] : []), ...path].join("->"));
       const problem =

@@ -88,7 +88,8 @@ function objectMember({ shapes: { objects } }: PartDecoder, warn: Warn): Member 
   }
   const columns = fields.map(({ name, type }) => {
     const json = `v[${quoteText(name).replaceAll("\0", "' || chr(0) || '")}]`;
-    return { name, expression: cast(`json_transform_strict(${json}, ${quoteText(JSON.stringify(type.wire))})`, type) };
+    // The strict form rejects an absent field. The type comes from all values, so each of them fits.
+    return { name, expression: cast(`json_transform(${json}, ${quoteText(JSON.stringify(type.wire))})`, type) };
   });
   return { wire: "MAP(VARCHAR, JSON)", columns };
 }

@@ -1,4 +1,5 @@
 import { type DataType, DECIMAL_DIGITS_MAX, Types } from "@moldau/rows";
+import { compareNumbers } from "@moldau/schema-codecs";
 import { isArray, isObject, type Json, JsonNumber } from "@moldau/schema-language";
 
 /** An object with more keys than this uses them as data. */
@@ -12,7 +13,7 @@ export function typeOfSamples(samples: readonly Json[]): DataType {
   if (present.length === 0) return Types.STRING;
   if (present.every((sample) => typeof sample === "boolean")) return Types.BOOLEAN;
   if (present.every((sample) => sample instanceof JsonNumber)) {
-    if (!present.every(({ isInteger }) => isInteger)) return Types.DOUBLE;
+    if (!present.every(({ isInteger }) => isInteger)) return fractionTypeOf(present.map(({ text }) => text));
     if (present.every(({ text }) => BigInt.asIntN(64, BigInt(text)) === BigInt(text))) return Types.BIGINT;
     const digits = present.reduce((most, { text }) => Math.max(most, text.length), LONG_INTEGER_DIGITS);
     return digits <= DECIMAL_DIGITS_MAX ? Types.decimal(digits, 0) : Types.DOUBLE;
@@ -27,4 +28,19 @@ export function typeOfSamples(samples: readonly Json[]): DataType {
   }
   if (members.size > FIELDS_MAX) return Types.map(Types.STRING, typeOfSamples([...members.values()].flat()));
   return Types.struct(Array.from(members, ([name, values]) => ({ name, type: typeOfSamples(values) })));
+}
+
+/** DOUBLE, unless that would round a number that a DECIMAL keeps. */
+function fractionTypeOf(texts: readonly string[]): DataType {
+  if (texts.some((text) => /e/i.test(text)) || texts.every(isDouble)) return Types.DOUBLE;
+  const digitsOf = (part: 0 | 1) => texts.reduce((most, text) => Math.max(most, text.split(".")[part]?.length ?? 0), 0);
+  const precision = Math.max(LONG_INTEGER_DIGITS, digitsOf(0) + digitsOf(1));
+  return precision <= DECIMAL_DIGITS_MAX ? Types.decimal(precision, digitsOf(1)) : Types.DOUBLE;
+}
+
+/** C prints a double with 17 digits, as in 0.10000000000000001. */
+function isDouble(text: string): boolean {
+  const double = Number(text);
+  const forms = Number.isFinite(double) ? [String(double), double.toPrecision(17)] : [];
+  return forms.some((form) => compareNumbers(form, text) === 0);
 }
