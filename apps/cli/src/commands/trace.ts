@@ -1,12 +1,16 @@
-import { type Trace, tracesOf, workMs } from "@moldau/inspect";
+import { labelOf, passesThrough, type Span, type Trace, type TraceFilter, tracesOf, workMs } from "@moldau/inspect";
 import type { Command } from "commander";
-import { collect, examples, type Session, table, wholeNumber } from "@moldau/admin-kit";
+import { collect, examples, type Session, table, usageError, wholeNumber } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
+import { readServiceSpans } from "../traces/read-service-spans";
 import { readSpans } from "../traces/read-spans";
 import { traceRecord } from "../traces/trace-record";
 import { ms, waterfall } from "../traces/waterfall";
 
-interface Options {
+interface Options extends TraceFilter {
+  service?: string[];
+  id?: string;
+  write?: boolean;
   admin?: string[];
   seconds: number;
   count: number;
@@ -14,6 +18,8 @@ interface Options {
   last?: boolean;
   json?: boolean;
 }
+
+type ReadSpans = (query: { sampleMs?: number; traceId?: string }) => Promise<Span[]>;
 
 const ADMIN = "127.0.0.1:9644";
 /** Spans of the record's last answers arrive a moment after it. */
@@ -23,16 +29,18 @@ const WIDTH = 120;
 export function trace(parent: Command, session: Session): void {
   parent
     .command("trace")
-    .description("show where requests spend their time, across all processes of a Moldau cluster")
-    .argument(
-      "[topic]",
-      "write one record to this topic, read it back, and trace both requests; default: sample current traffic",
-    )
+    .description("show where requests and records spend their time, across all processes of a Moldau cluster")
+    .argument("[topic]", "only traces that pass through this topic")
     .option(
       "--admin <host:port>",
       `admin port of a process; repeat it for each gateway; env MOLDAU_ADMIN, else ${ADMIN}`,
       collect,
     )
+    .option("--service <url>", "an HTTP service in its own process, besides those in the profile; repeatable", collect)
+    .option("--query <id>", "only traces that pass through this SQL query")
+    .option("--connector <name>", "only traces that pass through this connector")
+    .option("--id <trace>", "show one recorded trace, by its id or a traceparent")
+    .option("--write", "write a test record to the topic and trace it; the topic's consumers receive that record")
     .option("--seconds <n>", "how long to sample, at most 25", wholeNumber("--seconds", 1), 3)
     .option("--last", "do not sample: show traces that were recorded earlier, such as slow and failed requests")
     .option("-r, --request <name>", "only requests of this kind: Produce, Fetch, JoinGroup, …")
@@ -42,7 +50,9 @@ export function trace(parent: Command, session: Session): void {
       "after",
       examples([
         ["moldau trace", "sample for three seconds and show the slowest request"],
-        ["moldau trace orders", "the path of one record through the cluster and back"],
+        ["moldau trace orders", "the slowest current trace through a topic"],
+        ["moldau trace --connector billing --last", "an earlier record on its way to a sink"],
+        ["moldau trace probe --write", "the path of a test record through the cluster and back"],
         ["moldau trace -r Produce -n 3 --seconds 10", "the three slowest writes within ten seconds"],
         ["moldau trace --last", "recent slow and failed requests"],
         ["moldau trace --json | jq '.[0].slowest.name'", "for scripts"],
@@ -54,46 +64,71 @@ export function trace(parent: Command, session: Session): void {
 async function run(session: Session, topic: string | undefined, options: Options): Promise<void> {
   const { terminal } = session;
   const admin = options.admin ?? [terminal.env.MOLDAU_ADMIN || ADMIN];
-  const traces = topic === undefined ? await sample(session, admin, options) : [await ofRecord(session, admin, topic)];
+  if (options.write && (topic === undefined || options.last || options.id !== undefined))
+    throw usageError("--write needs a topic, and excludes --last and --id");
+  const services = { urls: options.service ?? [], problems: new Set<string>() };
+  const read: ReadSpans = async (query) => {
+    const signal = query.sampleMs ? terminal.interrupted() : undefined;
+    return (await Promise.all([readSpans(admin, query, signal), readServiceSpans(session, services, query)])).flat();
+  };
+  if (topic !== undefined && !options.last)
+    await session.withAdmin((client) => withTopic(client, topic, () => client.describeTopics([topic]), "create"));
+  const traces = options.write ? [await ofRecord(session, read, topic!)] : await sample(session, read, options);
+  for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
   const wanted = options.request?.toLowerCase();
   const found = traces
     .filter(({ parts }) => wanted === undefined || parts.some(({ name }) => name.toLowerCase() === `kafka.${wanted}`))
+    .filter((each) => passesThrough(each, { ...options, topic }))
     .sort((a, b) => workMs(b) - workMs(a));
   const drawn = found.slice(0, options.count);
   const view = {
     data: drawn.map((each) => ({ ...each, slowest: { name: each.slowest.name, selfMs: each.slowest.selfMs } })),
     text: async () => {
-      if (found.length === 0) return "no requests were traced";
+      if (found.length === 0) return nothingFound({ ...options, topic });
       const width = (terminal.output.stream as { columns?: number } | undefined)?.columns ?? WIDTH;
       const color = terminal.output.isTerminal && !terminal.env.NO_COLOR;
       const pictures = drawn.map((each) => waterfall(each, { width, color }));
-      return [...(topic === undefined ? [await summary(found)] : []), ...pictures].join("\n\n");
+      return [...(options.write || options.id ? [] : [await summary(found)]), ...pictures].join("\n\n");
     },
   };
   if (options.json) await terminal.output.write(`${JSON.stringify(view.data, null, 2)}\n`);
   else await session.print(view);
 }
 
-async function sample(session: Session, admin: readonly string[], { seconds, last }: Options): Promise<Trace[]> {
-  if (last) return tracesOf(await readSpans(admin, {}));
-  await session.note(`sampling for ${seconds} s`);
-  return tracesOf(await readSpans(admin, { sampleMs: seconds * 1_000 }, session.terminal.interrupted()));
+function nothingFound({ id, last, topic, query, connector }: Options): string {
+  if (id !== undefined) return "this trace is gone or was not recorded: each process keeps only its last 4,096 spans";
+  if (last || (topic ?? query ?? connector) === undefined) return "no requests were traced";
+  const probe = topic === undefined ? "" : `, and --write sends a test record to ${topic} and its consumers`;
+  return `no requests were traced; --last shows earlier traces${probe}`;
 }
 
-async function ofRecord(session: Session, admin: readonly string[], topic: string): Promise<Trace> {
+async function sample(session: Session, read: ReadSpans, { seconds, last, id }: Options): Promise<Trace[]> {
+  if (id !== undefined) {
+    const traceId = /\b[0-9a-f]{32}\b/.exec(id.toLowerCase())?.[0];
+    if (traceId === undefined) throw usageError("--id must be 32 hexadecimal digits, or a traceparent");
+    return tracesOf(await read({ traceId }));
+  }
+  if (last) return tracesOf(await read({}));
+  await session.note(`sampling for ${seconds} s`);
+  const sampled = await read({ sampleMs: seconds * 1_000 });
+  // A record's trace may have begun before the sample.
+  const ids = new Set(sampled.map(({ traceId }) => traceId));
+  return tracesOf([...sampled, ...(await read({})).filter(({ traceId }) => ids.has(traceId))]);
+}
+
+async function ofRecord(session: Session, read: ReadSpans, topic: string): Promise<Trace> {
   // Find out that the port is wrong before writing anything.
-  await readSpans(admin, { traceId: "none" });
-  await session.withAdmin((client) => withTopic(client, topic, () => client.describeTopics([topic]), "create"));
+  await read({ traceId: "none" });
   const { traceId, spans } = await traceRecord(session, topic);
   await session.terminal.sleep(SETTLE_MS, new AbortController().signal);
-  return tracesOf([...spans, ...(await readSpans(admin, { traceId }))])[0]!;
+  return tracesOf([...spans, ...(await read({ traceId }))])[0]!;
 }
 
 /** One line for each kind of request; the time excludes waiting for records that did not exist yet. */
 async function summary(traces: readonly Trace[]): Promise<string> {
   const byName = new Map<string, number[]>();
   for (const each of traces) {
-    const { name } = each.parts[0]!;
+    const name = labelOf(each.parts[0]!);
     byName.set(name, [...(byName.get(name) ?? []), workMs(each)]);
   }
   const rows = [...byName].map(([name, times]) => {

@@ -37,5 +37,5 @@ export async function readSpans(
       return JSON.parse(answer.body.toString()) as Span[];
     }),
   );
-  return [...new Map(found.flat().map((span) => [span.spanId, span])).values()];
+  return found.flat();
 }

@@ -1,4 +1,4 @@
-import { type Span, tracesOf, workMs } from "@moldau/inspect";
+import { isWait, type Span, tracesOf, workMs } from "@moldau/inspect";
 import { waterfall } from "./waterfall";
 
 const span = (spanId: string, parentSpanId: string, name: string, startMs: number, durationMs: number): Span => ({
@@ -57,4 +57,52 @@ it("puts what another machine did into the time of the call, if the clocks diffe
     ["write", 4],
     ["wait for follower", 10],
   ]);
+});
+
+describe("the time between spans", () => {
+  const of = (topic: string) => ({ attributes: { "messaging.destination.name": topic } });
+  const write = (id: string, parent: string, topic: string, startMs: number): Span[] => [
+    span(id, parent, "kafka.Produce", startMs, 10),
+    { ...span(`${id}w`, id, "write", startMs, 1), ...of(topic) },
+  ];
+  const read = (id: string, parent: string, topic: string, startMs: number, name = `process ${topic}`): Span => ({
+    ...span(id, parent, name, startMs, 15),
+    kind: "consumer",
+    ...of(topic),
+  });
+  const waitsOf = (...spans: Span[]) =>
+    tracesOf(spans)[0]!
+      .parts.filter(isWait)
+      .map(({ name, durationMs }) => `${name} ${durationMs}`);
+  const order = write("a", "shop", "orders", 0);
+
+  it("is blamed instead of a short span", () => {
+    const { slowest } = tracesOf([...order, read("b", "shop", "orders", 1_410)])[0]!;
+    expect(slowest).toMatchObject({ name: "wait in orders", durationMs: 1_400 });
+  });
+
+  it("starts for each consumer at the write to its own topic", () => {
+    const reads = [
+      read("d", "shop", "orders", 90, "deliver"),
+      read("b", "shop", "orders", 100),
+      read("c", "shop", "orders", 300),
+    ];
+    expect(waitsOf(...order, ...write("e", "shop", "copies", 200), ...reads)).toEqual([
+      "wait in orders 90",
+      "wait in orders 290",
+      "on the way to copies 85",
+    ]);
+  });
+
+  it("covers an application whose spans are elsewhere", () => {
+    expect(waitsOf(...order, read("d", "shop", "orders", 50, "deliver"), ...write("b", "app", "bills", 500))).toEqual([
+      "wait in orders 40",
+      "on the way to bills 435",
+    ]);
+  });
+
+  it("is left out if nothing earlier is known, or the consumer's clock is behind", () => {
+    expect(waitsOf(read("b", "shop", "orders", 100))).toEqual([]);
+    expect(waitsOf(...order, read("b", "shop", "orders", -100))).toEqual([]);
+  });
 });

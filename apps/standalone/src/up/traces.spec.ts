@@ -146,7 +146,7 @@ it("a group's requests show what they waited for at the coordinator", async () =
 
 it("moldau trace draws the way of a record without a collector", async () => {
   const where = ["--bootstrap", bootstrap.join(","), "--admin", admin];
-  const run = await promisify(execFile)(process.execPath, [moldau, "trace", "orders", ...where]);
+  const run = await promisify(execFile)(process.execPath, [moldau, "trace", "orders", "--write", ...where]);
   for (const part of ["send orders", "kafka.Produce", "follower write", "deliver", "poll orders", "kafka.Fetch", "◀"]) {
     expect(run.stdout).toContain(part);
   }

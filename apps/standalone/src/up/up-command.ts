@@ -22,7 +22,14 @@ import {
   startHost,
   UsageError,
 } from "@moldau/host";
-import { createTelemetry, type FinishedSpan, openAuditLog, writeStandard } from "@moldau/telemetry";
+import {
+  createTelemetry,
+  type FinishedSpan,
+  openAuditLog,
+  querySpans,
+  type Tracing,
+  writeStandard,
+} from "@moldau/telemetry";
 import { allRoles } from "../all-roles";
 import { checkAdminPort } from "./admin-port";
 import { removeAddresses, writeAddresses } from "./background/addresses-file";
@@ -111,7 +118,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   try {
     await runUntilStopped(telemetry, stopTimes(said), async (life) => {
       const cluster = options.split
-        ? startSplit(options, plans, life, stopTimes(said))
+        ? startSplit(options, plans, life, stopTimes(said), telemetry.tracing)
         : await startInProcess(configs, telemetry, life);
       const ready = becomeReady(cluster);
       let admin: AdminServer | undefined;
@@ -211,7 +218,13 @@ async function startInProcess(
   };
 }
 
-function startSplit(options: UpArguments, plans: NodePlan[], life: ProcessLife, { processMs }: StopTimes): Cluster {
+function startSplit(
+  options: UpArguments,
+  plans: NodePlan[],
+  life: ProcessLife,
+  { processMs }: StopTimes,
+  tracing: Tracing,
+): Cluster {
   const supervisor = new Supervisor({
     plans,
     dataDir: options.dataDir,
@@ -228,7 +241,8 @@ function startSplit(options: UpArguments, plans: NodePlan[], life: ProcessLife, 
     notReady: () => supervisor.notReady(),
     bootstrap: () => supervisor.bootstrap(),
     metrics: () => supervisor.metrics(),
-    traces: (query) => supervisor.traces(query),
+    // The HTTP services run in this process.
+    traces: async (query) => (await Promise.all([supervisor.traces(query), querySpans(tracing, query)])).flat(),
     nodes: () => supervisor.nodes(),
     reports: (part) => supervisor.reports(part),
     settingWarnings: () => supervisor.settingWarnings(),

@@ -15,7 +15,19 @@ export { RedriveError } from "./redrive-progress";
 export { envelopeOf, type RecordEnvelope } from "./record-envelope";
 export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
 export { readStreamsGroup, type StreamsGroupLag, streamsGroupOf } from "./streams-group";
-export { CLI, labelOf, type Part, placeOf, type Span, type Trace, tracesOf, workMs } from "./trace";
+export { CLI, serviceTracesPath, type Span } from "./span";
+export {
+  isWait,
+  labelOf,
+  type Part,
+  passesThrough,
+  placeOf,
+  subjectsOf,
+  type Trace,
+  type TraceFilter,
+  tracesOf,
+  workMs,
+} from "./trace";
 export {
   durationText,
   type PartitionStorage,

@@ -1,21 +1,6 @@
 // Spans of several processes, put together into traces. Pure functions.
-
-/** A span as processes hand it out at their admin port. */
-export interface Span {
-  traceId: string;
-  spanId: string;
-  /** Empty for the first span of a trace. */
-  parentSpanId: string;
-  name: string;
-  kind: "internal" | "server" | "client" | "producer" | "consumer";
-  /** Milliseconds since 1970, with fractions. */
-  startMs: number;
-  durationMs: number;
-  attributes: Readonly<Record<string, string | number | boolean>>;
-  error?: string;
-  service: string;
-  nodeId: number;
-}
+import { CLI, type Span } from "./span";
+import { BETWEEN, withWaits } from "./trace-waits";
 
 /** A span at its place in a trace. */
 export interface Part extends Span {
@@ -37,19 +22,18 @@ export interface Trace {
   slowest: Part;
 }
 
-/** The service of the spans that `moldau trace` records itself. */
-export const CLI = "cli";
 /** Waiting for records that do not exist yet says nothing about the cluster. */
 const IDLE = "wait for data";
 
 /** Traces from the spans of all processes, in no particular order. */
 export function tracesOf(spans: readonly Span[]): Trace[] {
-  return [...byTraceId(spans)].map(([traceId, own]) => traceOf(traceId, own));
+  return [...byTraceId(spans)].map(([traceId, own]) => traceOf(traceId, withWaits(own)));
 }
 
 function byTraceId(spans: readonly Span[]): Map<string, Span[]> {
   const groups = new Map<string, Span[]>();
-  for (const span of spans) {
+  // A process may have been reached at several addresses.
+  for (const span of new Map(spans.map((each) => [each.spanId, each])).values()) {
     const group = groups.get(span.traceId);
     if (group === undefined) groups.set(span.traceId, [span]);
     else group.push(span);
@@ -96,7 +80,8 @@ function skewOf(call: Span, answer: Span): number {
   const slackMs = call.durationMs - answer.durationMs;
   const early = answer.startMs - call.startMs;
   // A record is delivered after it was sent.
-  if (call.kind !== "client" || answer.kind === "consumer" || !isElsewhere(call, answer)) return 0;
+  if (call.kind !== "client" || answer.kind === "consumer" || answer.service === BETWEEN || !isElsewhere(call, answer))
+    return 0;
   if (slackMs < 0 || (early >= 0 && early <= slackMs)) return 0;
   return slackMs / 2 - early;
 }
@@ -125,8 +110,41 @@ export function workMs({ parts, durationMs }: Trace): number {
   return durationMs - parts.reduce((sum, { name, durationMs: ms }) => (name === IDLE ? sum + ms : sum), 0);
 }
 
+const SUBJECTS = {
+  topic: "messaging.destination.name",
+  query: "moldau.sql.query",
+  connector: "moldau.connect.connector",
+} as const;
+
+export type TraceFilter = Partial<Record<keyof typeof SUBJECTS, string | undefined>>;
+
+/** The topics, queries or connectors that a trace passes through. */
+export function subjectsOf({ parts }: Trace, kind: keyof TraceFilter): string[] {
+  return [...new Set(parts.flatMap(({ attributes }) => attributes[SUBJECTS[kind]]?.toString() ?? []))];
+}
+
+/** Whether the trace passes through everything that the filter names. */
+export function passesThrough(trace: Trace, { topic, query, connector }: TraceFilter): boolean {
+  return (
+    (!topic || subjectsOf(trace, "topic").includes(topic)) &&
+    (!query || subjectsOf(trace, "query").some((id) => id.toUpperCase() === query.toUpperCase())) &&
+    (!connector || subjectsOf(trace, "connector").includes(connector))
+  );
+}
+
+/** Whether the part is the time between two spans, such as a record's wait in a topic. */
+export function isWait({ service }: Part): boolean {
+  return service === BETWEEN;
+}
+
 /** What a part did, and which node it waited for. */
 export function labelOf({ name, attributes }: Part): string {
+  const owner = attributes[SUBJECTS.query] ?? attributes[SUBJECTS.connector];
+  if (owner !== undefined) return `${name} (${owner})`;
+  const topic = attributes[SUBJECTS.topic];
+  if (topic !== undefined && name === "dead letter") return `${name} to ${topic}`;
+  if ("http.route" in attributes)
+    return name.replace("/v3/clusters/:cluster_id/", "/v3/…/").replace(":topic_name", (all) => String(topic ?? all));
   const peer = attributes["moldau.peer.node.id"];
   return peer === undefined ? name : `${name} ${peer}`;
 }

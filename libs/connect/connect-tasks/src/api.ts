@@ -1,6 +1,7 @@
 // What the cluster side of a worker uses. Nothing here knows of the worker group or of the configuration and status topics.
 import type { ClientOptions } from "@moldau/client";
 import type { KeyDefinition, Position, Properties } from "@moldau/connect";
+import type { ServiceTracing } from "@moldau/telemetry";
 
 export type LogLevel = "debug" | "info" | "warn";
 
@@ -13,6 +14,8 @@ export interface RuntimeOptions {
   readonly offsetsTopic: string;
   /** The worker's keys for which `isRuntimeKey` holds. */
   readonly properties: Properties;
+  /** Keeps the spans of records for the console and `moldau trace`. */
+  readonly tracing?: ServiceTracing | undefined;
   /** The messages contain no secrets. */
   readonly log: (level: LogLevel, message: string) => void;
 }

@@ -1,6 +1,7 @@
 // What the main thread and a thread for plug-ins send to each other. A thread runs one job at a time, and a task is a job too.
 import type { ClientOptions, SaslOptions } from "@moldau/client";
 import type { ErrorKind, Properties } from "@moldau/connect";
+import type { FinishedSpan } from "@moldau/telemetry";
 import type {
   ConnectorOffset,
   DryRun,
@@ -25,6 +26,8 @@ export interface ThreadData {
   readonly offsetsTopic: string;
   readonly properties: Properties;
   readonly config: RuntimeConfig;
+  /** The share of source records that start a trace. */
+  readonly sampleRatio?: number;
 }
 
 export interface TaskPlace {
@@ -98,6 +101,7 @@ export type Request = "token" | "ownership";
 export type ToThread =
   | { readonly type: "job"; readonly job: Job }
   | { readonly type: "pause"; readonly isPaused: boolean }
+  | { readonly type: "watch"; readonly isWatched: boolean }
   | { readonly type: "forgetTopics" }
   | { readonly type: "stop" }
   | { readonly type: "response"; readonly id: number; readonly value?: string | undefined; readonly error?: string };
@@ -106,6 +110,7 @@ export type JobEvent =
   | { readonly type: "log"; readonly level: LogLevel; readonly message: string }
   | { readonly type: "state"; readonly state: "RUNNING" | "PAUSED" }
   | { readonly type: "topic"; readonly topic: string }
+  | { readonly type: "span"; readonly span: FinishedSpan }
   | { readonly type: "progress"; readonly text: string }
   | { readonly type: "report"; readonly report: Report };
 

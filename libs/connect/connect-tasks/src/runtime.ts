@@ -21,6 +21,7 @@ import { readRuntimeConfig, type RuntimeConfig } from "./keys/runtime-keys";
 import type { Failure, InputOf, Job, JobName, ResultOf } from "./messages";
 import { HIDDEN, type Redact, redactJson, redactor, secretKeysOf, secretsOf } from "./secrets";
 import { redactError, SupervisedTask } from "./supervisor/supervised-task";
+import { TaskSpans } from "./supervisor/task-spans";
 import { ThreadPool } from "./supervisor/thread-pool";
 
 type ShortJob = Exclude<JobName, "task">;
@@ -38,6 +39,7 @@ class Runtime implements TaskRuntime {
   readonly warnings: readonly string[];
   private readonly config: RuntimeConfig;
   private readonly pool: ThreadPool;
+  private readonly spans: TaskSpans;
   private readonly tasks = new Set<SupervisedTask>();
   private loading: Promise<Catalog<PluginInfo>> | undefined;
 
@@ -52,8 +54,10 @@ class Runtime implements TaskRuntime {
       tls,
       sasl: hasTokens ? { mechanism: sasl.mechanism, extensions: sasl.extensions } : sasl,
     };
+    const { sampleRatio } = (this.spans = new TaskSpans(options, this.config));
     this.pool = new ThreadPool({
-      data: { client: copied, groupId, offsetsTopic, properties, config: this.config },
+      data: { client: copied, groupId, offsetsTopic, properties, config: this.config, sampleRatio },
+      spans: this.spans,
       token: hasTokens ? () => sasl.token() : undefined,
     });
   }
@@ -164,7 +168,7 @@ class Runtime implements TaskRuntime {
 
   async close(): Promise<void> {
     await Promise.all([...this.tasks].map((task) => task.stop()));
-    await this.pool.close();
+    await Promise.all([this.pool.close(), this.spans.close()]);
   }
 
   private catalog(): Promise<Catalog<PluginInfo>> {

@@ -8,6 +8,7 @@ import {
   rejectCrossSiteRequests,
   Reply,
   type Route,
+  tracesRoute,
 } from "@moldau/services-kit";
 import { Herder } from "./herder/herder";
 import type { WorkerRoute } from "./http/call";
@@ -99,6 +100,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
     handle: createHandler({
       routes: [
         ...probes,
+        tracesRoute(options, dispatcher.authenticator),
         ...routes.map((route): Route => ({ ...route, handle: (exchange) => dispatcher.serve(route, exchange) })),
       ],
       before: (request) =>

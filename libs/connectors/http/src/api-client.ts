@@ -1,5 +1,5 @@
 // The connection to an HTTP API: TLS, timeouts and authentication.
-import { ConfigError, type ConfigOf, type Context, RetriableError } from "@moldau/connect";
+import { ConfigError, type ConfigOf, type Context, RetriableError, type RequestTrace } from "@moldau/connect";
 import {
   basicAuthorization,
   checkHttpUrl,
@@ -108,12 +108,14 @@ export class ApiClient {
   }
 
   /** @throws RetriableError for an outage or a rate limit */
-  async request(request: HttpRequest): Promise<HttpResponse> {
+  async request(request: HttpRequest, startTrace?: () => RequestTrace | undefined): Promise<HttpResponse> {
     const hadToken = this.token !== undefined;
-    const response = await this.send({ ...request, headers: { ...request.headers, ...(await this.authorization()) } });
+    const headers = { ...request.headers, ...(await this.authorization()) };
+    const trace = startTrace?.();
+    const response = await this.send({ ...request, headers: { ...trace?.headers, ...headers } }, trace);
     if (response.status === 401 && hadToken) {
       this.token = undefined;
-      return this.request(request);
+      return this.request(request, startTrace);
     }
     return response;
   }
@@ -144,9 +146,13 @@ export class ApiClient {
     return `${url.origin} responded with status ${status}${excerpt ? `: ${excerpt}` : "."}${redirect}`;
   }
 
-  private async send(request: HttpRequest): Promise<HttpResponse> {
+  private async send(request: HttpRequest, trace?: RequestTrace): Promise<HttpResponse> {
     this.credentials = credentialsOf(request);
-    const response = await this.http.request(request);
+    const response = await this.http.request(request).catch((error: unknown) => {
+      trace?.end(undefined);
+      throw error;
+    });
+    trace?.end(response.status);
     if (response.status < 500 && ![408, 425, 429].includes(response.status)) return response;
     throw new RetriableError(this.statusMessage(response, request.url), { retryAfterMs: retryAfterMs(response) });
   }

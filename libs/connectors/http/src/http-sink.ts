@@ -131,7 +131,9 @@ export const httpSink = defineSink({
         const unsent = records.filter((record) => !sent.has(record));
         for (const { url, method, records: batch } of requestsOf(unsent, context)) {
           const body = method === "DELETE" ? undefined : bodyOf(batch.map(complete), config, replace);
-          const response = await api.request({ method, url, headers, body });
+          const response = await api.request({ method, url, headers, body }, () =>
+            context.traceRequest?.(batch, { method, url }),
+          );
           if (response.status >= 300 && !(method === "DELETE" && response.status === 404)) {
             const message = api.statusMessage(response, url);
             if (!STATUSES_OF_RECORDS.includes(response.status)) throw new ConfigError(message);

@@ -6,13 +6,10 @@ import { formatAddress, timerMs } from "@moldau/base";
 import { isForeignHost } from "@moldau/net";
 import type { ClusterTls } from "@moldau/rpc";
 import { PROLONG_EVENT } from "@moldau/console-api";
-import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
+import { type FinishedSpan, type SpanQuery, spanQueryOf } from "@moldau/telemetry";
 import { type ConsoleMount, isForConsole } from "./console/mount-console";
 import { adminAccess } from "./protection/admin-access";
 import { isLoopback } from "./protection/decide";
-
-/** A sample must be answered before the connection is closed. */
-const SAMPLE_MS_MAX = 25_000;
 
 /** What the admin port serves: the state of a process, or of all processes of a local cluster. */
 export interface AdminSource {
@@ -92,7 +89,11 @@ export async function startAdminServer(options: {
         case "/metrics":
           return answer(200, await metrics(), "text/plain; version=0.0.4; charset=utf-8");
         case "/traces":
-          return answer(200, JSON.stringify(await options.source.traces(spanQuery(query))), "application/json");
+          return answer(
+            200,
+            JSON.stringify(await options.source.traces(spanQueryOf(new URLSearchParams(query)))),
+            "application/json",
+          );
         default:
           return answer(404, "one of /livez, /readyz, /metrics, /traces\n");
       }
@@ -128,13 +129,6 @@ export async function startAdminServer(options: {
       await closed;
     },
   };
-}
-
-/** `ms` samples what runs now for so long; `trace` selects one trace. */
-function spanQuery(query = ""): SpanQuery {
-  const given = new URLSearchParams(query);
-  const sampleMs = Math.round(Math.min(SAMPLE_MS_MAX, Math.max(0, Number(given.get("ms")) || 0)));
-  return { sampleMs, traceId: given.get("trace") ?? "" };
 }
 
 /**

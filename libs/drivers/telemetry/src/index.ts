@@ -24,6 +24,8 @@ export type {
 } from "./telemetry";
 export { formatTraceparent, parseTraceparent, type TraceContext } from "./traceparent";
 export type { ParentBudget } from "./parent-budget";
-export { querySpans, type SpanQuery } from "./query-spans";
+export { querySpans, type SpanQuery, spanQueryOf } from "./query-spans";
 export { noTracing, startChildSpan, startTracing, TRACE_KEYS, traceSettingsOf } from "./tracing";
 export { OtelVariables } from "./otel-variables";
+export { type RecordSpans, RecordTracer, setPlace, type TracedRecord, traceHeadersOf } from "./record-tracer";
+export { ServiceTracing } from "./service-tracing";

@@ -12,12 +12,21 @@ export interface SpanQuery {
 
 /** Spans of requests that began in time may end a little later. */
 const GRACE_MS = 250;
+/** A sample must be answered before the connection is closed. */
+const SAMPLE_MS_MAX = 25_000;
+
+/** `ms` samples what runs now for so long; `trace` selects one trace. */
+export function spanQueryOf(given: URLSearchParams): SpanQuery {
+  const sampleMs = Math.round(Math.min(SAMPLE_MS_MAX, Math.max(0, Number(given.get("ms")) || 0)));
+  return { sampleMs, traceId: given.get("trace") ?? "" };
+}
 
 export async function querySpans(tracing: Tracing, query: SpanQuery): Promise<FinishedSpan[]> {
   const { sampleMs, traceId } = query;
   const sinceMs = sampleMs > 0 ? Date.now() : 0;
   if (sampleMs > 0) {
     tracing.watch(sampleMs);
+    tracing.services?.watch(sampleMs);
     await delay(timerMs(sampleMs + GRACE_MS), undefined, { ref: false });
   }
   return tracing

@@ -46,10 +46,14 @@ export function startSpanExport(options: SpanExportOptions): SpanExport {
   const processor: Batches = options.exporter
     ? new sdk.SimpleSpanProcessor(options.exporter)
     : batches(sdk, options, variables);
-  const resource = detectResource(options, variables);
+  const resources = new Map([[options.service, detectResource(options, variables)]]);
+  const resourceOf = ({ service }: FinishedSpan): Resources.Resource => {
+    if (!resources.has(service)) resources.set(service, detectResource({ ...options, service }, variables));
+    return resources.get(service)!;
+  };
   const limits = spanLimitsOf(variables);
   return {
-    add: (span) => processor.onEnd(new ExportedSpan(resource, limits, span)),
+    add: (span) => processor.onEnd(new ExportedSpan(resourceOf(span), limits, span)),
     async shutdown() {
       await within(SHUTDOWN_MS, processor.shutdown());
       processor.abandon?.();

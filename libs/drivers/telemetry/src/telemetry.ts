@@ -104,6 +104,21 @@ export interface Tracing {
   adjust(settings: TraceSettings): void;
   /** Samples up to a hundred new traces a second for so long, in addition to the ratio's. */
   watch(forMs: number): void;
-  /** The last spans that ended in this process, oldest first. */
+  /** The last spans that ended in this process: those of its nodes and then those of its services, each oldest first. */
   recent(): FinishedSpan[];
+  /** Absent if nothing is recorded. */
+  readonly services?: ServiceSpans;
+}
+
+/** What a process offers to the HTTP services that it runs. They record their spans themselves, partly in other threads. */
+export interface ServiceSpans {
+  /** The share of new traces that are sampled; 0 without a collector. */
+  readonly ratio: number;
+  /** Whether `moldau trace` or the console is sampling. */
+  readonly isWatched: boolean;
+  /** Sets `isWatched` for so long. */
+  watch(forMs: number): void;
+  /** Adds the span to `recent`. */
+  keep(span: FinishedSpan): void;
+  export(span: FinishedSpan): void;
 }

@@ -87,6 +87,8 @@ const nothing: Span = {
 export function startTracing(options: TracingOptions): RunningTracing {
   const { service, nodeId, url, exporter } = options;
   const recent = new RecentSpans(RECENT_MAX);
+  // A busy gateway would displace the few spans of a record's way through the services.
+  const recentOfServices = new RecentSpans(RECENT_MAX);
   const collector = url === "" && exporter === undefined ? undefined : startSpanExport(options);
   const random = options.random ?? Math.random;
   let ratio = 0;
@@ -104,6 +106,7 @@ export function startTracing(options: TracingOptions): RunningTracing {
   };
   adjust(options);
   let watchUntilMs = 0;
+  let servicesWatchedUntilMs = 0;
   let watchedMs = 0;
   let lateSinceMs = 0;
   let late = 0;
@@ -151,7 +154,19 @@ export function startTracing(options: TracingOptions): RunningTracing {
     },
     adjust,
     watch: (forMs) => void (watchUntilMs = Math.max(watchUntilMs, performance.now() + forMs)),
-    recent: () => recent.all(),
+    recent: () => [...recent.all(), ...recentOfServices.all()],
+    services: {
+      get ratio() {
+        return ratio;
+      },
+      get isWatched() {
+        if (servicesWatchedUntilMs > 0 && performance.now() > servicesWatchedUntilMs) servicesWatchedUntilMs = 0;
+        return servicesWatchedUntilMs > 0;
+      },
+      watch: (forMs) => void (servicesWatchedUntilMs = Math.max(servicesWatchedUntilMs, performance.now() + forMs)),
+      keep: (span) => recentOfServices.add(span),
+      export: (span) => collector?.add(span),
+    },
     async shutdown() {
       await collector?.shutdown();
     },

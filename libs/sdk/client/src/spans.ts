@@ -70,6 +70,7 @@ export function inTraceOf<T>(
   const attributes = attributesOf("process", "process", record.topic);
   attributes["messaging.destination.partition.id"] = String(record.partition);
   attributes["messaging.kafka.offset"] = record.offset;
+  if ("deliveryCount" in record) attributes["moldau.job.attempt"] = Number(record.deliveryCount);
   const span = startSpan(api, `process ${record.topic}`, { kind: api.SpanKind.CONSUMER, attributes, links }, parent);
   return runIn(api, span, work);
 }

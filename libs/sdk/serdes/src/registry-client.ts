@@ -24,6 +24,7 @@ export class RegistryClient {
   readonly latestTtlMs: number;
   private readonly http: Pick<RegistryHttp, "request" | "close">;
   private readonly answers: LookupCache;
+  private traceparent: string | undefined;
 
   constructor(options: RegistryOptions) {
     this.http = memoryRegistryAt(options.url) ?? new RegistryHttp(options);
@@ -36,7 +37,17 @@ export class RegistryClient {
    * number.
    */
   request<T>(method: string, path: string, body?: object): Promise<T> {
-    return this.http.request(method, path, body) as Promise<T>;
+    return this.http.request(method, path, body, this.traceparent) as Promise<T>;
+  }
+
+  /**
+   * Returns a view of this client, with the same cache and connections, whose requests carry this W3C traceparent. By default they
+   * carry the current span of `@opentelemetry/api`, if the program uses that package.
+   */
+  inTrace(traceparent: string): RegistryClient {
+    const view = Object.create(this) as RegistryClient;
+    view.traceparent = traceparent;
+    return view;
   }
 
   subjects(options: { subjectPrefix?: string; deleted?: boolean } = {}): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
-import { httpsOptions } from "@moldau/client";
+import { activeTraceparent, httpsOptions } from "@moldau/client";
 import { authorizationHeader, HttpClient, type HttpResponse, TransportError } from "@moldau/http-client";
 import type { RegistryAuth, RegistryOptions } from "./api";
 import { SchemaRegistryError } from "./registry-error";
@@ -22,6 +22,7 @@ interface Request {
   readonly method: string;
   readonly path: string;
   readonly body: string | undefined;
+  readonly traceparent: string | undefined;
 }
 
 /** Requests to the node that answered last; the others take over when it fails. Redirects are not followed. */
@@ -44,8 +45,8 @@ export class RegistryHttp {
     this.timeoutMs = timeoutMs;
   }
 
-  async request(method: string, path: string, body?: object): Promise<unknown> {
-    const request = { method, path, body: body && JSON.stringify(body) };
+  async request(method: string, path: string, body?: object, traceparent = activeTraceparent()): Promise<unknown> {
+    const request = { method, path, body: body && JSON.stringify(body), traceparent };
     const { length } = this.nodes;
     const deadlineMs = performance.now() + this.timeoutMs;
     const first = this.current;
@@ -71,10 +72,15 @@ export class RegistryHttp {
     this.http.close();
   }
 
-  private async ask({ base, auth }: Node, { method, path, body }: Request, timeoutMs: number): Promise<unknown> {
+  private async ask(
+    { base, auth }: Node,
+    { method, path, body, traceparent }: Request,
+    timeoutMs: number,
+  ): Promise<unknown> {
     const headers = {
       accept: `${CONTENT_TYPE}, application/json`,
       ...(body !== undefined && { "content-type": CONTENT_TYPE }),
+      ...(traceparent !== undefined && { traceparent }),
       ...(await authorizationHeader(auth)),
     };
     const url = new URL(base);

@@ -47,3 +47,5 @@ export { type ElectionOptions, LeaderElection } from "./store/leader-election";
 export { LeaderForwarder, type LeaderForwarderOptions } from "./store/leader-forwarder";
 export { type StoreTopic, TopicStore, type TopicStoreOptions } from "./store/topic-store";
 export { validateBody, validateInput } from "./validate";
+export { tracesRoute } from "./traces-route";
+export { type FinishedSpan, type RecordSpans, RecordTracer, type TracedRecord } from "@moldau/telemetry";

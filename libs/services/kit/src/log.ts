@@ -1,4 +1,4 @@
-import type { Tracing } from "@moldau/telemetry";
+import type { ServiceTracing } from "@moldau/telemetry";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
@@ -8,5 +8,5 @@ export type Log = (level: LogLevel, message: string, fields?: Readonly<Record<st
 /** What a service gets from the process that runs it. */
 export interface ServiceTelemetry {
   readonly log?: Log | undefined;
-  readonly tracing?: Tracing | undefined;
+  readonly tracing?: ServiceTracing | undefined;
 }

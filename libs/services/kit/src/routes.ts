@@ -2,7 +2,7 @@ import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:
 import createRouter from "find-my-way";
 import { HttpError } from "./http-error";
 import type { ServiceTelemetry } from "./log";
-import { traceRequest } from "./server-span";
+import { type RequestTrace, traceRequest } from "./server-span";
 
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
 export type Method = (typeof methods)[number];
@@ -14,6 +14,7 @@ export interface Exchange {
   /** The parts of the path that the route leaves open, decoded. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
+  readonly trace?: RequestTrace;
 }
 
 export interface Route {
@@ -74,16 +75,16 @@ export function createHandler(options: HandlerOptions): Handler {
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const startMs = performance.now();
     let route: Route | undefined;
-    let endSpan: ReturnType<typeof traceRequest>;
+    let trace: RequestTrace | undefined;
     try {
       options.before?.(request, response);
       const url = request.url ?? "/";
       const end = url.includes("?") ? url.indexOf("?") : url.length;
       const found = find((request.method === "HEAD" ? "GET" : request.method) as Method, url.slice(0, end));
       route = found.route;
-      endSpan = tracing && traceRequest(tracing, request, route.path);
+      trace = traceRequest(tracing, request, route.path);
       const query = new URLSearchParams(url.slice(end));
-      const result = await route.handle({ request, response, params: found.params, query });
+      const result = await route.handle({ request, response, params: found.params, query, trace });
       if (!response.headersSent) send(response, replyOf(result), contentType);
     } catch (error) {
       const translated = error instanceof HttpError ? error : (options.errorOf?.(error) ?? error);
@@ -95,7 +96,7 @@ export function createHandler(options: HandlerOptions): Handler {
       }
       sendError(response, translated, contentType, options.errorBodyOf);
     }
-    endSpan?.(response.statusCode);
+    trace?.end(response.statusCode);
     options.onCompleted?.({ route, status: response.statusCode, seconds: (performance.now() - startMs) / 1000 });
   };
   return (request, response) => void serve(request, response);

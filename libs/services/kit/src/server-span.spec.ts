@@ -1,4 +1,4 @@
-import { createTestTelemetry, startTracing } from "@moldau/telemetry";
+import { createTestTelemetry, ServiceTracing, startTracing } from "@moldau/telemetry";
 import { HttpError } from "./http-error";
 import { listen } from "./listen";
 import { createHandler } from "./routes";
@@ -8,7 +8,7 @@ it("logs and traces an unexpected failure, but not a caller's mistake", async ()
   const log = jest.fn();
   const errors: Record<string, Error> = { unknown: new HttpError(404, "no such item"), broken: new TypeError("bug") };
   const handle = createHandler({
-    telemetry: { log, tracing },
+    telemetry: { log, tracing: new ServiceTracing(tracing, "items") },
     routes: [{ method: "GET", path: "/items/:id", handle: ({ params }) => Promise.reject(errors[params.id!]) }],
   });
   const listener = await listen({ host: "127.0.0.1", port: 0, handle });

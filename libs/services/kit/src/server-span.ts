@@ -1,43 +1,46 @@
 // Spans of HTTP requests. Source: W3C Trace Context, and OpenTelemetry's semantic conventions for HTTP.
 import type { IncomingMessage } from "node:http";
-import type { Span, Tracing } from "@moldau/telemetry";
+import { parseTraceparent, type ServiceTracing, type Span } from "@moldau/telemetry";
+
+export const TRACES_PATH = "/moldau/traces";
 
 /** Probes and scrapes would be most of the traces of a quiet service. */
-const UNTRACED = new Set(["/livez", "/readyz", "/health", "/healthcheck", "/metrics"]);
+const UNTRACED = new Set(["/livez", "/readyz", "/health", "/healthcheck", "/metrics", TRACES_PATH]);
 
-/**
- * Starts the span of a sampled request, and puts it into the request's `traceparent` for the node to which the request may be
- * forwarded. The returned function ends the span, or records one for an unsampled request that has failed.
- */
-export function traceRequest(
-  tracing: Tracing,
-  request: IncomingMessage,
-  route: string,
-): ((status: number) => void) | undefined {
-  if (UNTRACED.has(route)) return undefined;
-  const startMs = performance.now();
-  const method = request.method!;
-  const parent = String(request.headers.traceparent ?? "");
-  const options = { kind: "server", startMs } as const;
-  let span: Span | undefined;
-  if (isSampled(tracing, parent, startMs)) {
-    span = tracing.open(`${method} ${route}`, parent, options);
-    request.headers.traceparent = span.traceparent;
-  }
-  return (status) => {
-    if (status >= 500) span ??= tracing.openLate(`${method} ${route}`, options);
-    if (span === undefined) return;
-    span.setAttribute("http.request.method", method);
-    span.setAttribute("http.route", route);
-    span.setAttribute("http.response.status_code", status);
-    span.end(status >= 500 ? `HTTP ${status}` : undefined);
-  };
+export interface RequestTrace {
+  /** Undefined unless the request is sampled. */
+  readonly span: Span | undefined;
+  /** For the records that the request produces. A caller's context is passed on even if it is not sampled. */
+  readonly traceparent: string | undefined;
+  /** Ends the span, or records one for an unsampled request that has failed. */
+  end(status: number): void;
 }
 
-/** A caller's decision counts within a rate limit, so that callers do not decide what tracing costs. */
-function isSampled(tracing: Tracing, parent: string, nowMs: number): boolean {
-  const budget = tracing.parentBudget;
-  if (parent === "" || budget === undefined) return tracing.samples("");
-  budget.refill(nowMs);
-  return tracing.samples(parent) && budget.takeTrace();
+/** Starts the span of a sampled request, and puts it into the request's `traceparent` for the node to which it may be forwarded. */
+export function traceRequest(
+  tracing: ServiceTracing | undefined,
+  request: IncomingMessage,
+  route: string,
+): RequestTrace {
+  const method = request.method!;
+  const given = String(request.headers.traceparent ?? "");
+  const parent = parseTraceparent(given) && given;
+  const options = { kind: "server", startMs: performance.now() } as const;
+  const recorder = UNTRACED.has(route) ? undefined : tracing;
+  const reason = recorder?.reasonToSample(given);
+  const span = reason && recorder!.open(`${method} ${route}`, given, options);
+  if (span) request.headers.traceparent = span.traceparent;
+  return {
+    span,
+    // A diagnostic command must not change records.
+    traceparent: span && reason !== "watch" ? span.traceparent : parent,
+    end(status) {
+      const ended = span ?? (status >= 500 ? recorder?.openLate(`${method} ${route}`, options) : undefined);
+      if (ended === undefined) return;
+      ended.setAttribute("http.request.method", method);
+      ended.setAttribute("http.route", route);
+      ended.setAttribute("http.response.status_code", status);
+      ended.end(status >= 500 ? `HTTP ${status}` : undefined);
+    },
+  };
 }

@@ -6,10 +6,11 @@ import {
   type Producer,
   type RecordPlace,
 } from "@moldau/client";
-import { type Caller, HttpError } from "@moldau/services-kit";
+import { type Caller, type Exchange, HttpError } from "@moldau/services-kit";
 import { Code } from "./api/errors";
 import type { RestProxyOptions } from "./options";
 import { Schemas } from "./records/schemas";
+import { withTraceContext } from "./records/trace-context";
 
 const CALLERS_MAX = 500;
 const IDLE_MS = 300_000;
@@ -19,6 +20,8 @@ export class Clients {
   readonly admin: Admin;
   readonly schemas: Schemas;
   private producer: Producer | undefined;
+  /** The span of the request whose record the producer is accepting. */
+  private traceparent: string | undefined;
   private knownClusterId: string | undefined;
 
   constructor(
@@ -35,10 +38,17 @@ export class Clients {
   }
 
   /** Resolves when all in-sync replicas have the record. */
-  async send(record: OutgoingRecord): Promise<RecordPlace> {
-    this.producer ??= createProducer({ ...this.caller.client, ...this.options.producer });
+  async send(record: OutgoingRecord, exchange: Exchange): Promise<RecordPlace> {
+    this.producer ??= createProducer({
+      ...this.caller.client,
+      ...this.options.producer,
+      traceparent: () => this.traceparent,
+    });
     try {
-      const place = await this.producer.send(record);
+      this.traceparent = exchange.trace?.span?.traceparent;
+      const sent = this.producer.send(withTraceContext(record, exchange));
+      this.traceparent = undefined;
+      const place = await sent;
       this.records.produced++;
       return place;
     } catch (error) {

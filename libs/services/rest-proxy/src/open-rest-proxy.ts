@@ -10,6 +10,7 @@ import {
   Reply,
   type Route,
   type ServiceMetrics,
+  tracesRoute,
 } from "@moldau/services-kit";
 import { Memory } from "./api/memory";
 import { describe } from "./api/openapi";
@@ -81,6 +82,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       return { status: "ready" };
     }),
     get("/metrics", ({ request }) => authenticator.authenticate(request).then(() => metrics.reply())),
+    tracesRoute(options, authenticator),
     get("/openapi.json", () => describe(operations, { requiresAuthentication: authenticator.required })),
     get(`${OWNER_PATH}/:key`, async ({ params, query }) => {
       if (peers === undefined || !instances.has(params.key!)) return undefined;

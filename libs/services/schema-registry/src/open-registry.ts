@@ -9,6 +9,7 @@ import {
   type Log,
   rejectCrossSiteRequests,
   type Route,
+  tracesRoute,
 } from "@moldau/services-kit";
 import { Code, RegistryError } from "@moldau/schemas";
 import { CONTENT_TYPE } from "./http/content-types";
@@ -64,7 +65,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
   }));
   return {
     handle: createHandler({
-      routes: [...probes, ...served],
+      routes: [...probes, tracesRoute(settings, dispatcher.authenticator), ...served],
       contentType: CONTENT_TYPE,
       before(request) {
         rejectCrossSiteRequests(request, settings.names, settings.checksAllHosts);

@@ -3,7 +3,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { loadTelemetryConfig } from "@moldau/config";
 import type { ConfiguredService, ServiceDefinition } from "@moldau/services-kit";
-import { auditServiceLine, createTelemetry, openAuditLog, type OwnedTelemetry } from "@moldau/telemetry";
+import {
+  auditServiceLine,
+  createTelemetry,
+  openAuditLog,
+  type OwnedTelemetry,
+  ServiceTracing,
+} from "@moldau/telemetry";
 
 /** A start may wait for the cluster without end, and has no work to hand over. */
 const UNFINISHED_START_MS = 2_000;
@@ -26,7 +32,8 @@ export async function runService(
     process.env,
   );
   const telemetry = createTelemetry({ config, service: name, nodeId: 0, instance: `${hostname()}:${process.pid}` });
-  const { log, tracing } = telemetry;
+  const { log } = telemetry;
+  const tracing = new ServiceTracing(telemetry.tracing, name);
   for (const warning of [...service.warnings, ...warnings]) log.warn(warning);
 
   const audit = openAuditLog(config, 0);

@@ -8,6 +8,7 @@ import {
   NotLeader,
   rejectCrossSiteRequests,
   type Route,
+  tracesRoute,
 } from "@moldau/services-kit";
 import { TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime, type StreamsWarning } from "@moldau/streams";
@@ -79,6 +80,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
     ...statements.routes,
     ...transient.routes,
     ...statusRoutes(node),
+    tracesRoute(settings, node.authenticator),
     { method: "GET", path: "/metrics", handle: () => metrics.reply() },
   ];
   return {

@@ -1,6 +1,6 @@
 import type { ClientOptions } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
-import type { Log, ServiceTelemetry, TlsSettings } from "@moldau/services-kit";
+import type { Log, RecordSpans, ServiceTelemetry, TlsSettings } from "@moldau/services-kit";
 import type { SharedOptions } from "@moldau/streams";
 import type { ConnectOptions } from "./connectors/connect-client";
 
@@ -64,6 +64,8 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   subjectClaim?: string | undefined;
   /** Called with whether persistent queries are stored, after the start and whenever that changes. */
   onWork?: ((hasWork: boolean) => void) | undefined;
+  /** Receives the spans of persistent queries. Default: `tracing`. */
+  querySpans?: RecordSpans | undefined;
   probation?: Probation | undefined;
 }
 

@@ -82,6 +82,7 @@ const topologyRules = {
   upstreamIdleMs: atLeast(0),
   futureMsMax: atLeast(0),
   lateRecordTopic: name,
+  traceRecord: callback,
   onLateRecord: callback,
   onSkippedRecord: callback,
   deadLetterTopic: name,

@@ -104,6 +104,8 @@ export interface ConsoleSettings {
   sqlUrl: string;
   /** Of a Connect worker; empty for none. */
   connectUrl: string;
+  /** The HTTP services in other processes, which keep their own spans. */
+  traceUrls: string[];
 }
 
 /** The admin port closes a response after 30 s. The console emits this event on a response to start that time again. */

@@ -44,6 +44,8 @@ export interface RecordDetail extends Omit<RecordRow, "isDeadLetter"> {
   headers: { name: string; value: Shown }[];
   /** `headers` has only the first ones. */
   headerCount: number;
+  /** Absent unless the record belongs to a sampled trace. */
+  traceId?: string | undefined;
 }
 
 /** The offsets of a partition that a search has not passed yet; `to` is exclusive. */

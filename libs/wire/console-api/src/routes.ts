@@ -57,7 +57,10 @@ export interface Reads {
   "schema-comparison": Route<{ subject: string; before: number; after: number }, Registry.SchemaComparison>;
   /** Without a subject, the registry's default. */
   compatibility: Route<{ subject?: string }, Registry.Compatibility>;
-  traces: Route<PageQuery & { sample?: boolean }, Page<View.TraceRow>>;
+  traces: Route<
+    PageQuery & { sample?: boolean; topic?: string; query?: string; connector?: string },
+    Page<View.TraceRow> & Pick<View.Trace, "problems">
+  >;
   trace: Route<{ id: string }, View.Trace>;
   "sql-catalog": Route<object, SqlCatalog>;
   queries: Route<PageQuery, Page<QueryRow>>;

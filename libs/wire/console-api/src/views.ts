@@ -204,6 +204,9 @@ export interface TraceRow {
   request: string;
   /** Its topic or group. */
   subject: string;
+  topics: string[];
+  queries: string[];
+  connectors: string[];
   clientId: string;
   startMs: number;
   /** Without waiting for records that did not exist yet. */
@@ -213,6 +216,8 @@ export interface TraceRow {
 }
 
 export interface Trace extends TraceRow {
+  /** Why spans may be missing. */
+  problems: string[];
   durationMs: number;
   parts: {
     label: string;
@@ -222,6 +227,8 @@ export interface Trace extends TraceRow {
     atMs: number;
     durationMs: number;
     isSlowest: boolean;
+    /** The time between two spans, such as a record's wait in a topic. */
+    isWait: boolean;
     error: string | null;
     attributes: Readonly<Record<string, string | number | boolean>>;
   }[];

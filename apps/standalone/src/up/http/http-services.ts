@@ -4,7 +4,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
 import type { Log } from "@moldau/services-kit";
-import { type AuditLog, auditServiceLine, type Logger, type Tracing, writeStandard } from "@moldau/telemetry";
+import {
+  type AuditLog,
+  auditServiceLine,
+  type Logger,
+  ServiceTracing,
+  type Tracing,
+  writeStandard,
+} from "@moldau/telemetry";
 import type { TlsSettings } from "@moldau/tls";
 import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
@@ -200,7 +207,8 @@ export class HttpServices {
       auditServiceLine(this.around.audit, fields);
       this.around.log[level](fields, `${name}: ${message}`);
     };
-    return { log, tracing: this.around.tracing };
+    const { tracing } = this.around;
+    return { log, tracing: tracing && new ServiceTracing(tracing, `moldau-${name}`) };
   }
 
   /** The password is read at each call, so a changed one needs no restart of the cluster. */

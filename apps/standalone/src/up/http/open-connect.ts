@@ -3,7 +3,7 @@ import { textOf } from "@moldau/config";
 import type { WorkerConfig } from "@moldau/connect-worker";
 import { UsageError } from "@moldau/host";
 import type { Log } from "@moldau/services-kit";
-import type { Tracing } from "@moldau/telemetry";
+import type { ServiceTracing } from "@moldau/telemetry";
 import type { Service } from "./service-port";
 
 export interface ConnectFlags {
@@ -27,7 +27,7 @@ export interface ConnectEnvironment extends ConnectFlags {
   readonly subjectClaim: string | undefined;
   readonly traces: Traces | undefined;
   readonly log: Log;
-  readonly tracing?: Tracing | undefined;
+  readonly tracing?: ServiceTracing | undefined;
   onWork(this: void, hasConnectors: boolean): void;
 }
 

@@ -2,7 +2,7 @@ import { getHeapStatistics } from "node:v8";
 import type { Properties, SinkConnector, SourceConnector } from "@moldau/connect";
 import { type Connector, isSource, openConnector } from "../connector/connector";
 import { Task } from "../connector/task";
-import { createTracer } from "../connector/tracer";
+import { Tracer } from "../connector/tracer";
 import { type InputOf, type Job, type JobName, REPORT_MS, type ResultOf } from "../messages";
 import { SinkLoop } from "../sink/sink-loop";
 import { transactionalIdOf } from "../source/commits";
@@ -56,7 +56,7 @@ async function runTask(properties: Properties, scope: Scope, { isPaused, ...plac
     scope.emit({ type: "report", report: { ...task.takeReport(), bufferBytes: getHeapStatistics().external_memory } });
   const timer = setInterval(report, REPORT_MS);
   try {
-    task.tracer = await createTracer(connector, place.taskId);
+    task.tracer = new Tracer(connector, place.taskId);
     await task.deadLetters?.create();
     if (isSource(connector)) await runSource(task as Task<SourceConnector>);
     else await new SinkLoop(task as Task<SinkConnector>).run();

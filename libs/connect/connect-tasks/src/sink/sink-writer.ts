@@ -1,12 +1,19 @@
 // The path of a sink's records: converters, transforms, `put`. After an error the writer keeps what is left, so `drain` can be repeated.
 import { timerMs } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
-import { errorKindOf, type ReportTopic, type SinkConnector, type SinkRecord, type SinkTask } from "@moldau/connect";
+import {
+  errorKindOf,
+  type ReportTopic,
+  type SinkConnector,
+  type SinkContext,
+  type SinkRecord,
+  type SinkTask,
+} from "@moldau/connect";
+import type { Span } from "@moldau/telemetry";
 import type { Connector } from "../connector/connector";
-import { BadRecord, messageOf, placeOfIncoming, type Step } from "../connector/failures";
+import { BadRecord, placeOfIncoming, type Step } from "../connector/failures";
 import { isPromise } from "../connector/record-codec";
 import type { Task } from "../connector/task";
-import type { Span } from "../connector/tracer";
 import { openReportTopic } from "./reports";
 
 interface Entry {
@@ -63,7 +70,7 @@ export class SinkWriter {
   }
 
   async start({ isReplay } = { isReplay: false }): Promise<void> {
-    const { connector, place, isTolerant } = this.task;
+    const { connector, place, isTolerant, tracer } = this.task;
     const reject = (record: SinkRecord, error: Error): void => {
       this.rejected.set(record, error);
       if (!isTolerant) throw error;
@@ -73,11 +80,22 @@ export class SinkWriter {
     connector.scope.own({
       close: () => {
         closing.abort();
+        for (const { span } of this.batches.flat()) span?.end("the task has stopped");
         return (this.sink as SinkTask | undefined)?.close?.();
       },
     });
     const openReports = (topic: ReportTopic) => openReportTopic(connector, topic);
-    const context = { ...connector.context, ...place, signal: closing.signal, reject, openReports, isReplay };
+    const traceRequest: SinkContext<unknown>["traceRequest"] =
+      tracer && ((records, request) => tracer.startRequest(this.entriesOf(records), request));
+    const context = {
+      ...connector.context,
+      ...place,
+      signal: closing.signal,
+      reject,
+      openReports,
+      traceRequest,
+      isReplay,
+    };
     this.sink = await this.call("start", () => connector.plugin.start(context));
   }
 
@@ -103,6 +121,7 @@ export class SinkWriter {
 
   discard(isDiscarded: (record: IncomingRecord) => boolean): void {
     this.unconverted = this.unconverted.filter((record) => !isDiscarded(record));
+    for (const { incoming, span } of this.batches.flat()) if (span && isDiscarded(incoming)) span.end("not written");
     this.batches = this.batches
       .map((batch) => batch.filter(({ incoming }) => !isDiscarded(incoming)))
       .filter((batch) => batch.length > 0);
@@ -119,6 +138,14 @@ export class SinkWriter {
       if (this.batches.length > 0) await this.putFirst();
       else await this.convertBatch();
     }
+  }
+
+  /** Of the current `put`. A record without headers or a span adds nothing to the trace of a request. */
+  private entriesOf(records: readonly SinkRecord[]): Entry[] {
+    const traced = this.batches[0]?.filter(({ span, incoming }) => span ?? incoming.headers.length > 0) ?? [];
+    if (traced.length === 0) return traced;
+    const wanted = new Set(records);
+    return traced.filter(({ record }) => wanted.has(record));
   }
 
   private async convertBatch(): Promise<void> {
@@ -140,6 +167,8 @@ export class SinkWriter {
               span: task.tracer?.startSink(incoming),
             });
         } catch (error) {
+          if (error instanceof BadRecord && (task.isTolerant || batch.length === 0))
+            task.tracer?.startSink(incoming)?.end(`failed in ${error.step.stage}`);
           if (error instanceof BadRecord && task.isTolerant) this.skip(incoming, error);
           else if (batch.length > 0) break;
           else throw error instanceof BadRecord ? error.at(placeOfIncoming(incoming)) : error;
@@ -170,7 +199,7 @@ export class SinkWriter {
   }
 
   private settle({ incoming, record, span }: Entry): void {
-    const { counters, connector } = this.task;
+    const { counters } = this.task;
     const isAccepted = this.rejected.size === 0 || !this.rejected.has(record);
     if (isAccepted) {
       span?.end();
@@ -178,7 +207,8 @@ export class SinkWriter {
       counters.bytes += (incoming.key?.length ?? 0) + (incoming.value?.length ?? 0);
     } else {
       const error = this.rejected.get(record);
-      span?.end(connector.scope.redact(messageOf(error)));
+      // The error may quote the record, and reading traces needs no ACL on its topic.
+      span?.end("rejected by the sink");
       this.skip(incoming, new BadRecord(this.step, error));
     }
     this.onPut(incoming, isAccepted);

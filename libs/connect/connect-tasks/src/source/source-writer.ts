@@ -2,11 +2,11 @@
 import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import type { DeliveryListener, Header, Producer, ProducerQueue, RecordPlace } from "@moldau/client";
 import { ConfigError, type ConnectRecord, isStruct, type Position, type SourceRecord } from "@moldau/connect";
+import { setPlace, type Span } from "@moldau/telemetry";
 import { BadRecord, placeOfSource, type Step } from "../connector/failures";
 import { isPromise, type SerializedRecord } from "../connector/record-codec";
 import type { Task } from "../connector/task";
 import { ensureTopic } from "../connector/topics";
-import { setPlace, type Span, withTraceparent } from "../connector/tracer";
 import { isTimestamp, letterOf } from "./source-letters";
 
 const PRODUCE: Step = {
@@ -188,8 +188,8 @@ export class SourceWriter {
       const message = `It has ${delivery.bytes} bytes, but the topic's max.message.bytes is ${bytesMax}.`;
       return this.skipConverted(delivery, new Error(message));
     }
-    delivery.span = tracer?.startSource(delivery.topic, delivery.headers);
-    if (delivery.span) delivery.headers = withTraceparent(delivery.headers, delivery.span);
+    const traced = tracer?.startSource(delivery.topic, delivery.headers);
+    if (traced) ({ span: delivery.span, headers: delivery.headers } = traced);
     connector.scope.usesTopic(delivery.topic);
     this.producer.enqueue(delivery, delivery);
     // The producer has copied them, and each garbage collection would copy these views. A dead letter needs the key.

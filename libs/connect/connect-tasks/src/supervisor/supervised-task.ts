@@ -168,6 +168,7 @@ export class SupervisedTask implements RunningTask {
         return this.options.onTopic(event.topic);
       case "report":
         return this.onReport(event.report, run);
+      case "span":
       case "progress":
     }
   }

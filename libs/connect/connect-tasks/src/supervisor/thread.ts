@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
+import type { RecordSpans } from "@moldau/telemetry";
 import { startThread } from "@moldau/threads";
 import type { FromThread, Job, JobEvent, JobName, Outcome, Request, ResultOf, ThreadData, ToThread } from "../messages";
 import { applyHeapLimit } from "./heap-limit";
@@ -11,6 +12,7 @@ export interface JobListener {
 
 export interface ThreadOptions {
   readonly data: ThreadData;
+  readonly spans?: RecordSpans;
   token?(): string | Promise<string>;
 }
 
@@ -66,6 +68,9 @@ export class Thread {
 
   private receive(message: FromThread): void {
     if (message.type === "done" || message.type === "failed") return this.settle(message);
+    const { spans } = this.options;
+    if (message.type === "span") return spans?.add(message.span);
+    if (message.type === "report" && spans) this.send({ type: "watch", isWatched: spans.isWatched });
     if (message.type !== "request") return this.running?.listener.onEvent(message);
     const { id, name } = message;
     this.respondTo(name).then(

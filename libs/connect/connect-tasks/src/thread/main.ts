@@ -57,6 +57,9 @@ port.on("message", (message: ToThread) => {
       return void run(message.job);
     case "pause":
       return scope?.setPaused(message.isPaused);
+    case "watch":
+      if (scope) scope.spans.isWatched = message.isWatched;
+      return;
     case "forgetTopics":
       return scope?.forgetTopics();
     case "stop":

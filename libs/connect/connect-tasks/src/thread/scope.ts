@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type { Access, Log } from "@moldau/connect";
+import type { FinishedSpan } from "@moldau/telemetry";
 import type { Catalog } from "../catalog";
 import type { JobEvent, ThreadData } from "../messages";
 import type { Redact } from "../secrets";
@@ -23,6 +24,7 @@ export class Scope {
     info: (message) => this.emit({ type: "log", level: "info", message: String(message) }),
     warn: (message) => this.emit({ type: "log", level: "warn", message: String(message) }),
   };
+  readonly spans = { isWatched: false, add: (span: FinishedSpan) => this.emit({ type: "span", span }) };
   isPaused = false;
   /** Like `signal.aborted`, but cheap enough for each record. */
   isStopping = false;

@@ -46,6 +46,7 @@ export class Herder implements Services {
       groupId: settings.groupId,
       offsetsTopic: settings.topics.offsets.name,
       properties: settings.runtimeProperties,
+      tracing: settings.tracing,
       log: this.loggers.create("moldau.connect.tasks"),
     });
     const storeListener = {

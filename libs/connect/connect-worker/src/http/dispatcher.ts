@@ -28,7 +28,7 @@ const HOPS_HEADER = "x-moldau-hops";
 /** Authenticates a request, and runs its route here or on the worker that is responsible. */
 export class Dispatcher {
   forwarded = 0;
-  private readonly authenticator: Authenticator;
+  readonly authenticator: Authenticator;
   private readonly acls = new PermissionCache();
 
   constructor(

@@ -22,6 +22,13 @@ export interface Report {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+export interface RequestTrace {
+  /** To be sent with the request: `traceparent` and `tracestate`, if a record has them. */
+  readonly headers: Readonly<Record<string, string>>;
+  /** `status` is undefined if there was no response. */
+  end(status: number | undefined): void;
+}
+
 export interface SinkContext<C> extends TaskContext<C> {
   /**
    * During `put`, sends one of its records to the dead-letter topic, for targets that report each record's result.
@@ -33,6 +40,8 @@ export interface SinkContext<C> extends TaskContext<C> {
    * in `put`, so that no record is committed before its report. The worker and `testSink` provide it.
    */
   openReports?(topic: ReportTopic): Promise<(reports: readonly Report[]) => Promise<void>>;
+  /** During `put`, continues the traces of some of its records in an HTTP request. Call it for each attempt. The worker provides it. */
+  traceRequest?(records: readonly SinkRecord[], request: { method: string; url: URL }): RequestTrace;
   /** The task receives dead letters at their original offsets, in any order, while the connector's other tasks run. */
   readonly isReplay?: boolean;
 }

@@ -141,6 +141,12 @@ export const moldauRows: readonly ConfigDefinition[] = [
     { check: url },
   ),
   define(
+    "list",
+    "moldau.console.trace.urls",
+    "",
+    "REST proxies, and further nodes of the other HTTP services, whose spans the console reads with each user's credentials.",
+  ),
+  define(
     "string",
     "moldau.otlp.endpoint",
     "",

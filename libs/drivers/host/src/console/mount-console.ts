@@ -73,5 +73,11 @@ function settingsOf(config: Config, { registry = "", sql = "", connect = "" }: S
     registryUrl: config.string("moldau.console.schema.registry.url") || registry,
     sqlUrl: config.string("moldau.console.sql.url") || sql,
     connectUrl: config.string("moldau.console.connect.url") || connect,
+    traceUrls: [
+      ...["schema.registry", "sql", "connect"].flatMap((name) =>
+        config.string(`moldau.console.${name}.url`).split(","),
+      ),
+      ...config.list("moldau.console.trace.urls"),
+    ].filter((url) => url !== ""),
   };
 }

@@ -18,6 +18,7 @@ import { acceptsShareDeadLetters, appendDeadLetters } from "../schemas/dead-lett
 import { type DurableRecords, sleep } from "./durable-records";
 import { readPage, visitRecords } from "./read-page";
 import type { ShareHost } from "./share-host";
+import { traceDeadLetters } from "./trace-dead-letters";
 import { HEADER_PREFIX } from "./unique-dead-letters";
 
 const RECORDS_MAX = 500;
@@ -111,6 +112,8 @@ export class DeadLetterWriter {
     const { drafts, count, codec } = await this.#draftsOf(letters);
     if (drafts.length === 0) return letters.slice(0, count);
     const cannotWrite = `the dead-letter topic ${topic.name} cannot be written`;
+    // Only the attempt that succeeds is recorded.
+    const spans = traceDeadLetters(this.host.context, drafts, { topic: topic.name, groupId: key.groupId });
     let [errorCode, reason] = [0, ""];
     for await (const batch of this.#formsOf(drafts, codec)) {
       ({ errorCode, reason } = await appendDeadLetters(this.host.context, topic, key.partition, batch).catch(
@@ -122,6 +125,7 @@ export class DeadLetterWriter {
       throw new RejectedLettersError(`the dead-letter topic ${topic.name} rejects a record: ${reason}`);
     }
     if (errorCode !== KafkaError.NONE) throw new Error(`${cannotWrite}: ${reason}`);
+    for (const span of spans) span.end("the job has failed");
     metrics.deadLetters.cell(key.groupId).value += drafts.length;
     return letters.slice(0, count);
   }

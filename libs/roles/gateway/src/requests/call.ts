@@ -34,6 +34,8 @@ export interface Call {
   readonly targetNode: NodeId | undefined;
   /** Undefined if the request is not sampled. */
   span: Span | undefined;
+  /** The request's header has a trace context, which takes precedence over those of its records. */
+  readonly namesTrace?: boolean;
   /** Spans of other traces that end when the response has been sent. */
   deliveries: readonly Span[] | undefined;
   /** The first error in the response. A failed request is traced even if it was not sampled. */

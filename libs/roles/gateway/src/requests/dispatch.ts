@@ -100,6 +100,7 @@ export async function dispatch(
     targetNode: origin.targetNode,
     signal: origin.signal,
     span,
+    namesTrace: parent !== "",
     startedMs,
     heldSinceMs: origin.channel.heldSinceMs ?? 0,
     deliveries: undefined,

@@ -41,7 +41,7 @@ export function joinProducerTrace(call: Call, context: Context, request: Produce
   search.run(request);
   const [first] = search.sampled;
   if (first === undefined) {
-    if (search.hasUnsampled && tracing.isParentBased) call.span = undefined;
+    if (search.hasUnsampled && tracing.isParentBased && !call.namesTrace) call.span = undefined;
   } else if (call.span !== undefined || budget?.takeTrace() === true) {
     const attributes = { "moldau.node.id": context.nodeId };
     call.span ??= tracing.open("kafka.Produce", first, { kind: "server", startMs: call.startedMs, attributes });

@@ -17,6 +17,7 @@ import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator, packedOf } from "./accumulator";
 import { BatchMemory } from "./batch-memory";
+import { ForwardedTraces } from "./forwarded-traces";
 import { Outstanding } from "./outstanding";
 import { isPlain, type PackedLedger, PackedRecords, partitionOfPlainKey, type PlainRecord } from "./packed-records";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
@@ -59,6 +60,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   /** Ends the first of them when its time is over. */
   private queueTimer: NodeJS.Timeout | undefined;
   private readonly traceparent: () => string | undefined;
+  private readonly forwarded = new ForwardedTraces();
   private readonly autoCreate: boolean;
   private readonly batchBytesMax: number;
   private readonly bufferBytesMax: number;
@@ -262,6 +264,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
       bytes = packed.add(record, listener, batchBytesMax);
       this.append(packed, partition, nowMs);
     } else if (accumulator.grow(batch!, bytes)) this.sender.wake();
+    if (record.headers.length > 0) packed.traceparent ??= this.forwarded.traceparentOf(record.headers);
     bytes += sharesListener ? PACKED_RECORD_BYTES : RECORD_OBJECTS_BYTES;
     packed.pendingBytes += bytes;
     this.pendingBytes += bytes;
@@ -272,7 +275,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     const nowMs = performance.now();
     const deadlineMs = nowMs + this.cluster.timeoutMs;
     const record = new ProducerRecord(read, deadlineMs, this.outstanding.begin(), listener, this.ledger);
-    record.traceparent = traceparent;
+    record.traceparent = traceparent ?? this.forwarded.traceparentOf(read.draft.headers);
     this.pendingBytes += record.bytes + RECORD_OBJECTS_BYTES;
     const state = this.topicState(record.topic);
     if (state.waiting !== undefined) state.waiting.push(record);

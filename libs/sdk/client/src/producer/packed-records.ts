@@ -77,7 +77,7 @@ export class PackedRecords {
   bytes = 0;
   /** The memory that the producer has counted for it. */
   pendingBytes = 0;
-  readonly traceparent = undefined;
+  traceparent: string | undefined = undefined;
   readonly listeners: DeliveryListener[] = [];
   private buffer: Buffer = Buffer.allocUnsafe(FIRST_BYTES);
   private baseTimestamp = -1;

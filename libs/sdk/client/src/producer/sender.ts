@@ -211,7 +211,7 @@ export class Sender {
     const epochs = queues.map((queue) => this.leaderEpochOf(queue));
     // The sender serves many callers: the trace is that of the records, not of the call that woke it.
     const traceparent = queues
-      .map(({ batches }) => batches[0]!.records[0]?.traceparent)
+      .map(({ batches }) => batches[0]!.records.find((record) => record.traceparent !== undefined)?.traceparent)
       .find((context) => context !== undefined);
     try {
       if (acks === 0) {

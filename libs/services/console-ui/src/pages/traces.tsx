@@ -4,7 +4,7 @@ import { Form } from "../parts/forms";
 import { type Column, List } from "../parts/table";
 import { events, read } from "../state/api";
 import { useRead } from "../state/hooks";
-import { href } from "../state/route";
+import { href, useRoute } from "../state/route";
 import { visible } from "../text/layout";
 import { millis, time, UNKNOWN } from "../text/units";
 
@@ -18,12 +18,34 @@ const columns: Column<TraceRow>[] = [
       </>
     ),
   },
-  { title: "Client", look: "long", cell: ({ clientId }) => clientId || UNKNOWN },
-  { title: "Topic or group", look: "long minor", cell: ({ subject }) => subject || UNKNOWN },
+  { title: "Client", look: "long minor", cell: ({ clientId }) => clientId || UNKNOWN },
+  { title: "Passes through", look: "long", cell: (row) => <Subjects {...row} /> },
   { title: "Slowest part", look: "minor", cell: ({ slowest }) => slowest },
   { title: "Began", look: "minor muted", cell: ({ startMs }) => time(startMs).slice(0, 19) },
   { title: "Took", look: "number", cell: ({ workMs }) => millis(workMs) },
 ];
+
+/** Each links to its own traces. */
+function Subjects({ topics, queries, connectors, subject }: TraceRow) {
+  const links = Object.entries({ topic: topics, query: queries, connector: connectors }).flatMap(([kind, names]) =>
+    names.map((name) => (
+      <a href={href(["traces"], { [kind]: name })} title={`Traces of this ${kind}`}>
+        {visible(name)}
+      </a>
+    )),
+  );
+  return <>{links.length === 0 ? subject || UNKNOWN : links.flatMap((link, i) => (i > 0 ? [", ", link] : [link]))}</>;
+}
+
+function Problems({ problems }: Pick<Trace, "problems">) {
+  return (
+    <>
+      {problems.map((problem) => (
+        <p class="notice warn">{problem}</p>
+      ))}
+    </>
+  );
+}
 
 async function sample(): Promise<void> {
   await read("traces", { sample: true, size: 1 });
@@ -31,43 +53,61 @@ async function sample(): Promise<void> {
 }
 
 export function TracesPage() {
+  const { topic, query, connector } = useRoute().query;
+  const filter = { topic, query, connector };
+  const scope = Object.entries(filter)
+    .flatMap(([kind, name]) => (name ? `${kind} ${name}` : []))
+    .join(" and ");
   return (
     <>
       <Heading
-        title="Traces"
-        note="Slow, failed and sampled requests, the slowest first. Waiting for new records does not count."
+        above={scope ? "Traces" : undefined}
+        title={scope ? `Traces of ${scope}` : "Traces"}
+        note="Slow, failed and sampled requests and records, the slowest first. Waiting for new records does not count."
       >
         <Form action="Sample for 3 s" submit={sample} />
       </Heading>
       <List
         name="traces"
-        params={{}}
+        params={filter}
+        notice={(page) => <Problems {...page} />}
         columns={columns}
         keyOf={({ id }) => id}
         empty={
-          <>
-            No request has failed or taken longer than <code>moldau.trace.slow.ms</code>.
-          </>
+          scope ? (
+            "No recent trace passes through here. Sample while records are flowing."
+          ) : (
+            <>
+              No request has failed or taken longer than <code>moldau.trace.slow.ms</code>.
+            </>
+          )
         }
       />
     </>
   );
 }
 
+/** Only the name of a Kafka request is one word, and lacks its subject. */
+function titleOf({ request, subject }: Trace): string {
+  return request.includes(" ") ? request : `${request} ${subject}`;
+}
+
 export function TracePage({ id }: { id: string }) {
   const loaded = useRead("trace", { id }, { refreshes: false });
   return (
     <>
-      <Heading
-        above="Traces"
-        title={loaded.data ? `${loaded.data.request} ${loaded.data.subject}` : "Trace"}
-        note={`Trace ${id}`}
-      />
+      <Heading above="Traces" title={loaded.data ? titleOf(loaded.data) : "Trace"} note={`Trace ${id}`} />
       <Await loaded={loaded}>
         {(trace) => (
           <>
             <Facts of={{ Took: millis(trace.durationMs), "Slowest part": trace.slowest, Began: time(trace.startMs) }} />
             {trace.error && <p class="notice bad">{trace.error}</p>}
+            <Problems {...trace} />
+            {trace.subject && (
+              <p class="muted">
+                Passes through <Subjects {...trace} />
+              </p>
+            )}
             <Waterfall {...trace} />
           </>
         )}
@@ -80,8 +120,8 @@ function Waterfall({ parts, durationMs: wholeMs }: Trace) {
   const share = (ms: number) => `${(100 * ms) / wholeMs}%`;
   return (
     <div class="card waterfall">
-      {parts.map(({ label, place, depth, atMs, durationMs, isSlowest, error, attributes }) => (
-        <details>
+      {parts.map(({ label, place, depth, atMs, durationMs, isSlowest, isWait, error, attributes }) => (
+        <details class={isWait ? "wait" : undefined}>
           <summary>
             <span style={{ paddingLeft: `${0.8 * depth}em` }}>{label}</span>
             <span class="muted minor">{place}</span>

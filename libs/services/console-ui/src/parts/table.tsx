@@ -102,10 +102,11 @@ export function List<Name extends ListName>({
   params,
   empty,
   summary,
+  notice,
   children,
   noun = name,
   ...table
-}: ListProps<Name> & Parent & { noun?: string }) {
+}: ListProps<Name> & Parent & { noun?: string; notice?: (page: Reads[Name]["response"]) => Parent["children"] }) {
   const { q: typed = "", page, sort = table.sort } = useRoute().query;
   const q = useSettled(typed);
   const loaded = useRead(name, { ...params, q, page, sort });
@@ -122,6 +123,7 @@ export function List<Name extends ListName>({
         />
         {children}
       </div>
+      {loaded.data && notice?.(loaded.data)}
       <Await loaded={{ ...loaded, isBusy: loaded.isBusy || q !== typed }}>
         {(found) =>
           found.total === 0 ? (

@@ -20,6 +20,8 @@ export class UserContext {
   readonly registry: RegistryClient | undefined;
   readonly sql: ServiceClient;
   readonly connect: ServiceClient;
+  /** The services in other processes, which keep their own spans. */
+  readonly traceSources: readonly ServiceClient[];
   readonly cache = new TtlCache();
 
   constructor(
@@ -51,6 +53,10 @@ export class UserContext {
             cacheBytesMax: SCHEMA_BYTES_MAX,
           });
     const credentials = { authorization, tls: caller.client.tls };
+    this.traceSources = settings.traceUrls.map((url) => {
+      const title = `service at ${URL.canParse(url) ? new URL(url).host : "an invalid URL"}`;
+      return new ServiceClient({ title, key: "its URL in the moldau.console keys", url, ...credentials });
+    });
     this.sql = new ServiceClient({
       title: "SQL server",
       key: "moldau.console.sql.url",

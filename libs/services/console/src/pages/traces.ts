@@ -1,33 +1,52 @@
 import type { TraceRow } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
-import { labelOf, placeOf, type Trace, tracesOf, workMs } from "@moldau/inspect";
+import {
+  isWait,
+  labelOf,
+  passesThrough,
+  placeOf,
+  serviceTracesPath,
+  type Span,
+  subjectsOf,
+  type Trace,
+  tracesOf,
+  workMs,
+} from "@moldau/inspect";
 import { Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
 import { flag, text } from "../input";
 import { pageOf, type Readers } from "./page";
 
 const SAMPLE_MS = 3_000;
-const PARTS_MAX = 200;
+const RESPONSE_MS = 5_000;
+const PARTS_MAX = 400;
+const GONE = "this trace is gone or was not recorded: each process keeps only its last 4,096 spans";
 
-const tracesInput = Type.Object({ sample: flag });
+const name = Type.Optional(text);
+const tracesInput = Type.Object({ sample: flag, topic: name, query: name, connector: name });
 const traceInput = Type.Object({ id: text });
 
 export const traceReads: Readers<"traces" | "trace"> = {
   async traces(input, ctx) {
-    const { sample } = validateInput(tracesInput, input);
-    const spans = await (await ctx.clusterReports()).spans({ sampleMs: sample === "true" ? SAMPLE_MS : 0 });
+    const { sample, ...filter } = validateInput(tracesInput, input);
+    const { spans, problems } = await readSpans(ctx, { sampleMs: sample === "true" ? SAMPLE_MS : 0 });
     const rows = tracesOf(spans)
+      .filter((trace) => passesThrough(trace, filter))
       .map(rowOf)
       .sort((a, b) => b.workMs - a.workMs);
-    return pageOf(input, rows, ({ request, subject, clientId, id, error }) =>
-      [request, subject, clientId, id, error].join(" "),
+    const page = pageOf(input, rows, ({ request, subject, topics, queries, connectors, clientId, id, error }) =>
+      [request, subject, ...topics, ...queries, ...connectors, clientId, id, error].join(" "),
     );
+    return { ...page, problems };
   },
 
   async trace(input, ctx) {
     const { id } = validateInput(traceInput, input);
-    const [trace] = tracesOf(await (await ctx.clusterReports()).spans({ traceId: id }));
-    if (trace === undefined)
-      throw new HttpError(404, "this trace is gone: each process keeps only its last 4,096 spans");
+    const { spans, problems } = await readSpans(ctx, { traceId: id });
+    const [trace] = tracesOf(spans);
+    if (trace === undefined) throw new HttpError(404, [GONE, ...problems].join("; "));
+    if (trace.parts.length > PARTS_MAX)
+      problems.push(`only ${PARTS_MAX} of ${trace.parts.length} steps are shown; moldau trace --id ${id} shows all`);
     const parts = trace.parts.slice(0, PARTS_MAX).map((part) => ({
       label: labelOf(part),
       place: placeOf(part),
@@ -35,12 +54,28 @@ export const traceReads: Readers<"traces" | "trace"> = {
       atMs: part.startMs - trace.startMs,
       durationMs: part.durationMs,
       isSlowest: part === trace.slowest,
+      isWait: isWait(part),
       error: part.error ?? null,
       attributes: part.attributes,
     }));
-    return { ...rowOf(trace), durationMs: trace.durationMs, parts };
+    return { ...rowOf(trace), durationMs: trace.durationMs, parts, problems };
   },
 };
+
+async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?: string }) {
+  const reports = await ctx.clusterReports();
+  const problems: string[] = [];
+  const signal = AbortSignal.timeout(query.sampleMs ? SAMPLE_MS + RESPONSE_MS : RESPONSE_MS);
+  const ofServices = ctx.traceSources.map((service) =>
+    service.json<Span[]>(serviceTracesPath(query), { signal }).catch((error: HttpError) => {
+      // The servers of other vendors and of earlier releases have no spans.
+      if (error.status !== 404) problems.push(`spans may be missing: ${error.message}`);
+      return [];
+    }),
+  );
+  const found = await Promise.all([reports.spans(query), ...ofServices]);
+  return { spans: found.filter((spans) => Array.isArray(spans)).flat(), problems };
+}
 
 function rowOf(trace: Trace): TraceRow {
   const { traceId, parts, startMs, slowest } = trace;
@@ -49,13 +84,16 @@ function rowOf(trace: Trace): TraceRow {
   );
   return {
     id: traceId,
-    request: parts[0]!.name.replace(/^kafka\./, ""),
+    request: labelOf(parts[0]!).replace(/^kafka\./, ""),
     subject: String(subjects.find((each) => each !== undefined) ?? ""),
+    topics: subjectsOf(trace, "topic"),
+    queries: subjectsOf(trace, "query"),
+    connectors: subjectsOf(trace, "connector"),
     clientId: String(parts[0]!.attributes["messaging.client.id"] ?? ""),
     startMs,
     // A fetch may wait at several brokers at once.
     workMs: Math.max(0, workMs(trace)),
-    slowest: `${labelOf(slowest)}, ${placeOf(slowest)}`,
+    slowest: isWait(slowest) ? labelOf(slowest) : `${labelOf(slowest)}, ${placeOf(slowest)}`,
     error: parts.find(({ error }) => error !== undefined)?.error ?? null,
   };
 }

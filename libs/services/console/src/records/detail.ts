@@ -8,6 +8,8 @@ import { draftOf } from "./drafts";
 import { Decoder, show } from "./formats";
 import { recordAt } from "./log-reader";
 
+/** A W3C traceparent whose lowest flag is set. */
+const SAMPLED_TRACE = /^[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f][13579bdf]/;
 const HEADERS_MAX = 100;
 /** Characters. */
 const lengthsMax = { header: 2_000, detail: 256 * 1024 };
@@ -29,7 +31,9 @@ export const recordReads: Readers<"record" | "record-draft"> = {
     };
     const lengthMax = lengthsMax.header;
     const origin = deadLetterOrigin(record);
+    const context = record.headers.find(({ name }) => name === "traceparent")?.value;
     return {
+      traceId: context ? SAMPLED_TRACE.exec(Buffer.from(context).toString("latin1"))?.[1] : undefined,
       deadLetter: origin ? { ...origin, error: origin.error && origin.error.slice(0, lengthMax) } : null,
       partition: record.partition,
       offset: record.offset,

@@ -26,6 +26,8 @@ export interface Dependencies {
   readonly limits: Limits;
 }
 
+const TOPIC_LENGTH_MAX = 249;
+
 export function routeOf(operation: Operation, parts: Dependencies): Route {
   return {
     method: operation.method,
@@ -48,6 +50,8 @@ async function serve(operation: Operation, exchange: Exchange, memory: Lease, pa
   const { request, response, params } = exchange;
   const { instances, limits } = parts;
   const caller = await parts.authenticator.authenticate(request);
+  if (params.topic_name)
+    exchange.trace?.span?.setAttribute("messaging.destination.name", params.topic_name.slice(0, TOPIC_LENGTH_MAX));
   if (versionOf(operation) === "v2") response.setHeader("content-type", responseTypeFor(request.headers.accept));
   const { body, raw } = await bodyOf(operation, () => readBody(request, limits.requestBytesMax, memory.take));
   // The body may have taken any time to arrive.

@@ -1,7 +1,7 @@
 // Keys and values in Avro, JSON Schema and Protobuf. Avro is written in its own JSON encoding, as with Confluent's
 // proxy.
 import type { IncomingRecord } from "@moldau/client";
-import { ANONYMOUS, type Caller, HttpError } from "@moldau/services-kit";
+import { ANONYMOUS, type Caller, type Exchange, HttpError } from "@moldau/services-kit";
 import type * as Serdes from "@moldau/serdes";
 import { Code } from "../api/errors";
 import type { RestProxyOptions } from "../options";
@@ -30,6 +30,8 @@ export interface Writer {
   readonly version?: number;
 }
 
+type Traced = Pick<Exchange, "trace">;
+
 const REGISTRY_MS = 15_000;
 const LATEST_TTL_MS = 5_000;
 const OUTAGE_MS = 2_000;
@@ -48,11 +50,11 @@ export class Schemas {
   /**
    * While the registry is unavailable, the records of a batch fail together instead of timing out one after another.
    */
-  async writer(choice: SchemaChoice): Promise<Writer> {
+  async writer(choice: SchemaChoice, request: Traced): Promise<Writer> {
     const { outage } = this;
     if (outage && performance.now() < outage.untilMs && outage.choice === JSON.stringify(choice)) throw outage.error;
     try {
-      return await this.lookUp(choice);
+      return await this.lookUp(choice, request);
     } catch (error) {
       if (error instanceof HttpError && error.status === 503) {
         this.outage = { choice: JSON.stringify(choice), error, untilMs: performance.now() + OUTAGE_MS };
@@ -62,11 +64,13 @@ export class Schemas {
   }
 
   /** Decodes a key or value to JSON text. */
-  async read(record: IncomingRecord, part: Part): Promise<string> {
+  async read(record: IncomingRecord, part: Part, request: Traced): Promise<string> {
     const { serdes, registry } = await this.open();
     const options = { topic: record.topic, headers: record.headers, isKey: part === "key", form: "avro-json" } as const;
     try {
-      return serdes.printJson((await serdes.readRecord(registry, record[part]!, { exact: true, ...options })).value);
+      return serdes.printJson(
+        (await serdes.readRecord(inTraceOf(request, registry), record[part]!, { exact: true, ...options })).value,
+      );
     } catch (error) {
       throw translated(serdes, error, Code.NOT_CONVERTIBLE);
     }
@@ -76,7 +80,10 @@ export class Schemas {
     (await this.opened)?.registry.close();
   }
 
-  private async lookUp({ topic, part, type, schema, strategy = "TOPIC_NAME", ...rest }: SchemaChoice): Promise<Writer> {
+  private async lookUp(
+    { topic, part, type, schema, strategy = "TOPIC_NAME", ...rest }: SchemaChoice,
+    request: Traced,
+  ): Promise<Writer> {
     const { serdes, registry } = await this.open();
     const choice = {
       schema: schema === undefined ? undefined : { schema, schemaType: type === "JSONSCHEMA" ? "JSON" : type },
@@ -84,7 +91,7 @@ export class Schemas {
       ...rest,
     };
     const writer = await serdes
-      .writerFor(registry, { exact: true, ...choice }, { topic, isKey: part === "key" })
+      .writerFor(inTraceOf(request, registry), { exact: true, ...choice }, { topic, isKey: part === "key" })
       .catch((error: unknown) => {
         throw translated(
           serdes,
@@ -128,6 +135,11 @@ export class Schemas {
       }),
     })));
   }
+}
+
+function inTraceOf({ trace }: Traced, registry: Serdes.RegistryClient): Serdes.RegistryClient {
+  const traceparent = trace?.span?.traceparent ?? trace?.traceparent;
+  return traceparent === undefined ? registry : registry.inTrace(traceparent);
 }
 
 /** `code` is for failures that lie in the record or its schema. */

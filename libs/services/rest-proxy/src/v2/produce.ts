@@ -70,7 +70,7 @@ async function produce(ctx: Request, partition?: number): Promise<Static<typeof 
       value: encoded(fields.get("value"), values.encode, `records/${i}/value`),
     };
   });
-  const ends = await Promise.allSettled(records.map((record) => ctx.clients.send(record)));
+  const ends = await Promise.allSettled(records.map((record) => ctx.clients.send(record, ctx)));
   const failures: HttpError[] = [];
   const offsets = ends.map((end) => {
     if (end.status === "fulfilled") return { ...end.value, error_code: null, error: null };
@@ -102,8 +102,8 @@ async function writerOf(ctx: Request, part: Part): Promise<{ encode: Encode; id?
   const id = ctx.body[`${part}_schema_id`] ?? undefined;
   const schema = ctx.body[`${part}_schema`] ?? undefined;
   const place = { topic: ctx.params.topic_name!, part };
-  if (id !== undefined) return ctx.clients.schemas.writer({ id: Number(id), ...place });
-  if (schema !== undefined) return ctx.clients.schemas.writer({ schema, type, ...place });
+  if (id !== undefined) return ctx.clients.schemas.writer({ id: Number(id), ...place }, ctx);
+  if (schema !== undefined) return ctx.clients.schemas.writer({ schema, type, ...place }, ctx);
   return {
     encode() {
       const code = part === "key" ? Code.KEY_SCHEMA_MISSING : Code.VALUE_SCHEMA_MISSING;

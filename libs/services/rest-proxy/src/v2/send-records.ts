@@ -7,7 +7,6 @@ import { Code } from "../api/errors";
 import type { RequestContext } from "../api/operation";
 import { type Instance, READ_WAIT_MS_MAX } from "../consumers/instance";
 import { asBase64, asJson, type Part } from "../records/formats";
-import type { Schemas } from "../records/schemas";
 import { accepts, type Format, mediaTypeOf } from "./media-types";
 
 /** A caller that reads nothing of its response for this long is considered disconnected. */
@@ -34,7 +33,7 @@ export async function sendRecords(instance: Instance, ctx: RequestContext): Prom
   let length = 0;
   try {
     for (const record of records) {
-      texts.push(await shown(record, format, clients.schemas));
+      texts.push(await shown(record, format, ctx));
       length += texts.at(-1)!.length;
       if (length > EXPANSION_MAX * limits.readBytesMax) break;
     }
@@ -60,11 +59,15 @@ function isSent(response: ServerResponse, body: string): Promise<boolean> {
   });
 }
 
-async function shown(record: IncomingRecord, format: Format, schemas: Schemas): Promise<string> {
+async function shown(record: IncomingRecord, format: Format, ctx: RequestContext): Promise<string> {
   const decoded = async (part: Part): Promise<string> => {
     const bytes = record[part];
     if (bytes === null) return "null";
-    return format === "binary" ? asBase64(bytes) : format === "json" ? asJson(bytes) : schemas.read(record, part);
+    return format === "binary"
+      ? asBase64(bytes)
+      : format === "json"
+        ? asJson(bytes)
+        : ctx.clients.schemas.read(record, part, ctx);
   };
   const { topic, partition, offset, timestampMs } = record;
   const key = await decoded("key").catch((error: unknown) => {

@@ -61,17 +61,20 @@ export async function submit(
     const key = record.key ? await partOf(ctx, "key", record.key, fields) : undefined;
     const value = record.value ? await partOf(ctx, "value", record.value, fields) : undefined;
     const timestampMs = record.timestamp ? timeOf(record.timestamp) : Date.now();
-    const sent = ctx.clients.send({
-      topic: ctx.params.topic_name!,
-      partition: record.partition_id ?? undefined,
-      key: key?.bytes ?? null,
-      value: value?.bytes ?? null,
-      headers: record.headers?.map(({ name, value: base64 }) => ({
-        name,
-        value: encoded(JSON.stringify(base64), plainEncoders.BINARY, "a header's value"),
-      })),
-      timestampMs,
-    });
+    const sent = ctx.clients.send(
+      {
+        topic: ctx.params.topic_name!,
+        partition: record.partition_id ?? undefined,
+        key: key?.bytes ?? null,
+        value: value?.bytes ?? null,
+        headers: record.headers?.map(({ name, value: base64 }) => ({
+          name,
+          value: encoded(JSON.stringify(base64), plainEncoders.BINARY, "a header's value"),
+        })),
+        timestampMs,
+      },
+      ctx,
+    );
     const receipt = sent.then(({ partition, offset }) => ({
       cluster_id: ctx.params.cluster_id!,
       topic_name: ctx.params.topic_name!,
@@ -107,7 +110,7 @@ async function partOf(
 }
 
 function writerOf(
-  { clients, params }: RequestContext,
+  { clients, params, trace }: RequestContext,
   part: Part,
   given: Static<typeof data>,
 ): Writer | Promise<Writer> {
@@ -127,5 +130,5 @@ function writerOf(
   if (count(choice) > 1) throw invalid("specify only one of schema_id, schema_version and schema");
   if (count(naming) > 1) throw invalid("specify subject or subject_name_strategy, not both");
   if (choice.schema !== undefined && type === undefined) throw invalid("schema needs a type");
-  return clients.schemas.writer({ topic: params.topic_name!, part, type, ...choice, ...naming });
+  return clients.schemas.writer({ topic: params.topic_name!, part, type, ...choice, ...naming }, { trace });
 }

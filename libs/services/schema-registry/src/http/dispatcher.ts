@@ -25,7 +25,7 @@ const SMALL_BODY_BYTES = 16 * 1024;
 /** Authenticates and authorizes a request, and passes it to its route or to the leader. */
 export class Dispatcher {
   readonly leader: LeaderForwarder;
-  private readonly authenticator: Authenticator;
+  readonly authenticator: Authenticator;
   private readonly permissions = new PermissionCache();
   private heldBytes = 0;
 

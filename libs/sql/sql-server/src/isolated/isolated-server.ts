@@ -101,7 +101,15 @@ class Supervisor implements IsolatedServer {
     const { log, crashes } = this;
     const onWork = (hasWork: boolean): void => this.isolation.onWork?.((this.hasWork = hasWork));
     const probation = crashes.nextProbation();
-    const server = (this.process = new ServerProcess({ options, probation, memoryMb, memorySetting, log, onWork }));
+    const server = (this.process = new ServerProcess({
+      options,
+      probation,
+      memoryMb,
+      memorySetting,
+      log,
+      tracing,
+      onWork,
+    }));
     const startedAtMs = performance.now();
     let transientQueries = 0;
     void server.ended.then(({ reason, isCrash }) => {

@@ -1,9 +1,9 @@
 // What the host and the server's process send each other.
-import type { Log, Route } from "@moldau/services-kit";
+import type { FinishedSpan, Log, Route } from "@moldau/services-kit";
 import type { NodeOptions, Probation } from "../options";
 
 /** The options that can be copied to another process, so `client` must not contain functions. */
-export type PortableOptions = Omit<NodeOptions, "log" | "tracing" | "onWork" | "probation">;
+export type PortableOptions = Omit<NodeOptions, "log" | "tracing" | "querySpans" | "onWork" | "probation">;
 
 export type HostMessage =
   | {
@@ -13,12 +13,14 @@ export type HostMessage =
       /** Set after repeated crashes. */
       readonly probation: Pick<Probation, "culprit"> | undefined;
     }
+  | { readonly kind: "watch"; readonly isWatched: boolean }
   | { readonly kind: "stop" };
 
 export type ServerMessage =
   | { readonly kind: "ready"; readonly port: number; readonly routes: readonly Pick<Route, "method" | "path">[] }
   | { readonly kind: "alive"; readonly residentBytes: number }
   | { readonly kind: "log"; readonly entry: Parameters<Log> }
+  | { readonly kind: "span"; readonly span: FinishedSpan }
   | { readonly kind: "work"; readonly hasWork: boolean }
   | { readonly kind: "trial"; readonly queryId: string | undefined }
   | { readonly kind: "failed"; readonly message: string };

@@ -4,11 +4,13 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { FinishedSpan } from "@moldau/services-kit";
 import { openSqlServer, type OpenSqlServer } from "../open-server";
 import { tuneHeap } from "../tune-heap";
 import { HEARTBEAT_MS, type HostMessage, RELAY_HEADER, type ServerMessage } from "./messages";
 
 let server: OpenSqlServer | undefined;
+const querySpans = { isWatched: false, add: (span: FinishedSpan) => void send({ kind: "span", span }) };
 
 function send(message: ServerMessage): Promise<unknown> {
   return new Promise((resolve) => process.send!(message, resolve));
@@ -17,6 +19,7 @@ function send(message: ServerMessage): Promise<unknown> {
 async function start({ options, secret, probation }: HostMessage & { kind: "start" }): Promise<void> {
   const { handle, routes, failed } = (server = await openSqlServer({
     ...options,
+    querySpans,
     log: (...entry) => void send({ kind: "log", entry }),
     onWork: (hasWork) => void send({ kind: "work", hasWork }),
     probation: probation && { ...probation, onTrial: (queryId) => send({ kind: "trial", queryId }) },
@@ -66,8 +69,8 @@ export function runServerProcess(): void {
   for (const signal of ["SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   process.on("SIGTERM", () => void stop(0));
   process.on("disconnect", () => process.exit(1));
-  process.on(
-    "message",
-    (message: HostMessage) => void (message.kind === "start" ? start(message).catch(fail) : stop(0)),
-  );
+  process.on("message", (message: HostMessage) => {
+    if (message.kind === "watch") querySpans.isWatched = message.isWatched;
+    else void (message.kind === "start" ? start(message).catch(fail) : stop(0));
+  });
 }

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { Agent } from "node:http";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { Log } from "@moldau/services-kit";
+import type { Log, RecordSpans } from "@moldau/services-kit";
 import { startProcess } from "@moldau/threads";
 import { HEARTBEAT_MS, type HostMessage, type ServerMessage } from "./messages";
 
@@ -11,6 +11,7 @@ export interface ProcessOptions extends Pick<HostMessage & { kind: "start" }, "o
   /** The setting that raises `memoryMb`, for messages. */
   readonly memorySetting: string;
   readonly log: Log;
+  readonly tracing?: RecordSpans | undefined;
   onWork(hasWork: boolean): void;
 }
 
@@ -91,11 +92,14 @@ export class ServerProcess {
     switch (message.kind) {
       case "alive":
         this.missedHeartbeats = 0;
+        this.send({ kind: "watch", isWatched: this.settings.tracing?.isWatched ?? false });
         // V8's limit does not cover buffers.
         if (message.residentBytes > (2 * this.settings.memoryMb + BASE_MB) * MB) this.kill(this.outOfMemory);
         return;
       case "log":
         return this.settings.log(...message.entry);
+      case "span":
+        return this.settings.tracing?.add(message.span);
       case "work":
         return this.settings.onWork(message.hasWork);
       case "trial":

@@ -11,6 +11,7 @@ import type { NodeSettings } from "../options";
 import { CACHE_BYTES, FUTURE_MS_MAX, STREAM_TIME, UPSTREAM_IDLE_MS } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { ProcessingLog } from "./processing-log";
+import { QueryTracer } from "./query-tracer";
 
 export interface QueryServices {
   readonly settings: NodeSettings;
@@ -74,6 +75,7 @@ export class HostedQuery {
   private measured = { atMs: -Infinity, backlog: 0 };
   /** The topics for which the query commits offsets, since its last start. */
   inputTopics: readonly string[] | undefined;
+  private readonly tracer = new QueryTracer();
   private lastChange: Promise<void> = Promise.resolve();
 
   constructor(
@@ -144,6 +146,7 @@ export class HostedQuery {
 
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
     const { id, sources } = this.query;
+    this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;
     this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;
     const inputs = sources.map(({ topic }) => topic);
@@ -180,6 +183,7 @@ export class HostedQuery {
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
       replicationFactor: settings.queryReplicationFactor,
       internalTopicConfigs,
+      traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
       checksOutput: true,
       stallMsMax: STALL_MS_MAX,
       cacheBytesMax: numberOf(CACHE_BYTES),
@@ -204,6 +208,7 @@ export class HostedQuery {
     const hasRunLong = performance.now() - (this.running?.startedAtMs ?? Infinity) > retryMaxMs;
     this.running = undefined;
     if (this.isTerminated) return;
+    this.tracer.fail("the query has failed");
     this.hasFailed = true;
     this.report(message, "UNKNOWN");
     if (hasRunLong) this.retries = 0;

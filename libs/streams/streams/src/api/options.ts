@@ -1,6 +1,6 @@
 // Public types for the options of KafkaStreams and StreamsRuntime.
 import type { ClientOptions, ProducerOptions } from "@moldau/client";
-import type { RecordFailure, SkippedRecord, UntimelyRecord } from "@moldau/topology";
+import type { InputRecord, RecordFailure, RecordTrace, SkippedRecord, UntimelyRecord } from "@moldau/topology";
 import type { StreamsState, StreamsWarning } from "./status";
 
 /** Options that all topologies of a runtime share. */
@@ -67,6 +67,8 @@ export interface TopologyOptions {
    * meanwhile, so that the other topologies of a runtime continue. Default: none; the commit is repeated after `timeoutMs`.
    */
   stallMsMax?: number | undefined;
+  /** For a tracer other than OpenTelemetry's: called before each input record is processed. It returns undefined unless it starts a span. */
+  traceRecord?: ((record: InputRecord) => RecordTrace | undefined) | undefined;
   /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits, not even for upstream tasks. Default: 0. */
   taskIdleMsMax?: number | undefined;
   /**

@@ -299,7 +299,8 @@ export class ActiveTask extends LocalTask {
         this.hasWork = true;
         context.wake();
       },
-      trace: isTracingEnabled() ? traceRecord : undefined,
+      trace: isTracingEnabled() && !context.options.traceRecord ? traceRecord : undefined,
+      traceRecord: context.options.traceRecord,
     };
   }
 

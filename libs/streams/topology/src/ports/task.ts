@@ -18,6 +18,16 @@ export interface TaskHost {
   wake(): void;
   /** Runs the processing of one input record. A host that traces passes this, and may replace the record's `traceparent` header. */
   readonly trace?: ((record: InputRecord, process: () => void) => void) | undefined;
+  /** Replaces `trace` for a host that records its own spans. */
+  readonly traceRecord?: ((record: InputRecord) => RecordTrace | undefined) | undefined;
+}
+
+/** The span of an input record. */
+export interface RecordTrace {
+  /** The steps receive these instead of the record's own headers. */
+  readonly headers: Readonly<InputRecord["headers"]>;
+  /** Called when the synchronous steps have returned. */
+  end(): void;
 }
 
 /** Exactly one of the methods must be called. */

@@ -164,8 +164,10 @@ export class StreamTask implements Task {
         scope.reportAhead(source.node.label, queue.timestampMs);
       }
       queue.receiver ??= steps.receiverOf(source.children);
+      const traced = this.host.traceRecord?.(record);
       if (this.host.trace) this.trace(queue, record);
-      else queue.receiver(queue.key, queue.value, queue.timestampMs, record.headers);
+      else queue.receiver(queue.key, queue.value, queue.timestampMs, (traced ?? record).headers);
+      traced?.end();
       if (source.leader === undefined) scope.counters.processed++;
       const punctuators = steps.streamTime[scope.lane]!;
       if (punctuators.dueMs <= scope.streamTimeMs) punctuators.run(scope.streamTimeMs);

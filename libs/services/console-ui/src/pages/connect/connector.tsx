@@ -54,6 +54,7 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string | undef
             <span class="muted" role="status">
               {note}
             </span>
+            <a href={href(["traces"], { connector: name })}>Traces</a>
             <RunButton onClick={control(data.canResume ? "resume" : "pause")}>
               {data.canResume ? "Resume" : "Pause"}
             </RunButton>

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { Await, Badge, Json } from "../../parts/basics";
 import { Dialog } from "../../parts/forms";
 import { useRead } from "../../state/hooks";
-import { setQuery } from "../../state/route";
+import { href, setQuery } from "../../state/route";
 import { hexDump, spacedHex, visible } from "../../text/layout";
 import { bytes, count, time } from "../../text/units";
 import { DeadLetterOrigin } from "./replay";
@@ -34,6 +34,7 @@ export function RecordDrawer({ topic, place, whyNoProduce, onClose }: RecordDraw
     <Dialog look="drawer" title={`Partition ${partition}, offset ${offset}`} onClose={onClose}>
       <header>
         <span class="muted">{loaded.data && time(loaded.data.timestampMs)}</span>
+        {loaded.data?.traceId && <a href={href(["traces", loaded.data.traceId])}>Show trace</a>}
         <div class="segments" role="group" aria-label="Format">
           {(["auto", "text", "hex"] as const).map((each) => (
             <button aria-pressed={each === format} onClick={() => setFormat(each)}>

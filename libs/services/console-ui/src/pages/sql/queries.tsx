@@ -161,6 +161,9 @@ function QueryDrawer({ query: { id, state, rate, lag, failedRecords, error, stat
           <Sql text={visible(statement)} />
         </pre>
       </section>
+      <p>
+        <a href={href(["traces"], { query: query.id })}>Traces of this query</a>
+      </p>
     </Dialog>
   );
 }

@@ -3,7 +3,7 @@ import { Badge, Facts, Heading, Link, Problem, Tabs } from "../../parts/basics";
 import { useObstacle } from "../../parts/forms";
 import { type Column, List, type ListProps } from "../../parts/table";
 import { useRead } from "../../state/hooks";
-import { setQuery, useRoute } from "../../state/route";
+import { href, setQuery, useRoute } from "../../state/route";
 import { byteRate, bytes, count, perSecond, UNKNOWN } from "../../text/units";
 import { Configs } from "../configs";
 import { groupList } from "../groups";
@@ -119,6 +119,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
         {data && (
           <div class="buttons">
             <Trouble {...data} />
+            <a href={href(["traces"], { topic })}>Traces</a>
             <TopicChanges topic={data} />
             <button
               class={whyNoProduce === undefined ? "primary" : undefined}
