@@ -11,7 +11,7 @@ import { serializers } from "./serializers/serializers";
 import { securedValidation } from "./serializers/validation";
 import { validationCost } from "./serializers/validation-cost";
 import type { Stage } from "./stage";
-import { NO_JOIN_DELAY, runSuite } from "./suite";
+import { NO_JOIN_DELAY, runSuite } from "./foreign-suite";
 import { differential } from "./values/differential";
 
 export interface Case {

@@ -29,4 +29,4 @@ async function main() {
   return printToolTable(results, { verbose: true }) ? 0 : 1;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.exit(await main());
+if (process.argv[1] === fileURLToPath(import.meta.url)) void main().then((status) => process.exit(status));

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, realpathSync, writeFileSync } from "node
 import { join } from "node:path";
 import { type Result, skipped } from "../results";
 import type { Stage } from "../stage";
-import { NO_JOIN_DELAY, runSuite } from "../suite";
+import { NO_JOIN_DELAY, runSuite } from "../foreign-suite";
 
 const PACKAGE = "@confluentinc/schemaregistry";
 const VERSION = "1.10.1";
