@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { readGroupLag } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -108,7 +109,7 @@ it.each(["classic", "consumer"] as const)(
       [...(await cluster.metrics()).matchAll(new RegExp(`^${name}\\{group="${groupId}".* (\\S+)$`, "gm"))].map(
         ([, value]) => Number(value),
       );
-    while ((await series("kafka_consumergroup_lag")).length < PARTITIONS) await delay(50);
+    await until(async () => (await series("kafka_consumergroup_lag")).length >= PARTITIONS);
     expect(await series("kafka_consumergroup_lag")).toEqual(lags);
     expect(await series("kafka_consumergroup_current_offset")).toEqual([100]);
   },

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import {
   type Consumer,
   type ConsumerOptions,
@@ -106,7 +107,7 @@ it("a loop goes where seek says, and leaves a paused partition alone", async () 
       consumer.seek({ ...at, partition: 0, offset: 2 });
     }
     if (record.partition === 0 && numberOf(record) === 5) {
-      while (!seen.includes("1-1")) await delay(5);
+      await until(() => seen.includes("1-1"));
       await delay(300);
       seen.push("resumed");
       consumer.resume([at]);
@@ -272,10 +273,10 @@ it("a loop outlasts an outage that is longer than the client's time limit", asyn
   await consumer.subscribe(["t"]);
   const seen: string[] = [];
   const looping = consumer.each(({ value }) => void seen.push(String(value)));
-  while (seen.length < 1) await delay(10);
+  await until(() => seen.length >= 1);
   await away.restart();
   await producer.send({ topic: "t", value: "after" });
-  while (!seen.includes("after")) await delay(10);
+  await until(() => seen.includes("after"));
   await consumer.close();
   await looping;
   await producer.close();
@@ -290,7 +291,7 @@ it("close tells a handler that waits for its signal, and its record is delivered
     isWaiting = offset === 1;
     if (isWaiting) await delay(3_600_000, undefined, { signal });
   });
-  while (!isWaiting) await delay(10);
+  await until(() => isWaiting);
   await Promise.all([consumer.close(), loop]);
   expect(await committed("asked")).toBe(1);
 });

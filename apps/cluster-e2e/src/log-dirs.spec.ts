@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@moldau/e2e-support";
 import { type Admin, createAdmin } from "@moldau/client";
 import { Kafka, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -61,7 +62,7 @@ it("move while they are written and read, with their transactions, and are found
   };
   const sentMore = async (count: number): Promise<void> => {
     const before = sent;
-    while (sent < before + count) await new Promise((resolve) => setTimeout(resolve, 20));
+    await until(() => sent >= before + count);
   };
   await sentMore(3);
   for (const target of [path("b"), path("a")]) {
@@ -79,7 +80,7 @@ it("move while they are written and read, with their transactions, and are found
     .filter((i) => i % 5 !== 0)
     .flatMap((i) => [0, 1, 2, 3].map((partition) => `committed-${i}-${partition}`))
     .sort();
-  while (seen.length < committed.length) await new Promise((resolve) => setTimeout(resolve, 50));
+  await until(() => seen.length >= committed.length);
   expect([...seen].sort()).toEqual(committed);
   await consumer.disconnect();
   await producer.disconnect();
@@ -94,7 +95,7 @@ it("move while they are written and read, with their transactions, and are found
   await again.connect();
   await again.subscribe({ topics: ["orders"], fromBeginning: true });
   await again.run({ eachMessage: ({ message }) => Promise.resolve(void found.push(message.value!.toString())) });
-  while (found.length < committed.length) await new Promise((resolve) => setTimeout(resolve, 50));
+  await until(() => found.length >= committed.length);
   expect([...found].sort()).toEqual(committed);
   await again.disconnect();
 }, 240_000);

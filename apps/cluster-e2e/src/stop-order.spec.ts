@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { loadConfig } from "@moldau/config";
 import { chooseFreePorts, type ClusterShape, planTopology, type Role, startHost } from "@moldau/host";
 import { brokerRole } from "@moldau/roles-broker";
@@ -42,7 +42,7 @@ it("a node with several roles serves clients until its leaders and shards have m
     roles: plan.roles.map((name) => roles.find((role) => role.name === name)!),
   }));
   const host = await startHost({ nodes, telemetry: createTestTelemetry(), onFatal: (error) => console.error(error) });
-  while (host.notReady().length > 0) await delay(10);
+  await until(() => host.notReady().length === 0);
   await host.stop();
   const order = ["gateway", "coordinator", "broker", "controller"];
   expect(steps).toEqual(["drain", "stop"].flatMap((step) => order.map((role) => `${step} ${role}`)));

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { splitAddress } from "@moldau/base";
 import {
   createAdmin,
@@ -99,7 +100,7 @@ it("delays a request until the fault is cleared, and keeps the order of a connec
   await producer.send({ topic: "a", value: "0" });
   const fault = await cluster.delayRequests({ api: "Produce", delayMs: Infinity });
   const sent = [producer.send({ topic: "a", value: "1" })];
-  while (fault.hits() === 0) await delay(5);
+  await until(() => fault.hits() > 0);
   sent.push(producer.send({ topic: "a", value: "2" }));
   await delay(50);
   expect(await valuesOf("a", 1)).toEqual(["0"]);

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { get, type RequestOptions } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
+import { until } from "@moldau/e2e-support";
 import { createAuthority, issueCertificate, tlsSettingsOf } from "@moldau/tls";
 import { listen } from "./listen";
 
@@ -33,7 +33,7 @@ it("requires a client's certificate if told to, explains plain HTTP, and uses a 
     const plain = await fetch(listener.url.replace("https", "http"), { method: "POST", body: Buffer.alloc(1 << 20) });
     expect([plain.status, await plain.text()]).toEqual([400, expect.stringContaining("uses TLS: write https://")]);
     writeFileSync(file, second.key + second.certificate);
-    while ((await serverName()) !== "second") await delay(100);
+    await until(async () => (await serverName()) === "second");
   } finally {
     await listener.close();
     rmSync(folder, { recursive: true });

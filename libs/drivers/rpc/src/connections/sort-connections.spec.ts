@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { connect as tlsConnect } from "node:tls";
+import { until } from "@moldau/e2e-support";
 import fc from "fast-check";
 import { protocolsOffered } from "./client-hello";
 import { sortConnection } from "./sort-connections";
@@ -20,7 +21,7 @@ it.each([
   await once(server, "listening");
   const caller = connect((server.address() as AddressInfo).port, "127.0.0.1");
   if (first !== "") caller.write(first);
-  while (sorted.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => sorted.length > 0);
   const [kind, socket] = sorted[0]!;
   expect([kind, (socket.read() as Buffer | null)?.toString() ?? ""]).toEqual([expected, first]);
   // A client that disconnects before a server takes its connection must not end the process.

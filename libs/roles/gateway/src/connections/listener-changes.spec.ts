@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import {
   brokerConfigDefinitions,
   type ConfigDefinition,
@@ -77,7 +77,7 @@ async function start(values: Values = {}) {
       for (const { name } of clientListeners(config)) {
         const { maxLoginBytes } = await securedListeners.open(name);
         const certificates = securedListeners.certificatesOf(name);
-        while (certificates?.watchHandshake(true) !== undefined) await delay(1);
+        await until(() => certificates?.watchHandshake(true) === undefined);
         const mechanisms = listenerSecurity(config, name).read("sasl.enabled.mechanisms");
         states.push({ name, maxLoginBytes, mechanisms, tls: certificates?.settings });
       }
@@ -134,7 +134,7 @@ it("a stored ssl.client.auth=required admits no anonymous client while its trust
   expect(anonymous()).toMatch("moldau.dynamic.config.ignore");
 
   copyFileSync(file("ca.pem"), file("late.pem"));
-  while (node.securedListeners.certificatesOf("SSL")!.clientAuth !== "required") await delay(10);
+  await until(() => node.securedListeners.certificatesOf("SSL")!.clientAuth === "required");
 });
 
 it("each dynamic key is either rejected, or applied as a start would apply it", async () => {

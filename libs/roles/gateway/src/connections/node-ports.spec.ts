@@ -1,3 +1,4 @@
+import { until } from "@moldau/e2e-support";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { NodePorts } from "./node-ports";
 
@@ -14,7 +15,7 @@ it("a port that is taken is opened as soon as it is free", async () => {
   while (opened.length === 0) await new Promise((resolve) => setImmediate(resolve));
   expect(ports.missing([1, 2])).toEqual(["port 9094 of node 2 is not open"]);
   free.add(9094);
-  while (ports.missing([1, 2]).length > 0) await new Promise((resolve) => setTimeout(resolve, 20));
+  await until(() => ports.missing([1, 2]).length === 0);
   expect(opened).toEqual([9093, 9094]);
   ports.stop();
 });

@@ -1,4 +1,5 @@
 import { X509Certificate } from "node:crypto";
+import { until } from "@moldau/e2e-support";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { createAuthority, issueCertificate } from "@moldau/tls";
@@ -80,7 +81,7 @@ it("changed settings hold for new connections; those that cannot be used do not"
   await new Promise((resolve) => setTimeout(resolve, 50));
   expect(tls!.context).toBe(before);
   set(other.key, other.certificate);
-  while (tls!.context === before) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => tls!.context !== before);
   securedListeners.stop();
 });
 
