@@ -11,7 +11,7 @@ import { root } from "./markdown";
 import { metricsPage } from "./metrics";
 import { performancePlot } from "./performance-plot";
 import { sqlFunctionsPage } from "./sql-functions";
-import { sqlServerKeysTable } from "./sql-server-keys";
+import { serviceKeyTables } from "./service-keys";
 import { typeScriptPages } from "./typescript-api";
 
 const folder = "docs/reference";
@@ -35,7 +35,7 @@ async function main(check: boolean): Promise<void> {
     "keys-without-effect.md": keysWithoutEffectPage(),
     "metrics.md": metricsPage(),
     "../sql/functions.md": sqlFunctionsPage(),
-    "../sql/server.md": withSection("../sql/server.md", "keys", sqlServerKeysTable()),
+    ...Object.fromEntries(serviceKeyTables().map(([page, keys]) => [page, withSection(page, "keys", keys)])),
     ...Object.fromEntries(
       readdirSync(join(root, "docs/connect")).map((page) => [
         `../connect/${page}`,

@@ -1,6 +1,8 @@
 // Options from the configuration of Confluent's registry. Source: SchemaRegistryConfig.java.
 import {
   clientOf,
+  type DeclaredKeys,
+  exactKeys,
   exposedPasswords,
   listenersOf,
   needsAuthentication,
@@ -12,6 +14,7 @@ import {
 import { levelJson, read } from "@moldau/schemas";
 import { defaultSettings } from "./options";
 import type { RegistryOptions } from "./start-registry";
+import { REGISTRY_KEYS, type RegistryKey } from "./registry-keys";
 
 /** Keys that protect something at Confluent's registry. Ignoring one would expose it. */
 const protections =
@@ -22,12 +25,13 @@ const harmless = /^(?:\**|[\w.]+\.(?:DekRegistry|RuleSet)ResourceExtension)$/;
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: RegistryOptions } & ProcessSettings> {
   const properties = new Properties("SCHEMA_REGISTRY_", sources);
-  const text = (key: string): string | undefined => properties.text(key) || undefined;
+  const declared: DeclaredKeys<RegistryKey> = properties;
+  const text = (key: RegistryKey): string | undefined => declared.text(key) || undefined;
   for (const [key] of properties.under("", protections)) {
     if (properties.list(key).every((value) => harmless.test(value))) continue;
     throw new Error(`${key} is not supported; remove it, and protect subjects and _schemas with the cluster's ACLs`);
   }
-  if (text("kafkastore.connection.url") && !text("kafkastore.bootstrap.servers")) {
+  if (properties.text("kafkastore.connection.url") && !text("kafkastore.bootstrap.servers")) {
     throw new Error("kafkastore.connection.url names ZooKeeper; set kafkastore.bootstrap.servers instead");
   }
   const client = {
@@ -40,53 +44,53 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const requiresAuthentication = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8081);
-  const scheme = properties.word("inter.instance.protocol", ["http", "https"]);
+  const scheme = declared.word("inter.instance.protocol", ["http", "https"]);
   // HTTPS by default: forwarded requests carry passwords.
   const own =
     listeners.find(({ tls }) => (tls === undefined) === (scheme === "http")) ?? (scheme ? undefined : listeners[0]);
   if (own === undefined) throw new Error(`inter.instance.protocol=${scheme}, but listeners has no such one`);
-  const sessionTimeoutMs = properties.number("kafkagroup.session.timeout.ms") ?? defaultSettings.sessionTimeoutMs;
+  const sessionTimeoutMs = declared.number("kafkagroup.session.timeout.ms") ?? defaultSettings.sessionTimeoutMs;
   const heartbeatIntervalMs =
-    properties.number("kafkagroup.heartbeat.interval.ms") ?? defaultSettings.heartbeatIntervalMs;
+    declared.number("kafkagroup.heartbeat.interval.ms") ?? defaultSettings.heartbeatIntervalMs;
   if (heartbeatIntervalMs >= sessionTimeoutMs) {
     throw new Error("kafkagroup.heartbeat.interval.ms must be less than kafkagroup.session.timeout.ms");
   }
   const options: RegistryOptions = {
     ...own,
     alsoAt: listeners.filter((listener) => listener !== own),
-    url: urlsOf(properties, "moldau.advertised.url")[0],
-    advertised: { host: text("host.name"), port: properties.number("host.port") },
-    names: properties.list("moldau.host.names"),
-    checksAllHosts: properties.word("moldau.host.check", ["loopback", "all"]) === "all",
+    url: urlsOf(declared, "moldau.advertised.url")[0],
+    advertised: { host: text("host.name"), port: declared.number("host.port") },
+    names: declared.list("moldau.host.names"),
+    checksAllHosts: declared.word("moldau.host.check", ["loopback", "all"]) === "all",
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
-    trustedLeaders: urlsOf(properties, "moldau.trusted.leaders"),
+    trustedLeaders: urlsOf(declared, "moldau.trusted.leaders"),
     topic: text("kafkastore.topic"),
     keyTopic: text("dek.registry.topic"),
-    replicationFactor: properties.number("kafkastore.topic.replication.factor"),
+    replicationFactor: declared.number("kafkastore.topic.replication.factor"),
     groupId: text("schema.registry.group.id"),
-    isEligible: properties.flag("master.eligibility") ?? properties.flag("leader.eligibility"),
+    isEligible: declared.flag("master.eligibility") ?? declared.flag("leader.eligibility"),
     sessionTimeoutMs,
     heartbeatIntervalMs,
-    isModeMutable: properties.flag("mode.mutability"),
+    isModeMutable: declared.flag("mode.mutability"),
     defaults: {
       compatibilityLevel: read(
         levelJson,
         text("avro.compatibility.level") ?? text("schema.compatibility.level") ?? "BACKWARD",
       ),
-      validateFields: properties.flag("schema.validate.fields"),
-      validateNewSchemas: properties.flag("schema.validate.new.schemas"),
+      validateFields: declared.flag("schema.validate.fields"),
+      validateNewSchemas: declared.flag("schema.validate.new.schemas"),
     },
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect();
+  const warnings = properties.withoutEffect(exactKeys(REGISTRY_KEYS));
   if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
   return { options, telemetryKeys, warnings };
 }
 
-function urlsOf(properties: Properties, key: string): string[] {
-  return properties.list(key).map((url) => {
+function urlsOf(declared: DeclaredKeys<RegistryKey>, key: RegistryKey): string[] {
+  return declared.list(key).map((url) => {
     if (/^https?:\/\//.test(url) && URL.canParse(url)) return url.replace(/\/$/, "");
     throw new Error(`${key}=${url}: expected http://host:port or https://host:port`);
   });

@@ -6,6 +6,8 @@ import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import {
   clientOf,
+  type DeclaredKeys,
+  exactKeys,
   exposedPasswords,
   listenersOf,
   needsAuthentication,
@@ -18,7 +20,7 @@ import {
 import { LIMIT_KEYS } from "@moldau/sql-queries";
 import type { ConnectOptions } from "./connectors/connect-client";
 import { defaultSettings, type RuntimeOptions } from "./options";
-import { exactKeys, type ServerKey } from "./server-keys";
+import { SERVER_KEYS, type ServerKey } from "./server-keys";
 import type { SqlServerOptions } from "./start-server";
 import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/query-properties";
 
@@ -26,19 +28,10 @@ import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/que
 const protections =
   /^(?:authentication\.roles|ksql\.security\.extension\.class|ksql\.authentication\.plugin\.class|rest\.servlet\.initializor\.classes|ksql\.queries\.file|ksql\.readonly\.topics|ksql\.properties\.overrides\.denylist)$/;
 
-/** Makes the compiler reject a key that is not declared. */
-interface DeclaredKeys {
-  readonly text: (key: ServerKey) => string | undefined;
-  readonly list: (key: ServerKey) => string[];
-  readonly number: (key: ServerKey, minimum?: number) => number | undefined;
-  readonly flag: (key: ServerKey) => boolean | undefined;
-  readonly word: <const T extends string>(key: ServerKey, words: readonly T[]) => T | undefined;
-}
-
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: SqlServerOptions } & ProcessSettings> {
   const properties = new Properties("KSQL_", sources);
-  const declared: DeclaredKeys = properties;
+  const declared: DeclaredKeys<ServerKey> = properties;
   const text = (key: ServerKey): string | undefined => declared.text(key) || undefined;
   for (const [key, value] of properties.under("", protections)) {
     if (!/^\**$/.test(value)) throw new Error(`${key} is not supported; remove it, and use the cluster's ACLs`);
@@ -101,7 +94,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const createsLogTopic = declared.flag("ksql.logging.processing.topic.auto.create") ?? true;
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect(exactKeys());
+  const warnings = properties.withoutEffect(exactKeys(SERVER_KEYS));
   if (!createsLogTopic)
     warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
   if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
@@ -131,7 +124,7 @@ function runtimeOf(properties: Properties): RuntimeOptions {
 }
 
 async function connectOf(properties: Properties, client: ClientOptions): Promise<ConnectOptions | undefined> {
-  const declared: DeclaredKeys = properties;
+  const declared: DeclaredKeys<ServerKey> = properties;
   const [url] = declared.list("ksql.connect.url");
   if (url === undefined) return undefined;
   const ssl = properties.under("ksql.connect.", /^ssl\./);
@@ -150,7 +143,7 @@ function trustOf({ tls }: ClientOptions): Pick<ClientOptions, "tls"> {
 }
 
 async function registryOf(properties: Properties, client: ClientOptions): Promise<RegistryOptions | undefined> {
-  const declared: DeclaredKeys = properties;
+  const declared: DeclaredKeys<ServerKey> = properties;
   const url = declared.list("ksql.schema.registry.url");
   if (url.length === 0) return undefined;
   declared.word("ksql.schema.registry.basic.auth.credentials.source", ["user_info", "url", "sasl_inherit"]);

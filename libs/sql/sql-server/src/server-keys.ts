@@ -1,18 +1,8 @@
 // The keys of a server's configuration. `readSettings` can read no others, and the manual's table is generated from them.
-import { TELEMETRY_KEYS } from "@moldau/services-kit";
+import { declareKeys as declare, type KeyOf, TELEMETRY_KEYS } from "@moldau/services-kit";
 import { CONNECT_TIMEOUT_MS } from "./connectors/connect-client";
 import { defaultSettings as defaults } from "./options";
 
-interface KeyDeclaration {
-  /** Keys that are described together. `*` stands for the rest of a name. */
-  readonly keys: readonly string[];
-  /** Markdown, like `meaning`. */
-  readonly preset: string;
-  readonly meaning: string;
-}
-
-const declare = <const Keys extends readonly string[]>(keys: Keys, preset: string | number, meaning: string) =>
-  ({ keys, preset: `${preset}`, meaning }) satisfies KeyDeclaration;
 const code = (value: string | boolean): string => `\`${value}\``;
 
 export const SERVER_KEYS = [
@@ -102,9 +92,4 @@ export const SERVER_KEYS = [
   declare(TELEMETRY_KEYS, "As for the roles", "[Logs and traces](../reference/configuration.md)."),
 ] as const;
 
-export type ServerKey = (typeof SERVER_KEYS)[number]["keys"][number];
-
-/** The declared keys that have no `*`. */
-export function exactKeys(): string[] {
-  return SERVER_KEYS.flatMap(({ keys }): readonly string[] => keys).filter((key) => !key.endsWith("*"));
-}
+export type ServerKey = KeyOf<typeof SERVER_KEYS>;

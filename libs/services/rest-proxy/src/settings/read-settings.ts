@@ -2,6 +2,8 @@
 import type { ClientOptions } from "@moldau/client";
 import {
   clientOf,
+  type DeclaredKeys,
+  exactKeys,
   exposedPasswords,
   listenersOf,
   needsAuthentication,
@@ -13,8 +15,9 @@ import {
 } from "@moldau/services-kit";
 import type { Limits } from "../options";
 import type { StartOptions } from "../start-rest-proxy";
+import { PROXY_KEYS, type ProxyKey } from "./proxy-keys";
 
-const limitKeys: Record<keyof Limits, string> = {
+const limitKeys: Record<keyof Limits, ProxyKey> = {
   requestBytesMax: "moldau.request.max.bytes",
   bufferBytesMax: "moldau.buffer.max.bytes",
   readBytesMax: "consumer.request.max.bytes",
@@ -30,6 +33,7 @@ const restrictions =
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: StartOptions } & ProcessSettings> {
   const properties = new Properties("KAFKA_REST_", sources);
+  const declared: DeclaredKeys<ProxyKey> = properties;
   const [restriction] = properties.under("", restrictions).filter(([, value]) => !/^(?:true|\**)$/i.test(value));
   if (restriction) throw new Error(`${restriction[0]} is not supported; remove it, and restrict callers with ACLs`);
   const client = {
@@ -38,33 +42,33 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
       prefix: "client.",
       otherwise: sources.client,
     })),
-    clientId: properties.text("client.id") || "moldau-rest",
+    clientId: declared.text("client.id") || "moldau-rest",
   };
   const required = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8082);
-  const limits = Object.entries(limitKeys).map(([name, key]) => [name, properties.number(key)]);
+  const limits = Object.entries(limitKeys).map(([name, key]) => [name, declared.number(key)]);
   const options: StartOptions = {
     client,
     listeners,
-    authentication: { required, subjectClaim: properties.text("sasl.oauthbearer.sub.claim.name") },
+    authentication: { required, subjectClaim: declared.text("sasl.oauthbearer.sub.claim.name") },
     registry: await registryOf(properties, client, required),
-    peers: peersOf(properties),
-    names: properties.list("moldau.host.names"),
-    checksAllHosts: properties.word("moldau.host.check", ["loopback", "all"]) === "all",
+    peers: peersOf(declared),
+    names: declared.list("moldau.host.names"),
+    checksAllHosts: declared.word("moldau.host.check", ["loopback", "all"]) === "all",
     producer: {
-      compression: properties.word("producer.compression.type", ["none", "gzip", "snappy", "lz4", "zstd"]),
-      lingerMs: properties.number("producer.linger.ms", 0),
+      compression: declared.word("producer.compression.type", ["none", "gzip", "snappy", "lz4", "zstd"]),
+      lingerMs: declared.number("producer.linger.ms", 0),
     },
     consumer: {
-      isolation: properties.word("consumer.isolation.level", ["read_committed", "read_uncommitted"]),
-      offsetReset: properties.word("consumer.auto.offset.reset", ["earliest", "latest", "none"]),
-      sessionTimeoutMs: properties.number("consumer.session.timeout.ms"),
+      isolation: declared.word("consumer.isolation.level", ["read_committed", "read_uncommitted"]),
+      offsetReset: declared.word("consumer.auto.offset.reset", ["earliest", "latest", "none"]),
+      sessionTimeoutMs: declared.number("consumer.session.timeout.ms"),
     },
-    commitsByDefault: properties.flag("consumer.enable.auto.commit") ?? true,
+    commitsByDefault: declared.flag("consumer.enable.auto.commit") ?? true,
     limits: Object.fromEntries(limits.filter(([, value]) => value !== undefined)) as Partial<Limits>,
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect();
+  const warnings = properties.withoutEffect(exactKeys(PROXY_KEYS));
   if (required) warnings.push(...exposedPasswords(listeners));
   return { options, telemetryKeys, warnings };
 }
@@ -75,7 +79,9 @@ async function registryOf(
   requiresAuthentication: boolean,
 ): Promise<StartOptions["registry"]> {
   // Callers' passwords go only to a registry that was named.
-  const url = properties.text("schema.registry.url") ?? (requiresAuthentication ? "" : "http://127.0.0.1:8081");
+  const url =
+    properties.text("schema.registry.url" satisfies ProxyKey) ??
+    (requiresAuthentication ? "" : "http://127.0.0.1:8081");
   if (url === "") return undefined;
   if (!url.split(",").every((each) => isHttpUrl(each.trim())))
     throw new Error("schema.registry.url: expected http://host:port");
@@ -87,16 +93,16 @@ async function registryOf(
   };
 }
 
-function peersOf(properties: Properties): StartOptions["peers"] {
-  const [url] = properties.list("advertised.listeners");
+function peersOf(declared: DeclaredKeys<ProxyKey>): StartOptions["peers"] {
+  const [url] = declared.list("advertised.listeners");
   if (url !== undefined && !isHttpUrl(url)) throw new Error(`cannot advertise ${url}: expected http://host:port`);
   const peers = {
     url: url && new URL(url).origin,
-    host: properties.text("host.name") || undefined,
-    groupId: properties.text("moldau.peers.group.id") || undefined,
-    secret: properties.text("moldau.peers.secret") || undefined,
+    host: declared.text("host.name") || undefined,
+    groupId: declared.text("moldau.peers.group.id") || undefined,
+    secret: declared.text("moldau.peers.secret") || undefined,
   };
-  return properties.flag("moldau.peers.enable") === false ? undefined : peers;
+  return declared.flag("moldau.peers.enable") === false ? undefined : peers;
 }
 
 function isHttpUrl(text: string): boolean {
