@@ -24,6 +24,7 @@ import { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import type { TopologyTasks } from "../tasks/topology-tasks";
 import { Links } from "../time/links";
+import { SharedSamples } from "../time/shared-samples";
 import { signatureOf } from "../time/time-order";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
 import { findChangedTopics, findTasksToRecommit, observeEnds, purgeRepartitionTopics, repeat } from "./housekeeping";
@@ -58,6 +59,7 @@ export class Engine {
   private readonly processor: Processor;
   private readonly fence: ResultFence;
   private readonly links: Links;
+  private readonly samples: SharedSamples;
   private readonly mutex = new Mutex();
   private readonly alarm = new Alarm();
   private readonly stopping = new AbortController();
@@ -94,6 +96,7 @@ export class Engine {
     const createReaders = () => createPartitionReaders({ ...readerOptions, isolation: "read_committed" });
     this.admin = admin;
     this.createReaders = createReaders;
+    this.samples = new SharedSamples(admin);
     this.links = new Links(settings.chainsTime);
     const timeouts = (this.timeouts = new Timeouts(settings));
     this.membership = new Membership(settings, () => this.member!.sinceConfirmedMs);
@@ -205,6 +208,7 @@ export class Engine {
       changelogs,
       wake,
       createReaders,
+      samples: this.samples,
       signal: this.stopping.signal,
     };
     const prepare = async (): Promise<void> => {

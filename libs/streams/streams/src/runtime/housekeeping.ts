@@ -82,10 +82,11 @@ export async function findTasksToRecommit(admin: Admin, topology: HostedTopology
   const { history } = topology.tasks!.context.inputs;
   const offsets = (await admin.committedOffsets(topology.plan.applicationId)).filter(({ offset }) => offset >= 0);
   if (!history.isComplete) history.learn(offsets);
-  const isCommitted = presenceIn(offsets);
+  // An offset without metadata comes from a reset tool, and does not match the state of a running task.
+  const isCommitted = presenceIn(offsets.filter(({ metadata }) => metadata !== ""));
   const lost = tasks.filter(
     ({ committed, partition, hasNewSources }) =>
-      hasNewSources || committed.some(({ topic }) => !isCommitted({ topic, partition })),
+      hasNewSources || committed.some(({ topic, metadata }) => metadata !== "" && !isCommitted({ topic, partition })),
   );
   // Offsets also disappear with their topic.
   return lost.length > 0 && (await findChangedTopics(admin, [topology])).length === 0 ? lost : [];

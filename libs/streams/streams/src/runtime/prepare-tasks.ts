@@ -8,6 +8,7 @@ import { InputStarts } from "../tasks/input-starts";
 import type { TaskContext } from "../tasks/task-context";
 import { TopologyTasks } from "../tasks/topology-tasks";
 import type { Links } from "../time/links";
+import type { SharedSamples } from "../time/shared-samples";
 import { UntimelyRecords } from "../time/untimely-records";
 import { Watermarks } from "../time/watermarks";
 import { type HistoryNotes, InputHistory } from "../topics/input-history";
@@ -25,13 +26,14 @@ export interface PrepareServices extends Pick<
   readonly signal: AbortSignal;
   readonly createReaders: () => PartitionReaders;
   readonly links: Links;
+  readonly samples: SharedSamples;
   /** The preparations that were begun earlier for the topologies that write its inputs. */
   readonly upstreamPrepared: Promise<unknown>;
 }
 
 export async function prepareTasks(topology: HostedTopology, services: PrepareServices): Promise<TopologyTasks> {
   const { plan, options, counters, warn, directory } = topology;
-  const { settings, admin, signal, createReaders, links, upstreamPrepared, ...shared } = services;
+  const { settings, admin, signal, createReaders, links, samples, upstreamPrepared, ...shared } = services;
   const resolveOutput = (topic: string): Promise<number> => shared.output.partitionCount(topic);
   const topics = await prepareTopics(plan, options, { admin, warn, resolveOutput });
   const offsets = new OffsetLookup(admin, plan.applicationId);
@@ -57,7 +59,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   await upstreamPrepared;
   links.add({ plan, options, partitionCounts: partitionCountsOf(topics) });
   const time = {
-    watermarks: new Watermarks(links.orderOf(plan.applicationId), { ...context, admin }),
+    watermarks: new Watermarks(links.orderOf(plan.applicationId), { ...context, samples }),
     untimely: new UntimelyRecords(options, warn),
     mergedBytesMax: settings.bufferBytesMax / 2,
   };

@@ -1,6 +1,5 @@
 // Samples the progress of upstream tasks for the local tasks that read ordered topics. `UpstreamProgress` interprets it.
 import { setTimeout as delay } from "node:timers/promises";
-import type { Admin } from "@moldau/client";
 import {
   type ProgressSample,
   type SubtopologyPlan,
@@ -12,8 +11,8 @@ import type { TopologyOptions } from "../api/options";
 import type { StreamsWarning } from "../api/status";
 import { asError, isTransient } from "../errors";
 import { nameOf } from "../reading/offset-lookup";
-import { describeExisting } from "../topics/prepare-topics";
 import { isOfEarlierTopic } from "../topics/store-manifest";
+import type { SharedSamples } from "./shared-samples";
 import type { TimeOrder } from "./time-order";
 
 const IDLE_MS = 1000;
@@ -33,7 +32,7 @@ export interface WatermarkReader {
 }
 
 interface WatermarkServices {
-  readonly admin: Admin;
+  readonly samples: SharedSamples;
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
   warn(code: StreamsWarning["code"], message: string): void;
@@ -128,7 +127,7 @@ export class Watermarks {
 
   /** Undefined if a topic has a new partition, whose task is unknown. The runtime soon notices that too, and replaces the tasks. */
   private async sample(): Promise<ProgressSample | undefined> {
-    const { admin, plan } = this.services;
+    const { samples, plan } = this.services;
     const { upstreams, partitionCounts } = this.order;
     const partitionsOf = (topics: readonly string[]) =>
       [...new Set(topics)].flatMap((topic) =>
@@ -136,26 +135,23 @@ export class Watermarks {
       );
     const all = [...upstreams.values()].flat();
     const inputsOf = (some: typeof all) => some.flatMap(({ inputs }) => inputs.map(({ topic }) => topic));
-    const offsets = await Promise.all(
-      [...new Set(all.map(({ applicationId }) => applicationId))].map(async (id) => {
-        const partitions = partitionsOf(inputsOf(all.filter(({ applicationId }) => applicationId === id)));
-        return [id, await admin.committedOffsets(id, { partitions })] as const;
-      }),
+    const groups = [...new Set(all.map(({ applicationId }) => applicationId))].map(
+      (id) => [id, partitionsOf(inputsOf(all.filter(({ applicationId }) => applicationId === id)))] as const,
     );
-    const atMs = (this.sampledMs = performance.now());
     const merging = plan.subtopologies.filter(({ sourceTopics }) =>
       sourceTopics.some((topic) => this.hasWriters(topic)),
     );
     const names = [...inputsOf(all), ...merging.flatMap(({ sourceTopics }) => sourceTopics)];
-    // High watermarks, because records that an open transaction hides are still to come.
-    const ends = await admin.listOffsets(partitionsOf(names), "latest");
-    const topics = await describeExisting(admin, names);
+    const partitions = partitionsOf(names);
+    const { offsets, atMs, ends, topics } = await samples.take({ groups, partitions });
+    this.sampledMs = atMs;
     if (names.some((name) => topics.get(name)?.partitions !== partitionCounts.get(name))) return undefined;
-    const committed = offsets.map(([id, positions]) => {
-      const valid = positions.filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!));
+    const committed = groups.map(([id]) => {
+      const valid = offsets.get(id)!.filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!));
       return [id, new Map(valid.map((at) => [nameOf(at), at]))] as const;
     });
-    return { atMs, committed: new Map(committed), ends };
+    const ownEnds = new Map(partitions.map(nameOf).map((name) => [name, ends.get(name)!]));
+    return { atMs, committed: new Map(committed), ends: ownEnds };
   }
 
   private report(sample: ProgressSample): void {
