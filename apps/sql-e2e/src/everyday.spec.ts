@@ -201,6 +201,33 @@ it("counts a late record in a pull query, and reports that a push query drops it
   });
 });
 
+it("merges the partitions of a push query by the timestamp column", async () => {
+  await sql.run(
+    "CREATE STREAM loaded (k INT, ts BIGINT) WITH (kafka_topic='loaded', partitions=2, value_format='JSON', timestamp='ts');",
+  );
+  for (const [partition, ts] of [9_000, 1_000].entries())
+    await fixture.producer.send({ topic: "loaded", partition, value: JSON.stringify({ k: 1, ts }) });
+  const query = "SELECT MAX(ts) FROM loaded WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY k";
+  expect((await select(`${query} EMIT CHANGES LIMIT 1`)).rows).toEqual([[1_000]]);
+});
+
+it("joins with each version of a derived table, and reports the rows that the join drops", async () => {
+  await sql.run(`
+    CREATE TABLE rates (k INT PRIMARY KEY, rate INT) WITH (kafka_topic='rates', partitions=1, value_format='JSON');
+    CREATE STREAM trades (k INT, n INT) WITH (kafka_topic='trades', partitions=1, value_format='JSON');
+    INSERT INTO rates (ROWTIME, k, rate) VALUES (1, 1, 10);
+    INSERT INTO rates (ROWTIME, k, rate) VALUES (3, 1, 30);
+    INSERT INTO trades (ROWTIME, n) VALUES (2, 1);
+    INSERT INTO trades (ROWTIME, k) VALUES (2, 1);
+    INSERT INTO trades (ROWTIME, k) VALUES (4, 1);
+    CREATE TABLE copied_rates AS SELECT * FROM rates;`);
+  const { rows, warning } = await select(
+    "SELECT rate FROM trades t JOIN copied_rates r ON t.k = r.k EMIT CHANGES LIMIT 2",
+  );
+  expect(rows).toEqual([[10], [30]]);
+  expect(warning).toContain("its key is NULL");
+});
+
 it("identifies the rows of a windowed push query also by bounds with aliases", async () => {
   const query =
     "SELECT COUNT(*), buyer, WINDOWSTART AS s, WINDOWEND AS e FROM orders WINDOW SESSION (1 MINUTE) GROUP BY buyer EMIT CHANGES LIMIT 1;";

@@ -1,15 +1,13 @@
 // Routine operations on the cluster beside running queries, and what the queries report.
-import { KafkaError } from "@moldau/client";
+import { createTransactionalProducer, KafkaError } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
 import { Fixture, SqlCaller } from "./testing/fixture";
 
 const fixture = new Fixture({ config: { "auto.create.topics.enable": "true" } });
-let url: string;
 let sql: SqlCaller;
 
 beforeAll(async () => {
-  ({ url } = await fixture.start("a"));
-  sql = new SqlCaller(url);
+  sql = new SqlCaller((await fixture.start("a")).url);
   await sql.run(`
     CREATE STREAM sales (shop STRING, n INT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');
     CREATE STREAM copied AS SELECT * FROM sales;
@@ -20,11 +18,7 @@ beforeAll(async () => {
 
 const expectTotal = (table: string, n: number) =>
   eventually(async () => expect(await sql.rows(`SELECT n FROM ${table};`)).toEqual([[n]]));
-async function warningOf(query: string): Promise<string | undefined> {
-  const response = await fetch(`${url}/query-stream`, { method: "POST", body: JSON.stringify({ sql: query }) });
-  await response.text();
-  return response.headers.get("moldau-warning") ?? undefined;
-}
+const warningOf = (query: string) => sql.warningOf(query);
 
 it("follows added partitions", async () => {
   await expectTotal("direct", 10);
@@ -71,6 +65,60 @@ it("does not recreate a deleted output topic, and warns of the failed query", as
   await expectTotal("direct", 16);
   expect(await fixture.topics()).not.toContain("RELAY");
   await sql.run("DROP STREAM onward; DROP STREAM relay;");
+});
+
+it("orders a key in several partitions by time, and warns when its topic is replaced", async () => {
+  await sql.run(
+    "CREATE TABLE moved (k STRING PRIMARY KEY, n INT) WITH (kafka_topic='moved', partitions=2, value_format='JSON');",
+  );
+  const startMs = Date.now() - 10;
+  const record = (partition: number, key: string, n: number) => ({
+    topic: "moved",
+    partition,
+    key,
+    value: `{"n":${n}}`,
+    timestampMs: startMs + n,
+  });
+  await fixture.producer.send([
+    record(0, "a", 2),
+    record(1, "a", 1),
+    record(1, "b", 5),
+    record(1, "c", 3),
+    record(0, "c", 4),
+  ]);
+  expect(await sql.rows("SELECT n FROM moved;")).toEqual([[2], [5], [4]]);
+  await sql.run(`
+    CREATE STREAM moves (k STRING KEY, n INT) WITH (kafka_topic='moved', value_format='JSON');
+    CREATE TABLE newest AS SELECT k, LATEST_BY_OFFSET(n) AS n, COUNT(*) AS c FROM moves WHERE k = 'a' GROUP BY k;`);
+  await expectTotal("newest WHERE c = 2", 2);
+  await fixture.admin.deleteTopic("moved");
+  await eventually(() => fixture.admin.createTopic({ name: "moved", partitions: 2 }));
+  await eventually(async () =>
+    expect(await warningOf("SELECT * FROM newest;")).toContain("may disagree with its topics"),
+  );
+});
+
+it("inserts into a topic that was created again with fewer partitions", async () => {
+  const create = (partitions: number) => `
+    CREATE STREAM shrunk (k STRING KEY, n INT) WITH (kafka_topic='shrunk', partitions=${partitions}, value_format='JSON');
+    INSERT INTO shrunk VALUES ('a', ${partitions});`;
+  await sql.run(create(6));
+  await sql.run("DROP STREAM shrunk DELETE TOPIC;");
+  await sql.run(create(1));
+  expect(await sql.rows("SELECT n FROM shrunk;")).toEqual([[1]]);
+});
+
+it("warns of an open transaction that hides records from a pull query", async () => {
+  await sql.run("CREATE STREAM pending (n INT) WITH (kafka_topic='pending', partitions=1, value_format='JSON');");
+  const producer = createTransactionalProducer({ ...fixture.client, transactionalId: "pending" });
+  try {
+    await producer.transaction(async (transaction) => {
+      await transaction.send({ topic: "pending", value: '{"n":1}' });
+      expect(await warningOf("SELECT * FROM pending;")).toContain("pending-0 has an open transaction");
+    });
+  } finally {
+    await producer.close();
+  }
 });
 
 it("warns when it creates a query that departs from standard SQL", async () => {

@@ -12,7 +12,10 @@ export type Entity = Record<string, unknown>;
 export class SqlCaller {
   readonly request: Ask;
 
-  constructor(url: string, options?: Parameters<typeof callerOf>[1]) {
+  constructor(
+    private readonly url: string,
+    options?: Parameters<typeof callerOf>[1],
+  ) {
     this.request = callerOf(url, options);
   }
 
@@ -39,6 +42,13 @@ export class SqlCaller {
     if (status !== 200) throw new Error(`${status} for ${sql}: ${text}`);
     const [, ...lines] = text.trim().split("\n");
     return lines.map((line): unknown => JSON.parse(line));
+  }
+
+  /** The warning in the response header of a query that ends. */
+  async warningOf(sql: string): Promise<string | undefined> {
+    const response = await fetch(`${this.url}/query-stream`, { method: "POST", body: JSON.stringify({ sql }) });
+    await response.text();
+    return response.headers.get("moldau-warning") ?? undefined;
   }
 
   /** The id and the state of the query that writes a source. */

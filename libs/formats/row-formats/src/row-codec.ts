@@ -24,7 +24,7 @@ import { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
  * `onMisfit` is called while a record is read. @throws FormatError
  */
 export function rowCodec(
-  format: RowFormat,
+  format: RowFormat & Pick<JsonOptions, "onFraction">,
   columns: readonly Field[],
   schema?: RowSchema,
   onMisfit?: MisfitListener,

@@ -1,8 +1,8 @@
-import { toBinary } from "@bufbuild/protobuf";
+import { type DescMessage, toBinary } from "@bufbuild/protobuf";
 import type { ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { type AvroSchema, parseSchema } from "@moldau/avro";
 import { type DataType, type Field, payloadType, type RowFormat, type Value, ValueError } from "@moldau/rows";
-import { type Codec, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
+import { type Codec, compileSchema, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
 import { avroBinding } from "./avro/avro-binding";
 import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
 import { directAvro } from "./avro/direct-avro";
@@ -11,7 +11,7 @@ import { textOf } from "./bytes";
 import { jsonSchemaOf, typeOfJsonSchema } from "./json/json-schema";
 import { jsonReader } from "./json/read-json";
 import { jsonWriter } from "./json/write-json";
-import { messageBinding, parseMessage } from "./protobuf/protobuf-binding";
+import { messageBinding, type MessageOptions, parseMessage } from "./protobuf/protobuf-binding";
 import { protobufSchemaOf } from "./protobuf/protobuf-schema";
 
 /** A schema as a column type, with the names that the schema uses. `read` and `write` throw `ValueError`. */
@@ -21,20 +21,17 @@ export interface RowSchema {
   write(value: Value): Uint8Array;
 }
 
-interface ReadOptions {
-  /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
-  readonly isExact?: boolean;
-}
+type ReadOptions = Omit<MessageOptions, "reader">;
 
 /** `codec` is that of `source`; for Protobuf it selects the message. @throws FormatError */
-export function rowSchema(source: SchemaSource, codec: Codec, { isExact = false }: ReadOptions = {}): RowSchema {
-  const { type, read, write } = bind(source, codec, isExact);
+export function rowSchema(source: SchemaSource, codec: Codec, options: MessageOptions = {}): RowSchema {
+  const { type, read, write } = bind(source, codec, options);
   return { type, read: asValueErrors(read), write: asValueErrors(write) };
 }
 
 /**
  * For reading records of `source` when the columns come from `reader`. With Avro, the type also has the reader's fields that
- * have a default or an alias. Other formats have neither. @throws FormatError
+ * have a default or an alias. With Protobuf, it has those whose numbers have other names in `source`. @throws FormatError
  */
 export function resolvedRowSchema(
   source: SchemaSource,
@@ -42,7 +39,7 @@ export function resolvedRowSchema(
   reader: SchemaSource | undefined,
   options?: ReadOptions,
 ): RowSchema {
-  const own = rowSchema(source, codec, options);
+  const own = rowSchema(source, codec, { ...options, reader: reader && counterpartOf(codec, reader) });
   const isAvro = ({ schemaType = "AVRO" }: SchemaSource) => schemaType === "AVRO";
   if (!reader || !isAvro(source) || !isAvro(reader)) return own;
   const resolution = resolutionOf(own.type, { writer: parseAvro(source), reader: parseAvro(reader) });
@@ -70,10 +67,10 @@ export function schemaOfColumns(format: RowFormat, columns: readonly Field[]): S
   }
 }
 
-function bind(source: SchemaSource, codec: Codec, isExact: boolean): RowSchema {
+function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowSchema {
   const message = descriptorOf(codec);
   if (message) {
-    const { type, read, write } = messageBinding(message, isExact);
+    const { type, read, write } = messageBinding(message, options);
     return {
       type,
       read(payload) {
@@ -109,6 +106,16 @@ function bind(source: SchemaSource, codec: Codec, isExact: boolean): RowSchema {
     read: withFallback(direct?.read, (payload) => read(codec.decode(payload, "avro-json"))),
     write: withFallback(direct?.write, (value) => codec.encode(write(value), "avro-json")),
   };
+}
+
+/** The reader's version of a Protobuf message, if it has one. */
+function counterpartOf(codec: Codec, reader: SchemaSource): DescMessage | undefined {
+  const name = reader.schemaType === "PROTOBUF" ? descriptorOf(codec)?.typeName : undefined;
+  try {
+    return name === undefined ? undefined : descriptorOf(compileSchema(reader).codec(name));
+  } catch {
+    return undefined;
+  }
 }
 
 function parseAvro({ schema, references = [] }: SchemaSource): AvroSchema {

@@ -24,6 +24,7 @@ import {
   WithClause,
 } from "@moldau/sql";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
+import { warnOfKeptState, warnOfUsedTopic } from "./earlier-rows";
 import { resolveSources } from "./infer-source";
 import { choosePlan, FIRST_PLAN } from "./plan-choices";
 import { contextOf, type Session } from "./session";
@@ -92,6 +93,8 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
       at,
     );
   }
+  if (running) warnOfKeptState(running, query, sources, session);
+  if (found && !existing) await warnOfUsedTopic(sink, session);
   const retentionMs = query.window?.retention?.ms;
   const create = await planStorage(sink, session, {
     clause,

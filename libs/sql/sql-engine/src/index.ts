@@ -9,5 +9,5 @@ export { codecOf, formatOfRole, type Role } from "./row-serde";
 export { typeInUpperCase } from "./schemas";
 export { contextOf, type Session } from "./session";
 export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
-export { failsQuery, failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
+export { entryOfSkipped, failsQuery, failureHandler, planSelect, topologyOf, type TopologyOptions } from "./topologies";
 export type { Materialization } from "@moldau/sql";

@@ -53,7 +53,7 @@ export function canSkipColumns({ valueFormat: { name } }: Source): boolean {
 
 /**
  * `columns` may be a part of the source's columns, if its format matches them by name. `warn` receives a sentence while a record
- * is read that has a field or a type that inferred columns lack.
+ * is read that has a field or a type that inferred columns lack, or a fraction in an integer column.
  */
 export function rowSerde(
   source: Source,
@@ -62,7 +62,11 @@ export function rowSerde(
   registry: RegistryPort | undefined,
   warn?: (message: string) => void,
 ): RowSerde {
-  const format = formatOfRole(source, role);
+  const onFraction = (path: readonly string[]) =>
+    warn?.(
+      `${abbreviate(path.join("->") || columns[0]!.name)} has fractions in topic ${source.topic}, which its integer type cuts. Declare it as DOUBLE or DECIMAL.`,
+    );
+  const format = { ...formatOfRole(source, role), onFraction };
   if (columns.length === 0) return { serialize: () => null, deserialize: () => (role === "key" ? null : []) };
   const onMisfit = warn && source.isInferred ? misfitListener(source, role, columns, warn) : undefined;
   if (formatTraits[format.name].schemaType !== undefined) {
@@ -111,7 +115,7 @@ function misfitListener(
 interface Reader {
   readonly schema: SchemaSource;
   readonly compiled: CompiledSchema;
-  /** The Avro schema whose defaults and aliases apply. */
+  /** The schema whose defaults, aliases or field numbers apply. */
   readonly target: SchemaSource | undefined;
   /** One for each Protobuf message. */
   readonly codecs: Map<Codec, RowCodec>;
@@ -154,7 +158,12 @@ class RegistrySerde implements RowSerde {
         if (!codecs.has(codec)) {
           codecs.set(
             codec,
-            rowCodec(this.format, this.columns, resolvedRowSchema(schema, codec, target), this.onMisfit),
+            rowCodec(
+              this.format,
+              this.columns,
+              resolvedRowSchema(schema, codec, target, this.format.unwrapped ? {} : { columns: this.columns }),
+              this.onMisfit,
+            ),
           );
         }
         return codecs.get(codec)!.read(payload);
@@ -171,7 +180,7 @@ class RegistrySerde implements RowSerde {
     if (schemaType !== formatTraits[this.format.name].schemaType) {
       throw new ValueError(`schema ${id} is of type ${schemaType}, but the format is ${this.format.name}`);
     }
-    const target = schemaType === "AVRO" && id !== this.format.schemaId ? await this.loadTarget() : undefined;
+    const target = schemaType !== "JSON" && id !== this.format.schemaId ? await this.loadTarget() : undefined;
     // Records that were decoded ahead have waited for the same schema.
     const reader = this.readers.get(id) ?? {
       schema,

@@ -43,6 +43,7 @@ export function planContext(
   { functions, log, warn, properties = {} }: Pick<Session, "functions" | "log" | "warn" | "properties">,
   types: ReadonlyMap<string, DataType>,
   registry: RegistryPort | undefined,
+  { isSourceTable = false } = {},
 ): PlanContext {
   return {
     functions,
@@ -56,7 +57,15 @@ export function planContext(
     },
     serdeOf(source, role, columns, used) {
       const onMisfit = log && warnOnce(log, source.topic);
-      return tolerantSerde({ source, role, columns, used }, (read) => rowSerde(source, role, read, registry, onMisfit));
+      // The pull queries on a source table choose their columns later.
+      const options = { source, role, columns, used: isSourceTable ? new Set<string>() : used };
+      const report = (error: Error): void => {
+        const message = `A row has NULL instead of an invalid value: ${error.message}`;
+        if (isSourceTable) log?.({ stage: "deserialization", message, topic: source.topic, isKept: true });
+      };
+      return tolerantSerde({ ...options, onPartial: source.kind === "TABLE" ? report : undefined }, (read) =>
+        rowSerde(source, role, read, registry, onMisfit),
+      );
     },
   };
 }

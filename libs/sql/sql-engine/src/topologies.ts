@@ -14,7 +14,7 @@ import {
   TimestampError,
   type TransientPlan,
 } from "@moldau/sql";
-import type { RecordFailure } from "@moldau/topology";
+import type { RecordFailure, SkippedRecord } from "@moldau/topology";
 import { FIRST_PLAN } from "./plan-choices";
 import type { RegistryPort } from "./ports";
 import { contextOf, planContext, type Session } from "./session";
@@ -24,7 +24,9 @@ export interface TopologyOptions extends Pick<Session, "functions" | "log"> {
 }
 
 export function planOf(query: QueryDefinition, options: TopologyOptions): PersistentPlan {
-  const context = planContext({ ...options, properties: query.properties }, new Map(query.types), options.registry);
+  const context = planContext({ ...options, properties: query.properties }, new Map(query.types), options.registry, {
+    isSourceTable: query.kind === "SOURCE",
+  });
   const { select, sources, plan: choices = FIRST_PLAN, revision, kind } = query;
   return planPersistent(parseStatement(select) as Query, sources, context, {
     choices,
@@ -57,6 +59,16 @@ export function failureHandler(
     log({ stage, message, topic: record?.topic, partition: record?.partition, offset: record?.offset });
     return failsQuery({ stage, error }, properties) ? "fail" : "continue";
   };
+}
+
+const SKIPPED = {
+  key: "The row is skipped, because its key is NULL, and a table, a join or GROUP BY needs one.",
+  value: "The record is skipped, because it has no value, and a join or an aggregate needs one.",
+};
+
+export function entryOfSkipped({ record, missing }: Pick<SkippedRecord, "record" | "missing">): LogEntry {
+  const { topic, partition, offset } = record ?? {};
+  return { stage: "processing", kind: `null_${missing}`, message: SKIPPED[missing], topic, partition, offset };
 }
 
 /** Whether the properties request that a query fails instead of skipping the record. */

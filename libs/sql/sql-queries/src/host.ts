@@ -4,6 +4,7 @@ import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-
 import type { LogEntry, Source } from "@moldau/sql";
 import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
 import type { RunningTopology } from "@moldau/streams";
+import type { TopologyPlan } from "@moldau/topology";
 
 /** The persistent query whose state holds a table. */
 export interface RunningTable {
@@ -41,6 +42,8 @@ export interface QueryHost {
   send(caller: Caller, record: OutgoingRecord): Promise<unknown>;
   /** Undefined if no running query materializes the table. */
   runningQueryOf(table: string): RunningTable | undefined;
+  /** The plans of the persistent queries from whose output these topics are derived, if they keep the order of time. */
+  upstreamPlansOf(topics: readonly string[]): TopologyPlan[];
   /** Returns why a source may be out of date. @throws SqlError if a pull query must not read it */
   checkFreshness(source: Source, isPull: boolean): string[];
   /** Whether the URL belongs to a server of this service, and may receive a caller's credentials. */

@@ -82,7 +82,7 @@ export class TransientQueries {
       createPartitionReaders({ ...client, isolation: "read_committed", onReadable });
     const reads = (this.reads = new SharedReads({ admin, createReaders, log }));
     const running = (this.running = new RunningQueries(host, limits));
-    const reader = new TopicReader(admin, reads);
+    const reader = new TopicReader({ admin, upstreamPlansOf: (topics) => host.upstreamPlansOf(topics) }, reads);
     const tables = new TableCache(reader, host, limits.tableCacheBytesMax);
     this.services = { host, reader, tables, recent: new RecentRows(), peers: new PeerClient(host) };
     metrics.gauge("push_queries", "Running push queries.", () => running.counts.push);

@@ -127,6 +127,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
     store,
     runner: new QueryRunner(store, acls, groups, {
       settings,
+      admin: store.admin,
       runtime,
       functions,
       registry,

@@ -3,7 +3,7 @@ import { materializerOf } from "@moldau/sql";
 import type { QueryHost } from "@moldau/sql-queries";
 import { Freshness } from "./persistent/freshness";
 import { sessionOf, type SqlNode } from "./sql-node";
-import { queryPropertiesOf } from "./statements/query-properties";
+import { queryPropertiesOf, STREAM_TIME } from "./statements/query-properties";
 
 /** The server as push and pull queries see it. `caughtUp` resolves when the commands that it has forwarded are applied. */
 export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: () => Promise<void>): QueryHost {
@@ -25,7 +25,7 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     },
     authorize: (caller, operation, topics) =>
       node.authorizer.permit(caller, operation === "READ" ? "read" : "write", topics),
-    send: (caller, record) => clients.of(caller).producer.send(record),
+    send: (caller, record) => clients.of(caller).send(record, store.state.sequence),
     runningQueryOf(table) {
       const query = materializerOf(store.state.catalog, table);
       const running = query && runner.queries.get(query.id)?.running;
@@ -35,6 +35,18 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
       }
       const { materialization } = running.plan;
       return materialization && { materialization, topology: running.topology };
+    },
+    upstreamPlansOf(topics) {
+      const reached = new Set(topics);
+      const plans = [];
+      for (const topic of reached) {
+        for (const { query, plan } of runner.queries.values()) {
+          if (query.sink.topic !== topic || plan === undefined || query.properties[STREAM_TIME] === "java") continue;
+          plans.push(plan);
+          for (const source of query.sources) reached.add(source.topic);
+        }
+      }
+      return plans;
     },
     checkFreshness({ name, kind }, isPull) {
       if (isPull && kind === "TABLE") freshness.requireTrusted(name);

@@ -11,27 +11,30 @@ export class ServerProcess {
     readonly url: string,
     private readonly stateDir: string,
     private readonly env: NodeJS.ProcessEnv,
+    private readonly nodeFlags: readonly string[],
   ) {}
 
   static async start(
     bootstrap: readonly string[],
     stateDir: string,
     env: NodeJS.ProcessEnv = {},
+    nodeFlags: readonly string[] = [],
   ): Promise<ServerProcess> {
     const url = `http://127.0.0.1:${await freePort()}`;
-    const server = new ServerProcess(url, stateDir, {
+    const settings = {
       KSQL_BOOTSTRAP_SERVERS: bootstrap.join(),
       KSQL_LISTENERS: url,
       KSQL_KSQL_STREAMS_STATE_DIR: stateDir,
       KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest",
       ...env,
-    });
+    };
+    const server = new ServerProcess(url, stateDir, settings, nodeFlags);
     await server.restart();
     return server;
   }
 
   async restart(): Promise<void> {
-    this.program = Program.node([bundleOf("sql")], { env: { ...process.env, ...this.env } });
+    this.program = Program.node([...this.nodeFlags, bundleOf("sql")], { env: { ...process.env, ...this.env } });
     await this.program.printed(/^SQL server ready/m);
   }
 

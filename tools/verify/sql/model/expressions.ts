@@ -172,7 +172,7 @@ export class Expressions {
       () => negatable(this.integer(depth), "IN (1, 2, 3, 5, 8)"),
       () => {
         const pattern = quoted(random.pick(["%r%", "G%", "_", "p%"]));
-        return twoValued(sql`(${this.text(depth)} ${not}${random.pick(["LIKE", "ILIKE"])} ${pattern})`);
+        return sql`(${this.text(depth)} ${not}${random.pick(["LIKE", "ILIKE"])} ${pattern})`;
       },
       () => sql`(${this.column("shop", "quantity", "bonus")} IS ${not}NULL)`,
       () => sql`(${this.integer(0)} IS ${not}DISTINCT FROM ${this.integer(0)})`,

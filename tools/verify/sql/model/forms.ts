@@ -106,12 +106,13 @@ export class PersistentQuery {
     const reports = [...this.warnings, ...processingLog.filter((entry) => entry.includes(`_${this.name}_`))];
     if (this.error !== undefined) return { results: {}, reports, error: this.error };
     const results: Record<string, Rows> = { topic: await this.readTopic(admin) };
-    // As in ksqlDB, a pull query also returns the windows that EMIT FINAL has not written yet.
-    if (pullUrl === undefined || !this.query.isTable || this.query.emit === "FINAL") return { results, reports };
-    const { lookup } = this.query;
-    for (const [name, where] of Object.entries({ scan: "", ...(lookup && { lookup: ` WHERE ${lookup}` }) })) {
+    if (pullUrl === undefined || !this.query.isTable) return { results, reports };
+    const { lookup, closed } = this.query;
+    for (const [name, where] of Object.entries({ scan: closed ?? "", ...(lookup && { lookup: ` WHERE ${lookup}` }) })) {
       const pulled = await runFinite(pullUrl, `SELECT * FROM ${this.name}${where}`);
       if (pulled.error !== undefined) return { results, reports, error: `${name}: ${pulled.error}` };
+      if (closed !== undefined && !pulled.reports.some((report) => report.includes("EMIT FINAL")))
+        return { results, reports, error: `${name}: no warning about open windows` };
       results[name] = pulled.results["rows"]!;
     }
     return { results, reports };

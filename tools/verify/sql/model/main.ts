@@ -1,11 +1,14 @@
 // npm run sql-model
 import { parseArgs } from "node:util";
+import type { LocalCluster } from "../../../support/cluster";
 import { drawSeed, QUERIES_PER_SEED, type Result, runSeed, type SeedOptions } from "./run-seed";
+import { emptyCluster, startSharedCluster } from "./shared-cluster";
 
 const HELP = `Compares random finite, push and persistent queries with DuckDB. Each seed has ${QUERIES_PER_SEED} queries.
 
   npm run sql-model                                       100 seeds
   npm run sql-model -- --from 200 --seeds 10
+  npm run sql-model -- --jobs 3                           three seeds at a time
   npm run sql-model -- --seed 17 --query 4                one query, with its sources and DuckDB's statement
   npm run sql-model -- --seed 17 --query 4 --no-events    the same without restarts, pauses and other events
   npm run sql-model -- --seed 17 --log                    with the log of the SQL servers`;
@@ -17,16 +20,16 @@ function describe(seed: number, options: SeedOptions): void {
   console.log(`DuckDB: ${checks[0]?.query.text([])}`);
 }
 
-async function main(seeds: readonly number[], options: SeedOptions): Promise<void> {
+async function main(seeds: readonly number[], jobs: number, options: SeedOptions): Promise<void> {
   const totals = new Map([
     ["equal", 0],
     ["failed", 0],
   ]);
   let queries = 0;
-  for (const seed of seeds) {
+  const run = async (seed: number, cluster: LocalCluster): Promise<void> => {
     if (options.only !== undefined) describe(seed, options);
     const events = drawSeed(seed, options).workload.events.filter(Boolean).join(", ") || "no events";
-    const results = await runSeed(seed, options).catch((error: Error): Result[] => {
+    const results = await runSeed(seed, cluster, options).catch((error: Error): Result[] => {
       console.log(`npm run sql-model -- --seed ${seed}  # ${events}\n  ${error.stack}`);
       totals.set("failed", totals.get("failed")! + 1);
       return [];
@@ -43,20 +46,34 @@ async function main(seeds: readonly number[], options: SeedOptions): Promise<voi
     console.log(
       `seed ${seed}, ${queries} queries: ${[...totals].map(([name, total]) => `${total} ${name}`).join(", ")}`,
     );
-  }
+  };
+  const remaining = seeds.values();
+  const work = async (): Promise<void> => {
+    const cluster = await startSharedCluster();
+    try {
+      for (const seed of remaining) {
+        await emptyCluster(cluster);
+        await run(seed, cluster);
+      }
+    } finally {
+      await cluster.stop("SIGKILL");
+    }
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
   process.exitCode = totals.get("failed") === 0 ? 0 : 1;
 }
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 const { values } = parseArgs({
-  options: { from: text, seeds: text, seed: text, query: text, "no-events": flag, log: flag, help: flag },
+  options: { from: text, seeds: text, seed: text, jobs: text, query: text, "no-events": flag, log: flag, help: flag },
 });
-const { seed, from = seed ?? "1", seeds = seed === undefined ? "100" : "1", query } = values;
-if (values.help || ![from, seeds, query ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
+const { seed, from = seed ?? "1", seeds = seed === undefined ? "100" : "1", jobs = "1", query } = values;
+if (values.help || ![from, seeds, jobs, query ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
   console.log(HELP);
   process.exit(values.help ? 0 : 2);
 }
 void main(
   Array.from({ length: Number(seeds) }, (_, index) => Number(from) + index),
+  Number(jobs),
   { only: query === undefined ? undefined : Number(query), omitsEvents: values["no-events"], printsLog: values.log },
 );

@@ -10,6 +10,8 @@ export interface Query {
   /** Without the `EMIT` clause. */
   readonly text: Sql;
   readonly emit?: "FINAL";
+  /** With `EMIT FINAL`, the condition of the windows that have closed. A pull query also returns the others, and warns of that. */
+  readonly closed?: string;
   readonly isTable: boolean;
   readonly isOrdered?: boolean;
   /** A condition that finds every row of the persistent table by its key. */
@@ -115,13 +117,16 @@ export class Queries {
         return {
           ...input,
           condition,
-          // Only persistent queries wait for the query that writes their table.
-          forms: table in COPIES ? ["persistent"] : CONTINUOUS,
           from: sql`${stream} a ${type} JOIN ${spelled({ moldau: sql`${table} b ON ${on}`, duckdb: current })}`,
         };
       }
       case "table-table":
-        return { ...input, from: sql`${table} a ${type} JOIN stocks b ON ${on}` };
+        // The key of the side that may be absent does not identify a row.
+        return {
+          ...input,
+          ...(type === "LEFT" && { key: `a.${key}` }),
+          from: sql`${table} a ${type} JOIN stocks b ON ${on}`,
+        };
       case "foreign-key":
         return { ...input, key: `a.${key}`, from: sql`${table} a ${type} JOIN stocks b ON ${on}` };
     }
@@ -131,7 +136,10 @@ export class Queries {
     const expressions = new Expressions(this.random, input.aliases);
     const repartitions = input.kind === "stream" && this.random.chance(0.3);
     const key = repartitions ? "a.shop" : input.key;
-    const columns = this.several(() => expressions.any());
+    // A column of PARTITION BY or of a join condition would become the key, which the comparison does not read.
+    const asValue = (column: Sql) =>
+      ["a.item", key].includes(column("push")) ? sql`${continuous("AS_VALUE")}(${column})` : column;
+    const columns = this.several(() => asValue(expressions.any()));
     const partitionBy = repartitions ? continuous(" PARTITION BY a.shop") : "";
     return {
       ...input,
@@ -196,7 +204,7 @@ export class Queries {
       kind: `${shape} window`,
       forms: isFinal ? CONTINUOUS : ALL,
       isTable: true,
-      ...(isFinal && { emit: "FINAL" }),
+      ...(isFinal && { emit: "FINAL", closed }),
       text: spelled({
         moldau: sql`SELECT ${columns} FROM ${input.from} WINDOW ${shape} (${size}${options}) ${where} GROUP BY ${list(keys)}`,
         duckdb: sql`SELECT ${columns} FROM (${windows}) a${closed} GROUP BY ${list(keys)}, WINDOWSTART, WINDOWEND`,

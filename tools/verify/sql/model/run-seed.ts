@@ -1,11 +1,11 @@
-// One seed: a cluster, SQL servers in their own processes, the workload with its events, and the verdict on each form of each query.
+// One seed: SQL servers in their own processes, the workload with its events, and the verdict on each form of each query.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { SeededRandom } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
-import { startLocalCluster, until } from "../../../support/cluster";
+import { type LocalCluster, until } from "../../../support/cluster";
 import { readCommitted } from "../deployment/read-committed";
 import { ServerProcess } from "../deployment/server-process";
 import { PersistentQuery, runFinite, TransientQuery } from "./forms";
@@ -47,14 +47,10 @@ interface Check {
 /** A result that differs counts as wrong when no result has changed for this time. */
 const QUIET_MS = Number(process.env["SQL_MODEL_QUIET_MS"] ?? 45_000);
 const POLL_MS = 700;
-const CLUSTER = {
-  args: ["--no-sql", "--no-rest", "--no-connect", "--registry-port", "0"],
-  config: {
-    "group.initial.rebalance.delay.ms": 0,
-    "offsets.topic.num.partitions": 2,
-    "transaction.state.log.num.partitions": 2,
-  },
-};
+const POLLS_PER_PASS = 8;
+/** A SQL server lives for seconds, and V8's optimizing compiler would take 40 % of its CPU time. */
+const NODE_FLAGS = ["--no-opt"];
+const PROCESSING_LOG = "processing-log";
 
 export function drawSeed(seed: number, { only, omitsEvents }: SeedOptions): { workload: Workload; checks: Check[] } {
   const random = new SeededRandom(seed);
@@ -69,10 +65,9 @@ export function drawSeed(seed: number, { only, omitsEvents }: SeedOptions): { wo
   };
 }
 
-export async function runSeed(seed: number, options: SeedOptions = {}): Promise<Result[]> {
+export async function runSeed(seed: number, cluster: LocalCluster, options: SeedOptions): Promise<Result[]> {
   const { workload, checks } = drawSeed(seed, options);
   const folder = mkdtempSync(join(tmpdir(), "moldau-sql-model-"));
-  const cluster = await startLocalCluster(CLUSTER);
   const { bootstrap } = cluster;
   const clients = {
     admin: createAdmin({ bootstrap }),
@@ -83,8 +78,12 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const reference = await Reference.open(workload.sources);
   const servers: ServerProcess[] = [];
   const addServer = async (): Promise<void> => {
-    const env = { KSQL_KSQL_SCHEMA_REGISTRY_URL: clients.registryUrl };
-    servers.push(await ServerProcess.start(bootstrap, join(folder, `${servers.length}`), env));
+    const env = {
+      KSQL_KSQL_SCHEMA_REGISTRY_URL: clients.registryUrl,
+      KSQL_KSQL_SERVICE_ID: `seed${seed}`,
+      KSQL_KSQL_LOGGING_PROCESSING_TOPIC_NAME: PROCESSING_LOG,
+    };
+    servers.push(await ServerProcess.start(bootstrap, join(folder, `${servers.length}`), env, NODE_FLAGS));
   };
   try {
     await addServer();
@@ -100,14 +99,12 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     for (const { push } of checks) push?.close();
     reference.close();
     await Promise.all([clients.admin.close(), clients.producer.close(), clients.transactional.close()]);
-    await Promise.all([...servers.map(({ program }) => program.stop("SIGKILL")), cluster.stop("SIGKILL")]);
+    await Promise.all(servers.map(({ program }) => program.stop("SIGKILL")));
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 class Run {
-  private hasNewPartitions = false;
-
   constructor(
     private readonly checks: readonly Check[],
     private readonly writers: readonly SourceWriter[],
@@ -126,12 +123,13 @@ class Run {
   }
 
   async start(phase: number): Promise<void> {
-    for (const check of this.checks.filter((each) => each.phase === phase)) {
+    const due = this.checks.filter((each) => each.phase === phase);
+    for (const check of due) {
       if (check.form === "push") this.openPush(check);
-      if (check.form !== "persistent") continue;
-      check.persistent = new PersistentQuery(`Q${check.number}`, check.query);
-      await check.persistent.create(this.server.url);
+      if (check.form === "persistent") check.persistent = new PersistentQuery(`Q${check.number}`, check.query);
     }
+    // Queries that are created together share their rebalances.
+    await Promise.all(due.flatMap(({ persistent }) => persistent?.create(this.server.url) ?? []));
   }
 
   async runPhase(phase: number, event: Event | undefined): Promise<void> {
@@ -156,9 +154,12 @@ class Run {
   /** Waits until every result is right, and then checks all of them once more, since a duplicate may come late. */
   async judge(reference: Reference): Promise<void> {
     let [previous, changedMs] = ["", performance.now()];
-    for (let open = this.checks; ; await delay(POLL_MS)) {
-      await this.judgeOnce(open, reference, false);
-      open = open.filter(({ verdict }) => verdict!.outcome === "failed");
+    for (let open = this.checks, polls = 0; ; await delay(POLL_MS)) {
+      // While one result is incomplete, reading the others would only take CPU time from the servers.
+      await this.judgeOnce(open.slice(0, 1), reference, false);
+      if (open[0]!.verdict!.outcome !== "failed" || ++polls % POLLS_PER_PASS === 0)
+        await this.judgeOnce(open.slice(1), reference, false);
+      open = open.filter(({ verdict }) => (verdict?.outcome ?? "failed") === "failed");
       if (open.length === 0) {
         await this.judgeOnce(this.checks, reference, true);
         open = this.checks.filter(({ verdict }) => verdict!.outcome === "failed");
@@ -172,7 +173,7 @@ class Run {
 
   private async judgeOnce(checks: readonly Check[], reference: Reference, pulls: boolean): Promise<void> {
     const { url } = this.server;
-    const log = (await readCommitted(this.admin, "default_ksql_processing_log")).map(({ value }) => String(value));
+    const log = (await readCommitted(this.admin, PROCESSING_LOG)).map(({ value }) => String(value));
     for (const check of checks) {
       const { query, form, push, persistent, verdict } = check;
       const needsPull = pulls || (verdict?.outcome === "failed" && /^(scan|lookup):/.test(verdict.why));
@@ -181,10 +182,6 @@ class Run {
         (await (persistent?.observe(this.admin, log, needsPull ? url : undefined) ??
           runFinite(url, query.text("finite"))));
       check.verdict = await verdictOf(query, form, observed, reference);
-      // A push query notices a new partition only after a few seconds.
-      const isLate =
-        push && this.hasNewPartitions && observed.reports.some((report) => report.includes("window has closed"));
-      if (isLate && check.verdict.outcome === "failed") check.verdict = { outcome: "reported", cause: "newPartition" };
     }
   }
 
@@ -213,7 +210,6 @@ class Run {
       case "morePartitions":
         // The rows of a table's key would be in two partitions, which have no common order.
         for (const writer of this.writers) if (!writer.source.isTable) await writer.addPartitions();
-        this.hasNewPartitions = true;
         return;
       case "newSchema":
         for (const writer of this.writers) await writer.changeSchema();

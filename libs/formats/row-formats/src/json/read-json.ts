@@ -21,6 +21,8 @@ type Reader = (json: unknown) => Value;
 
 export interface JsonOptions extends Pick<RowFormat, "rejectsFractions"> {
   readonly onMisfit?: MisfitListener | undefined;
+  /** Called when an integer column cuts a fraction. */
+  readonly onFraction?: (path: readonly string[]) => void;
   /** The names of the fields around the value. */
   readonly path?: readonly string[];
 }
@@ -101,8 +103,10 @@ function readerOf(type: DataType, options: JsonOptions): Reader {
         if (!(json instanceof JsonNumber)) return fromText(type, json);
         const number = Decimal.parse(json.text);
         const whole = number.toBigInt();
-        if (options.rejectsFractions && number.compare(Decimal.of(whole)) !== 0) {
-          throw new ValueError(`${excerpt(json.text)} is not an integer; declare the column as DOUBLE or DECIMAL`);
+        if (number.compare(Decimal.of(whole)) !== 0) {
+          if (options.rejectsFractions)
+            throw new ValueError(`${excerpt(json.text)} is not an integer; declare the column as DOUBLE or DECIMAL`);
+          options.onFraction?.(options.path ?? []);
         }
         return checkedInteger(type, checkedInt64(whole));
       };

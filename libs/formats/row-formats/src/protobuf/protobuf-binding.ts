@@ -8,13 +8,23 @@ import {
   toJsonString,
 } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
-import { excerpt, type Row, Types, ValueError } from "@moldau/rows";
+import { excerpt, type Field, type Row, Types, ValueError } from "@moldau/rows";
 import { fieldParametersOf } from "@moldau/schema-codecs";
 import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, required } from "../binding";
+import { indexOfField } from "../conversion";
 import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
 
+export interface MessageOptions {
+  /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
+  readonly isExact?: boolean;
+  /** The other fields of a Protobuf message are read as NULL, so that their values cannot make a record fail. */
+  readonly columns?: readonly Field[];
+  /** Another version of the message. A field that has another name there is read under both names. */
+  readonly reader?: DescMessage | undefined;
+}
+
 /** Reads and writes a `ReflectMessage`. A message inside itself is a STRING that holds its JSON text. */
-export function messageBinding(message: DescMessage, isExact: boolean, expansion = new Expansion()): Binding {
+export function messageBinding(message: DescMessage, options: MessageOptions, expansion = new Expansion()): Binding {
   const asJson = () =>
     binding(
       Types.STRING,
@@ -22,7 +32,7 @@ export function messageBinding(message: DescMessage, isExact: boolean, expansion
       (text) => reflect(message, fromJsonString(message, text)),
     );
   if (/^google\.protobuf\.(?:Struct|Value|ListValue)$/.test(message.typeName)) return asJson();
-  return expansion.enter(message, () => structBinding(message, isExact, expansion), asJson);
+  return expansion.enter(message, () => structBinding(message, options, expansion), asJson);
 }
 
 export function parseMessage(message: DescMessage, payload: Uint8Array): ReflectMessage {
@@ -30,21 +40,39 @@ export function parseMessage(message: DescMessage, payload: Uint8Array): Reflect
   return reflect(message, fromBinary(message, Uint8Array.from(payload)), false);
 }
 
-function structBinding(message: DescMessage, isExact: boolean, expansion: Expansion): Binding {
-  const fields = message.fields.map((field) => ({
-    name: field.name,
+/** Protobuf identifies a field by its number. */
+function namedFields({ fields }: DescMessage, reader: DescMessage | undefined) {
+  return fields.flatMap((field) => {
+    const other = reader?.fields.find(
+      ({ number, proto }) => number === field.number && proto.type === field.proto.type,
+    );
+    const own = { name: field.name, field, reader: other?.message, isRenamed: false };
+    if (other === undefined || indexOfField(fields, other.name) >= 0) return [own];
+    return [
+      { ...own, isRenamed: true },
+      { ...own, name: other.name },
+    ];
+  });
+}
+
+function structBinding(message: DescMessage, options: MessageOptions, expansion: Expansion): Binding {
+  const { isExact = false, columns } = options;
+  const fields = namedFields(message, options.reader).map(({ name, field, reader, isRenamed }) => ({
+    name,
     field,
+    isRenamed,
+    isRead: columns === undefined || indexOfField(columns, name) >= 0,
     // Presence is implicit (2) for a proto3 scalar, whose zero value cannot be told from an absent one.
     isNullable:
       field.fieldKind === "message" ||
       (field.fieldKind !== "list" && field.fieldKind !== "map" && field.presence !== 2),
-    ...fieldBinding(field, isExact, expansion),
+    ...fieldBinding(field, { isExact, reader }, expansion),
   }));
   return binding(
-    Types.struct(fields.map(({ name, type }) => ({ name, type }))),
+    Types.struct(fields.map(({ name, type, isRenamed }) => ({ name, type, ...(isRenamed && { isRenamed }) }))),
     (datum: ReflectMessage): Row =>
-      mapFields(fields, ({ field, isNullable, read }) =>
-        isNullable && !datum.isSet(field) ? null : read(datum.get(field)),
+      mapFields(fields, ({ field, isRead, isNullable, read }) =>
+        !isRead || (isNullable && !datum.isSet(field)) ? null : read(datum.get(field)),
       ),
     (row) => {
       const result = reflect(message);
@@ -70,10 +98,11 @@ function setField(message: ReflectMessage, field: DescField, datum: unknown): vo
   }
 }
 
-function fieldBinding(field: DescField, isExact: boolean, expansion: Expansion): Binding {
+function fieldBinding(field: DescField, options: MessageOptions, expansion: Expansion): Binding {
+  const { isExact = false } = options;
   const single = field.message
     ? (wellKnownBinding(field.message, () => fieldParametersOf(field), isExact) ??
-      messageBinding(field.message, isExact, expansion))
+      messageBinding(field.message, options, expansion))
     : field.enum
       ? enumBinding(field.enum)
       : scalarBinding(field.scalar!, isExact);

@@ -36,6 +36,7 @@ export class Workbench {
   catalog = EMPTY_CATALOG;
   readonly ports = memoryPorts();
   readonly log: LogEntry[] = [];
+  readonly warnings: string[] = [];
   readonly records: OutputRecord[] = [];
   private readonly stores = new Map<string, MemoryStore>();
   private readonly running = new Map<string, Running>();
@@ -44,7 +45,7 @@ export class Workbench {
   heldTopic: RegExp | undefined;
 
   get session(): Session {
-    return { catalog: this.catalog, ports: this.ports, functions };
+    return { catalog: this.catalog, ports: this.ports, functions, warn: (message) => void this.warnings.push(message) };
   }
 
   async run(script: string): Promise<this> {

@@ -93,7 +93,11 @@ async function readRows(scan: RowScan, request: QueryRequest, services: Services
     const isMaterialized = host.runningQueryOf(source.name) !== undefined;
     return isMaterialized ? readStores(scan, request, services, run, visit) : tables.read(scan, run, visit);
   }
-  const spans = await reader.spansOf(source.topic, { start: "earliest", ...access });
+  const spans = await reader.spansOf(source.topic, {
+    start: "earliest",
+    ...access,
+    warn: (message) => run.errors.note(message),
+  });
   const each = decoding(
     source,
     { host, errors: run.errors, used, properties: request.session.properties },

@@ -1,5 +1,6 @@
 // Pull queries on a table that no query materializes. The first one copies the table's topic into memory, and each
 // later one reads only what has been added. A table that is too large for that is read in full by every query.
+import type { IncomingRecord } from "@moldau/client";
 import type { Row, Value } from "@moldau/rows";
 import { bytesOfValue, columnsOf, compareValues, copyValue, identityOf, type Source, sortInSteps } from "@moldau/sql";
 import type { SourceRecord } from "@moldau/sql-engine";
@@ -18,6 +19,9 @@ interface Entry {
   readonly key: Row;
   /** One row, or one for each window. */
   rows: readonly Row[];
+  /** Of the latest record. */
+  partition: number;
+  timestampMs: number;
 }
 
 /** The latest rows of each key. */
@@ -31,10 +35,14 @@ class TableRows {
   constructor(private readonly source: Source) {}
 
   /** Returns the change in size. */
-  apply({ key, row, isTombstone }: SourceRecord): number {
+  apply({ key, row, isTombstone }: SourceRecord, { partition, timestampMs }: IncomingRecord): number {
     if (key === null) return 0;
     const identity = identityOf(key);
-    const entry = this.entries.get(identity) ?? { key: copyValue(key), rows: [] };
+    const entry = this.entries.get(identity) ?? { key: copyValue(key), rows: [], partition, timestampMs };
+    // Only timestamps order the records of a key in several partitions.
+    if (partition !== entry.partition && timestampMs < entry.timestampMs && !this.source.window) return 0;
+    entry.partition = partition;
+    entry.timestampMs = timestampMs;
     const isSame = (other: Row) => !this.source.window || (other.at(-2) === row.at(-2) && other.at(-1) === row.at(-1));
     const index = entry.rows.findLastIndex(isSame);
     const sizeOf = (each: Row | undefined) => (each ? ENTRY_BYTES + bytesOfValue([identity, key, each]) : 0);
@@ -116,7 +124,10 @@ export class TableCache {
   /** The result includes every record that was committed before the call. */
   async read(scan: RowScan, run: QueryRun, visit: RowVisitor): Promise<void> {
     const { source, used } = scan;
-    const spans = await this.reader.spansOf(source.topic, { start: "earliest" });
+    const spans = await this.reader.spansOf(source.topic, {
+      start: "earliest",
+      warn: (message) => run.errors.note(message),
+    });
     let copy = await this.update(source, undefined, spans, run);
     // A record that has failed may be valid in the columns that this query reads.
     const readsAll = columnsOf(source, "value").every(({ name }) => used?.has(name) ?? true);
@@ -143,10 +154,11 @@ export class TableCache {
     if (rows === undefined) return undefined;
     const missing = spans.map((span) => ({ ...span, from: Math.max(span.from, offsets.get(span.partition) ?? 0) }));
     if (missing.every(({ from, to }) => from >= to)) return copy;
-    const apply = decoding(source, { host: this.host, errors: copy.errors, used }, (decoded, { partition, offset }) => {
+    const apply = decoding(source, { host: this.host, errors: copy.errors, used }, (decoded, record) => {
+      const { partition, offset } = record;
       if (offset < (offsets.get(partition) ?? 0)) return;
       offsets.set(partition, offset + 1);
-      if (rows.apply(decoded) > 0) this.makeRoom(copy);
+      if (rows.apply(decoded, record) > 0) this.makeRoom(copy);
     });
     try {
       await this.reader.scan(missing, run, apply);
@@ -161,8 +173,8 @@ export class TableCache {
   /** Keeps only the rows that match WHERE, in the query's own memory. */
   private async matchingRows({ source, matches, used }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
     const rows = new TableRows(source);
-    const apply = decoding(source, { host: this.host, errors: run.errors, used }, ({ key, row, isTombstone }) =>
-      run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) })),
+    const apply = decoding(source, { host: this.host, errors: run.errors, used }, ({ key, row, isTombstone }, record) =>
+      run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) }, record)),
     );
     await this.reader.scan(spans, run, apply);
     return rows;

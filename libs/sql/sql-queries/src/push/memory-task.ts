@@ -12,7 +12,7 @@ import {
 } from "@moldau/topology";
 import type { QueryRun } from "../running/query-run";
 
-type Handlers = Pick<TaskOptions, "onFailure" | "onLate">;
+type Handlers = Pick<TaskOptions, "onFailure" | "onLate" | "onSkipped">;
 
 /** An estimate of the objects around a key and a value. */
 const ENTRY_BYTES = 192;
@@ -58,7 +58,7 @@ export class MemoryTask {
 
   /** Processes a record and all that follows from it. Returns a promise if it has to wait, for example for a schema. */
   process(record: IncomingRecord, run: QueryRun): Promise<void> | undefined {
-    this.task.add(record.topic, [record]);
+    this.task.add(record.topic, [record], true);
     return this.step() ? undefined : this.finish(run);
   }
 

@@ -10,7 +10,7 @@ import {
   SqlError,
   usedColumnsOf,
 } from "@moldau/sql";
-import { contextOf, failureHandler, planSelect } from "@moldau/sql-engine";
+import { contextOf, entryOfSkipped, failureHandler, planSelect } from "@moldau/sql-engine";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { RecordVisitor } from "../reads/topic-reader";
@@ -18,6 +18,7 @@ import type { QueryRun } from "../running/query-run";
 import { selectionOf } from "../selection";
 import { MemoryTask } from "./memory-task";
 import { PushResults } from "./push-results";
+import { recordTimeOf } from "./record-time";
 
 export function preparePush(query: Query, request: QueryRequest, services: Services): PreparedQuery {
   const [sortKey] = query.orderBy;
@@ -99,7 +100,10 @@ function stateful(query: Query, request: QueryRequest, { reader, host }: Service
     const start = startOf(request);
     const spansOf = async (topics: readonly string[], from: typeof start) =>
       (await Promise.all([...new Set(topics)].map((topic) => reader.spansOf(topic, { start: from })))).flat();
-    const topics = sources.map(({ topic }) => topic);
+    // Among equal timestamps, the earlier span goes first, and a stream must meet the table's row of the same time.
+    const topics = ["TABLE", "STREAM"].flatMap((kind) =>
+      sources.flatMap((each) => (each.kind === kind ? each.topic : [])),
+    );
     const spans = await spansOf(topics, start);
     const results = resultsOf(query, request, run);
     let isLoading = true;
@@ -110,6 +114,7 @@ function stateful(query: Query, request: QueryRequest, { reader, host }: Service
     });
     const task = await MemoryTask.start(topology, run.memory, {
       onFailure: failureHandler((entry) => session.log?.(entry), session.properties),
+      onSkipped: (skipped) => session.log?.(entryOfSkipped(skipped)),
       onLate: ({ timestampMs, streamTimeMs }) => {
         const message =
           `A record was dropped, because it is ${streamTimeMs - timestampMs} ms behind the newest one, and its window has closed. ` +
@@ -131,8 +136,9 @@ function stateful(query: Query, request: QueryRequest, { reader, host }: Service
       }
       isLoading = false;
       const dependsOnTime = plan.isWindowed || (query.joins.length > 0 && sources[0]!.kind === "STREAM");
-      const idleMs = dependsOnTime ? request.settings.idleMs : 0;
-      await reader.follow(spans, run, visit, { onCaughtUp: results.onCaughtUp, idleMs });
+      const { idleMs } = request.settings;
+      const order = dependsOnTime && idleMs > 0 ? { idleMs, timeOf: recordTimeOf(sources, host.registry) } : undefined;
+      await reader.follow(spans, run, visit, { onCaughtUp: results.onCaughtUp, order });
     } finally {
       task.close();
     }

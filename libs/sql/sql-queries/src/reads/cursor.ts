@@ -12,8 +12,6 @@ export interface PartitionSpan extends PartitionId {
 export class Cursor implements PageReceiver {
   /** Why `peek` has returned nothing. A cursor that is "fetching" is behind, so the others must wait for it. */
   state: "ready" | "fetching" | "atTail" | "ended" = "ready";
-  /** The highest timestamp that it has passed. */
-  timeMs = -Infinity;
   private offset: number;
   private page: Page | undefined;
   private index = 0;
@@ -46,14 +44,12 @@ export class Cursor implements PageReceiver {
 
   /** Passes the record that `peek` has returned. */
   advance(): void {
-    const { offset, timestampMs } = this.page!.records[this.index++]!;
-    this.offset = offset + 1;
-    this.timeMs = Math.max(this.timeMs, timestampMs);
+    this.offset = this.page!.records[this.index++]!.offset + 1;
   }
 
-  /** When the record that `peek` has returned arrived at the end of its partition. */
-  get arrivedMs(): number {
-    return this.page!.arrivedMs ?? -Infinity;
+  /** It has passed all records before this offset. */
+  get position(): number {
+    return this.offset;
   }
 
   /** Lets go of the page, so that a query that waits for its client keeps no records in memory. */

@@ -29,8 +29,6 @@ export interface Page {
   readonly from: number;
   readonly to: number;
   readonly records: readonly IncomingRecord[];
-  /** When the reader at the end of the partition received it. Pages that were fetched later have no such time. */
-  readonly arrivedMs?: number;
 }
 
 export interface PartitionId {
@@ -177,7 +175,7 @@ export class SharedPartition {
     try {
       const records = tail.read(TAIL_RECORDS_MAX);
       if (tail.position === from) return false;
-      this.reads.keep({ from, to: tail.position, records, arrivedMs: performance.now() }, this);
+      this.reads.keep({ from, to: tail.position, records }, this);
     } catch (error) {
       this.fail(error);
       return false;

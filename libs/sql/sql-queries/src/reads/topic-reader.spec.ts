@@ -8,12 +8,15 @@ import { SharedReads } from "./shared-reads";
 import { TopicReader } from "./topic-reader";
 
 /** A topic in memory. A fetch returns at most two records. */
-function setUp(timestamps: number[][], valueBytes = 0) {
+function setUp(timestamps: number[][], valueBytes = 0, writerAt?: (offset: number) => number) {
   const value = new Uint8Array(valueBytes);
+  // The header of a subtopology with two tasks.
+  const headersAt = (offset: number) =>
+    writerAt ? [{ name: "__writer", value: Uint8Array.of(0, writerAt(offset), 0, 2, 0, 1) }] : [];
   const recordsOf = (partition: number, from: number, count: number): IncomingRecord[] =>
     timestamps[partition]!.slice(from, from + count).map((timestampMs, index) => ({
       ...{ topic: "t", partition, offset: from + index },
-      ...{ timestampMs, key: null, value, headers: [] },
+      ...{ timestampMs, key: null, value, headers: headersAt(from + index) },
     }));
   let onReadable = (): void => undefined;
   let tailCount = 0;
@@ -47,8 +50,11 @@ function setUp(timestamps: number[][], valueBytes = 0) {
     },
     log: () => undefined,
   });
-  const describeTopics = () => Promise.resolve([{ topicId: topic.id, partitions: timestamps }] as never);
-  const reader = new TopicReader({ describeTopics, listOffsets: unused }, reads);
+  const describeTopics = () => Promise.resolve([{ name: "t", topicId: topic.id, partitions: timestamps }] as never);
+  const listOffsets = () =>
+    Promise.resolve(new Map(timestamps.map(({ length }, partition) => [`t-${partition}`, length])));
+  const admin = { describeTopics, listOffsets, committedOffsets: unused };
+  const reader = new TopicReader({ admin, upstreamPlansOf: () => [] }, reads);
   const slices = new TimeSlices();
   /** Follows the topic from its start, and resolves with the first `limit` timestamps. */
   const query = async (limit: number, blocked?: Promise<void>, idleMs = 0) => {
@@ -67,7 +73,8 @@ function setUp(timestamps: number[][], valueBytes = 0) {
       from: 0,
       to: length,
     }));
-    await reader.follow(spans, run, ({ timestampMs }) => run.emit([timestampMs]), { idleMs });
+    const order = idleMs > 0 ? { idleMs, timeOf: ({ timestampMs }: IncomingRecord) => timestampMs } : undefined;
+    await reader.follow(spans, run, ({ timestampMs }) => run.emit([timestampMs]), { order });
     return seen;
   };
   const append = (...times: number[]): void => {
@@ -82,25 +89,47 @@ it("merges partitions by timestamp", async () => {
   expect(await query(7)).toEqual([1, 2, 3, 4, 5, 6, 7]);
 });
 
-it("holds a new record until the other partitions have reached its time, or stay idle", async () => {
-  jest.useFakeTimers({ doNotFake: ["setImmediate", "nextTick", "queueMicrotask"] });
-  try {
+describe("in the order of time", () => {
+  beforeEach(() => jest.useFakeTimers({ doNotFake: ["setImmediate", "nextTick", "queueMicrotask"] }));
+  afterEach(() => jest.useRealTimers());
+
+  /** Lets the readers find new records every 100 ms. */
+  async function pass(durationMs: number, notify: () => void): Promise<void> {
+    for (let passedMs = 0; passedMs < durationMs; passedMs += 100) {
+      notify();
+      for (let count = 0; count < 10; count++) await nextIteration();
+      await jest.advanceTimersByTimeAsync(100);
+    }
+  }
+
+  it("holds a new record until the other partitions have reached its time, or stay idle", async () => {
     const timestamps: number[][] = [[], []];
     const { query, append } = setUp(timestamps);
     const result = query(3, undefined, 1000);
-    const settle = async () => {
-      for (let count = 0; count < 10; count++) await nextIteration();
-    };
     append(5);
-    await settle();
+    await pass(800, append);
     timestamps[1]!.push(1, 9);
-    append();
-    await settle();
-    await jest.advanceTimersByTimeAsync(1000);
+    await pass(1500, append);
     expect(await result).toEqual([1, 5, 9]);
-  } finally {
-    jest.useRealTimers();
-  }
+  });
+
+  it("finds a new partition before it passes a later record", async () => {
+    const timestamps = [[1]];
+    const { query, append } = setUp(timestamps);
+    const result = query(3, undefined, 1000);
+    await pass(200, append);
+    timestamps.push([2]);
+    append(3);
+    await pass(1600, append);
+    expect(await result).toEqual([1, 2, 3]);
+  });
+
+  it("merges the tasks that have written one partition", async () => {
+    const { query, append } = setUp([[2, 4, 6, 1, 3, 5]], 0, (offset) => (offset < 3 ? 0 : 1));
+    const result = query(6, undefined, 1000);
+    await pass(1500, append);
+    expect(await result).toEqual([1, 2, 3, 4, 5, 6]);
+  });
 });
 
 it("fetches each record once for all queries, and stops reading after the last one", async () => {

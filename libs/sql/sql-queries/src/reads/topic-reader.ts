@@ -1,10 +1,12 @@
 // The input of one query: the records of several partitions, merged by timestamp.
-import { timerMs } from "@moldau/base";
-import type { Admin, IncomingRecord } from "@moldau/client";
+import { type IncomingRecord, KafkaClientError } from "@moldau/client";
 import type { Range } from "@moldau/sql";
 import type { QueryRun } from "../running/query-run";
 import { Cursor, type PartitionSpan } from "./cursor";
+import { type Merge, mergeAtHand } from "./merge";
+import { type ProgressPorts, ProgressWatch } from "./progress-watch";
 import { type SharedReads, topicDeleted } from "./shared-reads";
+import { TimedMerge, type TimeOrder } from "./timed-merge";
 import { TopicWatch } from "./topic-watch";
 
 /** The fetched bytes that one query holds for all its partitions, unless it has very many. */
@@ -18,29 +20,32 @@ export interface Seek {
   readonly time?: Range;
   readonly partition?: Range;
   readonly offset?: Range;
+  /** Receives a warning if an open transaction hides the end of a partition. */
+  readonly warn?: (message: string) => void;
 }
 
 export interface FollowOptions {
   readonly onCaughtUp?: () => Promise<void> | undefined;
-  /** How long a new record waits for older ones in partitions that are behind it. Windows and joins need that order. */
-  readonly idleMs?: number;
+  /** Set if a record must wait for earlier ones that may still arrive. Windows and joins need that order. */
+  readonly order?: TimeOrder | undefined;
 }
 
 export type RecordVisitor = (record: IncomingRecord) => Promise<unknown> | undefined | void;
 
 export class TopicReader {
   private readonly watch: TopicWatch;
+  private readonly progressWatches = new Map<string, { readonly watch: ProgressWatch; users: number }>();
 
   constructor(
-    private readonly admin: Pick<Admin, "describeTopics" | "listOffsets">,
+    private readonly ports: ProgressPorts,
     private readonly reads: SharedReads,
   ) {
-    this.watch = new TopicWatch(admin);
+    this.watch = new TopicWatch(ports.admin);
   }
 
   /** The spans end at the last stable offsets. */
-  async spansOf(topic: string, { start, time, partition: wanted, offset }: Seek): Promise<PartitionSpan[]> {
-    const { admin } = this;
+  async spansOf(topic: string, { start, time, partition: wanted, offset, warn }: Seek): Promise<PartitionSpan[]> {
+    const { admin } = this.ports;
     const { topicId, partitions } = (await admin.describeTopics([topic]))[0]!;
     const ids = partitions
       .map(({ partition }) => ({ topic, topicId, partition }))
@@ -48,8 +53,16 @@ export class TopicReader {
       .sort((a, b) => a.partition - b.partition);
     const list = (at: number | "earliest" | "latest") => admin.listOffsets(ids, at, { isolation: "read_committed" });
     const fromMs = time?.from ?? 0;
+    // A persistent query nearly always has an open transaction, but no committed record follows it.
+    const isChecked = warn !== undefined && this.ports.upstreamPlansOf([topic]).length === 0;
+    const highWatermarks = isChecked ? await admin.listOffsets(ids, "latest") : [];
     // The ends come first: a time that no record has reached then means that there is nothing to read before them.
     const ends = await list("latest");
+    const [blocked] = [...highWatermarks].find(([name, end]) => ends.get(name)! < end) ?? [];
+    if (blocked !== undefined)
+      warn?.(
+        `Partition ${blocked} has an open transaction, so the result lacks any committed records after offset ${ends.get(blocked)}.`,
+      );
     const starts = start === "latest" ? ends : await list(fromMs > 0 ? fromMs : "earliest");
     return ids.map((id) => {
       const [first, end] = [starts, ends].map((found) => found.get(`${topic}-${id.partition}`)!) as [number, number];
@@ -78,33 +91,51 @@ export class TopicReader {
     follows: boolean,
     run: QueryRun,
     visit: RecordVisitor,
-    { onCaughtUp, idleMs = 0 }: FollowOptions = {},
+    { onCaughtUp, order }: FollowOptions = {},
   ) {
     const fetchBytes = Math.max(FETCH_BYTES_MIN, Math.min(FETCH_BYTES_MAX, (QUERY_FETCH_BYTES / spans.length) | 0));
     let hasNews = false;
     let resume: (() => void) | undefined;
-    let timer: NodeJS.Timeout | undefined;
+    let hasEnded = false;
     const wake = (): void => {
       hasNews = true;
       resume?.();
     };
     const open = (span: PartitionSpan) => new Cursor(this.reads, span, { follows, fetchBytes, wake });
-    const cursors = spans.map(open);
-    const onAdded = (span: PartitionSpan): void => {
-      cursors.push(open(span));
-      wake();
+    const lastSpans = new Map(spans.map((span) => [span.topic, span]));
+    // A new partition is read from its beginning.
+    const extend = (topic: string, partitionCount: number): void => {
+      for (let last = lastSpans.get(topic)!; last.partition + 1 < partitionCount; wake()) {
+        lastSpans.set(topic, (last = { ...last, partition: last.partition + 1, from: 0, to: 0 }));
+        merge.add(last);
+      }
     };
-    const watches = follows ? this.watchTopics(spans, onAdded, (error) => cursors[0]!.fail(error)) : [];
+    const progress = order && this.watchProgress([...lastSpans.keys()], order.idleMs);
+    const sample = async () => {
+      const sampled = await progress!.watch.next().catch((error: unknown) => {
+        if (!(error instanceof KafkaClientError && error.retriable)) cursors[0]!.fail(error);
+      });
+      if (hasEnded || !sampled) return undefined;
+      for (const topic of lastSpans.keys()) extend(topic, sampled.partitionCounts.get(topic)!);
+      return sampled;
+    };
+    const warn = (message: string) => run.errors.note(message);
+    const merge: Merge = order ? new TimedMerge({ open, sample, wake, warn, timeOf: order.timeOf }) : mergeAtHand(open);
+    const { cursors } = merge;
+    for (const span of spans) merge.add(span);
+    const watches = Array.from(follows ? lastSpans.values() : [], ({ topic, topicId }) =>
+      this.watch.add(topic, (state) =>
+        state?.topicId === topicId ? extend(topic, state.partitionCount) : cursors[0]!.fail(topicDeleted(topic)),
+      ),
+    );
     const release = (): void => cursors.forEach((cursor) => cursor.release());
     run.signal.addEventListener("abort", wake);
     try {
       run.signal.throwIfAborted();
       while (!run.isSatisfied) {
         hasNews = false;
-        const oldest = oldestOf(cursors);
-        const waitMs =
-          oldest && idleMs > 0 && mayOvertake(oldest, cursors) ? oldest.arrivedMs + idleMs - performance.now() : 0;
-        if (oldest !== undefined && waitMs <= 0) {
+        const oldest = merge.next();
+        if (oldest !== undefined) {
           const record = oldest.peek()!;
           oldest.advance();
           const pending = visit(record);
@@ -115,53 +146,24 @@ export class TopicReader {
           if (cursors.every(({ state }) => state === "atTail")) await onCaughtUp?.();
           if (run.isSatisfied) return;
           if (follows) await run.flush(release);
-          if (waitMs > 0) timer = setTimeout(wake, timerMs(waitMs));
           if (!hasNews) await new Promise<void>((resolve) => (resume = resolve));
-          clearTimeout(timer);
           await run.pause(release);
         }
       }
     } finally {
+      hasEnded = true;
+      progress?.leave();
       run.signal.removeEventListener("abort", wake);
       for (const stop of watches) stop();
       for (const cursor of cursors) cursor.close();
     }
   }
 
-  /** Returns the functions that end the watches. A new partition is read from its beginning. */
-  private watchTopics(
-    spans: readonly PartitionSpan[],
-    onAdded: (span: PartitionSpan) => void,
-    onDeleted: (error: Error) => void,
-  ): (() => void)[] {
-    const lastSpans = new Map(spans.map((span) => [span.topic, span]));
-    return Array.from(lastSpans.values(), ({ topic, topicId, partition }) =>
-      this.watch.add(topic, (state) => {
-        if (state?.topicId !== topicId) return onDeleted(topicDeleted(topic));
-        while (partition + 1 < state.partitionCount)
-          onAdded({ topic, topicId, partition: ++partition, from: 0, to: 0 });
-      }),
-    );
+  private watchProgress(topics: readonly string[], idleMs: number): { watch: ProgressWatch; leave(): void } {
+    const key = [idleMs, ...topics.toSorted()].join(" ");
+    const shared = this.progressWatches.get(key) ?? { watch: new ProgressWatch(topics, idleMs, this.ports), users: 0 };
+    this.progressWatches.set(key, shared);
+    shared.users++;
+    return { watch: shared.watch, leave: () => void (--shared.users === 0 && this.progressWatches.delete(key)) };
   }
-}
-
-/** Undefined if there is no record, or if a partition that is being fetched may have an older one (KIP-695). */
-function oldestOf(cursors: readonly Cursor[]): Cursor | undefined {
-  let oldest: IncomingRecord | undefined;
-  let owner: Cursor | undefined;
-  let isFetching = false;
-  for (const cursor of cursors) {
-    const record = cursor.peek();
-    isFetching ||= cursor.state === "fetching";
-    if (record === undefined || (oldest !== undefined && record.timestampMs >= oldest.timestampMs)) continue;
-    oldest = record;
-    owner = cursor;
-  }
-  return isFetching ? undefined : owner;
-}
-
-/** Whether a partition without a record at hand has not yet reached the time of the cursor's next record. */
-function mayOvertake(cursor: Cursor, cursors: readonly Cursor[]): boolean {
-  const { timestampMs } = cursor.peek()!;
-  return cursors.some(({ state, timeMs }) => state === "atTail" && timeMs < timestampMs);
 }

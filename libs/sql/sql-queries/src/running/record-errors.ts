@@ -8,7 +8,7 @@ export class RecordErrors {
   private total = 0;
   private first: string | undefined;
   private reported = 0;
-  private readonly kinds = new Set<LogEntry["kind"]>();
+  private readonly kinds = new Set<LogEntry["kind" | "stage"]>();
   private readonly notes = new Set<string>();
   private readonly unreportedNotes: string[] = [];
   /** Called at the first error. */
@@ -25,8 +25,9 @@ export class RecordErrors {
   readonly count = (entry: LogEntry): void => {
     if (entry.isKept && entry.stage === "deserialization") return this.note(entry.message);
     this.total++;
-    if (this.kinds.has(entry.kind)) return;
-    this.kinds.add(entry.kind);
+    const kind = entry.kind ?? entry.stage;
+    if (this.kinds.has(kind)) return;
+    this.kinds.add(kind);
     // One kind of error must not hide another, such as a late record after a NULL key.
     if (this.first !== undefined) return this.note(describe(entry));
     this.first = describe(entry);

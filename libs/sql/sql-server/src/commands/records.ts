@@ -6,6 +6,19 @@ import type { Grant } from "../security/acl-grants";
 
 const FORMAT_VERSION = 1;
 
+/** A topic for whose partitions a query has had offsets since its creation. */
+export interface StartedInput {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partitions: number;
+}
+
+/** The topics of a query at its creation. */
+export interface TopicIds {
+  readonly clusterId: string;
+  readonly ids: readonly (readonly [topic: string, id: string])[];
+}
+
 export interface CommandRecord {
   readonly version: number;
   /** From 0, without gaps. A record with an earlier number is a late write of a former leader, and is ignored. */
@@ -18,6 +31,8 @@ export interface CommandRecord {
   readonly applicationId?: string | undefined;
   /** The permissions that the principal must keep for that query to run. */
   readonly grants?: readonly Grant[] | undefined;
+  readonly startedInputs?: readonly StartedInput[] | undefined;
+  readonly topicIds?: TopicIds | undefined;
   readonly command: Command;
 }
 

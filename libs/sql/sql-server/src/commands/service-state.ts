@@ -3,7 +3,7 @@ import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery } from 
 import type { Grant } from "../security/acl-grants";
 import type { CommandRecord } from "./records";
 
-export interface StoredQuery extends PersistentQuery {
+export interface StoredQuery extends PersistentQuery, Pick<CommandRecord, "startedInputs" | "topicIds"> {
   readonly applicationId: string;
   readonly owner: string | undefined;
   readonly grants: readonly Grant[];
@@ -51,7 +51,8 @@ export class ServiceState {
     }
   }
 
-  private execute({ command, sequence, principal, applicationId, grants = [] }: CommandRecord): CommandStatus {
+  private execute(record: CommandRecord): CommandStatus {
+    const { command, sequence, principal, applicationId, grants = [], startedInputs, topicIds } = record;
     const { catalog, message, started, stopped } = applyCommand(this.catalog, command);
     this.catalog = catalog;
     for (const { id, kind, sink } of stopped) {
@@ -61,7 +62,15 @@ export class ServiceState {
       this.lastTermination = sequence;
     }
     if (started !== undefined) {
-      const stored = { ...started, applicationId: applicationId!, owner: principal, grants, sequence };
+      const stored = {
+        ...started,
+        applicationId: applicationId!,
+        owner: principal,
+        grants,
+        sequence,
+        startedInputs,
+        topicIds,
+      };
       this.queries.set(started.id, { ...stored, pauseReason: this.queries.get(started.id)?.pauseReason });
       this.endedWriters.delete(started.sink.name);
     }

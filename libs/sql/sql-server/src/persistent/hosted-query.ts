@@ -3,18 +3,22 @@
 // stopped → running, when nothing objects to it; running → stopped, when it is replaced, suspended or terminated;
 // running → waiting, when it fails; waiting → stopped, after the backoff or when it is replaced.
 import { backoffMs, timerMs } from "@moldau/base";
+import type { Admin } from "@moldau/client";
 import type { FunctionRegistry, LogEntry } from "@moldau/sql";
-import { failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
-import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
+import { entryOfSkipped, failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
+import { type RunningTopology, type StreamsRuntime, StreamsRuntimeError } from "@moldau/streams";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import { CACHE_BYTES, FUTURE_MS_MAX, STREAM_TIME, UPSTREAM_IDLE_MS } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { ProcessingLog } from "./processing-log";
 import { QueryTracer } from "./query-tracer";
+import { checkTopicIds } from "./recreated-topics";
+import { checkOffsets, MissingOffsets } from "./start-offsets";
 
 export interface QueryServices {
   readonly settings: NodeSettings;
+  readonly admin: Admin;
   readonly runtime: StreamsRuntime;
   readonly functions: FunctionRegistry;
   readonly registry: Ports["registry"];
@@ -50,10 +54,10 @@ export interface RunningQuery {
   readonly startedAtMs: number;
 }
 
-const SKIPPED = {
-  key: "The row is skipped, because its key is NULL, and a table, a join or GROUP BY needs one.",
-  value: "The record is skipped, because it has no value, and a join or an aggregate needs one.",
-};
+/** The runtime's errors end with advice for a streams application. */
+const RESET_ADVICE = /To start again from the input topics.*/;
+const SQL_RESET_ADVICE =
+  "To start again, drop the query's result with DELETE TOPIC, and create it with 'auto.offset.reset' = 'earliest'.";
 const ERRORS_MAX = 10;
 /** Longer than the election of a new partition leader usually takes. */
 const STALL_MS_MAX = 10_000;
@@ -63,6 +67,8 @@ const BACKLOG_CHECK_MS = 250;
 
 export class HostedQuery {
   running: RunningQuery | undefined;
+  /** Whether it waits for an operator to set its offsets, which a member of its group would prevent. */
+  lacksOffsets = false;
   private objection: string | undefined;
   private isTerminated = false;
   private errors: QueryError[] = [];
@@ -70,12 +76,12 @@ export class HostedQuery {
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
   private restarts = 0;
-  private failedRecords = 0;
+  failedRecords = 0;
   private readonly dropped: Partial<Record<DropReason, number>> = {};
   private measured = { atMs: -Infinity, backlog: 0 };
-  /** The topics for which the query commits offsets, since its last start. */
-  inputTopics: readonly string[] | undefined;
   private readonly tracer = new QueryTracer();
+  /** That of its last start. */
+  plan: ReturnType<RunningQuery["plan"]["topology"]["plan"]> | undefined;
   private lastChange: Promise<void> = Promise.resolve();
 
   constructor(
@@ -116,6 +122,10 @@ export class HostedQuery {
     return this.hasFailed || this.objection !== undefined;
   }
 
+  get hasLostInput(): boolean {
+    return this.dropped.lost_input !== undefined;
+  }
+
   status(): QueryStatus {
     const { rate = 0, lag = 0, processed = 0 } = this.running?.topology.status() ?? {};
     const { restarts, failedRecords } = this;
@@ -144,6 +154,18 @@ export class HostedQuery {
     this.drop({ stage: "processing", message }, "lost_input");
   }
 
+  onTopicsChanged(): void {
+    this.checkTopics().catch(({ message }: Error) =>
+      this.services.settings.log("warn", `cannot check the topics of ${this.query.id}: ${message}`),
+    );
+  }
+
+  private async checkTopics(): Promise<void> {
+    for (const warning of await checkTopicIds(this.services.admin, this.query)) {
+      if (!this.errors.some(({ errorMessage }) => errorMessage === warning)) this.onLoss(warning);
+    }
+  }
+
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
     const { id, sources } = this.query;
     this.tracer.fail(`see the processing log (${reason})`);
@@ -168,9 +190,25 @@ export class HostedQuery {
       await this.services.runtime.remove(this.query.applicationId);
     }
     if (!mayRun()) return;
-    const { topology } = (this.running ??= this.start());
-    if (this.query.isPaused) topology.pause();
-    else topology.resume();
+    if (this.running === undefined) await this.startChecked();
+    if (this.query.isPaused) this.running?.topology.pause();
+    else this.running?.topology.resume();
+  }
+
+  /** The topology is added at once, but paused, so that the queries that read its output wait for it. */
+  private async startChecked(): Promise<void> {
+    const { admin, runtime } = this.services;
+    const { topology, query } = (this.running = this.start());
+    topology.pause();
+    try {
+      const warning = await checkOffsets(admin, query);
+      if (warning !== undefined) this.onLoss(warning);
+      await this.checkTopics();
+    } catch (error) {
+      this.running = undefined;
+      await runtime.remove(query.applicationId);
+      throw error;
+    }
   }
 
   private start(): RunningQuery {
@@ -179,7 +217,7 @@ export class HostedQuery {
     const log = (entry: LogEntry): void => this.drop(entry);
     const numberOf = (name: string) => (name in query.properties ? Number(query.properties[name]) : undefined);
     const plan = topologyOf(query, { functions, registry, log });
-    this.inputTopics = plan.topology.plan(query.applicationId).subtopologies.flatMap((each) => each.sourceTopics);
+    this.plan = plan.topology.plan(query.applicationId);
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
       replicationFactor: settings.queryReplicationFactor,
       internalTopicConfigs,
@@ -194,23 +232,24 @@ export class HostedQuery {
         const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. Lengthen the GRACE PERIOD to include such rows.`;
         log({ stage: "processing", kind: "late", message, ...positionOf(record) });
       },
-      onSkippedRecord: ({ record, missing }) =>
-        log({ stage: "processing", kind: `null_${missing}`, message: SKIPPED[missing], ...positionOf(record) }),
+      onSkippedRecord: (skipped) => log(entryOfSkipped(skipped)),
       onFailure: failureHandler(log, query.properties),
-      onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = false)),
+      onStateChange: (state) => void (state === "RUNNING" && (this.hasFailed = this.lacksOffsets = false)),
       onError: (error) => void (this.running?.topology === topology && this.onFailed(error)),
     });
     return { query, plan, topology, startedAtMs: performance.now() };
   }
 
-  private onFailed({ message }: Error): void {
+  private onFailed(error: Error): void {
     const { retryInitialMs, retryMaxMs } = this.services.settings;
     const hasRunLong = performance.now() - (this.running?.startedAtMs ?? Infinity) > retryMaxMs;
     this.running = undefined;
     if (this.isTerminated) return;
     this.tracer.fail("the query has failed");
     this.hasFailed = true;
-    this.report(message, "UNKNOWN");
+    this.lacksOffsets =
+      error instanceof MissingOffsets || (error instanceof StreamsRuntimeError && error.code === "NO_OFFSET");
+    this.report(error.message.replace(RESET_ADVICE, SQL_RESET_ADVICE), "UNKNOWN");
     if (hasRunLong) this.retries = 0;
     const pauseMs = backoffMs({ firstMs: retryInitialMs, maxMs: retryMaxMs }, this.retries++, Math.random());
     this.endWait();

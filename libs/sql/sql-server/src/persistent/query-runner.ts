@@ -74,8 +74,9 @@ export class QueryRunner {
   }
 
   onWarning({ code, applicationId, message }: StreamsWarning): void {
-    if (code !== "OFFSET_RESET" && code !== "STATE_LOST") return;
-    [...this.queries.values()].find(({ query }) => query.applicationId === applicationId)?.onLoss(message);
+    const hosted = [...this.queries.values()].find(({ query }) => query.applicationId === applicationId);
+    if (code === "OFFSET_RESET" || code === "STATE_LOST") hosted?.onLoss(message);
+    if (code === "TOPICS") hosted?.onTopicsChanged();
   }
 
   statuses(): Record<string, QueryStatus> {
@@ -94,7 +95,11 @@ export class QueryRunner {
   private holdGroups(): void {
     if (!this.store.election.isLeader) return;
     for (const { id, applicationId, sources } of this.store.state.queries.values()) {
-      this.groups.hold(applicationId, this.queries.get(id)?.inputTopics ?? sources.map(({ topic }) => topic));
+      const hosted = this.queries.get(id);
+      const inputs = hosted?.plan?.subtopologies.flatMap(({ sourceTopics }) => sourceTopics);
+      // The next check repeats a release that has failed.
+      if (hosted?.lacksOffsets) this.groups.release(applicationId).catch(() => undefined);
+      else this.groups.hold(applicationId, inputs ?? sources.map(({ topic }) => topic));
     }
   }
 

@@ -1,20 +1,85 @@
-import type { Admin } from "@moldau/client";
+// A query has offsets from its creation on. A server can therefore tell that they were deleted or reset while no member
+// protected their group, also for a query without state, whose repeated output would inflate the totals of later queries.
+import { hasCode } from "@moldau/base";
+import { type Admin, KafkaError } from "@moldau/client";
 import type { PersistentQuery } from "@moldau/sql";
+import type { StartedInput } from "../commands/records";
+import type { StoredQuery } from "../commands/service-state";
+
+/** Tasks commit metadata too, but reset tools do not. */
+const METADATA = "moldau-sql";
+
+/** The query cannot continue until an operator has set its offsets. */
+export class MissingOffsets extends Error {}
 
 /**
- * Commits the current end of the query's streams as its offsets. "latest" then means the time of the statement, not the
- * time at which a server first gets a task, so no record is lost in between. Tables are always read from the start.
+ * Commits where the query starts to read its streams. "latest" then means the time of the statement, not the time at
+ * which a server first gets a task, so no record is lost in between. Tables are always read from the start.
  */
-export async function commitLatestOffsets(admin: Admin, groupId: string, { sources }: PersistentQuery): Promise<void> {
+export async function commitStartOffsets(
+  admin: Admin,
+  { sources, applicationId }: PersistentQuery & Pick<StoredQuery, "applicationId">,
+  start: "earliest" | "latest",
+): Promise<StartedInput[]> {
   const isTable = (topic: string): boolean => sources.some((each) => each.topic === topic && each.kind === "TABLE");
   const names = [...new Set(sources.map(({ topic }) => topic))].filter((topic) => !isTable(topic));
-  if (names.length === 0) return;
-  const partitions = (await admin.describeTopics(names)).flatMap(({ name, partitions }) =>
-    partitions.map(({ partition }) => ({ topic: name, partition })),
-  );
-  const ends = await admin.listOffsets(partitions, "latest", { isolation: "read_committed" });
+  if (names.length === 0) return [];
+  const inputs = await describe(admin, names);
+  const partitions = inputs.flatMap(partitionsOf);
+  const offsets = await admin.listOffsets(partitions, start, { isolation: "read_committed" });
   await admin.commitOffsets(
-    groupId,
-    partitions.map((at) => ({ ...at, offset: ends.get(`${at.topic}-${at.partition}`)! })),
+    applicationId,
+    partitions.map((at) => ({ ...at, offset: offsets.get(`${at.topic}-${at.partition}`)!, metadata: METADATA })),
   );
+  return inputs;
+}
+
+/** Returns a warning if another program has changed the offsets of the query. @throws MissingOffsets */
+export async function checkOffsets(admin: Admin, query: StoredQuery): Promise<string | undefined> {
+  const { applicationId, startedInputs, sources, sink } = query;
+  const offsets = (await admin.committedOffsets(applicationId)).filter(({ offset }) => offset >= 0);
+  const warning = `The offsets of the group ${applicationId} were changed by another program, so the query may have skipped or repeated records.`;
+  if (startedInputs === undefined) {
+    // Release 2e6674d7 stored no start, so only the output suggests that the query has had offsets.
+    if (offsets.some(({ topic, metadata }) => metadata !== "" && sources.some((each) => each.topic === topic)))
+      return undefined;
+    const output = (await describeExisting(admin, [sink.topic])).flatMap(partitionsOf);
+    const ends = await admin.listOffsets(output, "latest");
+    return [...ends.values()].some((end) => end > 0) ? warning : undefined;
+  }
+  const incomplete = startedInputs.filter(
+    ({ topic, partitions }) =>
+      offsets.filter((at) => at.topic === topic && at.partition < partitions).length < partitions,
+  );
+  // Offsets are also deleted with their topic, whose successor has only new records.
+  const current = await describeExisting(
+    admin,
+    incomplete.map(({ topic }) => topic),
+  );
+  const lost = current.flatMap(({ topic, topicId }) =>
+    incomplete.some((each) => each.topicId === topicId) ? topic : [],
+  );
+  if (lost.length === 0) return offsets.some(({ metadata }) => metadata === "") ? warning : undefined;
+  throw new MissingOffsets(
+    `The query's offsets of ${lost.join(", ")} have expired or were deleted, so it could skip or repeat records. Drop the query and ` +
+      `create it again, or run "moldau kafka-consumer-groups --group ${applicationId} --reset-offsets ` +
+      `${lost.map((topic) => `--topic ${topic}`).join(" ")} --execute" with --to-datetime and the time at which it stopped.`,
+  );
+}
+
+export async function describeExisting(admin: Admin, names: readonly string[]): Promise<StartedInput[]> {
+  const none = (error: unknown) => {
+    if (hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) return [];
+    throw error;
+  };
+  return (await Promise.all(names.map((name) => describe(admin, [name]).catch(none)))).flat();
+}
+
+async function describe(admin: Admin, names: readonly string[]): Promise<StartedInput[]> {
+  const topics = await admin.describeTopics(names);
+  return topics.map(({ name, topicId, partitions }) => ({ topic: name, topicId, partitions: partitions.length }));
+}
+
+function partitionsOf({ topic, partitions }: StartedInput) {
+  return Array.from({ length: partitions }, (_, partition) => ({ topic, partition }));
 }

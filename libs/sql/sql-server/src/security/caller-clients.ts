@@ -3,11 +3,13 @@ import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import type { Caller } from "@moldau/services-kit";
 import { kafkaPorts, type Ports } from "@moldau/sql-engine";
 import type { NodeSettings } from "../options";
+import { freshSender, type Send } from "./fresh-sender";
 
 /** Clients with one user's credentials. They connect at their first use. */
 export interface Clients {
   readonly admin: Admin;
   readonly producer: Producer;
+  readonly send: Send;
   readonly registry: RegistryClient | undefined;
   readonly ports: Ports;
 }
@@ -79,5 +81,5 @@ function clientsOf(client: ClientOptions, registry: RegistryClient | undefined):
     bufferBytesMax: PRODUCER_BYTES_MAX,
     allowAutoTopicCreation: false,
   });
-  return { admin, producer, registry, ports: kafkaPorts(admin, registry) };
+  return { admin, producer, send: freshSender(producer), registry, ports: kafkaPorts(admin, registry) };
 }

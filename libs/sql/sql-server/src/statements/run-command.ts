@@ -13,7 +13,8 @@ import { deleteTopicOf, prepare } from "@moldau/sql-engine";
 import type { Append } from "../commands/command-store";
 import type { CommandRecord } from "../commands/records";
 import { newApplicationId } from "../persistent/clean-up";
-import { commitLatestOffsets } from "../persistent/start-offsets";
+import { topicIdsOf } from "../persistent/recreated-topics";
+import { commitStartOffsets } from "../persistent/start-offsets";
 import { type Access, type Grant, grantsOf } from "../security/acl-grants";
 import { sessionOf, type SqlNode } from "../sql-node";
 import { OFFSET_RESET } from "./query-properties";
@@ -118,14 +119,18 @@ async function prepareLaunch(
   command: Command,
   offsetReset: string | undefined,
   { node, caller }: StatementContext,
-): Promise<Pick<CommandRecord, "applicationId" | "grants">> {
+): Promise<Pick<CommandRecord, "applicationId" | "grants" | "startedInputs" | "topicIds">> {
   const { store, settings } = node;
   const grants = await grantsFor(node, caller, query, command);
   const replaced = store.state.queries.get(query.id);
-  if (replaced !== undefined) return { applicationId: replaced.applicationId, grants };
+  if (replaced !== undefined) {
+    const { applicationId, startedInputs, topicIds } = replaced;
+    return { applicationId, grants, startedInputs, topicIds };
+  }
   const applicationId = newApplicationId(settings.prefix, query.id);
-  if (offsetReset !== "earliest") await commitLatestOffsets(store.admin, applicationId, query);
-  return { applicationId, grants };
+  const start = offsetReset === "earliest" ? "earliest" : "latest";
+  const startedInputs = await commitStartOffsets(store.admin, { ...query, applicationId }, start);
+  return { applicationId, grants, startedInputs, topicIds: await topicIdsOf(store.admin, query) };
 }
 
 async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, command: Command): Promise<Grant[]> {

@@ -51,6 +51,15 @@ export function analyzeJoins(joins: readonly Join[], inputs: readonly Input[]): 
   return { steps, keys: [[syntheticKey]], syntheticKey };
 }
 
+/** Whether the expression stands for the key of an outer join, but is NULL in a row without a partner. */
+export function isOptionalKey(expression: Expression, { steps }: Joins): boolean {
+  if (expression.kind !== "column") return false;
+  const joined = steps.map(({ input }) => input);
+  const index = joined.findIndex((input) => idOf(input.reference(expression.name)) === idOf(expression));
+  const isCompared = steps.some(({ left, right }) => [left, right].map(idOf).includes(idOf(expression)));
+  return isCompared && (steps[index]?.kind === "LEFT" || steps.slice(index + 1).some(({ kind }) => kind === "RIGHT"));
+}
+
 function isOnlyKey(expression: Expression, keys: readonly KeyColumn[]): boolean {
   return keys.length === 1 && keys[0]!.some((key) => idOf(key) === idOf(expression));
 }

@@ -119,6 +119,7 @@ function castOf(
   { scope: { environment } }: Context,
 ): Converter | undefined {
   const convert = converterOf(from, to);
+  if (from.kind === "STRING" && to.kind === "BOOLEAN") environment.warn?.(DEPARTURES.textToBoolean);
   const isInteger = to.kind === "INTEGER" || to.kind === "BIGINT";
   if (!convert || !isInteger || !isNumeric(from) || numericRank(from.kind) <= numericRank(to.kind)) return convert;
   if (!environment.isStandard) environment.warn?.(DEPARTURES.narrowing);

@@ -31,6 +31,7 @@ it.each(
     NOT (n = 1 OR s IS NULL)                           ==> negatedNull
     (n > 1) IS FALSE                                   ==> comparedNull
     s || 'a' = 'a'                                     ==> concatenation
+    s::BOOLEAN                                         ==> textToBoolean
     n * 1000 > 1                                       ==> integerArithmetic
     CAST(big AS INT) > CAST(ROUND(1.5) AS INT)         ==> narrowing
     CAST(1.5 AS INT) = 1                               ==> narrowing truncation

@@ -12,9 +12,12 @@ export const DEPARTURES = {
   integerArithmetic: "As in ksqlDB, arithmetic on INTEGER values wraps around at 32 bits. CAST an operand to BIGINT.",
   narrowing: "As in ksqlDB, a CAST to an integer type does not fail for a number that is out of range.",
   truncation: "As in ksqlDB, a CAST to an integer type drops the fraction. To round, use ROUND first.",
+  textToBoolean: "As in ksqlDB, a CAST of text to BOOLEAN is false for any text but 'true'.",
   concatenation: "As in ksqlDB, || is CONCAT, which skips NULL instead of returning it.",
   emptyGroup:
     "As in ksqlDB, a group stays in the result when its last row leaves the table. Add HAVING COUNT(*) > 0 to remove it.",
+  optionalKey:
+    "As in ksqlDB, the key column of an outer join has the other side's value instead of NULL in a row without a partner. To see the NULL, also select the column with AS_VALUE.",
   negatedNull:
     "As in ksqlDB, a comparison with NULL is false, so NOT, NOT IN and NOT BETWEEN are true for NULL. Add IS NOT NULL to exclude such rows.",
   comparedNull: "As in ksqlDB, the result of a comparison with NULL is false instead of NULL.",

@@ -1,6 +1,6 @@
 // GROUP BY. The store `aggregate` holds the states of the aggregate functions; the grouped values are in its keys.
 import { type Row, Types, type Value } from "@moldau/rows";
-import { combineByKey, SessionWindows, TimeWindows } from "@moldau/topology";
+import { combineByKey, mergeByTime, SessionWindows, TimeWindows } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
 import { checkKeyType, type KeyWindow, WINDOW_COLUMNS } from "../catalog";
 import { compileAggregate, type CompiledAggregate } from "../expressions";
@@ -166,7 +166,10 @@ function groupedRecords(planning: Planning, { stream }: StreamFlow, grouping: Gr
       return [key, key && valueOf(row!)];
     })
     .filter((key) => key !== null);
-  if (node.sends === "rows") return keyed.repartition(topicOf(planning, grouping, layout));
+  if (node.sends === "rows") {
+    const rows = keyed.repartition(topicOf(planning, grouping, layout));
+    return node.isMerged ? (mergeByTime(rows) as Stream) : rows;
+  }
   const combined = combineByKey(keyed, {
     name: `${STORE}-partial`,
     identify: identifierOf(keying),

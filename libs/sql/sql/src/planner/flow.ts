@@ -64,6 +64,7 @@ export class Planning {
   constructor(
     readonly context: PlanContext,
     readonly fanOut: FanOut,
+    readonly cachesTables = true,
   ) {}
 
   compiler({ layout }: Pick<Flow, "layout">): Compiler {

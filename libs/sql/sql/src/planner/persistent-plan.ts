@@ -2,6 +2,7 @@
 import { type Row, typesEqual } from "@moldau/rows";
 import { reviseResults, type Topology, type Window } from "@moldau/topology";
 import { analyze, selectedKeysOf } from "../analysis/analyze";
+import { isOptionalKey } from "../analysis/joins";
 import {
   type Column,
   columnsOf,
@@ -13,6 +14,7 @@ import {
   type Source,
 } from "../catalog";
 import { type CompiledExpression, compileAssignment } from "../expressions";
+import { DEPARTURES } from "../functions/departures";
 import { type Expression, type Query, quoteName, type SourceKind, SqlError } from "../syntax";
 import { isNumeric } from "../values/common-type";
 import { windowsPerRecord } from "./aggregate-steps";
@@ -72,8 +74,13 @@ export function planPersistent(
   const analysis = analyze(query, sources, languageOf(context), true);
   const keys = isReadOnly ? analysis.selected.slice(0, analysis.keys.length) : selectedKeysOf(analysis);
   const values = analysis.selected.filter((column) => !keys.includes(column));
+  const { groupBy, partitionBy, joins } = analysis;
+  if (!groupBy && !partitionBy && keys.some(({ expression }) => isOptionalKey(expression, joins)))
+    context.environment.warn?.(DEPARTURES.optionalKey);
   const logical = planQuery(analysis, context, { results: values.map(({ expression }) => expression), choices });
-  const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)));
+  // A copy of a table keeps every version, so that a later join with it meets the same rows as one with the original.
+  const cachesTables = isReadOnly || groupBy !== undefined || joins.steps.length > 0;
+  const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)), cachesTables);
   const flow = querySteps(planning, logical.root);
   const compiler = planning.compiler(flow);
   const compiled = values.map(({ expression }) => compiler.value(expression));

@@ -2,9 +2,10 @@
 import { Decimal, type Row, Types } from "@moldau/rows";
 import { declaredColumns, type PlanChoices, type Source } from "../catalog";
 import { FunctionRegistry } from "../functions";
+import { DEPARTURES } from "../functions/departures";
 import { parseColumns, parseStatement, type Query, resolveType } from "../syntax";
 import { environment } from "../testing/environment";
-import { compileSelection, formatPlan, type PlanContext, planPersistent } from "./index";
+import { compileSelection, formatPlan, type PlanContext, planPersistent, planTransient } from "./index";
 import { internalSerde } from "./internal-serde";
 
 const context: PlanContext = {
@@ -35,6 +36,41 @@ function planOf(select: string, sources: Source[], choices = placing()) {
   const { logical, materialization } = plan.into(sink);
   return { text: formatPlan(logical, sink), state: plan.state.map(({ name }) => name), materialization };
 }
+
+function warningsOf(select: string, sources: Source[]): string[] {
+  const warnings: string[] = [];
+  const watched = {
+    ...context,
+    environment: { ...environment, warn: (message: string) => void warnings.push(message) },
+  };
+  planPersistent(parseStatement(select) as Query, sources, watched, { choices: placing() });
+  return warnings;
+}
+
+it.each([
+  ["", true],
+  ["HAVING COUNT(*) < 3", true],
+  ["HAVING COUNT(*) >= 0", true],
+  ["HAVING COUNT(*) > 0 OR price = 1", true],
+  ["HAVING COUNT(*) > 0", false],
+  ["HAVING COUNT(*) = 2 AND price = 1", false],
+])("an aggregate of a table with '%s' warns of empty groups: %s", (having, warns) => {
+  const warnings = warningsOf(`SELECT price, COUNT(*) FROM items GROUP BY price ${having};`, [items]);
+  expect(warnings.includes(DEPARTURES.emptyGroup)).toBe(warns);
+});
+
+it.each([
+  ["s.name", "INNER", true],
+  ["i.name", "LEFT", true],
+  ["s.name", "LEFT", false],
+  ["i.name", "RIGHT", false],
+  ["s.name", "RIGHT", true],
+])("%s identifies the rows of a %s join: %s", (column, kind, identifies) => {
+  const sources = [items, sourceOf("TABLE", "STOCKS", "name STRING PRIMARY KEY, n INT")];
+  const select = `SELECT ${column}, n FROM items i ${kind} JOIN stocks s ON i.name = s.name EMIT CHANGES;`;
+  expect(planTransient(parseStatement(select) as Query, sources, context).columns[0]!.isKey).toBe(identifies);
+  expect(warningsOf(select, sources)).toEqual(identifies ? [] : [DEPARTURES.optionalKey]);
+});
 
 describe("a plan", () => {
   it("reads only the columns that it uses, and filters before it repartitions", () => {

@@ -3,6 +3,7 @@ import { type Field, type Row, type Value, ValueError } from "@moldau/rows";
 import type { Window } from "@moldau/topology";
 import { type Analysis, analyze } from "../analysis/analyze";
 import { idOf } from "../analysis/inputs";
+import { isOptionalKey } from "../analysis/joins";
 import type { Source } from "../catalog";
 import { compileTableFunction } from "../expressions";
 import { type Call, checkRowSize, type Query, type SortKey, SqlError } from "../syntax";
@@ -55,7 +56,7 @@ export interface Projection extends SelectShape {
   tombstoneOf(key: Row | null, window: Window | undefined): Row;
 }
 
-export function projection(compiler: Compiler, { selected, orderBy, keys }: Analysis): Projection {
+export function projection(compiler: Compiler, { selected, orderBy, keys, joins, groupBy }: Analysis): Projection {
   const expressions = selected.map(({ expression }) => expression);
   const ids = expressions.map(idOf);
   const sortKeys = orderBy.map(({ expression, descending, nulls }) => {
@@ -70,10 +71,10 @@ export function projection(compiler: Compiler, { selected, orderBy, keys }: Anal
   const bounds = expressions.map((each) => (each.kind === "column" ? BOUNDS.get(each.name) : undefined));
   const keyIndexes = ids.map((id) => keyIds.findIndex((each) => each.includes(id)));
   return {
-    columns: selected.map(({ name }, index) => ({
+    columns: selected.map(({ name, expression }, index) => ({
       name: name.text,
       type: compiled[index]!.type,
-      isKey: keyIndexes[index]! >= 0,
+      isKey: keyIndexes[index]! >= 0 && (groupBy !== undefined || !isOptionalKey(expression, joins)),
       isBound: bounds[index] !== undefined,
     })),
     sortKeys,

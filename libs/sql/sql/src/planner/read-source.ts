@@ -81,6 +81,11 @@ export function toTable(
 ): TableFlow {
   if (store === undefined) return { table: () => stream.toTable() as Table, layout, keying, stored: undefined };
   planning.addState(store, { layout, keying }, {}, { isExtensible: true });
-  const table = stream.toTable({ name: store, key: keySerdeOf(keying), value: planning.serde(layout) }) as Table;
+  const table = stream.toTable({
+    name: store,
+    key: keySerdeOf(keying),
+    value: planning.serde(layout),
+    caching: planning.cachesTables,
+  }) as Table;
   return { layout, keying, ...storedTable(table, store) };
 }

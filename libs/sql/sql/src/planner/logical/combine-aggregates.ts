@@ -20,5 +20,7 @@ export function combineAggregates(node: PlanNode, typeOf: TypeOf): PlanNode {
     node.sends === "rows" &&
     firstSourceOf(node).kind === "STREAM" &&
     node.calls.every((call) => isCombinable(call, typeOf));
-  return canCombine ? { ...node, sends: "states" } : node;
+  if (canCombine) return { ...node, sends: "states" };
+  // Offsets do not order the rows of a group that come from several partitions.
+  return { ...node, isMerged: node.calls.some(({ name }) => /^(?:EARLIEST|LATEST)_BY_OFFSET$/.test(name.text)) };
 }

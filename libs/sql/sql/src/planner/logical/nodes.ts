@@ -100,6 +100,8 @@ export interface AggregateNode {
   readonly isFinal: boolean;
   /** What goes through the repartition topic: nothing if the groups are in place, rows, or the states of partial aggregates. */
   readonly sends: "nothing" | "rows" | "states";
+  /** Whether the rows of all partitions apply in the order of their timestamps, although there is no window. */
+  readonly isMerged?: boolean;
   /** Of the rows that it sends; undefined for all. */
   readonly columns?: Columns;
 }

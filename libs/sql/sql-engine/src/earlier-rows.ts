@@ -1,0 +1,42 @@
+// Warnings about the rows that a new definition inherits, and cannot compute again.
+import {
+  formatExpression,
+  parseStatement,
+  type Query,
+  type QueryDefinition,
+  quoteName,
+  type Source,
+} from "@moldau/sql";
+import type { Session } from "./session";
+
+const REMEDY = "To compute all rows again, drop the result with DELETE TOPIC and create it.";
+
+export function warnOfKeptState(
+  running: QueryDefinition,
+  query: Query,
+  sources: readonly Source[],
+  { warn }: Session,
+): void {
+  const conditionOf = ({ where }: Query) => where && formatExpression(where);
+  if (query.groupBy.length > 0 && conditionOf(query) !== conditionOf(parseStatement(running.select) as Query))
+    warn?.(`The aggregates keep the records that the former WHERE has passed, and lack the others. ${REMEDY}`);
+  for (const [index, { kind, name, columns }] of sources.entries()) {
+    const known = new Set(running.sources[index]!.columns.map((column) => column.name));
+    const added = columns.flatMap((column) => (known.has(column.name) ? [] : quoteName(column.name)));
+    if (kind !== "TABLE" || added.length === 0) continue;
+    warn?.(
+      `The rows of ${quoteName(name)} that the query has read have NULL for ${added.join(", ")} until they change. ${REMEDY}`,
+    );
+  }
+}
+
+export async function warnOfUsedTopic({ kind, topic }: Source, { ports, warn }: Session): Promise<void> {
+  if (kind !== "TABLE") return;
+  // The statement needs no permission to read its output.
+  const records = await ports.topics.sample(topic).catch(() => undefined);
+  if (records?.length === 0) return;
+  warn?.(
+    `Topic ${topic} ${records ? "already has" : "may already have"} records. Readers of the topic, including other queries, ` +
+      `see those that this query does not overwrite as rows of the table. ${REMEDY}`,
+  );
+}

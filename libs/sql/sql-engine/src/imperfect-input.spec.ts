@@ -1,0 +1,58 @@
+// Invalid values, new schemas and earlier rows: a result is right, or it has a warning.
+import { shop, type Workbench } from "./testing/workbench";
+
+const send = (bench: Workbench, topic: string, key: string | null, value: string | Uint8Array) =>
+  bench.produce({ topic, key, value, timestampMs: 0, headers: [] });
+
+it("keeps the valid columns of a source table's row, and reports the others", async () => {
+  const bench = await shop(
+    "CREATE SOURCE TABLE t (name STRING PRIMARY KEY, price INT, maker INT) WITH (kafka_topic='items', format='JSON');",
+  );
+  await send(bench, "items", '"tea"', '{"price":2,"maker":"unknown"}');
+  expect(bench.lookUp("T", ["tea"])).toEqual(["tea", 2, null]);
+  expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("MAKER") as unknown }]);
+});
+
+it("reports a fraction that an integer column cuts", async () => {
+  const bench = await shop("CREATE STREAM s AS SELECT id, n FROM orders;");
+  await send(bench, "orders", "1", '{"n":2.0}');
+  expect(bench.log).toEqual([]);
+  await send(bench, "orders", "1", '{"n":1.9}');
+  expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("N has fractions") as unknown }]);
+});
+
+it("follows a renamed Protobuf field, and ignores an unused one that does not fit", async () => {
+  const bench = await shop();
+  const register = (name: string) =>
+    bench.ports.registry.register("p-value", {
+      schemaType: "PROTOBUF",
+      schema: `syntax = "proto3"; message M { int32 ${name} = 1; uint64 u = 2; }`,
+    });
+  await register("a");
+  await bench.run(`
+    CREATE STREAM p WITH (kafka_topic='p', partitions=1, value_format='PROTOBUF');
+    CREATE STREAM s WITH (value_format='JSON') AS SELECT a FROM p;`);
+  const uint64Max = [...Array<number>(9).fill(0xff), 1];
+  await send(bench, "p", null, Uint8Array.of(0, 0, 0, 0, await register("b"), 0, 0x08, 50, 0x10, ...uint64Max));
+  expect(await bench.rowsOf("S")).toEqual([[50]]);
+});
+
+it.each([
+  [
+    "keep the records that the former WHERE",
+    "CREATE OR REPLACE TABLE counts AS SELECT item, COUNT(*) c FROM orders WHERE n > 1 GROUP BY item;",
+  ],
+  [
+    "NULL for COLOR",
+    "ALTER TABLE items ADD COLUMN color STRING; CREATE OR REPLACE TABLE copied AS SELECT * FROM items;",
+  ],
+  ["already has records", "DROP TABLE copied; CREATE TABLE copied AS SELECT * FROM items WHERE price > 1;"],
+])("warns of earlier rows: %s", async (warning, script) => {
+  const bench = await shop(`
+    CREATE TABLE counts AS SELECT item, COUNT(*) c FROM orders GROUP BY item;
+    CREATE TABLE copied AS SELECT * FROM items;`);
+  bench.ports.topics.sample = () => Promise.resolve([{ key: Buffer.from('"tea"'), value: Buffer.from("{}") }]);
+  expect(bench.warnings).toEqual([]);
+  await bench.run(script);
+  expect(bench.warnings).toEqual([expect.stringContaining(warning)]);
+});

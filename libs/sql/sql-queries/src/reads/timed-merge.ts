@@ -1,0 +1,188 @@
+// The order of a push query with a window or a join of a stream: a record waits while an earlier one may still arrive.
+//
+// The tasks of a persistent query advance independently, so a partition of its output is ordered only within each task's
+// records. Each task therefore has its own track through the partition. Tracks share their pages, and buffer nothing.
+import type { IncomingRecord } from "@moldau/client";
+import { siblingsOf, writerOf } from "@moldau/topology";
+import type { Cursor, PartitionSpan } from "./cursor";
+import type { Merge } from "./merge";
+import type { Progress, Writer } from "./progress-watch";
+
+/** Each record costs a pass over all tracks. The records of further writers keep the order of their partition. */
+const TRACKS_MAX = 5000;
+const LONG_WAIT_MS = 30_000;
+
+export interface TimeOrder {
+  /** How long a record waits for a partition or a writer whose time stands still. */
+  readonly idleMs: number;
+  /** Never fails. */
+  readonly timeOf: (record: IncomingRecord) => number | Promise<number>;
+}
+
+interface TimedPorts extends Pick<TimeOrder, "timeOf"> {
+  open(span: PartitionSpan): Cursor;
+  /** Adds the partitions that it finds. Never rejects. */
+  sample(): Promise<Progress | undefined>;
+  wake(): void;
+  warn(message: string): void;
+}
+
+interface Partition {
+  readonly span: PartitionSpan;
+  readonly name: string;
+  /** The first one has the records whose writer has no track, such as those of other producers. */
+  readonly tracks: Track[];
+  readonly byWriter: Map<number, Track>;
+  /** These are copied from the latest sample. */
+  endOffset: number;
+  hasWriters: boolean;
+}
+
+interface Track {
+  readonly partition: Partition;
+  readonly cursor: Cursor;
+  /** Set if a query of this service writes the track. */
+  writer: Writer | undefined;
+  /** The offset and time of the next record; the offset is Infinity without one, and the time is undefined while it is decoded. */
+  headOffset: number;
+  headMs: number | undefined;
+  /** The highest time that it has passed. */
+  timeMs: number;
+}
+
+export class TimedMerge implements Merge {
+  readonly cursors: Cursor[] = [];
+  private readonly partitions: Partition[] = [];
+  private progress: Progress | undefined;
+  /** It is adopted by `next`, because that opens cursors, which a query that has ended would not close. */
+  private sampled: Progress | undefined;
+  private isSampling = false;
+  private waitingSinceMs: number | undefined;
+
+  constructor(private readonly ports: TimedPorts) {}
+
+  add(span: PartitionSpan): void {
+    const name = `${span.topic}-${span.partition}`;
+    const partition: Partition = { span, name, tracks: [], byWriter: new Map(), endOffset: 0, hasWriters: false };
+    this.partitions.push(partition);
+    this.addTrack(partition, span.from);
+  }
+
+  next(): Cursor | undefined {
+    if (this.sampled) this.adopt(this.sampled);
+    let oldest: Track | undefined;
+    let isKnown = true;
+    for (const { tracks } of this.partitions) {
+      for (const track of tracks) isKnown = this.findHead(track) && isKnown;
+      const first = firstOf(tracks);
+      if (first && (oldest === undefined || first.headMs! < oldest.headMs!)) oldest = first;
+    }
+    if (!isKnown || oldest === undefined) return undefined;
+    const awaited = this.awaitedBy(oldest);
+    if (awaited !== undefined) return void this.waitFor(awaited);
+    this.waitingSinceMs = undefined;
+    oldest.timeMs = Math.max(oldest.timeMs, oldest.headMs!);
+    return oldest.cursor;
+  }
+
+  /** Returns false while the track's next record is being fetched or decoded. */
+  private findHead(track: Track): boolean {
+    const { cursor, partition } = track;
+    const { byWriter, tracks } = partition;
+    for (let record = cursor.peek(); record !== undefined; cursor.advance(), record = cursor.peek()) {
+      if (record.offset === track.headOffset) return track.headMs !== undefined;
+      const writer = writerOf(record.headers, false);
+      if (track === tracks[0] && writer >= 0 && !byWriter.has(writer))
+        this.split(partition, siblingsOf(record.headers));
+      if ((byWriter.get(writer) ?? tracks[0]) !== track) continue;
+      const time = this.ports.timeOf(record);
+      track.headOffset = record.offset;
+      track.headMs = typeof time === "number" ? time : undefined;
+      if (typeof time === "number") return true;
+      void time.then((timeMs) => {
+        track.headMs = timeMs;
+        this.ports.wake();
+      });
+      return false;
+    }
+    track.headOffset = Infinity;
+    return cursor.state !== "fetching";
+  }
+
+  /** The track that may still get an earlier record. It is `head` itself until a sample has ruled out unknown partitions. */
+  private awaitedBy(head: Track): Track | undefined {
+    const { headOffset, headMs = 0 } = head;
+    const { name, endOffset } = head.partition;
+    if (headOffset >= endOffset) return head;
+    const isSettled = headOffset < (this.progress!.settledOffsets.get(name) ?? 0);
+    for (const partition of this.partitions) {
+      for (const track of partition.tracks) {
+        const { writer } = track;
+        if (track.headOffset < Infinity || track.timeMs > headMs) continue;
+        if (writer === undefined && partition.hasWriters) continue;
+        if (track.cursor.position < partition.endOffset) return track;
+        const yields = writer ? writer.timeMs > headMs || headOffset < (writer.idleOffsets.get(name) ?? 0) : isSettled;
+        if (!yields) return track;
+      }
+    }
+    return undefined;
+  }
+
+  private waitFor({ cursor, partition, headOffset }: Track): void {
+    if (performance.now() - (this.waitingSinceMs ??= performance.now()) > LONG_WAIT_MS) {
+      this.ports.warn(
+        `The query holds records back, because earlier ones may still arrive in ${partition.span.topic}. Check that topic for an open ` +
+          "transaction, and its queries for a pause, a failure or a backlog. With moldau.upstream.idle.ms = 0, a query does not wait.",
+      );
+    }
+    if (this.isSampling) return;
+    this.isSampling = true;
+    // A busy topic always has an open transaction, so a reader would never reach the ends of the latest sample.
+    const keepsSample = headOffset === Infinity && cursor.position < partition.endOffset;
+    void this.ports.sample().then((progress) => {
+      this.isSampling = false;
+      if (!keepsSample) this.sampled = progress;
+      this.ports.wake();
+    });
+  }
+
+  private adopt(progress: Progress): void {
+    this.progress = progress;
+    this.sampled = undefined;
+    for (const partition of this.partitions) {
+      const writers = new Map(progress.writers.get(partition.span.topic)?.map((writer) => [writer.id, writer]));
+      this.split(partition, writers.keys());
+      for (const [id, track] of partition.byWriter) track.writer = writers.get(id);
+      partition.endOffset = progress.ends.get(partition.name) ?? 0;
+      partition.hasWriters = partition.tracks.some(({ writer }) => writer !== undefined);
+    }
+  }
+
+  /** The first track has not passed a record of a writer without a track, so new tracks start at its position. */
+  private split(partition: Partition, writers: Iterable<number>): void {
+    for (const writer of writers) {
+      if (partition.byWriter.has(writer) || this.cursors.length >= TRACKS_MAX) continue;
+      partition.byWriter.set(writer, this.addTrack(partition, partition.tracks[0]!.cursor.position));
+    }
+  }
+
+  private addTrack(partition: Partition, from: number): Track {
+    const cursor = this.ports.open({ ...partition.span, from });
+    const track = { partition, cursor, writer: undefined, headOffset: Infinity, headMs: undefined, timeMs: -Infinity };
+    partition.tracks.push(track);
+    this.cursors.push(cursor);
+    return track;
+  }
+}
+
+/** A record without a known writer may update a row of any writer, so it neither overtakes nor is overtaken. */
+function firstOf(tracks: readonly Track[]): Track | undefined {
+  const rest = tracks[0]!;
+  let first: Track | undefined;
+  for (const track of tracks) {
+    if (track.headOffset >= rest.headOffset) continue;
+    if (first === undefined || (track.headMs! - first.headMs! || track.headOffset - first.headOffset) < 0)
+      first = track;
+  }
+  return first ?? (rest.headOffset < Infinity ? rest : undefined);
+}
