@@ -22,12 +22,14 @@ tests:
       - alertname: MoldauRoleMissing
         eval_time: 15m
         exp_alerts:
-          - exp_labels: { severity: critical, job: moldau, namespace: kafka, strimzi_io_cluster: prod, role: gateway }
+          - exp_labels: { check: gateways, severity: critical, job: moldau, namespace: kafka, strimzi_io_cluster: prod, role: gateway }
             exp_annotations:
               summary: "No process with the role gateway is running"
-          - exp_labels: { severity: critical, job: moldau-edge, role: gateway }
+              runbook_url: "docs/operations/troubleshooting.md#moldaurolemissing"
+          - exp_labels: { check: gateways, severity: critical, job: moldau-edge, role: gateway }
             exp_annotations:
               summary: "No process with the role gateway is running"
+              runbook_url: "docs/operations/troubleshooting.md#moldaurolemissing"
   - name: a healthy cluster does not hide another one of the same job
     interval: 1m
     input_series:
@@ -52,10 +54,12 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
+              check: processes
               job: moldau
               instance: a:9644
             exp_annotations:
               summary: "a:9644 does not respond"
+              runbook_url: "docs/operations/troubleshooting.md#moldauprocessdown"
   - name: MoldauNoActiveController
     interval: 1m
     input_series:
@@ -71,9 +75,11 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
+              check: controllers
               job: moldau
             exp_annotations:
               summary: "No controller is active: topics and leaders cannot change"
+              runbook_url: "docs/operations/troubleshooting.md#moldaunoactivecontroller"
   - name: MoldauPartitionsOffline
     interval: 1m
     input_series:
@@ -87,9 +93,11 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
+              check: replication
               job: moldau
             exp_annotations:
               summary: "3 partitions have no leader: they can be neither written nor read"
+              runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsoffline"
   - name: MoldauPartitionsUnderMinIsr
     interval: 1m
     input_series:
@@ -103,9 +111,11 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
+              check: replication
               job: moldau
             exp_annotations:
               summary: "2 partitions have too few replicas in sync: writes with acks=all are refused"
+              runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsunderminisr"
   - name: MoldauPartitionsUnderReplicated
     interval: 1m
     input_series:
@@ -119,9 +129,11 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
+              check: replication
               job: moldau
             exp_annotations:
               summary: "7 partitions have a replica out of sync"
+              runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsunderreplicated"
   - name: MoldauUncleanElection
     interval: 1m
     input_series:
@@ -135,9 +147,11 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
+              check: replication
               job: moldau
             exp_annotations:
               summary: "A replica that may lack records became leader"
+              runbook_url: "docs/operations/troubleshooting.md#moldauuncleanelection"
   - name: MoldauLogDirectoryOffline
     interval: 1m
     input_series:
@@ -151,10 +165,12 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
+              check: disks
               job: moldau
               instance: a:9644
             exp_annotations:
               summary: "a:9644 has lost log directories: 1"
+              runbook_url: "docs/operations/troubleshooting.md#moldaulogdirectoryoffline"
   - name: MoldauDiskAlmostFull
     interval: 1m
     input_series:
@@ -170,11 +186,13 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
+              check: disks
               job: moldau
               instance: a:9644
               logDirectory: /data
             exp_annotations:
               summary: "14% of the disk of /data on a:9644 is free"
+              runbook_url: "docs/operations/troubleshooting.md#moldaudiskalmostfull"
   - name: MoldauDiskFull
     interval: 1m
     input_series:
@@ -186,9 +204,10 @@ tests:
       - alertname: MoldauDiskFull
         eval_time: 12m
         exp_alerts:
-          - exp_labels: { severity: critical, job: moldau, instance: "a:9644", logDirectory: /data }
+          - exp_labels: { check: disks, severity: critical, job: moldau, instance: "a:9644", logDirectory: /data }
             exp_annotations:
               summary: "a:9644 rejects writes to /data, because only the disk's reserve is left"
+              runbook_url: "docs/operations/troubleshooting.md#moldaudiskfull"
   - name: MoldauEventLoopBusy
     interval: 1m
     input_series:
@@ -202,10 +221,12 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
+              check: processes
               job: moldau
               instance: a:9644
             exp_annotations:
               summary: "a:9644 is idle for only 5% of the time"
+              runbook_url: "docs/operations/troubleshooting.md#moldaueventloopbusy"
   - name: MoldauConsumerBehind
     interval: 1m
     input_series:
@@ -232,18 +253,22 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
+              check: consumers
               job: moldau
               group: billing
               topic: orders
             exp_annotations:
               summary: "Group billing is 10m 0s behind in orders"
+              runbook_url: "docs/operations/troubleshooting.md#moldauconsumerbehind"
           - exp_labels:
               severity: warning
+              check: consumers
               job: moldau
               group: stuck
               topic: orders
             exp_annotations:
               summary: "Group stuck is 10m 0s behind in orders"
+              runbook_url: "docs/operations/troubleshooting.md#moldauconsumerbehind"
   - name: MoldauCertificateExpires
     interval: 1m
     input_series:
@@ -257,11 +282,13 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: warning
+              check: certificates
               job: moldau
               instance: a:9644
               listener: SSL
             exp_annotations:
               summary: "The certificate of listener SSL on a:9644 expires in 13 days"
+              runbook_url: "docs/operations/troubleshooting.md#moldaucertificateexpires"
   - name: MoldauBucketFailing
     interval: 1m
     input_series:
@@ -273,9 +300,10 @@ tests:
       - eval_time: 11m
         alertname: MoldauBucketFailing
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, instance: a }
+          - exp_labels: { check: bucket, severity: warning, job: moldau, instance: a }
             exp_annotations:
               summary: "a cannot use the bucket for 3 partitions"
+              runbook_url: "docs/operations/troubleshooting.md#moldaubucketfailing"
   - name: MoldauUploadsBehind
     interval: 1m
     input_series:
@@ -287,9 +315,10 @@ tests:
       - eval_time: 11m
         alertname: MoldauUploadsBehind
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, topic: orders }
+          - exp_labels: { check: bucket, severity: warning, job: moldau, topic: orders }
             exp_annotations:
               summary: "A segment of orders has waited 20m 0s for its upload"
+              runbook_url: "docs/operations/troubleshooting.md#moldauuploadsbehind"
   - name: MoldauMetadataUploadBehind
     interval: 1m
     input_series:
@@ -301,9 +330,10 @@ tests:
       - eval_time: 11m
         alertname: MoldauMetadataUploadBehind
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, instance: a }
+          - exp_labels: { check: bucket, severity: warning, job: moldau, instance: a }
             exp_annotations:
               summary: "A restore would miss the metadata changes of the last 10m 0s"
+              runbook_url: "docs/operations/troubleshooting.md#moldaumetadatauploadbehind"
   - name: MoldauBucketFenced
     interval: 1m
     input_series:
@@ -315,9 +345,10 @@ tests:
       - eval_time: 11m
         alertname: MoldauBucketFenced
         exp_alerts:
-          - exp_labels: { severity: critical, job: moldau, instance: a }
+          - exp_labels: { check: bucket, severity: critical, job: moldau, instance: a }
             exp_annotations:
               summary: "Another cluster owns the bucket, so this cluster uploads nothing"
+              runbook_url: "docs/operations/troubleshooting.md#moldaubucketfenced"
   - name: MoldauQueueBehind
     interval: 1m
     input_series:
@@ -331,9 +362,10 @@ tests:
       - eval_time: 26m
         alertname: MoldauQueueBehind
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, group: mailers, topic: emails }
+          - exp_labels: { check: queues, severity: warning, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Jobs of share group mailers are waiting in emails, and the oldest is 10m 0s old"
+              runbook_url: "docs/operations/troubleshooting.md#moldauqueuebehind"
   - name: MoldauQueueNearRetention
     interval: 1m
     input_series:
@@ -345,9 +377,10 @@ tests:
       - eval_time: 8m
         alertname: MoldauQueueNearRetention
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, group: mailers, topic: emails }
+          - exp_labels: { check: queues, severity: warning, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Unfinished jobs of share group mailers have used 60% of the retention of emails"
+              runbook_url: "docs/operations/troubleshooting.md#moldauqueuenearretention"
   - name: MoldauQueueLostJobs
     interval: 1m
     input_series:
@@ -359,9 +392,10 @@ tests:
       - eval_time: 8m
         alertname: MoldauQueueLostJobs
         exp_alerts:
-          - exp_labels: { severity: critical, job: moldau, group: mailers, topic: emails }
+          - exp_labels: { check: queues, severity: critical, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Jobs were deleted from emails before share group mailers had finished them"
+              runbook_url: "docs/operations/troubleshooting.md#moldauqueuelostjobs"
   - name: MoldauDeadLettersWaiting
     interval: 1m
     input_series:
@@ -373,9 +407,10 @@ tests:
       - eval_time: 11m
         alertname: MoldauDeadLettersWaiting
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, group: mailers }
+          - exp_labels: { check: queues, severity: warning, job: moldau, group: mailers }
             exp_annotations:
               summary: "Share group mailers cannot write 2 dead letters"
+              runbook_url: "docs/operations/troubleshooting.md#moldaudeadletterswaiting"
   - name: MoldauClusterCertificateExpires
     interval: 1m
     input_series:
@@ -389,10 +424,12 @@ tests:
         exp_alerts:
           - exp_labels:
               severity: critical
+              check: certificates
               job: moldau
               instance: a:9644
             exp_annotations:
               summary: "The certificate of a:9644 for the other roles expires in 13d 23h 49m 0s"
+              runbook_url: "docs/operations/troubleshooting.md#moldauclustercertificateexpires"
   - interval: 1m
     input_series:
       - series: 'moldau_metric_series_omitted{job="moldau",instance="a",metric="kafka_consumergroup_lag"}'
@@ -403,6 +440,137 @@ tests:
       - eval_time: 11m
         alertname: MoldauSeriesOmitted
         exp_alerts:
-          - exp_labels: { severity: warning, job: moldau, instance: a }
+          - exp_labels: { check: processes, severity: warning, job: moldau, instance: a }
             exp_annotations:
               summary: "a leaves out 7 series of a metric: alerts do not see them"
+              runbook_url: "docs/operations/troubleshooting.md#moldauseriesomitted"
+  - name: MoldauNodeLost
+    interval: 1m
+    input_series:
+      - series: 'moldau_node_absent{job="moldau",node_id="7",roles="gateway",reason="lost"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauNodeLost
+        eval_time: 10m
+      - alertname: MoldauNodeLost
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, check: gateways, severity: warning, node_id: "7", roles: gateway }
+            exp_annotations:
+              summary: "Node 7 (gateway) is not running, and has not shut down cleanly"
+              runbook_url: "docs/operations/troubleshooting.md#moldaunodelost"
+  - name: MoldauServiceDown
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="registry",subject="registry",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauServiceDown
+        eval_time: 10m
+      - alertname: MoldauServiceDown
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: registry, subject: registry }
+            exp_annotations:
+              summary: "A process of the service registry is down or cannot work"
+              runbook_url: "docs/operations/troubleshooting.md#moldauservicedown"
+  - name: MoldauQueryFailed
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="queries",subject="CTAS_TOTALS_1",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauQueryFailed
+        eval_time: 10m
+      - alertname: MoldauQueryFailed
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: queries, subject: CTAS_TOTALS_1 }
+            exp_annotations:
+              summary: "The query CTAS_TOTALS_1 has failed or is stuck"
+              runbook_url: "docs/operations/troubleshooting.md#moldauqueryfailed"
+  - name: MoldauConnectorFailed
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="connectors",subject="feed",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauConnectorFailed
+        eval_time: 10m
+      - alertname: MoldauConnectorFailed
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: connectors, subject: feed }
+            exp_annotations:
+              summary: "The connector feed has failed or is stuck"
+              runbook_url: "docs/operations/troubleshooting.md#moldauconnectorfailed"
+  - name: MoldauStreamsStuck
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="streams",subject="scoring",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauStreamsStuck
+        eval_time: 10m
+      - alertname: MoldauStreamsStuck
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: warning, check: streams, subject: scoring }
+            exp_annotations:
+              summary: "The streams application scoring does not process its input"
+              runbook_url: "docs/operations/troubleshooting.md#moldaustreamsstuck"
+  - name: MoldauQueueStuck
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="queues",subject="emails",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauQueueStuck
+        eval_time: 10m
+      - alertname: MoldauQueueStuck
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: warning, check: queues, subject: emails }
+            exp_annotations:
+              summary: "The queue emails does not finish its jobs"
+              runbook_url: "docs/operations/troubleshooting.md#moldauqueuestuck"
+  - name: MoldauRestoreUnfinished
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="restore",subject="app-stopped-by-restore",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauRestoreUnfinished
+        eval_time: 10m
+      - alertname: MoldauRestoreUnfinished
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: warning, check: restore, subject: app-stopped-by-restore }
+            exp_annotations:
+              summary: "A restore is unfinished, or has stopped a streams application (topic app-stopped-by-restore)"
+              runbook_url: "docs/operations/troubleshooting.md#moldaurestoreunfinished"
+  - name: a gateway that was stopped on purpose raises no alert, unlike a lost gateway and a stopped broker
+    interval: 1m
+    input_series:
+      - series: 'up{job="moldau",instance="a"}'
+        values: 1 0x60
+      - series: 'moldau_node_info{job="moldau",instance="a",node_id="1"}'
+        values: 1 stale
+      - series: 'moldau_node_absent{job="moldau",instance="z",node_id="1",roles="gateway",reason="stopped"}'
+        values: _ 1x60
+      - series: 'up{job="moldau",instance="b"}'
+        values: 1 0x60
+      - series: 'moldau_node_info{job="moldau",instance="b",node_id="2"}'
+        values: 1 stale
+      - series: 'moldau_node_absent{job="moldau",instance="z",node_id="2",roles="gateway",reason="lost"}'
+        values: _ 1x60
+      - series: 'up{job="moldau",instance="c"}'
+        values: 1 0x60
+      - series: 'moldau_node_info{job="moldau",instance="c",node_id="3"}'
+        values: 1 stale
+      - series: 'moldau_node_absent{job="moldau",instance="z",node_id="3",roles="broker,gateway",reason="stopped"}'
+        values: _ 1x60
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="MoldauProcessDown"})
+        eval_time: 50m
+        exp_samples: [{ labels: '{instance="b"}', value: 1 }, { labels: '{instance="c"}', value: 1 }]

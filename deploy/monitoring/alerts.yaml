@@ -1,4 +1,5 @@
-# Alerts for Prometheus. docs/operations/monitoring.md says what to do about each.
+# Alerts for Prometheus. The label `check` names the matching check of `moldau cluster health`.
+# `runbook_url` begins with the external label moldau_repository, the URL at which you browse this repository.
 # A cluster is one combination of the labels job, namespace and strimzi_io_cluster; the chart sets the last two.
 groups:
   - name: moldau
@@ -29,104 +30,141 @@ groups:
         for: 3m
         labels:
           severity: critical
+          check: "{{ $labels.role }}s"
         annotations:
           summary: "No process with the role {{ $labels.role }} is running"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaurolemissing"
       - alert: MoldauProcessDown
-        expr: up{job=~"moldau.*"} == 0
+        # A standalone gateway that has shut down cleanly was stopped on purpose.
+        expr: |
+          up{job=~"moldau.*"} == 0
+          unless on (job, namespace, strimzi_io_cluster, instance) (
+            last_over_time(moldau_node_info[15d])
+            and on (job, namespace, strimzi_io_cluster, node_id) moldau_node_absent{roles="gateway", reason="stopped"}
+            unless on (job, namespace, strimzi_io_cluster, instance) last_over_time(kafka_controller_kafkacontroller_activecontrollercount[15d])
+          )
         for: 3m
         labels:
           severity: warning
+          check: processes
         annotations:
           summary: "{{ $labels.instance }} does not respond"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauprocessdown"
       - alert: MoldauNoActiveController
         expr: sum by (job, namespace, strimzi_io_cluster) (kafka_controller_kafkacontroller_activecontrollercount) == 0
         for: 1m
         labels:
           severity: critical
+          check: controllers
         annotations:
           summary: "No controller is active: topics and leaders cannot change"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaunoactivecontroller"
       - alert: MoldauPartitionsOffline
         expr: sum by (job, namespace, strimzi_io_cluster) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m
         labels:
           severity: critical
+          check: replication
         annotations:
           summary: "{{ $value }} partitions have no leader: they can be neither written nor read"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaupartitionsoffline"
       - alert: MoldauPartitionsUnderMinIsr
         expr: sum by (job, namespace, strimzi_io_cluster) (kafka_server_replicamanager_underminisrpartitioncount) > 0
         for: 1m
         labels:
           severity: critical
+          check: replication
         annotations:
           summary: "{{ $value }} partitions have too few replicas in sync: writes with acks=all are refused"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaupartitionsunderminisr"
       - alert: MoldauPartitionsUnderReplicated
         expr: sum by (job, namespace, strimzi_io_cluster) (kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 5m
         labels:
           severity: warning
+          check: replication
         annotations:
           summary: "{{ $value }} partitions have a replica out of sync"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaupartitionsunderreplicated"
       - alert: MoldauUncleanElection
         expr: sum by (job, namespace, strimzi_io_cluster) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
         labels:
           severity: critical
+          check: replication
         annotations:
           summary: "A replica that may lack records became leader"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauuncleanelection"
       - alert: MoldauLogDirectoryOffline
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels:
           severity: critical
+          check: disks
         annotations:
           summary: "{{ $labels.instance }} has lost log directories: {{ $value }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaulogdirectoryoffline"
       - alert: MoldauDiskAlmostFull
         expr: moldau_log_directory_free_bytes / moldau_log_directory_size_bytes < 0.15
         for: 5m
         labels:
           severity: warning
+          check: disks
         annotations:
           summary: "{{ $value | humanizePercentage }} of the disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is free"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaudiskalmostfull"
       - alert: MoldauDiskFull
         expr: moldau_log_directory_full > 0
         for: 1m
         labels:
           severity: critical
+          check: disks
         annotations:
           summary: "{{ $labels.instance }} rejects writes to {{ $labels.logDirectory }}, because only the disk's reserve is left"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaudiskfull"
       - alert: MoldauBucketFailing
         expr: moldau_broker_remote_storage_failing_partitions > 0
         for: 5m
         labels:
           severity: warning
+          check: bucket
         annotations:
           summary: "{{ $labels.instance }} cannot use the bucket for {{ $value }} partitions"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaubucketfailing"
       - alert: MoldauUploadsBehind
         expr: max by (job, namespace, strimzi_io_cluster, topic) (moldau_broker_remote_copy_lag_seconds) > 900
         for: 5m
         labels:
           severity: warning
+          check: bucket
         annotations:
           summary: "A segment of {{ $labels.topic }} has waited {{ $value | humanizeDuration }} for its upload"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauuploadsbehind"
       - alert: MoldauMetadataUploadBehind
         expr: moldau_remote_storage_metadata_lag_seconds > 300
         for: 5m
         labels:
           severity: warning
+          check: bucket
         annotations:
           summary: "A restore would miss the metadata changes of the last {{ $value | humanizeDuration }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaumetadatauploadbehind"
       - alert: MoldauBucketFenced
         expr: moldau_remote_storage_fenced > 0
         for: 5m
         labels:
           severity: critical
+          check: bucket
         annotations:
           summary: "Another cluster owns the bucket, so this cluster uploads nothing"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaubucketfenced"
       - alert: MoldauEventLoopBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.1
         for: 5m
         labels:
           severity: warning
+          check: processes
         annotations:
           summary: "{{ $labels.instance }} is idle for only {{ $value | humanizePercentage }} of the time"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaueventloopbusy"
       - alert: MoldauConsumerBehind
         # A consumer that starts at the end of a quiet partition has nothing to commit, so without a committed offset
         # the lag counts only while records arrive.
@@ -138,8 +176,10 @@ groups:
         for: 10m
         labels:
           severity: warning
+          check: consumers
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauconsumerbehind"
       - alert: MoldauQueueBehind
         # A job may be old because it runs for long or is delayed, so the age counts only while jobs wait for a member.
         expr: >-
@@ -150,8 +190,10 @@ groups:
         for: 10m
         labels:
           severity: warning
+          check: queues
         annotations:
           summary: "Jobs of share group {{ $labels.group }} are waiting in {{ $labels.topic }}, and the oldest is {{ $value | humanizeDuration }} old"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauqueuebehind"
       - alert: MoldauQueueNearRetention
         expr: >-
           max by (job, namespace, strimzi_io_cluster, group, topic) (
@@ -160,8 +202,10 @@ groups:
         for: 1m
         labels:
           severity: warning
+          check: queues
         annotations:
           summary: "Unfinished jobs of share group {{ $labels.group }} have used {{ $value | humanizePercentage }} of the retention of {{ $labels.topic }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauqueuenearretention"
       - alert: MoldauQueueLostJobs
         expr: >-
           sum by (job, namespace, strimzi_io_cluster, group, topic) (
@@ -169,8 +213,10 @@ groups:
           ) > 0
         labels:
           severity: critical
+          check: queues
         annotations:
           summary: "Jobs were deleted from {{ $labels.topic }} before share group {{ $labels.group }} had finished them"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauqueuelostjobs"
       - alert: MoldauDeadLettersWaiting
         expr: >-
           sum by (job, namespace, strimzi_io_cluster, group) (
@@ -179,26 +225,98 @@ groups:
         for: 5m
         labels:
           severity: warning
+          check: queues
         annotations:
           summary: "Share group {{ $labels.group }} cannot write {{ $value }} dead letters"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaudeadletterswaiting"
       - alert: MoldauCertificateExpires
         expr: moldau_certificate_expiry_days < 14
         for: 10m
         labels:
           severity: warning
+          check: certificates
         annotations:
           summary: 'The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value | printf "%.0f" }} days'
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaucertificateexpires"
       - alert: MoldauClusterCertificateExpires
         expr: moldau_cluster_certificate_expires_seconds - time() < 14 * 86400
         for: 10m
         labels:
           severity: critical
+          check: certificates
         annotations:
           summary: "The certificate of {{ $labels.instance }} for the other roles expires in {{ $value | humanizeDuration }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauclustercertificateexpires"
       - alert: MoldauSeriesOmitted
         expr: max by (job, namespace, strimzi_io_cluster, instance) (moldau_metric_series_omitted) > 0
         for: 10m
         labels:
           severity: warning
+          check: processes
         annotations:
           summary: "{{ $labels.instance }} leaves out {{ $value }} series of a metric: alerts do not see them"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauseriesomitted"
+      - alert: MoldauNodeLost
+        expr: max by (job, namespace, strimzi_io_cluster, node_id, roles) (moldau_node_absent{reason="lost"}) > 0
+        for: 3m
+        labels:
+          severity: warning
+          check: "{{ reReplaceAll `,.*` `` $labels.roles }}s"
+        annotations:
+          summary: "Node {{ $labels.node_id }} ({{ $labels.roles }}) is not running, and has not shut down cleanly"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaunodelost"
+      # These alerts are the findings of the health checks themselves, which the gateways export.
+      - alert: MoldauServiceDown
+        expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check=~"registry|rest-proxy|sql|connect", level="degraded"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A process of the service {{ $labels.subject }} is down or cannot work"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauservicedown"
+      - alert: MoldauQueryFailed
+        expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="queries", level="degraded"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The query {{ $labels.subject }} has failed or is stuck"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauqueryfailed"
+      - alert: MoldauConnectorFailed
+        # The worker's own metric covers workers that are scraped, but cannot report to their cluster.
+        expr: >-
+          max by (job, namespace, strimzi_io_cluster, subject) (
+            moldau_health_finding{check="connectors", level="degraded"}
+            or label_replace(moldau_connect_task_state{state="FAILED"}, "subject", "$1", "connector", "(.*)")
+          ) > 0
+        for: 2m
+        labels:
+          check: connectors
+          severity: critical
+        annotations:
+          summary: "The connector {{ $labels.subject }} has failed or is stuck"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauconnectorfailed"
+      - alert: MoldauStreamsStuck
+        expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="streams", level="degraded"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The streams application {{ $labels.subject }} does not process its input"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaustreamsstuck"
+      - alert: MoldauQueueStuck
+        expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="queues", level="degraded"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The queue {{ $labels.subject }} does not finish its jobs"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauqueuestuck"
+      - alert: MoldauRestoreUnfinished
+        expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="restore", level="degraded"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "A restore is unfinished, or has stopped a streams application (topic {{ $labels.subject }})"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaurestoreunfinished"

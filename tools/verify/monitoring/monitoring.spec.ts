@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { HEALTH_CHECKS } from "@moldau/base";
 import { createMetrics, createTestTelemetry } from "@moldau/telemetry";
 import { startCluster } from "@moldau/testkit";
 import { parse } from "yaml";
@@ -9,7 +10,15 @@ import { dashboards } from "./dashboards";
 import { grafanaJson } from "./grafana";
 
 interface Rules {
-  groups: { rules: { alert?: string; record?: string; expr: string }[] }[];
+  groups: {
+    rules: {
+      alert?: string;
+      record?: string;
+      expr: string;
+      labels: { check?: string };
+      annotations?: { runbook_url?: string };
+    }[];
+  }[];
 }
 interface RuleTests {
   tests: { alert_rule_test?: { alertname: string; exp_alerts?: unknown[] }[] }[];
@@ -27,19 +36,32 @@ it.each(Object.entries(dashboards))(
   },
 );
 
-it("each alert has a case in which it is silent and one in which it fires, and a line in the manual", () => {
+it("each alert has a case in which it is silent and one in which it fires, and links to its entry in the manual", () => {
   const { tests } = parse(read("deploy/monitoring/alerts.test.yaml")) as RuleTests;
   const cases = tests.flatMap(({ alert_rule_test = [] }) => alert_rule_test);
-  const manual = read("docs/operations/monitoring.md");
-  for (const { alert } of alerts) {
+  const manual = read("docs/operations/troubleshooting.md");
+  for (const { alert, annotations } of alerts) {
     const own = cases.filter(({ alertname }) => alertname === alert);
     expect({ alert, fires: own.map(({ exp_alerts = [] }) => exp_alerts.length > 0) }).toEqual({
       alert,
       fires: [false, true],
     });
-    expect(manual).toContain(`\n| \`${alert}\` |`);
+    expect(manual).toContain(`\n### ${alert}\n`);
+    expect(annotations?.runbook_url).toMatch(new RegExp(`docs/operations/troubleshooting.md#${alert!.toLowerCase()}$`));
   }
-  expect(manual.match(/^\| `Moldau\w+` \|/gm)).toHaveLength(alerts.length);
+  expect(manual.match(/^### Moldau\w+$/gm)).toHaveLength(alerts.length);
+});
+
+it("alerts, health checks and the manual share one list", () => {
+  const rows = [...read("docs/operations/monitoring.md").matchAll(/^\| `([a-z-]+)` \|.*\| (`Moldau.*) \|$/gm)];
+  expect(rows.map(([, check]) => check)).toEqual(HEALTH_CHECKS);
+  for (const { alert, expr, labels } of alerts) {
+    const documented = rows.filter(([, , names]) => names!.includes(`\`${alert}\``)).map(([, check]) => check);
+    const named = labels.check ?? /check=~?"([^"]+)"/.exec(expr)![1]!;
+    // These alerts derive their check from the role.
+    if (named.includes("$labels.role")) expect(documented).toContain("gateways");
+    else expect([alert, documented]).toEqual([alert, named.split("|")]);
+  }
 });
 
 it("no rule adds up the series of several clusters", () => {
@@ -61,6 +83,8 @@ it("dashboards and alerts use metrics that a cluster has", async () => {
   rmSync(bucket, { recursive: true });
   // Only with certificates between the roles.
   const known = new Set(["moldau_cluster_certificate_expires_seconds", ...rules.flatMap(({ record }) => record ?? [])]);
+  // Workers serve their metrics themselves.
+  for (const name of read("docs/reference/metrics.md").match(/\bmoldau_connect_\w+/g)!) known.add(name);
   for (const [, name, kind] of text.matchAll(/^# TYPE (\S+) (\S+)$/gm))
     known.add(kind === "histogram" ? `${name}_bucket` : name!);
   const queries = [...rules.map(({ expr }) => expr), JSON.stringify(dashboards)].join("\n");

@@ -1,4 +1,11 @@
-import { diagnose, type DoctorFacts } from "./doctor";
+import { assessHealth } from "@moldau/inspect";
+import { diagnose as diagnoseAll, type DoctorFacts as AllFacts } from "./doctor";
+
+type DoctorFacts = Omit<AllFacts, "health">;
+
+const running = [1, 2, 3].map((nodeId) => ({ nodeId, roles: ["broker"], state: "up" as const }));
+const diagnose = (facts: DoctorFacts) =>
+  diagnoseAll({ ...facts, health: assessHealth({ ...facts, nodes: running, controllerId: 1, quorum: undefined }) });
 
 const onMachines = (machines: string) => [...machines].map((machine, i) => ({ nodeId: i + 1, rack: null, machine }));
 const well: DoctorFacts = {
@@ -33,8 +40,12 @@ it("reports each check as ok for a healthy cluster", () => {
   expect(diagnose(well).map(({ check }) => check)).toEqual([
     "listeners",
     "clocks",
-    "disks",
+    "controllers",
+    "brokers",
     "replication",
+    "disks",
+    "restore",
+    "processes",
     "open files",
   ]);
 });
@@ -81,7 +92,7 @@ it.each<[string, Partial<DoctorFacts>, string[]]>([
     { logDirs: [{ brokerId: 1, dirs: [{ path: "/d", error: null, totalBytes: -1, usableBytes: -1, replicas: [] }] }] },
     ["skipped: disks"],
   ],
-  ["a partition without a leader", withTopic({ leader: -1, isr: [] }), ["error: replication"]],
+  ["a partition without a leader", withTopic({ leader: -1, isr: [] }), ["error: replication", "warning: replication"]],
   ["replicas that are behind", withTopic({ isr: [1, 2] }), ["warning: replication"]],
   ["a single replica among three brokers", withTopic({ replicas: [1], isr: [1] }, 1), ["warning: replication"]],
   ["no room for one broker to restart", withTopic({}, 3), ["warning: replication"]],

@@ -1,8 +1,7 @@
 import { placementProblem } from "@moldau/admin-kit";
-import type { BrokerLocation } from "@moldau/base";
+import type { BrokerLocation, HealthCheckName, HealthFinding } from "@moldau/base";
 import type { BrokerLogDirs, TopicDescription } from "@moldau/client";
-import { partitionStorageOf, storageProblemsOf, totalStorageOf } from "@moldau/inspect";
-import { bytes } from "../terminal/progress";
+import { fixOf, type Health } from "@moldau/inspect";
 import { storageLine } from "./storage-text";
 
 /** The result of one check. */
@@ -27,6 +26,7 @@ export interface ProcessFacts {
 }
 
 export interface DoctorFacts {
+  health: Pick<Health, "checks" | "tieredStorage">;
   /** Given addresses and advertised ones: undefined if they accept connections, otherwise the reason why not. */
   bootstrap: readonly { address: string; problem: string | undefined }[];
   nodes: readonly { nodeId: number; address: string; problem: string | undefined }[];
@@ -52,7 +52,16 @@ export interface DoctorFacts {
 const CLOCK_WARNING_MS = 2_000;
 /** Kafka rejects records more than an hour ahead of the broker's clock. */
 const CLOCK_ERROR_MS = 60_000;
-const DISK_WARNING = 0.15;
+/** If one of these is degraded, clients are still served. */
+const TOLERABLE: readonly HealthCheckName[] = [
+  "controllers",
+  "brokers",
+  "coordinators",
+  "gateways",
+  "replication",
+  "bucket",
+  "restore",
+];
 const DISK_ERROR = 0.05;
 /** Each segment needs up to three open files, each client a socket. */
 const OPEN_FILES_MIN = 10_000;
@@ -65,9 +74,8 @@ export function diagnose(facts: DoctorFacts): Finding[] {
   return [
     ...reachability(facts),
     ...clocks(facts),
-    ...disks(facts),
-    ...tieredStorage(facts),
-    ...replication(facts),
+    ...sharedChecks(facts),
+    ...replicationSettings(facts),
     ...placement(facts),
     ...quorum(facts),
     ...openFiles(facts.processes),
@@ -129,75 +137,44 @@ function clocks({ controllerAheadMs, processes }: DoctorFacts): Finding[] {
   }));
 }
 
-function disks({ logDirs }: DoctorFacts): Finding[] {
-  const check = "disks";
-  if (logDirs === undefined) {
-    return [{ check, level: "skipped", message: NOT_AUTHORIZED }];
-  }
-  const findings: Finding[] = [];
-  let unknown = 0;
-  for (const { brokerId, dirs } of logDirs) {
-    for (const { path, error, totalBytes, usableBytes } of dirs) {
-      const where = `${path} of broker ${brokerId}`;
-      if (error !== null) {
-        findings.push({
+/** The checks of `moldau cluster health`. A problem that affects several checks is listed once. */
+function sharedChecks(facts: DoctorFacts): Finding[] {
+  const { checks, tieredStorage } = facts.health;
+  const reasons = new Set<string>();
+  return checks.flatMap(({ name, status, summary, findings }): Finding[] => {
+    const check = name === "bucket" ? "tiered storage" : name;
+    if (status === "ok" || (status === "unused" && name === "replication"))
+      return [
+        { check, level: "ok", message: name === "bucket" && tieredStorage ? storageLine(tieredStorage) : summary },
+      ];
+    return findings.flatMap((finding): Finding[] => {
+      const { message } = finding;
+      const level = levelOf(finding, facts);
+      if (level === "skipped") return [{ check, level, message }];
+      if (reasons.has(message)) return [];
+      reasons.add(message);
+      return [
+        {
           check,
-          level: "error",
-          message: `${where} is offline: ${error.message}`,
-          fix: "check the disk and the broker's log, then restart the broker",
-        });
-      } else if (totalBytes <= 0) unknown++;
-      else if (usableBytes / totalBytes < DISK_WARNING) {
-        findings.push({
-          check,
-          level: usableBytes / totalBytes < DISK_ERROR ? "error" : "warning",
-          message: `${where} has ${bytes(usableBytes)} of ${bytes(totalBytes)} left`,
-          fix: "lower retention (moldau config set topic NAME retention.bytes=…), add a disk, or move partitions away (moldau rebalance)",
-        });
-      }
-    }
-  }
-  if (unknown > 0)
-    findings.push({ check, level: "skipped", message: `${unknown} volumes do not report their free space` });
-  const count = logDirs.reduce((sum, { dirs }) => sum + dirs.length, 0);
-  return findings.length > 0
-    ? findings
-    : [{ check, level: "ok", message: `${count} log directories online, each with more than 15 % left` }];
+          level,
+          message,
+          fix: finding.level === "unreachable" ? "start that node, or check its log" : fixOf(name),
+        },
+      ];
+    });
+  });
 }
 
-function tieredStorage({ logDirs = [] }: DoctorFacts): Finding[] {
-  const check = "tiered storage";
-  const partitions = partitionStorageOf(logDirs);
-  const fix = "repair the store or its credentials; brokers keep what is not uploaded, and continue by themselves";
-  const findings = storageProblemsOf(logDirs).map((message): Finding => ({ check, level: "warning", message, fix }));
-  if (findings.length > 0 || partitions.length === 0) return findings;
-  return [{ check, level: "ok", message: storageLine(totalStorageOf(partitions)) }];
+function levelOf({ check, level, subject }: HealthFinding, { logDirs = [] }: DoctorFacts): Finding["level"] {
+  if (level === "denied" || level === "unsupported") return "skipped";
+  if (level === "unhealthy" || (level === "degraded" && !TOLERABLE.includes(check))) return "error";
+  const dirs = check === "disks" ? logDirs.find(({ brokerId }) => String(brokerId) === subject)?.dirs : [];
+  return dirs?.some(({ usableBytes, totalBytes }) => usableBytes / totalBytes < DISK_ERROR) ? "error" : "warning";
 }
 
-function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
+function replicationSettings({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
   const check = "replication";
   const findings: Finding[] = [];
-  const partitions = topics.flatMap(({ name, partitions }) =>
-    partitions.map((partition) => ({ name: `${name}-${partition.partition}`, ...partition })),
-  );
-  const offline = partitions.filter(({ leader }) => leader < 0);
-  const lacking = partitions.filter(({ leader, isr, replicas }) => leader >= 0 && isr.length < replicas.length);
-  if (offline.length > 0) {
-    findings.push({
-      check,
-      level: "error",
-      message: `no leader for ${listed(offline)}`,
-      fix: "start the brokers that hold their replicas; moldau topic describe NAME lists those brokers",
-    });
-  }
-  if (lacking.length > 0) {
-    findings.push({
-      check,
-      level: "warning",
-      message: `not all replicas are in sync: ${listed(lacking)}`,
-      fix: "start the missing brokers, or check their logs to see why the replicas are not catching up",
-    });
-  }
   const factorOf = (topic: TopicDescription) => Math.max(0, ...topic.partitions.map(({ replicas }) => replicas.length));
   const single = topics.filter((topic) => brokers >= 3 && factorOf(topic) === 1);
   if (single.length > 0) {
@@ -217,9 +194,7 @@ function replication({ topics, minInSync, brokers }: DoctorFacts): Finding[] {
       fix: "set min.insync.replicas to one less than the replication factor",
     });
   }
-  return findings.length > 0
-    ? findings
-    : [{ check, level: "ok", message: `${partitions.length} partitions have all replicas in sync` }];
+  return findings;
 }
 
 function placement({ topics, locations, logDirs }: DoctorFacts): Finding[] {

@@ -1,4 +1,5 @@
-import { durationText, type StorageFigures } from "@moldau/inspect";
+import { durationText } from "@moldau/base";
+import type { StorageFigures } from "@moldau/inspect";
 import { bytes } from "../terminal/progress";
 
 export const STORAGE_COLUMNS = ["LOCAL", "REMOTE", "UPLOAD LAG"] as const;

@@ -1,5 +1,6 @@
-import { examineHealth, type Health } from "@moldau/inspect";
-import type { Command } from "commander";
+import { SERVICE_KINDS, type ServiceKind } from "@moldau/base";
+import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
+import { type Command, Option } from "commander";
 import {
   CliError,
   describeError,
@@ -9,6 +10,7 @@ import {
   parseBrokers,
   plural,
   type Session,
+  usageError,
   wholeNumber,
 } from "@moldau/admin-kit";
 import { storageLine } from "../cluster/storage-text";
@@ -16,6 +18,9 @@ import { storageLine } from "../cluster/storage-text";
 interface Options {
   wait?: number;
   node?: number[];
+  scope?: HealthOptions["scope"];
+  require?: ServiceKind[];
+  checks?: boolean;
 }
 
 const PAUSE_MS = 1000;
@@ -23,32 +28,58 @@ const PAUSE_MS = 1000;
 export function clusterHealth(parent: Command, session: Session): void {
   parent
     .command("health")
-    .description("check nodes, controller, offline and under-replicated partitions; exit status 1 unless healthy")
+    .description(
+      "check nodes, partitions, storage, services, queries, connectors and queues; exit status 1 unless healthy",
+    )
     .option("--wait <seconds>", "wait up to this long for the cluster to become healthy", wholeNumber("--wait", 1))
     .option("--node <ids>", "nodes that must be running, even if they hold no replicas", parseBrokers)
+    .option("--require <services>", `services that must be running: ${SERVICE_KINDS.join(", ")}`, parseServices)
+    .addOption(
+      new Option(
+        "--scope <scope>",
+        "what decides the status; cluster, the default with --wait, leaves out the pipeline",
+      ).choices(["all", "cluster"]),
+    )
+    .option("--checks", "list the result of each check")
     .addHelpText(
       "after",
       examples([
         ["moldau cluster health", "status and problems"],
         ["moldau cluster health --wait 600 --node 2", "after restarting node 2, before restarting the next node"],
-        ["moldau cluster health --output json | jq -r .status", "healthy, degraded or unhealthy"],
+        ["moldau cluster health --output json | jq -r .status", "healthy, degraded, unhealthy or unknown"],
       ]),
     )
     .action((options: Options) => run(session, options));
 }
 
-async function run(session: Session, { wait, node = [] }: Options): Promise<void> {
-  const ask = async (): Promise<Health> => withNodes(await session.withAdmin(examineHealth), node);
-  const health = await (wait === undefined ? ask() : untilHealthy(session, ask, wait * 1000));
-  await session.print({ data: health, text: () => textOf(health) });
-  if (health.status !== "healthy") session.exitCode = 1;
+function parseServices(text: string): ServiceKind[] {
+  const names = text.split(",").map((name) => name.trim()) as ServiceKind[];
+  const unknown = names.find((name) => !SERVICE_KINDS.includes(name));
+  if (unknown === undefined) return names;
+  throw usageError(`--require: "${unknown}" is not a service; choose from ${SERVICE_KINDS.join(", ")}`);
 }
 
-function withNodes(health: Health, expected: readonly number[]): Health {
-  const absent = expected.filter((id) => !health.nodes.includes(id));
-  if (absent.length === 0) return health;
-  const problems = [...health.problems, `expected nodes are missing: ${absent.join(", ")}`];
-  return { ...health, problems, status: health.status === "healthy" ? "degraded" : health.status };
+async function run(session: Session, options: Options): Promise<void> {
+  // A failed connector must not hold up a rolling restart.
+  const { wait, node: nodes, require: services, scope = wait === undefined ? "all" : "cluster" } = options;
+  const ask = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services }));
+  const health = await (wait === undefined ? ask() : untilHealthy(session, ask, wait * 1000));
+  await session.print({
+    data: health,
+    text: () => textOf(health) + (options.checks ? `\n\n${checksText(health)}` : ""),
+  });
+  if (scope === "cluster" ? !isAsGoodAsKnown(health) : health.status !== "healthy") session.exitCode = 1;
+}
+
+/** Waiting brings no permissions, and the state of the partitions needs none. */
+function isAsGoodAsKnown(health: Health): boolean {
+  const denials = messagesAt(health, "denied");
+  return health.problems.every((problem) => denials.has(problem));
+}
+
+function messagesAt({ checks }: Health, wanted: "denied" | "unsupported"): Set<string> {
+  const findings = checks.flatMap((check) => check.findings).filter(({ level }) => level === wanted);
+  return new Set(findings.map(({ message }) => message));
 }
 
 /** Returns the last answer. A cluster that cannot be reached may still be starting; a refused login ends the wait. */
@@ -61,7 +92,7 @@ async function untilHealthy(session: Session, ask: () => Promise<Health>, waitMs
     let problem: string;
     try {
       const health = await ask();
-      if (health.status === "healthy" || isOver()) return health;
+      if (isAsGoodAsKnown(health) || isOver()) return health;
       problem = health.problems[0]!;
     } catch (error) {
       const mayPass = isKafkaClientError(error)
@@ -99,5 +130,11 @@ function textOf(health: Health): string {
     ["Reassigning", health.reassigningPartitions.length],
     ...(health.tieredStorage ? ([["Tiered storage", storageLine(health.tieredStorage)]] as const) : []),
     ...health.problems.map((problem) => ["Problem", problem] as const),
+    ...health.warnings.map((warning) => ["Warning", warning] as const),
+    ...[...messagesAt(health, "unsupported")].map((reason) => ["Unknown", reason] as const),
   ]);
+}
+
+function checksText({ checks }: Health): string {
+  return fields(checks.map(({ name, status, summary }) => [name, `${status.padEnd("unhealthy".length)} ${summary}`]));
 }

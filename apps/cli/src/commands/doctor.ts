@@ -1,7 +1,8 @@
-import { formatAddress, KafkaError } from "@moldau/base";
+import { formatAddress } from "@moldau/base";
 import type { Admin } from "@moldau/client";
+import { assessHealth, readHealthFacts } from "@moldau/inspect";
 import type { Command } from "commander";
-import { brokerLocations, CliError, collect, examples, hasCode, type Session } from "@moldau/admin-kit";
+import { brokerLocations, CliError, collect, examples, type Session } from "@moldau/admin-kit";
 import { connectionFindings } from "../cluster/connection-findings";
 import { diagnose, type DoctorFacts, type Finding } from "../cluster/doctor";
 import { readProcessFacts } from "../cluster/process-facts";
@@ -10,7 +11,7 @@ export function doctor(program: Command, session: Session): void {
   program
     .command("doctor")
     .description(
-      "check for common problems: certificates, authentication, listeners, clocks, disks, replication, placement, open files; exit status 1 on errors",
+      "run the checks of cluster health, and check certificates, authentication, listeners, clocks, placement and open files; exit status 1 on errors",
     )
     .option(
       "--admin <host:port>",
@@ -73,7 +74,10 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
   };
   const cluster = await admin.describeCluster();
   const { bootstrap: addresses } = await session.clientOptions();
-  const [bootstrap, nodes, quorum, logDirs, topics, locations, processes] = await Promise.all([
+  const facts = await readHealthFacts(admin);
+  const { topics } = facts;
+  const logDirs = facts.gaps?.some(({ level }) => level === "denied") ? undefined : facts.logDirs;
+  const [bootstrap, nodes, quorum, locations, processes] = await Promise.all([
     Promise.all(addresses.map(async (address) => ({ address, problem: await knock(address) }))),
     Promise.all(
       cluster.nodes.map(async ({ nodeId, host, port }) => {
@@ -83,11 +87,6 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     ),
     // Clusters before KRaft have no quorum.
     admin.describeQuorum().catch(() => undefined),
-    admin.describeLogDirs().catch((error: unknown) => {
-      if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) return undefined;
-      throw error;
-    }),
-    admin.describeTopics(),
     brokerLocations(admin),
     Promise.all(adminPorts.map((address) => readProcessFacts(address, () => terminal.wallMs()))),
   ]);
@@ -102,6 +101,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     }),
   );
   return {
+    health: assessHealth(facts),
     bootstrap,
     nodes,
     // The leader's own entry has the current time of its clock.

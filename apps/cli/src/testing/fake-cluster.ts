@@ -204,6 +204,13 @@ export class FakeCluster {
         ]);
         return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
+      describePipeline: async () => ({
+        findings: [],
+        counts: {},
+        hiddenPartitions: "in-sync",
+        stages: [],
+        omitsClients: false,
+      }),
       listTopics: async () =>
         names().map((name) => ({
           name,

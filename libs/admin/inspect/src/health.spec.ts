@@ -1,5 +1,6 @@
 import type { TopicDescription } from "@moldau/client";
-import { assessHealth, type HealthFacts } from "./health";
+import { assessHealth } from "./health";
+import type { HealthFacts } from "./health-facts";
 
 function topic(name: string, ...partitions: { leader: number; replicas: number[]; isr: number[] }[]): TopicDescription {
   return {
@@ -29,7 +30,11 @@ it("finds no problem in a healthy cluster", () => {
 });
 
 it("reports a full disk as unhealthy", () => {
-  expect(after({ fullLogDirs: [{ brokerId: 2, path: "/data" }] })).toEqual({
+  expect(
+    after({
+      logDirs: [{ brokerId: 2, dirs: [{ path: "/data", error: null, totalBytes: 9, usableBytes: 0, replicas: [] }] }],
+    }),
+  ).toEqual({
     status: "unhealthy",
     problems: ["1 disk full, so writes are rejected until space is freed: /data of broker 2"],
   });

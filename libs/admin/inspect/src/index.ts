@@ -1,6 +1,8 @@
 export { type DeadLetterOrigin, deadLetterOrigin } from "./dead-letter";
 export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
-export { examineHealth, type Health, logDirsOf } from "./health";
+export { assessHealth, checksOfSilentCluster, examineHealth, type Health, type HealthOptions } from "./health";
+export { fixOf } from "./health-checks";
+export { logDirsOf, readHealthFacts } from "./health-facts";
 export { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
 export {
   type DeadLetterSummary,
@@ -29,7 +31,6 @@ export {
   workMs,
 } from "./trace";
 export {
-  durationText,
   type PartitionStorage,
   partitionStorageOf,
   type StorageFigures,

@@ -1,4 +1,5 @@
 // What brokers report about the bucket of tiered storage, in their responses to DescribeLogDirs.
+import { durationText } from "@moldau/base";
 import type { BrokerLogDirs } from "@moldau/client";
 import { partitionName } from "./offsets";
 
@@ -71,15 +72,4 @@ function roomText({ dirs }: BrokerLogDirs): string {
   );
   const roomMs = Math.min(...roomsMs);
   return `at the current rate of writes, its disk has room for ${roomMs > YEAR_MS ? "more than a year" : durationText(roomMs)}`;
-}
-
-/** Rounded to the largest unit of which there are at least two. */
-export function durationText(ms: number): string {
-  const units = [
-    ["days", 86_400_000],
-    ["h", 3_600_000],
-    ["min", 60_000],
-  ] as const;
-  const [name, unitMs] = units.find(([, each]) => ms >= 2 * each) ?? ["s", 1000];
-  return `${Math.round(ms / unitMs)} ${name}`;
 }

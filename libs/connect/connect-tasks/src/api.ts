@@ -111,6 +111,8 @@ export interface TaskStatistics {
   readonly lagSeconds?: number | undefined;
   /** Sinks only. */
   readonly lagRecords?: number | undefined;
+  /** For how long the task has been retrying without success. */
+  readonly outageMs?: number | undefined;
   readonly lastRecordAtMs?: number | undefined;
   readonly lastError?: TaskError | undefined;
 }

@@ -90,6 +90,7 @@ export interface Report {
   readonly error: TaskError | undefined;
   readonly lagSeconds?: number | undefined;
   readonly lagRecords?: number | undefined;
+  readonly outageMs?: number | undefined;
   /** Memory outside the heap, which the thread's own limit does not cover. */
   readonly bufferBytes: number;
 }

@@ -10,6 +10,7 @@ import {
   type Route,
   tracesRoute,
 } from "@moldau/services-kit";
+import { reportHealth } from "./health-report";
 import { Herder } from "./herder/herder";
 import type { WorkerRoute } from "./http/call";
 import { Dispatcher } from "./http/dispatcher";
@@ -91,6 +92,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
   ];
   const hostNames = [hostname, ...options.hostNames];
   const { group } = herder;
+  const endReports = reportHealth(herder);
   let hasFailed = false;
   herder.failed.catch(() => {
     hasFailed = true;
@@ -115,7 +117,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
       while (!isDecided()) await group.changed.until(isDecided, JOIN_CHECK_MS);
       if (hasFailed) await herder.failed;
     },
-    stop,
+    stop: async () => void (await Promise.all([endReports(), stop()])),
   };
 }
 

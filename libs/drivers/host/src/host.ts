@@ -191,7 +191,9 @@ class Host implements RunningHost {
     if (this.observes()) observer.resume();
     for (const name of startOrder.slice(1)) await this.startRoles(name, nodes, observer);
     if (this.environment.disk === nodeDisk) for (const security of this.securities) security.started();
-    if (this.environment.clock === systemEnvironment.clock) this.view.startSampling();
+    if (this.environment.clock !== systemEnvironment.clock) return;
+    this.view.startSampling();
+    this.view.facts.startDepositing();
   }
 
   notReady(): string[] {
@@ -245,7 +247,7 @@ class Host implements RunningHost {
         config,
         loggers,
         this.options.telemetry.tracing,
-        (part) => this.view.ownReport(part),
+        (part, deposit) => this.view.ownReport(part, deposit),
         async (proposal) => this.configs.get(nodeId)?.problemWith(proposal),
       ),
     );
@@ -324,6 +326,7 @@ class Host implements RunningHost {
       observer,
       access,
       audit,
+      facts: this.view.facts,
       sharedPort,
       onControllerImage: (image) => {
         if (this.observes()) return;

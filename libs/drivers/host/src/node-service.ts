@@ -15,12 +15,12 @@ export function nodeService(
   config: Pick<Config, "given">,
   loggers: Loggers,
   tracing: Tracing,
-  report: (part: string) => Promise<ProcessReport>,
+  report: (part: string, deposit?: string) => Promise<ProcessReport>,
   validate?: (proposal: ConfigProposal) => Promise<string | undefined>,
 ): Service<typeof NodeDefinition> {
   return {
     traces: async (query) => ({ spans: JSON.stringify(await querySpans(tracing, query)) }),
-    report: async ({ part }) => ({ report: JSON.stringify(await report(part)) }),
+    report: async ({ part, deposit }) => ({ report: JSON.stringify(await report(part, deposit)) }),
     describe: async ({ proposed }) => ({
       problem: proposed && (await validate?.(proposalOf(proposed))),
       given: [...config.given()].map(([key, value]) => ({ key, value: isSecretKey(key) ? undefined : value })),

@@ -5,6 +5,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { Peers, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
+import type { FactExchange } from "./console/pipeline-facts";
 import type { SharedPort } from "./shared-port";
 import type { AuditLog, Telemetry } from "@moldau/telemetry";
 
@@ -33,6 +34,8 @@ export interface RoleContext extends Environment {
   access: Access;
   /** Where changes, denials and logins are recorded, if the configuration asks for it. */
   audit?: AuditLog | undefined;
+  /** For the health checks and the pipeline's graph. */
+  facts?: FactExchange | undefined;
   /** The port that this node's clients share with the other roles. */
   sharedPort?: SharedPort | undefined;
   /**

@@ -143,7 +143,7 @@ function createParts(context: RoleContext): CoordinatorParts {
   });
   counters.rebalances = registerGroupMetrics(metrics, () => shards.states());
   counters.transactions = registerTransactionMetrics(metrics, transactions);
-  const lag = startLag({ ...base, states: () => shards.states() }, { config, metrics });
+  const lag = startLag({ ...base, states: () => shards.states() }, context);
   const share = new ShareCoordinator(base, shards, { config, metrics });
   return { rebalances, matcher, topics, shards, transactions, share, lag };
 }

@@ -170,6 +170,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
   const forRoles = advertisedEndpoints(context).filter(({ name }) => name === "RPC");
   const registration = startNodeRegistration(context, "gateway", { endpoints: [...endpoints, ...forRoles] });
   registerGauges(context, gateway);
+  gateway.pipeline.start();
   const times = stopTimes(config);
 
   return {

@@ -13,6 +13,7 @@ import { FetchSessions } from "./fetch-sessions";
 import { CoordinatorResets } from "./handover/coordinator-resets";
 import { Redirects } from "./handover/redirects";
 import { NodeDescriptions } from "./node-descriptions";
+import { PipelineMonitor } from "./pipeline/pipeline-monitor";
 import { CallAudit } from "./requests/call-audit";
 import { RequestBudgets } from "./requests/request-budgets";
 import { ShareSessions } from "./share/share-sessions";
@@ -25,6 +26,7 @@ export class Gateway {
   readonly nodes = new NodeDescriptions();
   /** Undefined without a receiver for clients' own metrics. */
   readonly clientMetrics: ClientMetrics | undefined;
+  readonly pipeline: PipelineMonitor;
   readonly quotas: ClientQuotas;
   readonly budgets: RequestBudgets;
   readonly sentFromFiles: Cell;
@@ -52,6 +54,7 @@ export class Gateway {
       random,
     );
     this.shareSessions = new ShareSessions(context);
+    this.pipeline = new PipelineMonitor(context);
     this.quotas = new ClientQuotas(context.config, context.clock);
     this.budgets = new RequestBudgets(context.config);
     this.sentFromFiles = context.telemetry.metrics

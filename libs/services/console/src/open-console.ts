@@ -12,11 +12,13 @@ import { connectorReads } from "./connect/status";
 import { clusterReads } from "./pages/cluster";
 import { consumerReads } from "./pages/consumers";
 import { groupReads, groupWrites } from "./pages/groups";
+import { healthReads } from "./pages/health";
 import type { Readers, Writers } from "./pages/page";
 import { settingReads, settingWrites } from "./pages/settings";
 import { topicWrites } from "./pages/topic-changes";
 import { topicReads } from "./pages/topics";
 import { traceReads } from "./pages/traces";
+import { pipelineReads } from "./pipeline/stages";
 import { recordReads } from "./records/detail";
 import { Downloads } from "./records/downloads";
 import { recordWrites } from "./records/produce";
@@ -29,6 +31,8 @@ import { Scripts } from "./sql/scripts";
 
 const reads: Readers = {
   ...clusterReads,
+  ...healthReads,
+  ...pipelineReads,
   ...topicReads,
   ...recordReads,
   ...replayReads,

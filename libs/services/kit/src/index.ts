@@ -33,6 +33,7 @@ export {
   sendError,
 } from "./routes";
 export { CLUSTER, PermissionCache } from "./permission-cache";
+export { reportToCluster } from "./report-to-cluster";
 export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";
 export { type TlsSettings, tlsSettingsOf } from "@moldau/tls";

@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { type Admin, createAdmin } from "@moldau/client";
 import {
   createForwarder,
@@ -8,6 +9,7 @@ import {
   HttpError,
   rejectCrossSiteRequests,
   Reply,
+  reportToCluster,
   type Route,
   type ServiceMetrics,
   tracesRoute,
@@ -17,7 +19,7 @@ import { describe } from "./api/openapi";
 import { type Dependencies, routeOf } from "./api/serve";
 import { ClientPool } from "./clients";
 import { Instances } from "./consumers/instances";
-import { OWNER_PATH, PeerProxies } from "./consumers/peers";
+import { DEFAULT_GROUP_ID, OWNER_PATH, PeerProxies } from "./consumers/peers";
 import { defaultLimits, type RestProxyOptions } from "./options";
 import { consumerOperations } from "./v2/consumers";
 import { metadataOperations } from "./v2/metadata";
@@ -51,7 +53,7 @@ const operations = [
 
 const READY_MS = 2_000;
 
-/** The proxy without a listener. It connects to the cluster at the first request. */
+/** The proxy without a listener. */
 export async function openRestProxy(options: RestProxyOptions): Promise<RestProxy> {
   const { client } = options;
   const limits = { ...defaultLimits, ...options.limits };
@@ -89,6 +91,19 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       return new Reply(200, await peers.proof(query.get("nonce") ?? ""), { "content-type": "text/plain" });
     }),
   ];
+  const reporter = options.reportingClient ?? (probe && client);
+  if (reporter === undefined)
+    options.log?.("info", "health checks do not cover this proxy; give it credentials with client.sasl.jaas.config");
+  const endReports =
+    reporter &&
+    reportToCluster({
+      kind: "rest-proxy",
+      client: reporter,
+      log: options.log,
+      groupId: peers?.groupId ?? DEFAULT_GROUP_ID,
+      instance: options.peers?.url ?? hostname(),
+      internalTopics: [],
+    });
   return {
     handle: createHandler({
       routes,
@@ -97,7 +112,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       onCompleted: metrics.onCompleted,
     }),
     async stop() {
-      await instances.close();
+      await Promise.all([instances.close(), endReports?.()]);
       await Promise.all([parts.pool.close(), peers?.close(), admin.close(), probe?.close()]);
     },
   };

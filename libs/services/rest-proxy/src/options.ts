@@ -32,6 +32,8 @@ export interface PeerOptions {
 export interface RestProxyOptions extends ServiceTelemetry {
   /** How to reach the cluster. If it has credentials, callers must authenticate, and act with their own credentials. */
   readonly client: ClientOptions;
+  /** Replaces `client` for the reports to the health checks. */
+  readonly reportingClient?: ClientOptions | undefined;
   readonly authentication?: Omit<AuthenticatorOptions, "client">;
   /**
    * The registry for Avro, JSON Schema and Protobuf records. Without `auth`, each caller's credentials are passed on.

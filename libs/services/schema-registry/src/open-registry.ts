@@ -8,6 +8,7 @@ import {
   HttpError,
   type Log,
   rejectCrossSiteRequests,
+  reportToCluster,
   type Route,
   tracesRoute,
 } from "@moldau/services-kit";
@@ -63,6 +64,15 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     ...route,
     handle: (exchange) => dispatcher.serve(route, exchange),
   }));
+  const endReports = reportToCluster({
+    kind: "registry",
+    client: settings.client,
+    log: settings.log,
+    groupId: settings.groupId,
+    instance: settings.url,
+    internalTopics: [settings.topic, settings.keyTopic],
+    state: () => ({ problem: hasLeader() ? undefined : "has no leader, so schemas cannot be registered" }),
+  });
   return {
     handle: createHandler({
       routes: [...probes, tracesRoute(settings, dispatcher.authenticator), ...served],
@@ -76,7 +86,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
       onCompleted: metrics.onCompleted,
     }),
     failed: store.failed,
-    stop: () => store.close().finally(() => forwarder.close()),
+    stop: async () => void (await Promise.all([endReports(), store.close()]).finally(() => forwarder.close())),
   };
 }
 

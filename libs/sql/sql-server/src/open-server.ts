@@ -14,6 +14,7 @@ import { TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime, type StreamsWarning } from "@moldau/streams";
 import { CommandStore } from "./commands/command-store";
 import { ConnectClient } from "./connectors/connect-client";
+import { reportHealth } from "./health-report";
 import { errorBodyOf, httpErrorOf } from "./http/errors";
 import { StatementRoutes } from "./http/statement-routes";
 import { statusRoutes } from "./http/status-routes";
@@ -68,10 +69,11 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   const failed = Promise.race([store.failed, runtimeFailed]);
   let failure: Error | undefined;
   failed.catch((error: Error) => (failure = error));
+  const endReports = reportHealth(node);
   let stopped: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     cleaner.close();
-    await Promise.all([transient.close(), runner.close()]);
+    await Promise.all([endReports(), transient.close(), runner.close()]);
     await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
     node.forwarder.close();
     node.connect.close();

@@ -1,5 +1,6 @@
 export * from "./acl-words";
 export type * from "./connect";
+export type * from "./pipeline";
 export * from "./process";
 export * from "./quantities";
 export * from "./records";

@@ -1,5 +1,6 @@
 // The routes below /console/api/.
 import type * as Connect from "./connect";
+import type { Pipeline, PipelineQuery } from "./pipeline";
 import type { LoadSample } from "./process";
 import type * as Records from "./records";
 import type * as Registry from "./schemas";
@@ -27,6 +28,7 @@ type Route<Request, Response> = { request: Request; response: Response };
 /** GET, with parameters in the query. */
 export interface Reads {
   health: Route<object, View.Health>;
+  pipeline: Route<PipelineQuery, Pipeline>;
   load: Route<{ node?: number }, LoadSample[]>;
   /** Null for a cluster without tiered storage. */
   "object-store": Route<object, View.ObjectStore | null>;
@@ -40,7 +42,7 @@ export interface Reads {
   /** The whole record, in formats that preserve its content when it is produced again. */
   "record-draft": Route<Records.RecordPlace & { topic: string }, Records.RecordDraft>;
   "replay-preview": Route<Pick<Records.ReplayRequest, "topic" | "group">, Records.Replayed>;
-  groups: Route<PageQuery & { sort?: string }, Page<View.GroupRow>>;
+  groups: Route<PageQuery & { sort?: string; internal?: boolean }, Page<View.GroupRow>>;
   group: Route<{ group: string }, View.Group>;
   offsets: Route<PageQuery & { group: string }, Page<View.OffsetRow>>;
   members: Route<PageQuery & { group: string }, Page<View.MemberRow>>;

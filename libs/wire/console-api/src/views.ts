@@ -1,12 +1,20 @@
 // What the pages show. Null is what is unknown, or hidden from this user.
+import type { Owner } from "./pipeline";
 import type { KnownNode, ProcessReport, RemoteLog, TieringReport, TopicLoad } from "./process";
 import type { Measure } from "./quantities";
 
 export interface Health {
-  status: "healthy" | "degraded" | "unhealthy";
+  status: "healthy" | "degraded" | "unhealthy" | "unknown";
   sentence: string;
-  /** Further problems, the worst first. */
+  /** Further problems and warnings, the worst first. */
   others: string[];
+  checks: HealthCheck[];
+}
+
+export interface HealthCheck {
+  name: string;
+  status: "unhealthy" | "degraded" | "unknown" | "warning" | "ok" | "unused";
+  summary: string;
 }
 
 export interface NodeRow extends Omit<KnownNode, "state"> {
@@ -16,6 +24,8 @@ export interface NodeRow extends Omit<KnownNode, "state"> {
 
 export interface TopicRow {
   name: string;
+  /** Only in lists. */
+  owner?: Owner;
   partitions: number;
   replicas: number;
   offline: number;
@@ -87,6 +97,8 @@ export interface Subtopology {
 
 export interface GroupRow extends Lag {
   id: string;
+  /** Only in lists. */
+  owner?: Owner;
   kind: GroupKind;
   state: string;
   members: number | null;

@@ -17,6 +17,7 @@ export {
 } from "./read-budget";
 export * from "./reader";
 export * from "./nodes-tag";
+export * from "./pipeline-tags";
 export * from "./rebalance-tag";
 export * from "./trace-tag";
 export type { KeyedRecordCodec, MetadataRecordCodec } from "./record-codecs";

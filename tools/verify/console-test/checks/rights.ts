@@ -93,7 +93,7 @@ export async function checkRights(tester: Tester): Promise<void> {
   await tester.check("a user sees and changes only what the ACLs allow", async () => {
     await tester.open(cluster, "");
     await logIn("alice", "tea: 5 o'clock");
-    await tester.sees("all 2 partitions that you may see");
+    await tester.sees("Unknown. This user is not authorized to describe the cluster");
     await tester.settled();
     await tester.look("few rights");
     assert.deepEqual(await tester.rows.getByRole("link").allInnerTexts(), ["orders"]);

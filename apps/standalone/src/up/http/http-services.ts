@@ -153,14 +153,16 @@ export class HttpServices {
     });
   }
 
-  /** The proxy has no login of its own: it does everything with its callers'. */
+  /** The proxy serves each request with the credentials of its caller. */
   private async openRest(): Promise<Service> {
     const { openRestProxy } = await import("@moldau/rest-proxy");
     const client = await this.client("moldau-rest");
     const { registry: url } = this.urls;
     const registry = url === undefined ? undefined : { url, tls: client.tls };
     const authentication = { required: this.around.secure !== undefined, subjectClaim: this.around.subjectClaim };
-    return openRestProxy({ client, authentication, registry, ...this.telemetryOf("rest") });
+    // The password file may have been removed, which must not stop the proxy.
+    const reportingClient = await this.administrator(client.clientId).catch(() => undefined);
+    return openRestProxy({ client, reportingClient, authentication, registry, ...this.telemetryOf("rest") });
   }
 
   private async openSql(onWork: (hasWork: boolean) => void): Promise<Service> {

@@ -99,7 +99,8 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
 
   /** Returns what has happened since the previous call. */
   takeReport(): Omit<Report, "bufferBytes"> {
-    const report = { counters: this.counters, error: this.lastError, ...this.lag() };
+    const outageMs = this.outage && performance.now() - this.outage.sinceMs;
+    const report = { outageMs, counters: this.counters, error: this.lastError, ...this.lag() };
     this.counters = zeroCounters();
     this.lastError = undefined;
     return report;

@@ -9,16 +9,16 @@ export class TaskTotals {
   lastError: TaskError | undefined;
   private readonly counters = zeroCounters();
   private recent: { readonly atMs: number; readonly records: number }[] = [];
-  private lag: Pick<Report, "lagSeconds" | "lagRecords"> = {};
+  private lag: Pick<Report, "lagSeconds" | "lagRecords" | "outageMs"> = {};
   private lastRecordAtMs: number | undefined;
 
   constructor(private readonly startMs: number) {}
 
-  add({ counters, lagSeconds, lagRecords }: Report, atMs: number): void {
+  add({ counters, lagSeconds, lagRecords, outageMs }: Report, atMs: number): void {
     for (const name of COUNTERS) this.counters[name] += counters[name];
     if (counters.records > 0) this.lastRecordAtMs = atMs;
     this.recent = [...this.since(atMs - RATE_WINDOW_MS), { atMs, records: counters.records }];
-    this.lag = { lagSeconds, lagRecords };
+    this.lag = { lagSeconds, lagRecords, outageMs };
   }
 
   statistics(nowMs: number): TaskStatistics {

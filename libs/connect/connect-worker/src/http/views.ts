@@ -32,10 +32,14 @@ export async function statusView(call: Call, { name, config, revision, tasks }: 
   const { herder } = call;
   return {
     name,
-    connector: viewOf(asOf(revision, herder.store.statuses.connectors.get(name))),
+    connector: connectorStatusView(herder, { name, revision }),
     tasks: await Promise.all(tasks.map((_, task) => visibleTaskStatus(call, name, task))),
     type: await typeOf(herder, config),
   };
+}
+
+export function connectorStatusView({ store }: Herder, { name, revision }: Pick<StoredConnector, "name" | "revision">) {
+  return viewOf(asOf(revision, store.statuses.connectors.get(name)));
 }
 
 /** A task's trace can quote a record. */

@@ -8,7 +8,10 @@ import { type MetadataObserver, type RunningMetadataObserver, startMetadataObser
 import { noContext, type Peers } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
 import { controllersOf } from "../parse-listeners";
+import { ClusterFacts, type ProcessPart } from "./cluster-facts";
 import { LoadHistory, STEP_MS } from "./load-history";
+import { registerNodeMetrics } from "./node-metrics";
+import { processFacts } from "./process-facts";
 import { processReport } from "./process-report";
 
 export interface ClusterViewParts {
@@ -30,6 +33,7 @@ const [SSL, SASL_PLAINTEXT, SASL_SSL] = [1, 2, 3];
 
 /** The cluster as one process sees it: the nodes, its own load, and the reports of the processes that it can ask. */
 export class ClusterView {
+  readonly facts: ClusterFacts;
   private readonly history: LoadHistory;
   private readonly ownIds: NodeId[];
   private controllerIds: NodeId[] = [];
@@ -41,6 +45,12 @@ export class ClusterView {
     this.history = new LoadHistory(parts.telemetry.metrics);
     this.ownIds = parts.nodes.map(({ nodeId }) => nodeId);
     this.learnControllers(controllersOf(parts.nodes[0]!.config));
+    const { ownIds, history } = this;
+    const { clock, peers } = parts;
+    const { metrics } = parts.telemetry;
+    this.facts = new ClusterFacts({ ownIds, clock, peers, image: () => this.image, nodes: () => this.nodes() });
+    this.facts.provide(() => processFacts({ nodeId: ownIds[0]!, metrics, history, nowMs: clock.nowMs() }));
+    registerNodeMetrics(metrics, ownIds, () => this.image);
   }
 
   get image(): MetadataImage | undefined {
@@ -65,8 +75,11 @@ export class ClusterView {
     this.timer = setTimeout(endStep, timerMs(leftMs < STEP_MS_MIN ? leftMs + STEP_MS : leftMs)).unref();
   }
 
-  ownReport(part: string): Promise<ProcessReport> {
-    return processReport(part, { nodeIds: this.ownIds, metrics: this.parts.telemetry.metrics, history: this.history });
+  async ownReport(part: string, deposit?: string): Promise<ProcessReport & { pipeline?: ProcessPart[] }> {
+    if (deposit) this.facts.keep(deposit);
+    const { metrics } = this.parts.telemetry;
+    const report = await processReport(part, { nodeIds: this.ownIds, metrics, history: this.history });
+    return part === "pipeline" ? { pipeline: await this.facts.parts(), ...report } : report;
   }
 
   async nodes(): Promise<KnownNode[]> {
@@ -110,6 +123,7 @@ export class ClusterView {
   async stop(): Promise<void> {
     this.isStopped = true;
     clearTimeout(this.timer);
+    this.facts.stop();
     await this.ownObserver?.stop();
   }
 

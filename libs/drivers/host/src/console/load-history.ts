@@ -1,5 +1,6 @@
 import type { LoadSample, TopicLoad } from "@moldau/console-api";
 import type { Metrics } from "@moldau/telemetry";
+import { RecentIncreases } from "./recent-increases";
 
 export const STEP_MS = 10_000;
 const SAMPLES_MAX = 3_600_000 / STEP_MS;
@@ -36,6 +37,9 @@ class Rates {
 export class LoadHistory {
   /** Oldest first. */
   readonly samples: LoadSample[] = [];
+  readonly uncleanElections = new RecentIncreases();
+  /** By share group. */
+  readonly lostJobs = new RecentIncreases();
   private readonly recordsIn = new Rates();
   private readonly bytesIn = new Rates();
   private readonly bytesOut = new Rates();
@@ -52,6 +56,8 @@ export class LoadHistory {
     this.bytesOut.update(metrics.read(topicCounter("bytesout")), seconds);
     this.requests.update(metrics.read(REQUEST_TIMES), seconds);
     this.storeRequests.update(metrics.read(STORE_REQUESTS), seconds);
+    this.uncleanElections.update(metrics.read("kafka_controller_controllerstats_uncleanleaderelections_total"), nowMs);
+    this.lostJobs.update(metrics.read("moldau_share_group_expired_records_total"), nowMs);
     // A timer may be a little early, or seconds late.
     const atMs = Math.floor(nowMs / STEP_MS + 0.1) * STEP_MS;
     // The clock may have been set back.
@@ -65,6 +71,11 @@ export class LoadHistory {
       busy: Math.round(busy * 1000) / 1000,
     });
     while (samples[0]!.atMs <= atMs - SAMPLES_MAX * STEP_MS) samples.shift();
+  }
+
+  /** Records per second, of the topics that have received any. */
+  recordRates(): [topic: string, rate: number][] {
+    return [...this.recordsIn.byKey];
   }
 
   ratesOf(topic: string): Omit<TopicLoad, "sizeBytes"> {

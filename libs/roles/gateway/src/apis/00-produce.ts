@@ -13,7 +13,7 @@ import { type AppendPartition, newAppendResult } from "@moldau/contracts";
 import { LoopTurn, mapInTurns } from "@moldau/host";
 import { isInternalTopic } from "@moldau/metadata";
 import { type ProduceRequest, readProduceRequest, writeProduceResponse } from "@moldau/protocol";
-import { isTransactional, Layout } from "@moldau/record-batch";
+import { isTransactional, Layout, readInt32 } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
 import { type ResponseFrame, encodeResponse, type Call, decode, nodeEndpoints } from "../requests/call";
@@ -45,6 +45,7 @@ export async function produce(call: Call, gateway: Gateway): Promise<ResponseFra
   const bandwidthThrottleMs = gateway.quotas.countProduce(call);
   joinProducerTrace(call, gateway.context, request);
   const items = await appendToLeaders(call, gateway, request);
+  countProduced(call, gateway, request, items);
   const failed = items.find(hasFailed);
   if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
   if (request.acks === 0) return endWithoutResponse(call, gateway, failed);
@@ -102,6 +103,20 @@ async function appendToLeaders(
     }
   }
   return await delivered;
+}
+
+/** `items` are in the order of the request. */
+function countProduced(call: Call, gateway: Gateway, request: ProduceRequest, items: readonly PartitionAppend[]): void {
+  const { image, pipeline } = gateway;
+  let next = 0;
+  for (const { name, topicId, partitionData } of request.topicData) {
+    const topic = name ? image.topicsByName.get(name) : image.topicsById.get(topicId);
+    for (const end = next + partitionData.length; next < end; next++) {
+      const { append, result } = items[next]!;
+      const records = append.records.length < Layout.records ? 0 : readInt32(append.records, Layout.recordCount);
+      if (topic !== undefined) pipeline.traffic.count(call, "produce", topic.name, records, result!.errorCode);
+    }
+  }
 }
 
 /** Whether the request has transactional records, but no transactional id that the client may write with. */

@@ -72,6 +72,7 @@ export async function fetch(call: Call, gateway: Gateway): Promise<ResponseFrame
   const throttleTimeMs = quotas.countFetch(call, recordBytes);
   if (throttleTimeMs > 0) return emptyAnswer(call, throttleTimeMs, KafkaError.NONE, session.emptyAnswer());
 
+  countFetched(call, gateway, reads);
   const response = new FetchResponseBuilder(call, gateway, session, request.isolationLevel === readCommitted);
   const answering = new LoopTurn(gateway.clock);
   for (const read of reads) {
@@ -100,6 +101,18 @@ function topicAuthorizer(call: Call, gateway: Gateway, replicaId: NodeId): (topi
     last = topic;
     return mayRead;
   };
+}
+
+/** Counts each topic once, and then only those of its partitions that have records. */
+function countFetched(call: Call, { image, pipeline }: Gateway, reads: readonly PartitionRead[]): void {
+  let last: string | undefined;
+  for (const { wanted, result } of reads) {
+    const bytes = bytesOf(result!);
+    if (bytes === 0 && wanted.topicName === last) continue;
+    last = wanted.topicName;
+    const { errorCode } = result!;
+    if (errorCode === 0 || image.topicsByName.has(last)) pipeline.traffic.count(call, "fetch", last, bytes, errorCode);
+  }
 }
 
 function* handedOut(reads: readonly PartitionRead[]): Generator<FetchedPartition, void, undefined> {

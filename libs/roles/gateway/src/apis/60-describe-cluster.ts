@@ -1,27 +1,35 @@
 /**
  * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. Moldau's
- * own client can ask for the nodes of all roles, which needs Describe on the cluster. KIPs: 700, 919, 1073.
+ * own client can ask for the nodes of all roles, which needs Describe on the cluster, and for the pipeline with its
+ * health. The HTTP services report their state, which needs Read on their group. KIPs: 700, 919, 1073.
  */
 import { KafkaError } from "@moldau/base";
 import {
+  jsonTag,
   nodesTag,
+  PIPELINE_TAG,
+  readJsonTag,
+  SERVICE_REPORT_TAG,
   readDescribeClusterRequest,
   type RegisteredNode,
   wantsNodes,
   writeDescribeClusterResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { mayUseCluster } from "../requests/authorization";
+import { GROUP, mayUseCluster } from "../requests/authorization";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
+import { isServiceReport, REPORT_BYTES_MAX } from "../pipeline/service-reports";
+import { visiblePipeline } from "../pipeline/visible-pipeline";
 import { controllerNodeId } from "./03-metadata";
 
 const brokersEndpoint = 1;
 const controllersEndpoint = 2;
+const QUERY_BYTES_MAX = 1024;
 
-export function describeCluster(call: Call, gateway: Gateway): ResponseFrame {
+export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | Promise<ResponseFrame> {
   const request = decode(call, readDescribeClusterRequest);
   if (call.version >= 1 && request.endpointType !== brokersEndpoint) {
     return encodeResponse(call, writeDescribeClusterResponse, {
@@ -38,6 +46,11 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame {
       endpointType: brokersEndpoint,
     });
   }
+  const report = readJsonTag(request.unknownTags, SERVICE_REPORT_TAG, REPORT_BYTES_MAX);
+  if (report !== undefined)
+    return encodeResponse(call, writeDescribeClusterResponse, receiveReport(call, gateway, report));
+  const query = readJsonTag(request.unknownTags, PIPELINE_TAG, QUERY_BYTES_MAX) as { stages?: unknown } | undefined;
+  if (query) return describePipeline(call, gateway, query.stages === true);
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
   const hasNodes =
@@ -55,6 +68,29 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame {
       ? clusterOperations(call, gateway)
       : noOperations,
     unknownTags: hasNodes ? [nodesTag(registeredNodes(call, gateway))] : [],
+  });
+}
+
+function receiveReport({ requester }: Call, { access, pipeline, clock }: Gateway, report: unknown) {
+  if (!isServiceReport(report)) {
+    const errorMessage = `The report is malformed, or has more than ${REPORT_BYTES_MAX} bytes.`;
+    return { errorCode: KafkaError.INVALID_REQUEST, errorMessage };
+  }
+  if (!access.allows(requester, AclOperation.READ, GROUP, report.groupId, { quiet: true })) {
+    const errorMessage = "A service needs the Read permission on its group to report its state.";
+    return { errorCode: KafkaError.GROUP_AUTHORIZATION_FAILED, errorMessage };
+  }
+  if (pipeline.services.receive(report, clock.monotonicMs()))
+    return { unknownTags: [jsonTag(SERVICE_REPORT_TAG, true)] };
+  return { errorCode: KafkaError.POLICY_VIOLATION, errorMessage: "The gateway has no room for more service reports." };
+}
+
+async function describePipeline(call: Call, gateway: Gateway, wantsStages: boolean): Promise<ResponseFrame> {
+  const pipeline = await gateway.pipeline.examine();
+  const { image, access } = gateway;
+  const visible = pipeline && visiblePipeline(pipeline, image, { requester: call.requester, access, wantsStages });
+  return encodeResponse(call, writeDescribeClusterResponse, {
+    unknownTags: visible ? [jsonTag(PIPELINE_TAG, visible)] : [],
   });
 }
 

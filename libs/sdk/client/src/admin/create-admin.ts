@@ -24,6 +24,7 @@ import { listConfigResources } from "./list-config-resources";
 import { listOffsets } from "./list-offsets";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs";
 import { offsetsFor } from "./offsets-for";
+import { describePipeline, reportService } from "./pipeline";
 import { readRecords } from "./read-records";
 import { recordTimestamps } from "./record-timestamps";
 import { removeGroupMember } from "./remove-group-member";
@@ -53,6 +54,8 @@ export const createAdmin: CreateAdmin = (options): Admin => {
   return {
     describeCluster: () => describeCluster(cluster),
     describeNodes: () => describeNodes(cluster),
+    describePipeline: (options) => describePipeline(cluster, options),
+    reportService: (report) => reportService(cluster, report),
     listTopics: () => listTopics(cluster),
     describeTopics: (names) => describeTopics(cluster, names),
     createTopic: (topic) => createTopic(cluster, topic),

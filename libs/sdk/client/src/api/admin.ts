@@ -1,4 +1,5 @@
 // Public types for administration.
+import type { PipelineDescription, ServiceReport } from "@moldau/base";
 import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
 import type { IncomingRecord } from "./records";
@@ -161,6 +162,13 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
     nodes: ClusterNode[];
     quorum: Awaited<ReturnType<Admin["describeQuorum"]>>;
   }>;
+  /**
+   * The findings of the health checks that the cluster runs itself, and with `stages` the graph of its pipeline. Both
+   * follow the caller's ACLs. Undefined for Apache Kafka and for earlier releases.
+   */
+  describePipeline(options?: { stages?: boolean }): Promise<PipelineDescription | undefined>;
+  /** Moldau's HTTP services report their state with this call. False if the cluster does not support reports. */
+  reportService(report: ServiceReport): Promise<boolean>;
   listTopics(): Promise<{ name: string; internal: boolean; partitions: number }[]>;
   /**
    * Describes the named topics, or all topics if `names` is omitted. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a named

@@ -1,11 +1,12 @@
 import type { Group, Lag, MemberRow, OffsetRow, Rebalance, Subtopology } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Link, Tabs } from "../parts/basics";
-import { type Column, List, type ListProps, Table } from "../parts/table";
+import { type Column, InternalSwitch, List, type ListProps, Table } from "../parts/table";
 import { useRead } from "../state/hooks";
-import { href } from "../state/route";
+import { href, useRoute } from "../state/route";
 import { visible } from "../text/layout";
 import { count, millis, plural, seconds, time, UNKNOWN } from "../text/units";
 import { Configs } from "./configs";
+import { nameOf } from "./pipeline/stage-text";
 import { ReplayButton } from "./records/replay";
 import { ResetOffsets } from "./reset-offsets";
 
@@ -34,11 +35,19 @@ export const groupList: ListProps<"groups"> = {
       title: "Group",
       look: "long",
       sort: "name",
-      cell: ({ id, kind }) => (
-        <>
-          <Link to={["groups", id]} /> {kind !== "consumer" && <Badge tone="accent">{kind}</Badge>}
-        </>
-      ),
+      cell: ({ id, kind, owner }) =>
+        owner && owner.kind !== "service" ? (
+          <>
+            <a href={href(["groups", id])} title={id}>
+              {nameOf(owner)}
+            </a>{" "}
+            <Badge tone="accent">{owner.kind}</Badge>
+          </>
+        ) : (
+          <>
+            <Link to={["groups", id]} /> {kind !== "consumer" && <Badge tone="accent">{kind}</Badge>}
+          </>
+        ),
     },
     { title: "State", cell: ({ state }) => <State of={state} /> },
     {
@@ -53,10 +62,13 @@ export const groupList: ListProps<"groups"> = {
 };
 
 export function GroupsPage() {
+  const internal = useRoute().query.internal === "true";
   return (
     <>
       <Heading title="Groups" note="A group is behind by the age of the oldest record that it has not committed." />
-      <List {...groupList} sort="lag" />
+      <List {...groupList} params={{ internal }} sort="lag">
+        <InternalSwitch title="The groups in which the processes of a service meet">Internal groups</InternalSwitch>
+      </List>
     </>
   );
 }

@@ -1,41 +1,20 @@
-import type { Health } from "@moldau/console-api";
-import { Await, Heading, type Tone } from "../parts/basics";
+import { Await, Heading } from "../parts/basics";
 import { LoadCharts } from "../parts/load-charts";
 import { type ListName, type ListProps, type RowOf, Table } from "../parts/table";
 import { useRead } from "../state/hooks";
 import { href } from "../state/route";
 import { count } from "../text/units";
 import { groupList } from "./groups";
+import { HealthBanner } from "./health";
 import { nodeList } from "./nodes";
 import { ObjectStore } from "./object-store";
 import { topicList } from "./topics/topics";
 
-const verdicts: Record<Health["status"], [word: string, tone: Tone]> = {
-  healthy: ["Healthy.", "good"],
-  degraded: ["Degraded.", "warn"],
-  unhealthy: ["Unhealthy.", "bad"],
-};
-
 export function OverviewPage() {
-  const health = useRead("health", {});
   return (
     <>
       <Heading title="Overview" />
-      <Await loaded={health}>
-        {
-          /* An old verdict would mislead. */ ({ status, sentence, others }) =>
-            health.error === undefined && (
-              <section class={`health ${verdicts[status][1]}`} role="status">
-                <p>
-                  <strong>{verdicts[status][0]}</strong> {sentence}
-                </p>
-                {others.map((problem) => (
-                  <small>{problem}</small>
-                ))}
-              </section>
-            )
-        }
-      </Await>
+      <HealthBanner />
       <LoadCharts />
       <div class="halves">
         <Top title="Busiest topics" {...topicList} only={["Topic", "Size", "In", "Out"]} />

@@ -140,3 +140,18 @@ export function List<Name extends ListName>({
     </section>
   );
 }
+
+/** A checkbox that sets the page's parameter `internal`. */
+export function InternalSwitch({ title, children }: Parent & { title: string }) {
+  const isOn = useRoute().query.internal === "true";
+  return (
+    <label class="check" title={title}>
+      <input
+        type="checkbox"
+        checked={isOn}
+        onChange={() => setQuery({ internal: !isOn || undefined, page: undefined })}
+      />
+      {children}
+    </label>
+  );
+}

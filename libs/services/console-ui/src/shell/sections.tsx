@@ -5,6 +5,7 @@ import { ConnectorsSection } from "../pages/connect/connectors";
 import { GroupPage, GroupsPage } from "../pages/groups";
 import { NodePage, NodesPage } from "../pages/nodes";
 import { OverviewPage } from "../pages/overview";
+import { PipelinePage } from "../pages/pipeline/pipeline";
 import { QuotasPage } from "../pages/quotas";
 import { SchemaPage, SchemasPage } from "../pages/schemas/schemas";
 import { SqlPage } from "../pages/sql/sql-page";
@@ -23,6 +24,13 @@ export interface Section {
 
 export const sections: readonly Section[] = [
   { path: "", title: "Overview", key: "o", icon: "M2 10h3.5L8 4l4 12 2.5-6H18", page: () => <OverviewPage /> },
+  {
+    path: "pipeline",
+    title: "Pipeline",
+    key: "i",
+    icon: "M2 8h4v4H2zM14 3h4v4h-4zM14 13h4v4h-4zM6 10h4M14 5h-4v10h4",
+    page: () => <PipelinePage />,
+  },
   {
     path: "topics",
     title: "Topics",

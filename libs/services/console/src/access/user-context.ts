@@ -17,6 +17,8 @@ export class UserContext {
   /** For a client that one request creates and closes, such as a producer. */
   readonly client: ClientOptions;
   readonly admin: Admin;
+  /** It has its own connection, because a request that waits for a lost process delays those after it. */
+  readonly pipelineAdmin: Pick<Admin, "describePipeline" | "close">;
   readonly registry: RegistryClient | undefined;
   readonly sql: ServiceClient;
   readonly connect: ServiceClient;
@@ -36,6 +38,7 @@ export class UserContext {
     const admin = createAdmin(caller.client);
     this.principal = caller.principal;
     this.client = caller.client;
+    this.pipelineAdmin = createAdmin(caller.client);
     this.admin = {
       ...admin,
       describeTopics: (names) =>
@@ -112,9 +115,15 @@ export class UserContext {
     return (await this.cache.get("right", () => this.mayDescribeCluster())) ? clusterReports : undefined;
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.registry?.close();
-    return this.admin.close();
+    await Promise.all([this.admin.close(), this.pipelineAdmin.close()]);
+  }
+
+  /** The roles that clients need, and of which no node is up. It needs no permission, because none can be checked then. */
+  async missingRoles(): Promise<("broker" | "gateway")[]> {
+    const running = (await this.parts.clusterReports.nodes()).filter(({ state }) => state === "up");
+    return (["gateway", "broker"] as const).filter((role) => !running.some(({ roles }) => roles.includes(role)));
   }
 
   /** Sends a small request that needs this permission, and that a gateway serves without the controllers. */

@@ -1,29 +1,16 @@
-import { KafkaClientError } from "@moldau/client";
-import type { Health, LoadSample, NodeRow } from "@moldau/console-api";
-import { examineHealth } from "@moldau/inspect";
+import type { LoadSample, NodeRow } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
-import type { UserContext } from "../access/user-context";
 import { nonNegative } from "../input";
 import type { ClusterReports } from "../cluster-reports";
 import { pageOf, type Readers } from "./page";
 
 /** Until all processes have ended a step, its sum would be too low. Reports may be three seconds old. */
 const SETTLE_MS = 4_000;
-/** The threshold of the alert MoldauDiskAlmostFull. */
-const FREE_SHARE_MIN = 0.15;
 
 const loadInput = Type.Object({ node: Type.Optional(nonNegative) });
 
-export const clusterReads: Readers<"health" | "load" | "object-store" | "nodes"> = {
-  health: (_, ctx) =>
-    ctx.cache
-      .get("health", () => healthOf(ctx))
-      .catch((error: unknown) => {
-        if (!(error instanceof KafkaClientError && error.retriable)) throw error;
-        return { status: "unhealthy", sentence: "The cluster does not respond to clients.", others: [error.message] };
-      }),
-
+export const clusterReads: Readers<"load" | "object-store" | "nodes"> = {
   async load(input, ctx) {
     const { node } = validateInput(loadInput, input);
     const reports = (await (await ctx.clusterReports()).reports("load")).filter(
@@ -76,41 +63,4 @@ async function nodeRows(clusterReports: ClusterReports): Promise<NodeRow[]> {
       },
     };
   });
-}
-
-/** The verdict of `moldau cluster health`, plus problems that only the processes report. */
-async function healthOf(ctx: UserContext): Promise<Health> {
-  const [health, nodes] = await Promise.all([
-    examineHealth(ctx.admin),
-    ctx.clusterReportsIfAllowed().then((clusterReports) => clusterReports && nodeRows(clusterReports)),
-  ]);
-  const [worst, ...others] = [...health.problems, ...problemsOf(nodes ?? [])];
-  if (worst !== undefined)
-    return {
-      status: health.status === "healthy" ? "degraded" : health.status,
-      sentence: `${worst[0]!.toUpperCase()}${worst.slice(1)}.`,
-      others,
-    };
-  const up = nodes?.filter(({ state }) => state === "up").length ?? health.nodes.length;
-  const seen = nodes === undefined ? " that you may see" : "";
-  const count = health.partitions.toLocaleString("en");
-  const partitions =
-    count === "0"
-      ? `there are no topics${seen || " yet"}`
-      : count === "1"
-        ? `the one partition${seen} is in sync`
-        : `all ${count} partitions${seen} are in sync`;
-  return {
-    status: "healthy",
-    sentence: `${up === 1 ? "1 node is" : `${up} nodes are`} up, and ${partitions}.`,
-    others,
-  };
-}
-
-function* problemsOf(nodes: readonly NodeRow[]): Generator<string> {
-  const full = nodes.filter(
-    ({ process }) => process?.disk && process.disk.freeBytes < FREE_SHARE_MIN * process.disk.sizeBytes,
-  );
-  if (full.length > 0)
-    yield `less than ${100 * FREE_SHARE_MIN} % of the disk is free on node ${full.map(({ nodeId }) => nodeId).join(", ")}`;
 }

@@ -4,6 +4,7 @@ import type { Admin } from "@moldau/client";
 import type { GroupRow } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
 import { topicInput } from "../input";
+import { ownersOf } from "../pipeline/stages";
 import { type AnyGroup, groupOf, kindOf } from "./group-kinds";
 import { byLargestLag, rowOf } from "./groups";
 import { type Readers, sortedPageOf } from "./page";
@@ -14,10 +15,13 @@ export const consumerReads: Readers<"consumers"> = {
   async consumers(input, ctx) {
     const { topic } = validateInput(topicInput, input);
     const index = await ctx.cache.get("consumers", () => groupsByTopic(ctx.admin), { isCostly: true });
-    const page = sortedPageOf(input, index.get(topic) ?? [], (id) => id);
+    const owners = await ownersOf(ctx, "internalGroups");
+    const ids = (index.get(topic) ?? []).filter((id) => owners.get(id)?.kind !== "service");
+    const page = sortedPageOf(input, ids, (id) => id);
     // A group may have been deleted since the index was built.
     const groups = await Promise.all(page.rows.map((id) => groupOf(ctx, id).catch(() => undefined)));
-    return { ...page, rows: groups.flatMap((group) => (group ? [rowIn(topic, group)] : [])).sort(byLargestLag) };
+    const rows = groups.flatMap((group) => (group ? { ...rowIn(topic, group), owner: owners.get(group.groupId) } : []));
+    return { ...page, rows: rows.sort(byLargestLag) };
   },
 };
 

@@ -2,15 +2,18 @@ import type { GroupRow, Lag } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { partitionName, planReset, type ResetTarget } from "@moldau/inspect";
 import { integerLike, nullable, type Static, stringEnum, Type } from "@moldau/validation";
-import { int32, nonNegative, text } from "../input";
+import { flag, int32, nonNegative, text } from "../input";
+import { ownersOf } from "../pipeline/stages";
 import { type AnyGroup, groupOf, kindOf, positionsOf } from "./group-kinds";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
+/** Of the groups in which the registry and Connect elect their leaders. */
+const SERVICE_PROTOCOLS = ["sr", "moldau-connect"];
 const TOPICS_MAX = 100;
 const ASSIGNMENT_LENGTH_MAX = 500;
 const RESET_PARTITIONS_MAX = 10_000;
 
-const groupsInput = Type.Object({ sort: Type.Optional(stringEnum(["name", "lag"])) });
+const groupsInput = Type.Object({ sort: Type.Optional(stringEnum(["name", "lag"])), internal: flag });
 const groupInput = Type.Object({ group: text });
 const resetKind = stringEnum(["earliest", "latest", "time", "offset", "shift"]);
 const previewInput = Type.Object({
@@ -37,13 +40,24 @@ const resetInput = Type.Object({
 export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "reset-preview"> = {
   /** The coordinators' estimates choose the page; only its groups are examined. */
   async groups(input, ctx) {
-    const byLag = validateInput(groupsInput, input).sort !== "name";
-    const [all, estimates] = await Promise.all([
+    const { sort, internal } = validateInput(groupsInput, input);
+    const byLag = sort !== "name";
+    const [all, owners, estimates] = await Promise.all([
       ctx.cache.get("groups", () => ctx.admin.listGroups()),
+      ownersOf(ctx, "internalGroups"),
       byLag ? ctx.clusterReportsIfAllowed().then((clusterReports) => clusterReports?.lagSeconds()) : undefined,
     ]);
-    const sorted = all.toSorted((a, b) => (estimates?.get(b.groupId) ?? 0) - (estimates?.get(a.groupId) ?? 0));
-    const page = pageOf(input, sorted, ({ groupId }) => groupId);
+    // The group of a query or a sink stays in the list under its owner's name, because its lag matters.
+    const isInternal = ({ groupId, protocolType }: (typeof all)[number]) => {
+      const owner = owners.get(groupId);
+      return owner
+        ? owner.kind === "service"
+        : groupId.startsWith("_moldau-") || SERVICE_PROTOCOLS.includes(protocolType);
+    };
+    const sorted = all
+      .filter((group) => internal === "true" || !isInternal(group))
+      .sort((a, b) => (estimates?.get(b.groupId) ?? 0) - (estimates?.get(a.groupId) ?? 0));
+    const page = pageOf(input, sorted, ({ groupId }) => `${groupId} ${owners.get(groupId)?.name ?? ""}`);
     const rows = await Promise.all(
       page.rows.map(({ groupId: id, state, type }) =>
         // A user may be allowed to list a group, but not to describe it.
@@ -58,6 +72,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         })),
       ),
     );
+    for (const row of rows) row.owner = owners.get(row.id);
     return { ...page, rows: byLag ? rows.sort(byLargestLag) : rows };
   },
 

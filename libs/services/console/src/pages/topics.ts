@@ -6,6 +6,7 @@ import { validateInput } from "@moldau/services-kit";
 import { stringEnum, Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
 import { flag, topicInput } from "../input";
+import { ownersOf } from "../pipeline/stages";
 import { pageOf, type Readers } from "./page";
 
 type Loads = ReadonlyMap<string, TopicLoad> | undefined;
@@ -19,15 +20,20 @@ const topicsInput = Type.Object({
 export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
   async topics(input, ctx) {
     const { sort = "bytesIn", internal } = validateInput(topicsInput, input);
-    const [all, loads] = await Promise.all([ctx.admin.describeTopics(), loadsFor(ctx)]);
-    const topics = all.filter(({ name }) => internal === "true" || !name.startsWith("_"));
+    const [all, loads, owners] = await Promise.all([
+      ctx.admin.describeTopics(),
+      loadsFor(ctx),
+      ownersOf(ctx, "internalTopics"),
+    ]);
+    const topics = all.filter(({ name }) => internal === "true" || !(name.startsWith("_") || owners.has(name)));
     const loadOf = ({ name }: TopicDescription) => loads?.get(name) ?? idle;
     // They come sorted by name.
     if (sort === "partitions") topics.sort((a, b) => b.partitions.length - a.partitions.length);
     else if (sort !== "name")
       topics.sort((a, b) => loadOf(b)[sort] - loadOf(a)[sort] || loadOf(b).sizeBytes - loadOf(a).sizeBytes);
     const page = pageOf(input, topics, ({ name }) => name);
-    return { ...page, rows: await rowsOf(ctx, page.rows, loads) };
+    const rows = await rowsOf(ctx, page.rows, loads);
+    return { ...page, rows: rows.map((row) => ({ ...row, owner: owners.get(row.name) })) };
   },
 
   async topic(input, ctx) {

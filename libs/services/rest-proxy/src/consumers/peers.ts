@@ -14,6 +14,7 @@ import type { PeerOptions } from "../options";
 import { READ_WAIT_MS_MAX } from "./instance";
 
 export const OWNER_PATH = "/internal/instances";
+export const DEFAULT_GROUP_ID = "moldau-rest-proxy";
 /** How long a query waits for a proxy that has failed. */
 const SESSION_MS = 10_000;
 const PEER_TIMEOUT_MS = 3_000;
@@ -41,7 +42,7 @@ export class PeerProxies {
     private readonly options: PeerOptions & { secret: string },
     private readonly means: PeerDependencies,
   ) {
-    this.groupId = options.groupId ?? "moldau-rest-proxy";
+    this.groupId = options.groupId ?? DEFAULT_GROUP_ID;
   }
 
   async sign(purpose: "member" | "instance" | "owner", ...parts: string[]): Promise<string> {

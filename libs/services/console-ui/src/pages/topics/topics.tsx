@@ -1,13 +1,14 @@
 import { type PartitionRow, printQuantity, type Topic, type TopicRow } from "@moldau/console-api";
 import { Badge, Facts, Heading, Link, Problem, Tabs } from "../../parts/basics";
 import { useObstacle } from "../../parts/forms";
-import { type Column, List, type ListProps } from "../../parts/table";
+import { type Column, InternalSwitch, List, type ListProps } from "../../parts/table";
 import { useRead } from "../../state/hooks";
 import { href, setQuery, useRoute } from "../../state/route";
 import { byteRate, bytes, count, perSecond, UNKNOWN } from "../../text/units";
 import { Configs } from "../configs";
 import { groupList } from "../groups";
 import { uploadLag } from "../object-store";
+import { titleOf } from "../pipeline/stage-text";
 import { ProduceDialog } from "../records/produce";
 import { Records } from "../records/records";
 import { CreateTopic, denialOf, TopicChanges } from "./topic-changes";
@@ -36,6 +37,7 @@ export const topicList: ListProps<"topics"> = {
       cell: (topic) => (
         <>
           <Link to={["topics", topic.name]} /> <Trouble {...topic} />
+          {topic.owner && <small>{titleOf(topic.owner)}</small>}
         </>
       ),
     },
@@ -66,14 +68,9 @@ export function TopicsPage() {
         <CreateTopic />
       </Heading>
       <List {...topicList} params={{ internal }} sort="bytesIn">
-        <label class="check" title="Names that begin with an underscore">
-          <input
-            type="checkbox"
-            checked={internal}
-            onChange={() => setQuery({ internal: !internal || undefined, page: undefined })}
-          />
+        <InternalSwitch title="The topics of services and streams applications, and names that begin with an underscore">
           Internal topics
-        </label>
+        </InternalSwitch>
       </List>
     </>
   );
@@ -120,6 +117,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
           <div class="buttons">
             <Trouble {...data} />
             <a href={href(["traces"], { topic })}>Traces</a>
+            <a href={href(["pipeline"], { topic })}>Before and after</a>
             <TopicChanges topic={data} />
             <button
               class={whyNoProduce === undefined ? "primary" : undefined}

@@ -78,8 +78,10 @@ export interface AlterLoggersReply {
 }
 
 export interface ReportRequest {
-  /** What to include: "load", "topics" or "groups". */
+  /** What to include: "load", "topics", "groups" or "pipeline". */
   part: string;
+  /** Facts of a gateway in JSON, which the node keeps and adds to its part "pipeline". */
+  deposit?: string | undefined;
 }
 
 export interface ReportReply {
@@ -726,13 +728,16 @@ export const AlterLoggersReply: MessageFns<AlterLoggersReply> = {
 };
 
 function createBaseReportRequest(): ReportRequest {
-  return { part: "" };
+  return { part: "", deposit: undefined };
 }
 
 export const ReportRequest: MessageFns<ReportRequest> = {
   encode(message: ReportRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.part !== "") {
       writer.uint32(10).string(message.part);
+    }
+    if (message.deposit !== undefined) {
+      writer.uint32(18).string(message.deposit);
     }
     return writer;
   },
@@ -756,6 +761,14 @@ export const ReportRequest: MessageFns<ReportRequest> = {
             }
 
             message.part = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.deposit = reader.string();
             continue;
           }
         }

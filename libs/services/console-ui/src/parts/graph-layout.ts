@@ -21,9 +21,10 @@ interface Vertex extends Cell {
   outputs: Vertex[];
 }
 
-export function layOut(edges: readonly Edge[]): GraphLayout {
+/** `ids` may add vertices without edges, and decides the order of the parts. */
+export function layOut(edges: readonly Edge[], ids: readonly string[] = []): GraphLayout {
   const newVertex = (column = 0): Vertex => ({ column, row: 0, inputs: [], outputs: [] });
-  const cells = new Map([...new Set(edges.flat())].map((id) => [id, newVertex()]));
+  const cells = new Map([...new Set([...ids, ...edges.flat()])].map((id) => [id, newVertex()]));
   const ends = edges.map(([from, to]) => [cells.get(from)!, cells.get(to)!] as const);
   assignColumns([...cells.values()], ends);
   const routes = ends.map(([from, to]) => {
@@ -64,8 +65,10 @@ function assignColumns(vertices: readonly Vertex[], edges: readonly (readonly [V
     states.set(vertex, "done");
   };
   for (const vertex of vertices) if (!states.has(vertex)) visit(vertex);
-  for (const vertex of vertices.filter((each) => inputsOf(each).length === 0))
-    vertex.column = Math.min(...edges.filter(([from]) => from === vertex).map(([, to]) => to.column)) - 1;
+  for (const vertex of vertices.filter((each) => inputsOf(each).length === 0)) {
+    const next = edges.filter(([from]) => from === vertex).map(([, to]) => to.column);
+    if (next.length > 0) vertex.column = Math.min(...next) - 1;
+  }
 }
 
 /** Puts each vertex level with its inputs, or as little below them as possible. Returns the first free row. */

@@ -1,0 +1,77 @@
+// The stages through which records flow, as services report them and as gateways describe them. Releases exchange
+// these types as JSON, so they may only gain optional fields.
+import type { HealthCheckName, HealthFinding, ServiceKind } from "./health-checks";
+
+export const SERVICE_REPORT_INTERVAL_MS = 3_000;
+
+/** What one process of an HTTP service reports about itself. */
+export interface ServiceReport {
+  kind: ServiceKind;
+  /** The group that the service's processes share. Reporting requires the Read permission on it. */
+  groupId: string;
+  /** Identifies the process across restarts, for example by its URL. */
+  instance: string;
+  clientId: string;
+  internalTopics: string[];
+  /** Set in the last report before a clean stop. */
+  isStopped?: boolean | undefined;
+  /** Why the process cannot do its work, as the predicate of a sentence: "has no leader". */
+  problem?: string | undefined;
+  workloads: WorkloadReport[];
+}
+
+/** A persistent query or a connector. The figures cover the tasks of the reporting process. */
+export interface WorkloadReport {
+  name: string;
+  /** For example the connector's class. */
+  detail: string;
+  state: "running" | "paused" | "unassigned" | "retrying" | "failed";
+  error?: string | undefined;
+  /** The group that holds its offsets. */
+  groupId?: string | undefined;
+  /** The client id of its own producer. */
+  clientId?: string | undefined;
+  reads: string[];
+  writes: string[];
+  /** Records per second. */
+  rate: number;
+  /** Unread records. */
+  lag?: number | undefined;
+  lagSeconds?: number | undefined;
+  /** Records that have failed since the process started. */
+  errors: number;
+}
+
+/** A node of the pipeline's graph. A figure is null if it is unknown or does not apply. */
+export interface PipelineStage {
+  id: string;
+  /** A `consumer` fetches without being a member of a group. */
+  kind: "producer" | "topic" | "query" | "streams" | "connector" | "queue" | "group" | "consumer" | "service";
+  name: string;
+  detail: string;
+  state: "ok" | "paused" | "behind" | "unknown" | "stuck" | "failed";
+  problem: string | null;
+  /** Records per second; bytes per second for a `consumer`. */
+  rate: number | null;
+  lagSeconds: number | null;
+  /** Failed records; for a client, the failed requests of the last 10 to 20 seconds. */
+  errors: number | null;
+  /** Names of topics. */
+  reads: string[];
+  writes: string[];
+  /** These topics and groups belong to the stage, and are not stages themselves. */
+  internalTopics: string[];
+  internalGroups: string[];
+}
+
+export interface PipelineDescription {
+  findings: HealthFinding[];
+  /** How many things each check has examined. Empty without the Describe permission on the cluster. */
+  counts: Partial<Record<HealthCheckName, number>>;
+  /** Whether a partition that the caller may not describe is offline or under-replicated. */
+  hiddenPartitions: "in-sync" | "under-replicated" | "offline";
+  /** Only on request, and only those that the caller may describe. */
+  stages: PipelineStage[];
+  /** Whether clients are missing, because a gateway has seen too many or does not report them. */
+  omitsClients: boolean;
+}

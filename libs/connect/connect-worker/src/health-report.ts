@@ -1,0 +1,65 @@
+import type { WorkloadReport } from "@moldau/base";
+import type { TaskStatistics } from "@moldau/connect-tasks";
+import { reportToCluster } from "@moldau/services-kit";
+import type { Herder } from "./herder/herder";
+import { connectorStatusView, taskStatusView } from "./http/views";
+import type { StoredConnector } from "./state/config-state";
+import { taskIdOf } from "./state/task-id";
+
+/** A few retries are normal. */
+const OUTAGE_MS_MIN = 15_000;
+
+/** Reports this worker and its connectors to the cluster. Returns the function that ends the reports. */
+export function reportHealth(herder: Herder): () => Promise<void> {
+  const { settings, group, store } = herder;
+  return reportToCluster({
+    kind: "connect",
+    client: settings.client,
+    log: herder.log,
+    groupId: settings.groupId,
+    instance: settings.url,
+    internalTopics: Object.values(settings.topics).map(({ name }) => name),
+    state: () => ({
+      problem: herder.isDormant || group.assignment !== undefined ? undefined : "is not in its group",
+      workloads: [...store.config.connectors.values()].map((connector) => workloadOf(herder, connector)),
+    }),
+  });
+}
+
+function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport {
+  const { name, config } = connector;
+  const local = herder.tasks.all().flatMap((task) => (task.connector === name ? (task.statistics() ?? []) : []));
+  const sum = (figure: "recordsPerSecond" | "skipped") => local.reduce((total, each) => total + each[figure], 0);
+  const lags = local.flatMap(({ lagSeconds }) => lagSeconds ?? []);
+  const listed = (key: string): string[] => config[key]?.match(/[^,\s]+/g) ?? [];
+  const used = [...(herder.store.statuses.topics.get(name) ?? [])];
+  const isSink = Boolean(config["topics"] || config["topics.regex"]);
+  return {
+    name,
+    detail: config["connector.class"]?.split(".").at(-1) ?? "",
+    groupId: isSink ? config["consumer.override.group.id"] || `connect-${name}` : undefined,
+    clientId: config["producer.override.client.id"] ?? `connector-producer-${name}`,
+    reads: config["topics.regex"] ? used : listed("topics"),
+    writes: [...(isSink ? [] : used), ...listed("errors.deadletterqueue.topic.name")],
+    rate: sum("recordsPerSecond"),
+    lagSeconds: lags.length === 0 ? undefined : Math.max(...lags),
+    errors: sum("skipped"),
+    ...stateOf(herder, connector, local),
+  };
+}
+
+function stateOf(
+  herder: Herder,
+  connector: StoredConnector,
+  local: readonly TaskStatistics[],
+): Pick<WorkloadReport, "state" | "error"> {
+  const { name, tasks, targetState } = connector;
+  if (targetState !== "STARTED") return { state: "paused" };
+  const statuses = [connectorStatusView(herder, connector), ...tasks.map((_, i) => taskStatusView(herder, name, i))];
+  const failed = statuses.find(({ state }) => state === "FAILED");
+  if (failed) return { state: "failed", error: failed.trace };
+  const retrying = local.find(({ outageMs = 0 }) => outageMs >= OUTAGE_MS_MIN);
+  if (retrying) return { state: "retrying", error: retrying.lastError?.message };
+  const held = herder.group.assignment?.held ?? [];
+  return { state: tasks.some((_, i) => held.includes(taskIdOf(name, i))) ? "unassigned" : "running" };
+}

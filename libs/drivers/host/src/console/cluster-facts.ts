@@ -1,0 +1,162 @@
+// Collects the facts of all processes. Gateways also deposit theirs with two other nodes, for two reasons: a gateway
+// needs no RPC listener at which it could be asked, and a lost service must still be missed after a gateway's restart.
+import { randomUUID } from "node:crypto";
+import { BoundedMap, type Clock, type NodeId, SERVICE_REPORT_INTERVAL_MS, timerMs } from "@moldau/base";
+import type { KnownNode } from "@moldau/console-api";
+import { isActive, type MetadataImage } from "@moldau/metadata";
+import { noContext, type Peers } from "@moldau/rpc";
+import {
+  type FactExchange,
+  type FactSource,
+  type GatheredFacts,
+  mergeFacts,
+  type PipelineFacts,
+} from "./pipeline-facts";
+
+/** The facts of one process. Without node ids, they are only a part, and do not stand in for a response. */
+export interface ProcessPart {
+  nodeIds: NodeId[];
+  facts: Partial<PipelineFacts>;
+}
+
+interface Deposit extends ProcessPart {
+  /** Differs for each start of a process. */
+  id: string;
+}
+
+interface Surroundings {
+  ownIds: NodeId[];
+  clock: Clock;
+  peers: Pick<Peers, "node">;
+  image(): MetadataImage | undefined;
+  nodes(): Promise<KnownNode[]>;
+}
+
+/** A missing response makes the cluster's health unknown, so a busy process gets some time. */
+const RESPONSE_MS = 4_000;
+const PROBE_MS = 500;
+const KEEPERS = 2;
+const DEPOSITS_MAX = 64;
+const FRESH_MS = 4 * SERVICE_REPORT_INTERVAL_MS;
+
+export class ClusterFacts implements FactExchange {
+  private readonly sources: FactSource[] = [];
+  private readonly deposits = new BoundedMap<string, ProcessPart & { atMs: number }>(DEPOSITS_MAX);
+  private timer: NodeJS.Timeout | undefined;
+  private services: (() => PipelineFacts["services"]) | undefined;
+
+  constructor(private readonly around: Surroundings) {}
+
+  provide(source: FactSource): void {
+    this.sources.push(source);
+  }
+
+  preserve(services: () => PipelineFacts["services"]): void {
+    const earlier = this.services;
+    this.services = () => [...(earlier?.() ?? []), ...services()];
+  }
+
+  /** Call it after the roles have started. */
+  startDepositing(): void {
+    if (this.services === undefined) return;
+    const id = randomUUID();
+    // The next deposit replaces one that has failed.
+    const deposit = () => void this.deposit(id).catch(() => undefined);
+    this.timer = setInterval(deposit, timerMs(SERVICE_REPORT_INTERVAL_MS)).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  keep(deposit: string): void {
+    const { id, nodeIds, facts } = JSON.parse(deposit) as Deposit;
+    this.deposits.set(id, { nodeIds, facts, atMs: this.around.clock.monotonicMs() });
+  }
+
+  /** This process's own facts, followed by those that it keeps for others. */
+  async parts(): Promise<ProcessPart[]> {
+    const nowMs = this.around.clock.monotonicMs();
+    const kept = Array.from(this.deposits.values(), ({ nodeIds, facts, atMs }): ProcessPart => {
+      const keptMs = nowMs - atMs;
+      const services = facts.services?.map(({ report, ageMs, knownMs }) => ({
+        report,
+        ageMs: ageMs + keptMs,
+        knownMs: knownMs + keptMs,
+      }));
+      return keptMs > FRESH_MS
+        ? { nodeIds: [], facts: { services } }
+        : { nodeIds, facts: Object.assign({}, facts, { services }) };
+    });
+    return [await this.ownPart(), ...kept.reverse()];
+  }
+
+  async gather(): Promise<GatheredFacts> {
+    const { ownIds } = this.around;
+    const others = (await this.around.nodes()).filter(
+      ({ nodeId, state }) => state === "up" && !ownIds.includes(nodeId),
+    );
+    const [own, responses] = await Promise.all([
+      this.parts(),
+      Promise.all(others.map(({ nodeId }) => this.ask(nodeId))),
+    ]);
+    const covered = new Set<NodeId>();
+    const parts = [own, ...responses].flatMap((response) => (typeof response === "string" ? [] : response));
+    // Nodes share processes, and a deposit has two keepers. Only the sightings of services may be repeated.
+    const distinct = parts.map(({ nodeIds, facts }) => {
+      if (nodeIds.some((id) => covered.has(id))) return { services: facts.services };
+      for (const id of nodeIds) covered.add(id);
+      return facts;
+    });
+    const missing = others.flatMap(({ nodeId, roles }, i) => {
+      const reason = responses[i]!;
+      return typeof reason === "string" && !covered.has(nodeId) ? { nodeId, roles, reason } : [];
+    });
+    return { missing, ...mergeFacts(distinct) };
+  }
+
+  private async ownPart(): Promise<ProcessPart> {
+    const provided = await Promise.all(this.sources.map(async (source) => source()));
+    return { nodeIds: this.around.ownIds, facts: mergeFacts([...provided, { services: this.services?.() }]) };
+  }
+
+  private async ask(nodeId: NodeId): Promise<ProcessPart[] | GatheredFacts["missing"][number]["reason"]> {
+    const { peers, image } = this.around;
+    if (image()?.brokers.get(nodeId)?.endpoints.has("RPC") === false) return "no listener";
+    try {
+      const { report } = await peers.node(nodeId).report({ part: "pipeline" }, within(RESPONSE_MS));
+      return (JSON.parse(report) as { pipeline?: ProcessPart[] }).pipeline ?? "earlier release";
+    } catch {
+      return (await this.isOfFirstRelease(nodeId)) ? "earlier release" : "no response";
+    }
+  }
+
+  /** That release has no reports at all, and lists no features. */
+  private async isOfFirstRelease(nodeId: NodeId): Promise<boolean> {
+    try {
+      return (await this.around.peers.node(nodeId).describe({}, within(PROBE_MS))).features.length === 0;
+    } catch {
+      return false;
+    }
+  }
+
+  private async deposit(id: string): Promise<void> {
+    const { ownIds, peers, image } = this.around;
+    const nodes = [...(image()?.brokers.values() ?? [])].filter(isActive).sort((a, b) => a.nodeId - b.nodeId);
+    const others = nodes.filter(({ nodeId }) => !ownIds.includes(nodeId));
+    const keepers = others.filter(({ endpoints }) => endpoints.has("RPC")).slice(0, KEEPERS);
+    const canBeAsked = nodes.some(({ nodeId, endpoints }) => ownIds.includes(nodeId) && endpoints.has("RPC"));
+    const depositsAll = !canBeAsked && others.some(({ roles }) => roles.includes("gateway"));
+    const services = this.services!();
+    if (keepers.length === 0 || (!depositsAll && services.length === 0)) return;
+    const part = depositsAll ? await this.ownPart() : { nodeIds: [], facts: { services } };
+    const deposit = JSON.stringify({ id, ...part } satisfies Deposit);
+    await Promise.all(
+      keepers.map(async ({ nodeId }) => peers.node(nodeId).report({ part: "", deposit }, within(RESPONSE_MS))),
+    );
+  }
+}
+
+function within(deadlineMs: number) {
+  return Object.assign({}, noContext, { deadlineMs });
+}

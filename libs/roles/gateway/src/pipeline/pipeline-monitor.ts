@@ -1,0 +1,77 @@
+import type { RoleContext } from "@moldau/host";
+import { isActive } from "@moldau/metadata";
+import type { GaugeReading } from "@moldau/telemetry";
+import { ClientTraffic } from "./client-traffic";
+import { examinePipeline, type Pipeline } from "./examine-pipeline";
+import { ServiceReports } from "./service-reports";
+
+/** Bounds how often callers can make all processes compute their facts. */
+const REUSE_MS = 500;
+/** Prometheus treats a series as stale after the same time. */
+const READINGS_KEEP_MS = 300_000;
+/** If every gateway examined the cluster at each scrape, the calls would grow with the square of its size. */
+const EXPORTING_GATEWAYS = 2;
+
+/** What a gateway knows about the pipeline. It examines the cluster only for a request or a scrape. */
+export class PipelineMonitor {
+  readonly traffic = new ClientTraffic();
+  readonly services = new ServiceReports();
+  private current: Promise<Pipeline> | undefined;
+  private readings: GaugeReading[] = [];
+  private examinedMs = -Infinity;
+
+  constructor(private readonly context: RoleContext) {}
+
+  start(): void {
+    const { facts, clock, nodeId, telemetry } = this.context;
+    facts?.provide(() => {
+      const nowMs = clock.monotonicMs();
+      const overflowing = this.traffic.isOverflowing(nowMs) ? [nodeId] : [];
+      return { flows: this.traffic.flows(nowMs), overflowing };
+    });
+    facts?.preserve(() => this.services.sightings(clock.monotonicMs()));
+    telemetry.metrics.gauge(
+      "moldau_health_finding",
+      "Above 0 for each finding about a service, query, connector, group or node, as of the previous scrape. The two gateways with the lowest ids report it.",
+      ["check", "subject", "level"],
+      () => this.scrape(),
+    );
+  }
+
+  /** Undefined if the role runs without a host. */
+  examine(): Promise<Pipeline> | undefined {
+    const { facts, clock, observer } = this.context;
+    const askedMs = clock.monotonicMs();
+    this.current ??= facts
+      ?.gather()
+      .then((gathered) => {
+        this.services.adopt(gathered.services, askedMs);
+        gathered.services = this.services.sightings(askedMs);
+        const pipeline = examinePipeline(gathered, observer.image);
+        this.readings = readingsOf(pipeline);
+        this.examinedMs = askedMs;
+        return pipeline;
+      })
+      .finally(() => setTimeout(() => (this.current = undefined), REUSE_MS).unref());
+    return this.current;
+  }
+
+  /** A scrape must not wait for other processes, so it starts the examination that the next scrape reports. */
+  private scrape(): GaugeReading[] {
+    const { observer, nodeId, clock, telemetry } = this.context;
+    const lower = [...observer.image.brokers.values()].filter(
+      (node) => node.nodeId < nodeId && isActive(node) && node.roles.includes("gateway"),
+    );
+    if (lower.length >= EXPORTING_GATEWAYS || !observer.caughtUp) return [];
+    this.examine()?.catch((err: unknown) => telemetry.log.error({ err }, "failed to run the health checks"));
+    return clock.monotonicMs() - this.examinedMs < READINGS_KEEP_MS ? this.readings : [];
+  }
+}
+
+function readingsOf({ findings, stages }: Pipeline): GaugeReading[] {
+  const series = [
+    ...findings.map(({ check, subject, level }) => [check, subject, level]),
+    ...stages.flatMap(({ check, view, level }) => (check && level ? [[check, view.name, level]] : [])),
+  ];
+  return [...new Map(series.map((labels): [string, GaugeReading] => [labels.join(), [labels, 1]])).values()];
+}

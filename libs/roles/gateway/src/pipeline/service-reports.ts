@@ -1,0 +1,125 @@
+// The last report of each process of the HTTP services. A process reports to any one gateway, and gateways adopt each
+// other's reports whenever they examine the cluster.
+import { SERVICE_KINDS, SERVICE_REPORT_INTERVAL_MS, type ServiceReport } from "@moldau/base";
+import type { ServiceSighting } from "@moldau/host";
+
+export const REPORT_BYTES_MAX = 2 * 1024 * 1024;
+/** A process that has not reported for so long is lost. */
+export const SILENT_MS = 5 * SERVICE_REPORT_INTERVAL_MS;
+const TOTAL_BYTES_MAX = 8 * REPORT_BYTES_MAX;
+const INSTANCES_MAX = 1_000;
+const KEEP_MS = 24 * 3_600_000;
+
+interface Entry {
+  readonly report: ServiceReport;
+  readonly atMs: number;
+  readonly sinceMs: number;
+  readonly bytes: number;
+}
+
+export class ServiceReports {
+  private readonly entries = new Map<string, Entry>();
+  private bytes = 0;
+
+  /** False if the running processes leave no room for it. */
+  receive(report: ServiceReport, nowMs: number): boolean {
+    const known = this.entries.get(keyOf(report));
+    return this.store(report, { atMs: nowMs, sinceMs: known?.sinceMs ?? nowMs, nowMs });
+  }
+
+  /** `askedMs` precedes the sightings, so that passing a report between gateways never makes it younger. */
+  adopt(sightings: readonly ServiceSighting[], askedMs: number): void {
+    for (const { report, ageMs, knownMs } of sightings) {
+      const known = this.entries.get(keyOf(report));
+      const atMs = askedMs - ageMs;
+      const sinceMs = known?.sinceMs ?? askedMs - knownMs;
+      if (atMs > (known?.atMs ?? -Infinity)) this.store(report, { atMs, sinceMs, nowMs: askedMs });
+    }
+  }
+
+  sightings(nowMs: number): ServiceSighting[] {
+    for (const [key, { atMs }] of this.entries) if (nowMs - atMs > KEEP_MS) this.remove(key);
+    return [...this.entries.values()].map(({ report, atMs, sinceMs }) => ({
+      report,
+      ageMs: nowMs - atMs,
+      knownMs: nowMs - sinceMs,
+    }));
+  }
+
+  private store(
+    report: ServiceReport,
+    { atMs, sinceMs, nowMs }: Record<"atMs" | "sinceMs" | "nowMs", number>,
+  ): boolean {
+    const bytes = JSON.stringify(report).length;
+    const fits = () => this.entries.size < INSTANCES_MAX && this.bytes + bytes <= TOTAL_BYTES_MAX;
+    this.remove(keyOf(report));
+    for (const [key, entry] of this.entries) {
+      if (fits()) break;
+      if (nowMs - entry.atMs > SILENT_MS) this.remove(key);
+    }
+    if (!fits()) return false;
+    this.entries.set(keyOf(report), { report, atMs, sinceMs, bytes });
+    this.bytes += bytes;
+    return true;
+  }
+
+  private remove(key: string): void {
+    this.bytes -= this.entries.get(key)?.bytes ?? 0;
+    this.entries.delete(key);
+  }
+}
+
+function keyOf({ kind, groupId, instance }: ServiceReport): string {
+  return JSON.stringify([kind, groupId, instance]);
+}
+
+type Rule = (value: unknown) => boolean;
+
+const text: Rule = (value) => typeof value === "string";
+const optional =
+  (rule: Rule): Rule =>
+  (value) =>
+    value === undefined || rule(value);
+const listOf =
+  (rule: Rule): Rule =>
+  (value) =>
+    Array.isArray(value) && value.every(rule);
+const oneOf =
+  (values: readonly unknown[]): Rule =>
+  (value) =>
+    values.includes(value);
+/** Fields of later releases are accepted if they are flat: deep nesting would overflow the stack of `JSON.stringify`. */
+const flat: Rule = (value) => [value].flat().every((each) => typeof each !== "object");
+const fields =
+  (rules: Record<string, Rule>): Rule =>
+  (value) =>
+    typeof value === "object" &&
+    value !== null &&
+    Object.entries(rules).every(([name, rule]) => rule((value as Record<string, unknown>)[name])) &&
+    Object.entries(value).every(([name, each]) => Object.hasOwn(rules, name) || flat(each));
+
+const workload = fields({
+  name: text,
+  detail: text,
+  state: oneOf(["running", "paused", "unassigned", "retrying", "failed"]),
+  error: optional(text),
+  groupId: optional(text),
+  clientId: optional(text),
+  reads: listOf(text),
+  writes: listOf(text),
+  rate: Number.isFinite,
+  lag: optional(Number.isFinite),
+  lagSeconds: optional(Number.isFinite),
+  errors: Number.isFinite,
+});
+
+export const isServiceReport = fields({
+  kind: oneOf(SERVICE_KINDS),
+  groupId: text,
+  instance: text,
+  clientId: text,
+  internalTopics: listOf(text),
+  isStopped: optional(oneOf([true, false])),
+  problem: optional(text),
+  workloads: listOf(workload),
+}) as (value: unknown) => value is ServiceReport;

@@ -1,0 +1,154 @@
+// The HTTP services, with their queries and connectors, as stages.
+import {
+  countText,
+  durationText,
+  SERVICE_TITLES,
+  type ServiceKind,
+  type ServiceReport,
+  type WorkloadReport,
+} from "@moldau/base";
+import type { GroupFacts, ServiceSighting } from "@moldau/host";
+import { BEHIND_SECONDS, judgeProgress } from "./group-stages";
+import { SILENT_MS } from "./service-reports";
+import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
+
+/** For so long a process is missed if others do its work, or if it stopped cleanly and left no work. */
+const MISSED_MS = 3_600_000;
+/** The groups of a SQL service; see `newApplicationId` of the SQL server. */
+const SQL_GROUP = /^(_moldau-sql-.+-)(?:servers|tasks|query_(\w+)_[0-9a-f]{12})$/;
+
+type Groups = ReadonlyMap<string, GroupFacts>;
+
+/** `mayMissReports`: the reports of a gateway are missing, so silence proves nothing. */
+export function serviceStages(sightings: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
+  const newestFirst = sightings.toSorted((a, b) => a.ageMs - b.ageMs);
+  const services = groupBy(newestFirst, ({ report }) => `${report.kind} ${report.groupId}`);
+  const stages = [...services.values()].flatMap((instances) => stagesOf(instances, groups, mayMissReports));
+  return [...stages, ...unreportedStages(stages, groups)];
+}
+
+function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
+  const running = instances.filter(({ report, ageMs }) => !report.isStopped && ageMs <= SILENT_MS);
+  const { report, ageMs } = running[0] ?? instances[0]!;
+  const hasWork = report.workloads.some(({ state }) => state !== "paused");
+  if (report.isStopped && !hasWork && ageMs > MISSED_MS) return [];
+  const title = SERVICE_TITLES[report.kind];
+  const service = newService(report.kind, report.groupId);
+  service.clientIds = [report.clientId];
+  service.view.detail = countText(running.length, "process", "processes");
+  service.view.internalTopics = [...report.internalTopics];
+
+  const lost = running.length === 0 ? instances[0] : unreplaced(instances, running);
+  const troubled = running.find((each) => each.report.problem !== undefined)?.report;
+  if (report.isStopped) {
+    const level = hasWork || report.kind === "registry" ? "degraded" : "warning";
+    mark(service, "failed", level, `no ${title} is running: ${report.instance} has stopped`);
+  } else if (lost) {
+    const problem = `the ${title} ${lost.report.instance} has not reported for ${durationText(lost.ageMs)}`;
+    if (mayMissReports) mark(service, "unknown", "unsupported", `${problem}, unless to a gateway that cannot be asked`);
+    else mark(service, "failed", "degraded", problem);
+  } else if (troubled) mark(service, "failed", "degraded", `the ${title} ${troubled.instance} ${troubled.problem}`);
+
+  const workloads = running.length === 0 ? report.workloads : running.flatMap((each) => each.report.workloads);
+  const stages = [...groupBy(workloads, ({ name }) => name).values()].map((parts) => {
+    const stage = workloadStage(report, parts, groups.get(parts[0]!.groupId ?? ""), running.length > 0);
+    const { kind, name, state } = stage.view;
+    if (running.length > 0 || state === "paused") return stage;
+    if (service.view.state === "unknown") mark(stage, "unknown", "unsupported", `no ${title} reports ${kind} ${name}`);
+    else mark(stage, "stuck", "degraded", `${kind} ${name} is not running, because no ${title} is`);
+    return stage;
+  });
+  return [service, ...stages];
+}
+
+/** A lost process counts as replaced by one that appeared after its last report, as a new pod with another name does. */
+function unreplaced(instances: readonly ServiceSighting[], running: readonly ServiceSighting[]) {
+  return instances.find(
+    ({ report, ageMs }) =>
+      !report.isStopped && ageMs > SILENT_MS && ageMs < MISSED_MS && running.every(({ knownMs }) => knownMs > ageMs),
+  );
+}
+
+function newService(kind: ServiceKind, groupId: string): Stage {
+  const stage = newStage("service", kind, { type: "cluster" });
+  stage.check = kind;
+  stage.view.internalGroups = kind === "sql" ? [groupId, groupId.replace(/servers$/, "tasks")] : [groupId];
+  return stage;
+}
+
+/** `parts` has one report from each process. */
+function workloadStage(
+  service: ServiceReport,
+  parts: readonly WorkloadReport[],
+  group: GroupFacts | undefined,
+  isRunning: boolean,
+): Stage {
+  const { name, detail, reads, writes, groupId, clientId, state } = parts[0]!;
+  const isQuery = service.kind === "sql";
+  const stage = isQuery
+    ? newStage("query", name, { type: "topics", names: [...reads, ...writes] })
+    : newStage("connector", name, { type: "connector", name: `${service.groupId}.${name}` });
+  const { view } = stage;
+  stage.check = isQuery ? "queries" : "connectors";
+  stage.clientIds = [clientId ?? service.clientId, ...(group?.clientIds ?? [])];
+  Object.assign(view, { detail, reads: [...reads], writes: [...writes] });
+  if (groupId !== undefined) view.internalGroups = isQuery ? [groupId] : [groupId, `${groupId}-replay`];
+  view.errors = sumOf(parts, ({ errors }) => errors);
+  view.lagSeconds = group?.lagSeconds ?? null;
+  if (state === "paused") view.state = "paused";
+  if (!isRunning) return stage;
+
+  view.rate = sumOf(parts, ({ rate }) => rate);
+  const title = `${view.kind} ${name}`;
+  const inState = (wanted: WorkloadReport["state"]) => parts.find((part) => part.state === wanted);
+  stage.cause = (inState("failed") ?? inState("retrying"))?.error;
+  if (inState("failed")) mark(stage, "failed", "degraded", `${title} has failed`);
+  else if (inState("retrying")) mark(stage, "stuck", "degraded", `${title} keeps retrying`);
+  else if (inState("unassigned")) mark(stage, "stuck", "degraded", `${title} has tasks that wait for a lost worker`);
+  else if (state === "running") judgeLag(stage, parts, group);
+  return stage;
+}
+
+/** A running task knows its lag better than its commits show it: a sink may commit only once an hour. */
+function judgeLag(stage: Stage, parts: readonly WorkloadReport[], group: GroupFacts | undefined): void {
+  const { view } = stage;
+  const title = `${view.kind} ${view.name}`;
+  const lags = parts.flatMap(({ lag, lagSeconds }) => (lag === 0 ? 0 : (lagSeconds ?? [])));
+  if (view.kind === "query" && group !== undefined && lags.length < parts.length) {
+    judgeProgress(stage, Object.assign({}, group, { members: parts.length }), title, "degraded");
+  } else if (lags.length > 0) {
+    view.lagSeconds = Math.max(...lags);
+    if (view.lagSeconds > BEHIND_SECONDS)
+      mark(stage, "behind", "warning", `${title} is ${durationText(1000 * view.lagSeconds)} behind`);
+  }
+}
+
+/** Groups reveal the services that send no reports, and the queries whose server was lost before the gateways started. */
+function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
+  const owners = new Map(reported.flatMap((stage) => stage.view.internalGroups.map((id) => [id, stage] as const)));
+  return [...groups.values()].flatMap((group) => {
+    const { groupId } = group;
+    if (owners.has(groupId)) return [];
+    const [, prefix, queryId] = SQL_GROUP.exec(groupId) ?? [];
+    if (queryId !== undefined) {
+      // A reporting server is about to start this query, or to delete what a terminated one has left.
+      const server = owners.get(`${prefix}servers`);
+      server?.view.internalGroups.push(groupId);
+      return server ? [] : unreportedQuery(queryId, group, groups.get(`${prefix}tasks`)?.members ?? 0);
+    }
+    const kind = groupId === `${prefix}servers` ? "sql" : group.kind;
+    if (group.members === 0 || (kind !== "sql" && kind !== "connect" && kind !== "registry")) return [];
+    const stage = newService(kind, groupId);
+    mark(stage, "unknown", "unsupported", `the ${SERVICE_TITLES[kind]} of group ${groupId} does not report its state`);
+    return stage;
+  });
+}
+
+function unreportedQuery(id: string, group: GroupFacts, members: number): Stage {
+  const stage = newStage("query", id, { type: "group", name: group.groupId });
+  stage.check = "queries";
+  Object.assign(stage.view, { reads: group.topics, lagSeconds: group.lagSeconds, internalGroups: [group.groupId] });
+  mark(stage, "unknown", "unsupported", `no SQL server reports query ${id}`);
+  if (members === 0) judgeProgress(stage, Object.assign({}, group, { members }), `query ${id}`, "degraded");
+  return stage;
+}

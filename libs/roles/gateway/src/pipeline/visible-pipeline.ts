@@ -1,0 +1,119 @@
+// The part of the pipeline that a caller's ACLs allow. With Describe on the cluster, a caller also learns that a hidden
+// stage has a problem, but neither its name nor the cause.
+import { HEALTH_CHECKS, type HealthFinding, type PipelineDescription, type PipelineStage } from "@moldau/base";
+import type { MetadataImage } from "@moldau/metadata";
+import { type Access, AclOperation, type AclResourceType, CLUSTER_NAME, type Requester } from "@moldau/security";
+import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
+import type { Pipeline } from "./examine-pipeline";
+import type { Stage } from "./stage";
+
+const { DESCRIBE, READ, ALTER } = AclOperation;
+const DENIED = "this user is not authorized to describe the cluster";
+const HIDDEN_RESTORE: HealthFinding = {
+  check: "restore",
+  level: "degraded",
+  subject: "",
+  message: "a restore has left work unfinished",
+};
+
+interface Caller {
+  requester: Requester;
+  access: Pick<Access, "allows">;
+  wantsStages: boolean;
+}
+
+export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller: Caller): PipelineDescription {
+  const permissions = new Permissions(caller);
+  const { describesCluster } = permissions;
+  const findings = describesCluster
+    ? pipeline.findings.map((each) =>
+        each.check === "restore" && !permissions.describesTopic(each.subject) ? HIDDEN_RESTORE : each,
+      )
+    : HEALTH_CHECKS.map((check): HealthFinding => ({ check, level: "denied", subject: "", message: DENIED }));
+  const stages: PipelineStage[] = [];
+  for (const stage of pipeline.stages) {
+    const { check, level } = stage;
+    if (!caller.wantsStages && level === undefined) continue;
+    const view = permissions.maySee(stage) ? permissions.viewOf(stage) : undefined;
+    if (view && caller.wantsStages) stages.push(view);
+    if (check === undefined || level === undefined) continue;
+    if (view) findings.push({ check, level, subject: view.name, message: view.problem! });
+    else if (describesCluster) findings.push({ check, level, subject: "", message: anonymousProblem(stage.view) });
+  }
+  return {
+    findings,
+    counts: describesCluster ? pipeline.counts : {},
+    hiddenPartitions: hiddenPartitions(image, permissions),
+    stages,
+    omitsClients: pipeline.omitsClients,
+  };
+}
+
+function anonymousProblem({ kind, state }: PipelineStage): string {
+  const predicate = state === "failed" ? "has failed" : state === "unknown" ? "is not reported" : `is ${state}`;
+  return `a ${kind === "streams" ? "streams application" : kind} that this user may not describe ${predicate}`;
+}
+
+/** Every caller learns this much, because a rolling restart that continues too early loses data. */
+function hiddenPartitions(image: MetadataImage, permissions: Permissions): PipelineDescription["hiddenPartitions"] {
+  let worst: PipelineDescription["hiddenPartitions"] = "in-sync";
+  for (const { name, partitions } of image.topicsByName.values()) {
+    const isOffline = partitions.some(({ leader }) => leader < 0);
+    const lacksReplica = partitions.some(({ replicas, isr, adding }) =>
+      replicas.some((id) => !isr.includes(id) && !adding.includes(id)),
+    );
+    if ((!isOffline && !lacksReplica) || permissions.describesTopic(name)) continue;
+    if (isOffline) return "offline";
+    worst = "under-replicated";
+  }
+  return worst;
+}
+
+class Permissions {
+  readonly describesCluster: boolean;
+  private readonly isAdministrator: boolean;
+
+  constructor(private readonly caller: Caller) {
+    this.describesCluster = this.may(DESCRIBE, CLUSTER, CLUSTER_NAME);
+    this.isAdministrator = this.may(ALTER, CLUSTER, CLUSTER_NAME);
+  }
+
+  readonly describesTopic = (name: string): boolean => this.may(DESCRIBE, TOPIC, name);
+
+  maySee({ guard, view }: Stage): boolean {
+    switch (guard.type) {
+      case "topics":
+        return guard.names.every(this.describesTopic);
+      case "group":
+        return this.may(DESCRIBE, GROUP, guard.name);
+      case "connector":
+        return this.isAdministrator || this.describesTopic(guard.name);
+      case "cluster":
+        if (!this.describesCluster && guard.orPrincipal !== this.caller.requester.principal) return false;
+        return view.kind === "service" || [...view.reads, ...view.writes].some(this.describesTopic);
+    }
+  }
+
+  viewOf(stage: Stage): PipelineStage {
+    const { view, cause } = stage;
+    if (view.kind === "topic") return view;
+    return Object.assign({}, view, {
+      problem: cause && this.maySeeRecords(stage) ? `${view.problem}: ${cause.replace(/\.$/, "")}` : view.problem,
+      reads: view.reads.filter(this.describesTopic),
+      writes: view.writes.filter(this.describesTopic),
+      internalTopics: view.internalTopics.filter(this.describesTopic),
+      internalGroups: view.internalGroups.filter((id) => this.describesCluster || this.may(DESCRIBE, GROUP, id)),
+    });
+  }
+
+  private maySeeRecords({ guard, view }: Stage): boolean {
+    if (this.isAdministrator) return true;
+    if (guard.type === "connector" && !this.may(ALTER, TOPIC, guard.name)) return false;
+    const topics = guard.type === "topics" ? guard.names : [...view.reads, ...view.writes];
+    return topics.every((name) => this.may(READ, TOPIC, name));
+  }
+
+  private may(operation: AclOperation, type: AclResourceType, name: string): boolean {
+    return this.caller.access.allows(this.caller.requester, operation, type, name, { quiet: true });
+  }
+}

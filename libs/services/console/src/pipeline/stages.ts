@@ -1,0 +1,35 @@
+// The stages of the pipeline. A gateway has already applied the visitor's ACLs to them.
+import { setTimeout as delay } from "node:timers/promises";
+import type { Owner } from "@moldau/console-api";
+import { HttpError, validateInput } from "@moldau/services-kit";
+import { Type } from "@moldau/validation";
+import type { UserContext } from "../access/user-context";
+import { text } from "../input";
+import type { Readers } from "../pages/page";
+import { selectStages } from "./select-stages";
+
+/** A list is still useful without its owners, so it does not wait for a process that hangs. */
+const OWNERS_WAIT_MS = 2_000;
+
+const pipelineInput = Type.Object({ topic: Type.Optional(text), q: Type.Optional(text) });
+
+export const pipelineReads: Readers<"pipeline"> = {
+  async pipeline(input, ctx) {
+    const query = validateInput(pipelineInput, input);
+    const pipeline = await pipelineOf(ctx);
+    if (pipeline === undefined)
+      throw new HttpError(404, "the gateway runs an earlier release, which does not report the pipeline");
+    return { ...selectStages(pipeline.stages, query), omitsClients: pipeline.omitsClients };
+  },
+};
+
+/** By the name of an internal topic, or the id of an internal group. */
+export async function ownersOf(ctx: UserContext, of: "internalTopics" | "internalGroups"): Promise<Map<string, Owner>> {
+  const late = delay(OWNERS_WAIT_MS, undefined, { ref: false });
+  const { stages = [] } = (await Promise.race([pipelineOf(ctx).catch(() => undefined), late])) ?? {};
+  return new Map(stages.flatMap(({ kind, name, [of]: owned }) => owned.map((each) => [each, { kind, name }] as const)));
+}
+
+function pipelineOf({ cache, pipelineAdmin }: UserContext) {
+  return cache.get("pipeline", () => pipelineAdmin.describePipeline({ stages: true }));
+}

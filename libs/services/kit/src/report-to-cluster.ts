@@ -1,0 +1,86 @@
+// Lets the cluster's health checks cover a service. Because the service reports itself, a check needs neither its
+// address nor its credentials, and does not load a service that starts on first use.
+import { setTimeout as delay } from "node:timers/promises";
+import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport, timerMs, type WorkloadReport } from "@moldau/base";
+import { type ClientOptions, createAdmin, KafkaClientError } from "@moldau/client";
+import type { Log } from "./log";
+
+type ServiceState = Partial<Pick<ServiceReport, "problem" | "workloads">>;
+
+interface ReportOptions extends Pick<ServiceReport, "kind" | "groupId" | "instance" | "internalTopics"> {
+  client: ClientOptions;
+  log: Log | undefined;
+  state?: () => ServiceState;
+}
+
+const REQUEST_MS = 5_000;
+/** A cluster that is down must not delay the service's stop. */
+const LAST_REPORT_MS = 1_000;
+/** After a rejection, and for a cluster that has never accepted a report: ACLs and releases change. */
+const SLOW_INTERVAL_MS = 60_000;
+/** Elections and rebalances end sooner. */
+const PROBLEM_MS_MIN = 15_000;
+/** Between two failures, a workload that is restarted runs for a moment. */
+const RECOVERY_MS = 8_000;
+const ERROR_LENGTH_MAX = 300;
+
+/** Returns a function that reports a clean stop and ends the reports. It never rejects. */
+export function reportToCluster({ client, log, state, ...identity }: ReportOptions): () => Promise<void> {
+  const admin = createAdmin({ ...client, timeoutMs: REQUEST_MS, traceparent: () => "", onEvent: undefined });
+  let report: ServiceReport = { ...identity, clientId: client.clientId ?? "", workloads: [] };
+  let timer: NodeJS.Timeout | undefined;
+  let stopped: Promise<void> | undefined;
+  let wasAccepted = false;
+  let logged = "";
+  const steadied = holdingFailures();
+  let wellAtMs = performance.now();
+
+  /** Resolves with the time until the next report. */
+  async function send(): Promise<number> {
+    try {
+      const { problem, workloads = [] } = state?.() ?? {};
+      if (problem === undefined) wellAtMs = performance.now();
+      report = {
+        ...report,
+        problem: performance.now() - wellAtMs < PROBLEM_MS_MIN ? undefined : problem,
+        workloads: steadied(workloads, performance.now()),
+      };
+      if (await admin.reportService(report)) wasAccepted = true;
+      return wasAccepted ? SERVICE_REPORT_INTERVAL_MS : SLOW_INTERVAL_MS;
+    } catch (error) {
+      if (stopped || (error instanceof KafkaClientError && error.retriable)) return SERVICE_REPORT_INTERVAL_MS;
+      const { message } = error as Error;
+      if (message !== logged) log?.("warn", `health checks do not cover this service: ${(logged = message)}`);
+      return SLOW_INTERVAL_MS;
+    }
+  }
+
+  async function repeat(): Promise<void> {
+    const pauseMs = await send();
+    if (!stopped) timer = setTimeout(() => void (sending = repeat()), timerMs(pauseMs)).unref();
+  }
+
+  async function stop(): Promise<void> {
+    clearTimeout(timer);
+    const last = sending.then(() => wasAccepted && admin.reportService({ ...report, isStopped: true }));
+    await Promise.race([last.catch(() => false), delay(LAST_REPORT_MS, false, { ref: false })]);
+    await admin.close();
+  }
+
+  let sending = repeat();
+  return () => (stopped ??= stop());
+}
+
+/** Returns a function that shortens errors, and reports a workload as failed until it has run for a while. */
+function holdingFailures(): (workloads: readonly WorkloadReport[], nowMs: number) => WorkloadReport[] {
+  const failures = new Map<string, { error: string | undefined; atMs: number }>();
+  return (workloads, nowMs) => {
+    for (const [name, { atMs }] of failures) if (nowMs - atMs > RECOVERY_MS) failures.delete(name);
+    return workloads.map((workload) => {
+      const error = workload.error?.slice(0, ERROR_LENGTH_MAX).split("\n")[0];
+      if (workload.state === "failed") failures.set(workload.name, { error, atMs: nowMs });
+      const recent = workload.state === "running" && failures.get(workload.name);
+      return recent ? { ...workload, state: "failed", error: recent.error } : { ...workload, error };
+    });
+  };
+}

@@ -1,0 +1,41 @@
+import type { WorkloadReport } from "@moldau/base";
+import { reportToCluster } from "@moldau/services-kit";
+import type { HostedQuery } from "./persistent/hosted-query";
+import { topicsOfQuery } from "./security/authorizer";
+import type { SqlNode } from "./sql-node";
+
+const STATES = { RUNNING: "running", PAUSED: "paused", ERROR: "failed" } as const;
+
+/** Reports this server and its queries to the cluster. Returns the function that ends the reports. */
+export function reportHealth({ settings, store, runner }: SqlNode): () => Promise<void> {
+  return reportToCluster({
+    kind: "sql",
+    client: settings.client,
+    log: settings.log,
+    groupId: `${settings.prefix}servers`,
+    instance: settings.url,
+    internalTopics: [store.topic, settings.processingLogTopic],
+    state: () => ({
+      problem: store.election.leader === undefined ? "has no leader" : undefined,
+      workloads: [...runner.queries.values()].map(workloadOf),
+    }),
+  });
+}
+
+function workloadOf(hosted: HostedQuery): WorkloadReport {
+  const { query } = hosted;
+  const { state, errors, rate, lag, failedRecords } = hosted.status();
+  // A query has a reason for its pause only if no user has asked for the pause.
+  const hasFailed = state === "ERROR" || query.pauseReason !== undefined;
+  return {
+    name: query.id,
+    detail: query.sink.kind.toLowerCase(),
+    state: hasFailed ? "failed" : STATES[state],
+    error: hasFailed ? errors.at(-1)?.errorMessage : undefined,
+    groupId: query.applicationId,
+    rate,
+    lag,
+    errors: failedRecords,
+    ...topicsOfQuery(query),
+  };
+}

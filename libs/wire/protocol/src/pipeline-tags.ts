@@ -1,0 +1,22 @@
+// Moldau's tagged fields of DescribeCluster for health and the pipeline. Apache Kafka ignores them. Their data are JSON.
+import type { TaggedField } from "./reader";
+
+/** `{ stages: boolean }` in a request, and a `PipelineDescription` in its response. */
+export const PIPELINE_TAG = 77_020;
+/** A `ServiceReport` in a request, and `true` in the response of a gateway that has stored it. */
+export const SERVICE_REPORT_TAG = 77_021;
+
+export function jsonTag(tag: number, value: unknown): TaggedField {
+  return { tag, data: new TextEncoder().encode(JSON.stringify(value)) };
+}
+
+/** Undefined if the tag is absent; null if its data are too long or are not JSON. */
+export function readJsonTag(tags: readonly TaggedField[] | undefined, tag: number, bytesMax = Infinity): unknown {
+  const field = tags?.find((each) => each.tag === tag);
+  if (field === undefined) return undefined;
+  try {
+    return field.data.length > bytesMax ? null : JSON.parse(new TextDecoder().decode(field.data));
+  } catch {
+    return null;
+  }
+}
