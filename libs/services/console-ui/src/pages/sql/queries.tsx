@@ -120,7 +120,7 @@ function QueryDrawer({ query: { id, state, rate, lag, failedRecords, error, stat
         </pre>
       </section>
       <p>
-        <a href={href(["traces"], { query: query.id })}>Traces of this query</a>
+        <a href={href(["traces"], { query: id })}>Traces of this query</a>
       </p>
     </Dialog>
   );
