@@ -455,3 +455,16 @@ it("protects a topic from defaults of the target that keep fewer records", async
     "retention.bytes": "-1",
   });
 });
+
+it("warns of connector configurations in each snapshot that has them", async () => {
+  const topic = "worker-settings";
+  const { save } = await scene(topic, 0);
+  const onWarning = jest.fn();
+  await source.producer.send({ topic, key: "connector-cable", value: '{"length":2}' });
+  await save({ onWarning });
+  await source.producer.send({ topic, key: "connector-db", value: '{"properties":{"connector.class":"Jdbc"}}' });
+  await save({ onWarning });
+  await save({ onWarning });
+  const warnings = onWarning.mock.calls.filter(([text]) => String(text).includes(`${topic} are stored unencrypted`));
+  expect(warnings).toHaveLength(2);
+});

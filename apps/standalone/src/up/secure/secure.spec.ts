@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { promisify } from "node:util";
+import { callerOf, eventually } from "@moldau/e2e-support";
 import { Kafka, type KafkaConfig, logLevel } from "kafkajs";
 
 // `moldau up --secure` as users run it, with real processes, and the client files that it writes.
@@ -141,6 +142,33 @@ it("names the registry's password file after a password change, and reads it aga
   writeFileSync(adminFile("password"), readFileSync(changed));
   expect(await statusOf(subjects, "admin:another password")).toBe(200);
 }, 60_000);
+
+it("audits the changes of schemas, queries and connectors with their user, and nothing else of them", async () => {
+  const file = join(directory, "audit.log");
+  const output = await start("--secure", "-o", `moldau.audit.log.file=${file}`, "moldau.log.level=error");
+  const login = { ca: readFileSync(adminFile("../ca.crt")), auth: `admin:${/password (\S+);/.exec(output)![1]}` };
+  const config = { "connector.class": "DatagenConnector", "kafka.topic": "t", quickstart: "users" };
+  const requests = [
+    ["registry", "POST /subjects/orders/versions", { schema: '"int"' }],
+    ["registry", "POST /subjects/orders/versions", { schema: '"int"' }],
+    ["sql", "POST /ksql", { ksql: "CREATE TYPE amount AS INT; SHOW TYPES;" }],
+    ["connect", "PUT /connector-plugins/DatagenConnector/config/validate", { name: "samples", ...config }],
+    ["connect", "POST /connectors", { name: "samples", initial_state: "STOPPED", config }],
+  ] as const;
+  for (const [service, request, body] of requests) {
+    const url = readFileSync(join(directory, `data/run/${service}.url`), "utf8").trim();
+    expect((await callerOf(url, login)(request, body)).status).toBeLessThan(300);
+  }
+  const change = (api: string, name: string) => ({ principal: "User:admin", host: "127.0.0.1", api, names: [name] });
+  await eventually(() => {
+    const lines = readFileSync(file, "utf8").match(/^.*"api":"[A-Z]+ \/.*$/gm) ?? [];
+    expect(lines.map((line) => JSON.parse(line) as object)).toMatchObject([
+      change("POST /subjects/:subject/versions", "orders"),
+      change("POST /ksql", "type/AMOUNT/create"),
+      change("POST /connectors", "samples"),
+    ]);
+  });
+}, 120_000);
 
 it("takes the configured id of the cluster, and the certificates of nodes name it", async () => {
   const id = "ciWo7IWazngRchmPES6q5A";
