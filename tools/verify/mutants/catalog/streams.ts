@@ -185,6 +185,16 @@ export const streamsMutants: readonly Mutant[] = [
     why: "A table must store rows of a schema that is newer than its start.",
   },
   {
+    name: "streams-foreign-key-trusts-hash",
+    arena: "streams",
+    profile: "foreignKeyJoin newSchema newTopology",
+    file: "libs/streams/topology/src/operators/foreign-key-join.ts",
+    find: "named !== undefined && sameBytes(named, foreignKey)",
+    replace: "false",
+    breaks: ["wrong-result"],
+    why: "A row that a new schema serializes differently would miss the updates of its partner.",
+  },
+  {
     name: "streams-large-record-stops",
     arena: "streams",
     profile: "copy large",

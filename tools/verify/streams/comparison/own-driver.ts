@@ -30,7 +30,10 @@ export function runScenario(scenario: Scenario): Result {
       else driver.advanceWallClockTime(event.advanceWallClockMs);
       for (const topic of driver.producedTopicNames()) {
         for (const record of driver.createOutputTopic(topic).readRecordsToList()) {
-          const text = record.headers.map(({ name, value }) => `${name}=${latin1(value)}`).join();
+          const text = record.headers
+            .filter(({ name }) => name !== "__foreignKey" || !topic.endsWith("-subscription-response-topic"))
+            .map(({ name, value }) => `${name}=${latin1(value)}`)
+            .join();
           (topics[topic] ??= []).push([index, record.timestampMs, latin1(record.key), latin1(record.value), text]);
         }
       }

@@ -2,12 +2,14 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type JavaPrograms, javaVersion } from "../java-programs";
 import { generateScenario } from "../scenario/generate";
-import type { Scenario } from "../scenario/scenario";
-import { compare, digestOf } from "./compare";
+import type { Result, Scenario } from "../scenario/scenario";
+import { compare, type Difference, digestOf } from "./compare";
 import { Coverage } from "./coverage";
 import { JavaDriver } from "./java-driver";
 import { runScenario } from "./own-driver";
+import { withNetSessionChanges } from "./session-changelogs";
 import { shrink } from "./shrink";
+import { findRetractions } from "./stale-join-rows";
 import { withCompactableVersions } from "./versioned-changelogs";
 
 /** The later seeds have rare cases: cached final results, and an expired window that is still cached. */
@@ -19,31 +21,54 @@ export async function judge(java: JavaDriver, scenario: Scenario) {
   let expected = withCompactableVersions(await java.run(scenario), scenario);
   const needsRocksDb = scenario.storage === "memory" && compare(expected, actual) !== undefined;
   if (needsRocksDb) expected = withCompactableVersions(await java.run({ ...scenario, storage: "disk" }), scenario);
-  return { expected, needsRocksDb, difference: compare(expected, actual) };
+  return { expected, needsRocksDb, ...explain(expected, actual, scenario) };
+}
+
+/** README.md gives the reasons for these differences. */
+function explain(
+  java: Result,
+  moldau: Result,
+  scenario: Scenario,
+): { difference?: Difference | undefined; exception?: string } {
+  if (!compare(java, moldau)) return {};
+  const [expected, actual] = [withNetSessionChanges(java, scenario), withNetSessionChanges(moldau, scenario)];
+  const difference = compare(expected, actual);
+  if (!difference) return { exception: "changelog records of sessions that no commit contains" };
+  const found = findRetractions(expected, actual, scenario);
+  if (!found) return { difference };
+  return {
+    difference: compare(found.omit(expected), found.omit(actual)),
+    exception: `${found.isJavaStale ? "a stale row in Java's" : "an additional response in a"} foreign-key join`,
+  };
 }
 
 /** Returns whether all seeds agree. */
 export async function compareSeeds(java: JavaDriver, count: number, { brief = false }): Promise<boolean> {
   const coverage = new Coverage();
   const javaFailures = new Map<string, number[]>();
+  const exceptions = new Map<string, number[]>();
   const tally = { complete: 0, rejected: 0, different: 0, rocksDbOnly: 0, records: 0 };
   for (let seed = 1; seed <= count; seed++) {
     const scenario = generateScenario(seed);
-    const { expected, needsRocksDb, difference } = await judge(java, scenario);
-    if (needsRocksDb && !difference) tally.rocksDbOnly++;
+    const { expected, needsRocksDb, difference, exception } = await judge(java, scenario);
+    if (needsRocksDb && !difference && !exception) tally.rocksDbOnly++;
     const { error } = expected;
     coverage.add(scenario, expected);
     tally.records += Object.values(expected.topics).flat().length;
     if (difference) {
       tally.different++;
       console.log(`DIFFERENT seed ${seed}: ${difference.subject}`);
-    } else if (!error) tally.complete++;
+    } else if (exception) exceptions.set(exception, [...(exceptions.get(exception) ?? []), seed]);
+    else if (!error) tally.complete++;
     else if (error.event < 0) tally.rejected++;
     else javaFailures.set(error.message, [...(javaFailures.get(error.message) ?? []), seed]);
   }
   if (!brief) coverage.print();
   console.log(`${count} topologies against Kafka Streams ${javaVersion}, ${tally.records} records:`);
   console.log(`  ${tally.complete} equal, ${tally.rejected} rejected by both, ${tally.different} different`);
+  for (const [exception, seeds] of exceptions) {
+    console.log(`  ${seeds.length} equal apart from ${exception} (first: seed ${seeds[0]})`);
+  }
   for (const [message, seeds] of javaFailures) {
     console.log(`  ${seeds.length} equal until Java fails (first: seed ${seeds[0]}) with ${message}`);
   }

@@ -124,7 +124,9 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
     case "tableJoin":
       return table(left.map((row) => pair(row, right.get(row.key))));
     case "foreignKeyJoin":
-      return table(left.map((row) => pair(row, right.get(row.group))));
+      return table(
+        left.filter(({ group }) => !pipeline.filters || right.has(group)).map((row) => pair(row, right.get(row.group))),
+      );
   }
 }
 

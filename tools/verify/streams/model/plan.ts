@@ -42,6 +42,7 @@ export type Pipeline = Operation & {
   /** Also the name of its output topic. */
   readonly name: string;
   readonly route: Route;
+  /** A foreign-key join filters by being an inner join. */
   readonly filters: boolean;
   readonly isAsync: boolean;
 };

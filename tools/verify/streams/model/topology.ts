@@ -157,9 +157,11 @@ class Pipelines {
       case "tableJoin":
         return table("t").leftJoin(table("u"), pair).toStream();
       case "foreignKeyJoin": {
-        const updates = table("t")
-          .leftJoin(table("u"), ({ group }) => group, pair, { name })
-          .toStream();
+        const [left, right] = [table("t"), table("u")];
+        const groupOf = ({ group }: Value): string => group;
+        const updates = (
+          pipeline.filters ? left.join(right, groupOf, pair, { name }) : left.leftJoin(right, groupOf, pair, { name })
+        ).toStream();
         // Which intermediate updates there are depends on timing, but none may be late.
         if (pipeline.route !== "direct") {
           const windows = TimeWindows.of({ sizeMs: windowMs, graceMs });

@@ -120,7 +120,12 @@ export function joinTable(
         };
   const stores = buffer ? [buffer.store, ...view.stores] : view.stores;
   const time = { graceMs, holdsResults: buffer !== undefined, looksUp: true };
-  const node = addStep(stream, name, streamTableJoin({ table: view, joiner, isLeft, buffer }), { stores, time });
+  const node = addStep(
+    stream,
+    name,
+    streamTableJoin({ table: view, joiner, isLeft, isVersioned: table.isVersioned, buffer }),
+    { stores, time },
+  );
   if (isLeft) graph.keepNullKeys(node);
   return { graph, node, key, topics: copartition(graph, stream, table), needsRepartition: false };
 }

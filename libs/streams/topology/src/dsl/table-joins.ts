@@ -6,9 +6,9 @@ import {
   respondToSubscriptions,
   sendSubscriptions,
   storeSubscriptions,
-  unretractedKeys,
 } from "../operators/foreign-key-join";
 import { type Response, responseSerde, subscriptionSerde } from "../operators/foreign-key-messages";
+import { openSubscriptions } from "../operators/open-subscriptions";
 import type { Joiner, ValueFunction } from "../operators/stateless";
 import { joinedView, type JoinType, rowOf, tableJoinMerge, tableJoinSide } from "../operators/table-join";
 import type { Format } from "../serdes/codec";
@@ -105,7 +105,7 @@ export function joinByForeignKey(
       leftValue: format(leftSerdes.value, `${subscriptionTopic}-vh`, false),
       rightValue: format(rightSerdes.value, responseTopic, false),
     },
-    unretracted: unretractedKeys(name),
+    openIn: openSubscriptions(name),
     ...functions,
   };
 

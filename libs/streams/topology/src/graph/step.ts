@@ -19,6 +19,8 @@ export interface TaskContext extends RecordScope {
   readonly taskId: string;
   readonly partition: number;
   readonly nowMs: number;
+  /** See `TaskOptions`. */
+  readonly forwardsEagerly: boolean;
   streamTimeMs: number;
   /** The horizon of each lane; undefined with one lane. Work that has waited must see those of its own turn. */
   horizons: readonly number[] | undefined;
@@ -83,6 +85,8 @@ export interface Step {
   onStart(start: () => void): void;
   /** Runs when the upstream tasks have reached a time, although no record with that timestamp has come to this task. */
   onWatermark(listener: (timeMs: number) => void): void;
+  /** For a listener that another step calls: the result runs with the time of this step. */
+  inOwnLane(listener: (timeMs: number) => void): (timeMs: number) => void;
   /** Runs when the caches are flushed, for a step that holds records back. It returns whether it has forwarded any. */
   onFlush(flush: () => boolean): void;
   onClose(close: () => void): void;

@@ -1,5 +1,8 @@
 // The join of two tables by a foreign key (KIP-213). The left side subscribes to its foreign keys through one topic. The right side
 // stores the subscriptions, and sends its values back through another. The left side drops responses to values that it has replaced.
+//
+// Java recognizes those by a hash of the serialized row, and so drops all responses once the same row has other bytes, for example after a
+// new schema. Here a response also names its foreign key. The responses for one foreign key arrive in order, so each may be applied.
 import { afterPrefix, int32Key, sameBytes } from "../bytes/binary";
 import { murmur3 } from "../bytes/murmur3";
 import { toStoreKey } from "../bytes/text";
@@ -8,9 +11,17 @@ import type { Operator, TaskContext } from "../graph/step";
 import type { StoreKey } from "../ports";
 import type { Change } from "../serdes/change";
 import type { Codec, Format } from "../serdes/codec";
-import type { Mark, StoreDefinition } from "../stores/definition";
+import type { StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
-import { Instruction, type Response, type Subscription } from "./foreign-key-messages";
+import {
+  foreignKeyIn,
+  Instruction,
+  type Response,
+  type Subscription,
+  withForeignKey,
+  withoutForeignKey,
+} from "./foreign-key-messages";
+import type { OpenSubscriptions } from "./open-subscriptions";
 import type { Joiner, ValueFunction } from "./stateless";
 import type { TableView } from "./table-store";
 
@@ -22,7 +33,7 @@ export interface ForeignKeyJoin {
   readonly right: { readonly view: TableView; readonly isVersioned: boolean };
   /** An id is the length of the foreign key, the foreign key and the primary key. */
   readonly subscriptions: StoreDefinition<InternalRecords>;
-  readonly unretracted: ReturnType<typeof unretractedKeys>;
+  readonly openIn: (task: TaskContext) => OpenSubscriptions;
   readonly formats: Readonly<Record<"primaryKey" | "foreignKey" | "leftValue" | "rightValue", Format>>;
 }
 
@@ -36,72 +47,39 @@ function hashOf(values: Codec, value: unknown): Uint8Array | null {
   return bytes && murmur3(bytes);
 }
 
-/**
- * In an inner join, the primary keys whose former result may still need a tombstone. The left side drops the response that would cause it
- * if the row changes again in the meantime, and a row without a partner gets no later response. Java leaves the result.
- */
-class UnretractedKeys {
-  /** True if the response that is certain to come belongs to an earlier value of the row. */
-  private readonly keys = new Map<StoreKey, boolean>();
-  /** The keys are not committed. A task whose predecessor had any requests a response for every row, which only causes more tombstones. */
-  readonly isIncomplete: boolean;
-
-  constructor(private readonly hasAny: Mark) {
-    this.isIncomplete = hasAny.value > 0;
-  }
-
-  get isEmpty(): boolean {
-    return this.keys.size === 0;
-  }
-
-  isOrphaned(key: StoreKey): boolean {
-    return this.keys.get(key) === true;
-  }
-
-  onChanged(key: Uint8Array, hasMoved: boolean): void {
-    if (!hasMoved && (this.isEmpty || !this.keys.has(toStoreKey(key)))) return;
-    this.keys.set(toStoreKey(key), !hasMoved);
-    this.hasAny.value = 1;
-  }
-
-  delete(key: StoreKey): void {
-    this.keys.delete(key);
-    if (this.isEmpty && !this.isIncomplete) this.hasAny.value = -1;
-  }
-}
-
-export function unretractedKeys(join: string): (task: TaskContext) => UnretractedKeys {
-  const create = (task: TaskContext) => new UnretractedKeys(task.mark(`moldau.unretracted ${join}`, -1));
-  return (task) => task.shared(create);
+function foreignKeyOfRow({ foreignKeyOf }: ForeignKeyJoin, row: unknown, key: unknown): unknown {
+  return row === null ? null : (synchronous(foreignKeyOf(row, key)) ?? null);
 }
 
 /** Source: SubscriptionSendProcessorSupplier. */
-export function sendSubscriptions({ foreignKeyOf, isLeft, left, formats, unretracted }: ForeignKeyJoin): Operator {
-  const extract: ValueFunction = (value, key) =>
-    value === null ? null : (synchronous(foreignKeyOf(value, key)) ?? null);
+export function sendSubscriptions(join: ForeignKeyJoin): Operator {
+  const { isLeft, left, formats, openIn } = join;
   return ({ task, forward, label }) => {
     const primaryKeys = task.codec(formats.primaryKey);
     const foreignKeys = task.codec(formats.foreignKey);
     const values = task.codec(formats.leftValue);
-    const pending = unretracted(task);
+    const open = openIn(task);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;
       if (left.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
       if (newValue === null && oldValue === null) return;
-      const oldKey = extract(oldValue, key);
-      const newKey = extract(newValue, key);
+      const oldKey = foreignKeyOfRow(join, oldValue, key);
+      const newKey = foreignKeyOfRow(join, newValue, key);
       const hasMoved = oldKey !== null && !sameBytes(foreignKeys.bytes(oldKey), foreignKeys.bytes(newKey));
       const shared = { hash: hashOf(values, newValue), primaryKey: primaryKeys.bytes(key)!, partition: task.partition };
       const send = (foreignKey: unknown, instruction: number) =>
         forward(foreignKey, { instruction, ...shared } satisfies Subscription, timestampMs, headers);
-      if (!isLeft) pending.onChanged(shared.primaryKey, hasMoved);
+      const id = toStoreKey(shared.primaryKey);
+      if (isLeft || hasMoved || newKey !== null) open.onSent(id, shared.hash);
+      if (hasMoved && !isLeft) open.onMoved(id);
       if (newKey === null && !isLeft) {
         if (newValue !== null) task.dropNull(label, "key");
         if (hasMoved) send(oldKey, Instruction.deleteAndRespond);
         return;
       }
       if (hasMoved) send(oldKey, Instruction.delete);
-      const needsResponse = isLeft || hasMoved || pending.isIncomplete;
+      // The response that would have retracted the former result is outdated now. Java leaves that result.
+      const needsResponse = isLeft || open.isUnretracted(id);
       send(newKey, needsResponse ? Instruction.respondAlways : Instruction.respondIfPresent);
     };
   };
@@ -129,6 +107,7 @@ export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Oper
     // A row that is created and deleted between two flushes is never forwarded, so nothing would retract a response with its value.
     const lookup = right.view.open(task, true);
     const primaryKeys = task.codec(formats.primaryKey);
+    const foreignKeys = task.codec(formats.foreignKey);
     const values = task.codec(formats.rightValue);
     return (foreignKey, value, timestampMs, headers) => {
       const { instruction, primaryKey, hash, partition } = value as Subscription;
@@ -137,7 +116,8 @@ export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Oper
       if (!found && instruction === Instruction.respondIfPresent) return;
       const foreignValue = found && instruction !== Instruction.deleteAndRespond ? values.bytes(found.value) : null;
       const response: Response = { hash, foreignValue, partition };
-      forward(primaryKeys.decode(primaryKey), response, Math.max(timestampMs, found?.timestampMs ?? 0), headers);
+      const named = withForeignKey(headers, foreignKeys.bytes(foreignKey));
+      forward(primaryKeys.decode(primaryKey), response, Math.max(timestampMs, found?.timestampMs ?? 0), named);
     };
   };
 }
@@ -154,13 +134,14 @@ export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJ
       if (right.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
       const prefix = prefixOf(foreignKeys, foreignKey);
       const foreignValue = values.bytes(newValue);
+      const named = withForeignKey(headers, foreignKeys.bytes(foreignKey));
       for (const [, stored] of store.layout.bytes.range({ from: prefix, to: afterPrefix(prefix) })) {
         const { hash, primaryKey, partition } = store.decode(stored).value as Subscription;
         forward(
           primaryKeys.decode(primaryKey),
           { hash, foreignValue, partition } satisfies Response,
           timestampMs,
-          headers,
+          named,
         );
       }
     };
@@ -168,37 +149,34 @@ export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJ
 }
 
 /** Source: ResponseJoinProcessorSupplier. */
-export function resolveResponses({
-  left,
-  joiner,
-  isLeft,
-  formats,
-  foreignKeyOf,
-  unretracted,
-}: ForeignKeyJoin): Operator {
+export function resolveResponses(join: ForeignKeyJoin): Operator {
+  const { left, joiner, isLeft, formats, openIn } = join;
   return ({ task, forward }) => {
     const lookup = left.view.open(task, true);
     const leftValues = task.codec(formats.leftValue);
     const rightValues = task.codec(formats.rightValue);
     const primaryKeys = task.codec(formats.primaryKey);
-    const pending = unretracted(task);
-    const getsNoResponse = (row: unknown, key: unknown) =>
-      pending.isIncomplete
-        ? row === null || (synchronous(foreignKeyOf(row, key)) ?? null) === null
-        : !pending.isEmpty && pending.isOrphaned(primaryKeys.storeKey(key));
+    const foreignKeys = task.codec(formats.foreignKey);
+    const open = openIn(task);
     return (key, value, timestampMs, headers) => {
       const { hash, foreignValue } = value as Response;
-      const current = lookup(key)?.value ?? null;
-      const isOutdated = !sameBytes(hash, hashOf(leftValues, current));
-      if (isOutdated && (foreignValue !== null || !getsNoResponse(current, key))) return;
-      if (!pending.isEmpty) pending.delete(primaryKeys.storeKey(key));
-      const hasRow = current !== null && (isLeft || foreignValue !== null);
-      forward(
-        key,
-        hasRow ? synchronous(joiner(current, rightValues.decode(foreignValue), key)) : null,
-        timestampMs,
-        headers,
-      );
+      const id = primaryKeys.storeKey(key);
+      const row = lookup(key)?.value ?? null;
+      if (!sameBytes(hash, hashOf(leftValues, row))) {
+        const named = foreignKeyIn(headers);
+        const foreignKey = foreignKeys.bytes(foreignKeyOfRow(join, row, key));
+        const isFromPartner = row !== null && named !== undefined && sameBytes(named, foreignKey);
+        const isRetraction = !isLeft && foreignValue === null;
+        const isUnretracted = open.isUnretracted(id);
+        if (!isFromPartner && !(isRetraction && isUnretracted && foreignKey === null)) return;
+        const latest = open.hashOf(id);
+        // A later subscription gets a response of its own, unless it needs the partner that has just been deleted.
+        if (latest !== undefined && !sameBytes(hash, latest) && (!isRetraction || isUnretracted)) return;
+      }
+      open.onResolved(id);
+      const hasResult = row !== null && (isLeft || foreignValue !== null);
+      const result = hasResult ? synchronous(joiner(row, rightValues.decode(foreignValue), key)) : null;
+      forward(key, result, timestampMs, withoutForeignKey(headers));
     };
   };
 }

@@ -1,6 +1,7 @@
 // The records of the two internal topics of a foreign-key join. The first byte is a version, whose highest bit is set if the record
 // has no hash. Source: SubscriptionWrapperSerde, SubscriptionResponseWrapperSerde.
 import { ByteReader, ByteWriter } from "../bytes/binary";
+import type { Header } from "../ports";
 import type { Serde } from "../serdes/serde";
 
 /** What the right side does with a subscription. */
@@ -20,6 +21,22 @@ export interface Response {
   readonly foreignValue: Uint8Array | null;
   /** Not serialized. */
   readonly partition?: number | undefined;
+}
+
+const FOREIGN_KEY_HEADER = "__foreignKey";
+
+/** The headers of a response. Java's format of the value has no place for the foreign key. */
+export function withForeignKey(headers: readonly Header[], foreignKey: Uint8Array | null): Header[] {
+  return [...headers, { name: FOREIGN_KEY_HEADER, value: foreignKey }];
+}
+
+/** Undefined for a response that Java or an earlier release has written. */
+export function foreignKeyIn(headers: readonly Header[]): Uint8Array | null | undefined {
+  return headers.findLast(({ name }) => name === FOREIGN_KEY_HEADER)?.value;
+}
+
+export function withoutForeignKey(headers: readonly Header[]): Header[] {
+  return headers.filter(({ name }) => name !== FOREIGN_KEY_HEADER);
 }
 
 const NO_HASH = 0x80;

@@ -6,6 +6,7 @@ import type { Operator, Receiver, Step } from "../graph/step";
 import { advanceTime, NO_HEADERS, type StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
 import { valueOf } from "../stores/layout";
+import { VersionedRecords } from "../stores/versioned-store";
 import { decodeBuffered, encodeBuffered, inputRecordOf, originOf } from "./buffered-record";
 import type { Joiner, KeyValueFunction } from "./stateless";
 import type { TableView } from "./table-store";
@@ -19,6 +20,7 @@ export interface StreamTableJoin {
   readonly table: TableView;
   readonly joiner: Joiner;
   readonly isLeft: boolean;
+  readonly isVersioned?: boolean | undefined;
   /** For a global table. */
   readonly keyOf?: KeyValueFunction | undefined;
   readonly buffer?: GraceBuffer | undefined;
@@ -26,8 +28,9 @@ export interface StreamTableJoin {
 
 /** Delays records by the grace period, in timestamp order (KIP-923). An id is a zero, the timestamp, the key and a sequence number. */
 function delayed(
-  { task, label, onWatermark }: Step,
+  { task, label, onWatermark, inOwnLane }: Step,
   { store: definition, graceMs }: GraceBuffer,
+  versions: VersionedRecords | undefined,
   join: Receiver,
 ): Receiver {
   const store = task.store(definition);
@@ -64,6 +67,12 @@ function delayed(
     if (firstMs <= untilMs) release(untilMs);
   };
   onWatermark(advance);
+  // In Java, only the stream ends the wait, so the last records before a pause can outlast the table's history.
+  const followTable = (versionMs: number) => {
+    const untilMs = Math.min(versionMs - 1, task.horizonMs) - graceMs;
+    if (firstMs <= untilMs) release(untilMs);
+  };
+  if (task.forwardsEagerly) versions?.beforeVersion(inOwnLane(followTable));
 
   return (key, value, timestampMs, headers) => {
     if (key === null || timestampMs < streamTime.value - graceMs) return join(key, value, timestampMs, headers);
@@ -77,17 +86,22 @@ function delayed(
   };
 }
 
-export function streamTableJoin({ table, joiner, isLeft, keyOf, buffer }: StreamTableJoin): Operator {
+export function streamTableJoin({ table, joiner, isLeft, isVersioned, keyOf, buffer }: StreamTableJoin): Operator {
   return (step) => {
     const { task, forward } = step;
     const lookup = table.open(task);
+    const versions = isVersioned
+      ? table.stores.map((store) => task.store(store)).find((store) => store instanceof VersionedRecords)
+      : undefined;
     const join: Receiver = (key, value, timestampMs, headers) => {
       const tableKey = keyOf ? synchronous(keyOf(key, value)) : key;
       if (tableKey === null && !isLeft) return task.dropNull(step.label, "key");
       const found = tableKey === null ? null : lookup(tableKey, timestampMs);
+      if (!found && tableKey !== null && versions && timestampMs < versions.historyStartMs)
+        task.dropLate(step.label, timestampMs);
       if (found || isLeft) forward(key, synchronous(joiner(value, found && found.value, key)), timestampMs, headers);
     };
-    const receiver = buffer ? delayed(step, buffer, join) : join;
+    const receiver = buffer ? delayed(step, buffer, versions, join) : join;
     return (key, value, timestampMs, headers) => {
       if (value === null) task.dropNull(step.label, "value");
       else receiver(key, value, timestampMs, headers);

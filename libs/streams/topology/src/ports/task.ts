@@ -103,7 +103,10 @@ export interface TaskOptions {
    * its last fetch, as in Java, although that may be older than the records of its other inputs.
    */
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
-  /** Whether the tables before a window, or before the table of a stream's join, forward every update, instead of caching it as in Java. */
+  /**
+   * Whether the tables before a window, or before the table of a stream's join, forward every update, instead of caching it as in Java.
+   * The time of a versioned table then also ends the grace period of a join with it.
+   */
   readonly forwardsEagerly?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
   readonly onSkipped?: ((skipped: SkippedRecord) => void) | undefined;

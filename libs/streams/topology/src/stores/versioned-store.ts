@@ -46,7 +46,7 @@ export class VersionedLayout {
     this.latestMs = meta ? readInt64(meta, meta.length - 8) : -1;
   }
 
-  private get historyStartMs(): number {
+  get historyStartMs(): number {
     return this.observedMs - this.historyRetentionMs;
   }
 
@@ -168,6 +168,7 @@ export class VersionedRecords implements OpenStore {
   private readonly keys: Codec;
   private readonly values: Codec;
   private readonly layout: VersionedLayout;
+  private readonly listeners: ((timestampMs: number) => void)[] = [];
 
   constructor(
     private readonly context: StoreContext,
@@ -177,6 +178,16 @@ export class VersionedRecords implements OpenStore {
     this.keys = context.scope.codec(formats.key);
     this.values = context.scope.codec(formats.value);
     this.layout = new VersionedLayout(context.bytes, historyRetentionMs);
+  }
+
+  /** A lookup of an earlier time may miss its version. */
+  get historyStartMs(): number {
+    return this.layout.historyStartMs;
+  }
+
+  /** The listener runs before a version is stored, and so before that makes older ones expire. */
+  beforeVersion(listener: (timestampMs: number) => void): void {
+    this.listeners.push(listener);
   }
 
   idOf(key: unknown): StoreKey {
@@ -193,6 +204,7 @@ export class VersionedRecords implements OpenStore {
     const { admit, log, scope } = this.context;
     const headersAt = (timeMs: number) => (timeMs > scope.horizonMs ? [AHEAD] : NO_HEADERS);
     admit?.(id, data, timestampMs, NO_HEADERS);
+    for (const listener of this.listeners) listener(timestampMs);
     if (scope.hasLeadingRecords) this.layout.advanceTo(Math.min(timestampMs, scope.horizonMs));
     const result = this.layout.put(id, data, timestampMs, timestampMs > scope.horizonMs);
     // Compaction keeps the last record of a key, so unlike in Java that record is always the latest version.

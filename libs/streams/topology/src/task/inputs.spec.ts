@@ -54,3 +54,21 @@ it("a window sees each update of a table in a backlog", () => {
   harness.commit();
   expect(harness.table()).toEqual({ 0: "2", 10: "1" });
 });
+
+it("a delayed record is joined before its version expires, and one that comes after that is reported", () => {
+  const builder = new StreamsBuilder();
+  const prices = builder.table("prices", { name: "prices", historyRetentionMs: 100, ...strings });
+  builder
+    .stream("orders", strings)
+    .join(prices, (_order, price) => price, { name: "priced", graceMs: 10 })
+    .to("out", strings);
+  const harness = new Harness(builder, { forwardsEagerly: true });
+  harness.pipe("orders", "k", "", 5);
+  harness.pipe("prices", "k", "later", 15);
+  harness.pipe("prices", "k", "valid", 5);
+  harness.restart();
+  harness.pipe("prices", "k", "latest", 500);
+  harness.pipe("orders", "k", "", 20);
+  harness.pipe("orders", "k", "", 501);
+  expect([harness.output(), harness.task.counters.droppedLate]).toEqual([["k=valid@5"], 1]);
+});

@@ -106,6 +106,7 @@ export class Steps {
       schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, this.inLaneOf(node, punctuate)),
       onStart: (start) => this.starts.unshift(() => this.runStart(label, start)),
       onWatermark: (listener) => this.timeListeners.set(node, this.inLaneOf(node, listener)),
+      inOwnLane: (listener) => this.inLaneOf(node, listener),
       onFlush: (flush) => this.flushes.push(this.inLaneOf(node, flush)),
       onClose: (close) => this.closes.push(close),
       track: (pending) => this.pending.push(pending),

@@ -188,6 +188,10 @@ export class TaskScope implements TaskContext {
     }
   }
 
+  get forwardsEagerly(): boolean {
+    return this.options.forwardsEagerly === true;
+  }
+
   get spill(): TaskHost["spill"] {
     return this.host.spill;
   }
