@@ -134,3 +134,29 @@ describe.each(seeds)("a task's store behaves like a sorted map with commits (see
     await directory.close();
   });
 });
+
+it("deletes an expired range from the file, unless that is rolled back or the range is written again", async () => {
+  const directory = await openStateDirectory({ path: newDirectory(), applicationId: "app" });
+  const state = await directory.openTask("0_0", [storePlan("s", { changelog: undefined })]);
+  const store = state.store("s");
+  const keysAfter = (...keys: string[]): string => {
+    for (const key of keys) store.put(key, Buffer.from("value"));
+    state.commit(new Map());
+    return entriesOf(store)
+      .map(([key]) => key)
+      .join("");
+  };
+  const expire = () => expect(store.expire!({ from: "b", to: "e" })).toBe(true);
+  keysAfter("a", "b", "e");
+  expire();
+  state.rollback();
+  expect(keysAfter("a")).toBe("abe");
+  expire();
+  expect(keysAfter("c")).toBe("abce");
+  expire();
+  state.commit(new Map());
+  expect(keysAfter("d")).toBe("abcde");
+  expire();
+  expect(keysAfter("a")).toBe("ae");
+  await directory.close();
+});

@@ -16,16 +16,17 @@ import { type Cluster, type Round, type Start, Trial } from "./trial";
 import { STATE_VALUE_BYTES, stateWorkload, type Workload, workloads } from "./workloads";
 
 const names = [...workloads.map(({ topology }) => topology), "state"];
-/** The timestamps of more rounds would reach the future. */
-const ROUNDS_MAX = 100;
+/** The timestamps of more records would reach the future. */
+const RECORDS_MAX = 10_000_000;
+const STARTS_MAX = 3;
 const STATE_KEYS = [20_000, 200_000];
 
 const usage = `Compares moldau/streams with Kafka Streams on one cluster, with exactly-once. It needs Linux, a JDK and Maven.
 
   --workloads LIST   only these: ${names.join(", ")}
-  --rounds N         measured rounds, and starts (default 3)
+  --rounds N         measured rounds (default 15)
   --warm-up N        rounds before them, in the same process (default 5)
-  --seconds N        how long further rounds may take for each workload, until the JVM is warm (default 90)
+  --seconds N        how long further rounds may take for each workload, until the JVM is warm (default 130)
   --cpu-prof DIR     run only moldau/streams, write a CPU profile of its measured rounds, and print the top functions
   --alloc-prof DIR   the same with a profile of its allocations`;
 
@@ -50,16 +51,18 @@ async function measure(cluster: Cluster, libraries: Library[], workload: Workloa
   const figures = libraries.map((): Figures => ({ starts: [], rounds: [], peakMb: 0 }));
   const trials: Trial[] = [];
   try {
-    for (let start = 1; start <= options.rounds; start++) {
+    const starts = Math.min(STARTS_MAX, options.rounds);
+    for (let start = 1; start <= starts; start++) {
       for (const [i, library] of libraries.entries()) {
         const trial = (trials[i] = new Trial(cluster, library, workload));
         figures[i]!.starts.push(await trial.start());
-        if (start < options.rounds) await trial.close();
+        if (start < starts) await trial.close();
       }
     }
     const coldness = () => figures[1] && notWarm(libraries[1]!.name, figures[1].rounds.slice(-options.rounds));
     const untilMs = performance.now() + 1000 * options.seconds;
-    const needsMore = () => coldness() && performance.now() < untilMs && figures[0]!.rounds.length < ROUNDS_MAX;
+    const needsMore = () =>
+      coldness() && performance.now() < untilMs && figures[0]!.rounds.length * workload.roundRecords < RECORDS_MAX;
     for (let round = -options.warmUp; round < options.rounds || needsMore(); round++) {
       if (round === 0 && options.profiles !== undefined) process.kill(trials[0]!.pid, "SIGUSR2");
       for (const [i, trial] of trials.entries()) figures[i]!.rounds.push(await trial.round());
@@ -101,12 +104,13 @@ function rowsOf(title: string, sides: readonly Figures[], { rounds }: Options): 
     const shown = [ours, theirs].map((value) => (digits === 0 ? whole(value) : value.toFixed(digits)));
     return [title, name, ...shown, (ours / theirs).toFixed(2)];
   };
-  const measured = (side: Figures): Round[] => side.rounds.slice(-rounds);
+  // A median would omit the rounds that write state files or collect the old generation.
+  const rate = (side: Figures, shareOf: (round: Round) => number): number[] => [
+    rounds / side.rounds.slice(-rounds).reduce((sum, each) => sum + shareOf(each) / each.recordsPerCpuSecond, 0),
+  ];
   return [
-    row("Records per CPU second", 0, (side) => measured(side).map((each) => each.recordsPerCpuSecond)),
-    row("Records per CPU second, without compiler threads", 0, (side) =>
-      measured(side).map((each) => each.recordsPerCpuSecond / (1 - each.compilerShare)),
-    ),
+    row("Records per CPU second", 0, (side) => rate(side, () => 1)),
+    row("Records per CPU second, without compiler threads", 0, (side) => rate(side, (each) => 1 - each.compilerShare)),
     row("Peak RSS, MB", 0, (side) => [side.peakMb]),
     row("Time to the first result, s", 2, (side) => side.starts.map((each) => each.seconds)),
     row("CPU time to the first result, s", 2, (side) => side.starts.map((each) => each.cpuSeconds)),
@@ -132,9 +136,9 @@ async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
       workloads: { type: "string", default: names.join(",") },
-      rounds: { type: "string", default: "3" },
+      rounds: { type: "string", default: "15" },
       "warm-up": { type: "string", default: "5" },
-      seconds: { type: "string", default: "90" },
+      seconds: { type: "string", default: "130" },
       "cpu-prof": { type: "string" },
       "alloc-prof": { type: "string" },
       help: { type: "boolean", short: "h" },

@@ -11,6 +11,7 @@ export const directoriesInMemory: Plugin = {
     build.onResolve({ filter: /^\.\/directory\/state-directory$/ }, () => ({
       path: join(__dirname, "memory-directory.ts"),
     }));
+    build.onResolve({ filter: /^\.\/write-policy$/ }, () => ({ path: join(__dirname, "write-policy.ts") }));
   },
 };
 

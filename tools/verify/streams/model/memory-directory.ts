@@ -41,7 +41,7 @@ export async function unmountAll(): Promise<void> {
 
 function filesOf(task: StoredTask): TaskFiles {
   const tables = new Map<string, MemoryStore>();
-  const files: Pick<TaskFiles, "offsets" | "store" | "write" | "clear" | "close"> = {
+  const files: Pick<TaskFiles, "offsets" | "store" | "write" | "writeInParts" | "clear" | "close"> = {
     offsets: task.offsets,
     store(name) {
       const table = new MemoryStore();
@@ -61,6 +61,7 @@ function filesOf(task: StoredTask): TaskFiles {
       }
       files.offsets = task.offsets = offsets;
     },
+    writeInParts: (name, changes) => files.write(new Map([[name, changes]]), task.offsets),
     clear(name) {
       const deletions = [...task.stores.get(name)!.keys()].map((key) => [key, null] as const);
       files.write(new Map([[name, deletions]]), new Map([...task.offsets].filter(([store]) => store !== name)));

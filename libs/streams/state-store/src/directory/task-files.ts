@@ -87,12 +87,14 @@ export class TaskFiles {
 
   /** Writes the changes and the offsets atomically. */
   write(changes: ReadonlyMap<string, readonly Change[]>, offsets: ChangelogOffsets): void {
-    const writes = [...changes].flatMap(([name, ofStore]) => {
-      const table = this.#tableOf(name);
-      return ofStore.map(([key, value]): Write => [table, key, value]);
-    });
+    const writes = ([] as Write[]).concat(...[...changes].map(([name, ofStore]) => this.#writesOf(name, ofStore)));
     this.#file.write(writes, this.#metadata(offsets));
     this.#wrote(offsets);
+  }
+
+  /** For changes of which a crash may leave any part. */
+  writeInParts(name: string, changes: readonly Change[]): void {
+    this.#file.writeInParts(this.#writesOf(name, changes));
   }
 
   clear(name: string): void {
@@ -117,6 +119,11 @@ export class TaskFiles {
       // The next start rebuilds state that was deleted.
       if (!isMissing(error)) throw ioError(paths.data, error);
     }
+  }
+
+  #writesOf(name: string, changes: readonly Change[]): Write[] {
+    const table = this.#tableOf(name);
+    return changes.map((change) => [table, change[0], change[1]]);
   }
 
   #tableOf(name: string): number {

@@ -1,7 +1,7 @@
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
 import { MirroredTable } from "../stores/mirrored-table";
-import { OverlayStore } from "../stores/overlay-store";
+import { type Change, OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
 import { writePolicyOf } from "./write-policy";
 
@@ -28,6 +28,9 @@ export interface TaskState {
   /** Rolls back, and makes the last commit durable. */
   close(): Promise<void>;
 }
+
+/** A write deletes this many expired keys, and two for each change, so that expiry keeps up but never takes long. */
+const EXPIRED_KEYS_MIN = 10_000;
 
 /** The open tasks with a file, in all state directories of the process. */
 let fileCount = 0;
@@ -148,8 +151,21 @@ export class OpenTaskState implements TaskState {
     for (const [name, store] of changed) {
       this.#tables.get(name)!.onWritten(changes.get(name)!);
       store.dropOverlay();
+      this.#deleteExpired(name, EXPIRED_KEYS_MIN + 2 * changes.get(name)!.length);
     }
     this.#scheduleWrite();
+  }
+
+  /** The file must hold the commit that has let the entries expire. */
+  #deleteExpired(name: string, countMax: number): void {
+    const [store, table] = [this.store(name), this.#tables.get(name)!];
+    if (!store.expired) return;
+    const deletions: Change[] = [];
+    for (const [key] of table.range({ ...store.expired, needsValues: false }))
+      if (deletions.push([key, null]) === countMax) break;
+    this.#files!.writeInParts(name, deletions);
+    table.onWritten(deletions);
+    if (deletions.length < countMax) store.expired = undefined;
   }
 
   /** The random part keeps many tasks from writing in the same commit. */

@@ -12,14 +12,14 @@ export interface WritePolicy {
 }
 
 const MIB = 2 ** 20;
-const FEW_FILES: WritePolicy = { isCrowded: false, intervalMs: 1000, unwrittenBytesMax: 4 * MIB, mirrorBytesMax: 0 };
+const FEW_FILES: WritePolicy = { isCrowded: false, intervalMs: 10_000, unwrittenBytesMax: 4 * MIB, mirrorBytesMax: 0 };
 
 /** With many files, most writes must first open theirs, and all tasks share fixed budgets. */
 export function writePolicyOf(fileCount: number): WritePolicy {
   if (fileCount <= MAPPINGS_MAX) return FEW_FILES;
   return {
     isCrowded: true,
-    intervalMs: Math.min(60_000, 50 * fileCount),
+    intervalMs: Math.min(60_000, Math.max(FEW_FILES.intervalMs, 50 * fileCount)),
     unwrittenBytesMax: (48 * MIB) / fileCount,
     mirrorBytesMax: (48 * MIB) / fileCount,
   };

@@ -31,10 +31,16 @@ export const keyEncoder = {
   readKey: (source: Buffer, start: number, end: number): string => source.toString("latin1", start + 1, end),
 };
 
+const scratch = Buffer.allocUnsafeSlow(1024);
+/** Views of `scratch`, by their length. */
+const scratchViews = new Array<Buffer | undefined>(scratch.length).fill(undefined);
+
+/** The result is valid until the next call. */
 export function encodeValue(key: StoreKey, storedKey: string, value: Uint8Array): Buffer {
   const restBytes = key.length - SHORT_KEY_BYTES_MAX;
   const start = CHECKSUM_BYTES + (restBytes > 0 ? 4 + restBytes : 0);
-  const stored = Buffer.allocUnsafe(start + value.length);
+  const size = start + value.length;
+  const stored = size < scratch.length ? (scratchViews[size] ??= scratch.subarray(0, size)) : Buffer.allocUnsafe(size);
   if (restBytes > 0) {
     stored.writeUInt32LE(restBytes, CHECKSUM_BYTES);
     stored.write(key.slice(SHORT_KEY_BYTES_MAX), CHECKSUM_BYTES + 4, "latin1");

@@ -13,7 +13,7 @@ export function encodeJournal(writes: readonly Write[]): Buffer {
     position = journal.writeInt32LE(table, position);
     position = journal.writeInt32LE(key.length, position);
     position = journal.writeInt32LE(value?.length ?? -1, position);
-    position += journal.write(key, position, "latin1");
+    for (let i = 0; i < key.length; i++) journal[position++] = key.charCodeAt(i);
     if (value) journal.set(value, position);
     position += value?.length ?? 0;
   }

@@ -88,6 +88,13 @@ export class LmdbFile {
     this.#applyJournal(writes);
   }
 
+  /** Not atomic. */
+  writeInParts(writes: readonly Write[]): void {
+    for (let start = 0; start < writes.length; start += TRANSACTION_WRITES_MAX) {
+      this.#transact(writes.slice(start, start + TRANSACTION_WRITES_MAX));
+    }
+  }
+
   /** Atomic. */
   clear(table: number, metadata: string): void {
     this.#transact([[SYSTEM_TABLE, METADATA_KEY, Buffer.from(metadata)]], table);
@@ -111,9 +118,7 @@ export class LmdbFile {
   }
 
   #applyJournal(writes: readonly Write[]): void {
-    for (let start = 0; start < writes.length; start += TRANSACTION_WRITES_MAX) {
-      this.#transact(writes.slice(start, start + TRANSACTION_WRITES_MAX));
-    }
+    this.writeInParts(writes);
     this.#transact([[SYSTEM_TABLE, JOURNAL_KEY, null]]);
   }
 

@@ -53,7 +53,11 @@ export class OrderedMap<V> {
   }
 
   sortedKeys(): StoreKey[] {
-    return this.#blocks?.flat() ?? [...this.#values.keys()].sort();
+    if (!this.#blocks) return [...this.#values.keys()].sort();
+    // `flat` is several times slower.
+    const keys: StoreKey[] = [];
+    for (const block of this.#blocks) for (const key of block) keys.push(key);
+    return keys;
   }
 
   /** Returns a function that returns the next key, or undefined at the end. The map may be modified between its calls. */

@@ -7,6 +7,11 @@ export type ReadableStore = Pick<ByteStore, "get" | "range" | "approximateCount"
 /** Null deletes the key. */
 export type Change = readonly [key: StoreKey, value: Uint8Array | null];
 
+interface Bounds {
+  readonly from: StoreKey;
+  readonly to: StoreKey;
+}
+
 /** The heap that an entry needs in addition to its bytes: the string, the array and their slots in two maps. */
 const ENTRY_OVERHEAD_BYTES = 160;
 
@@ -29,6 +34,10 @@ export class OverlayStore implements ByteStore {
   #generation = 0;
   /** A range without entries. A store that serves as a queue would otherwise pass all its deleted keys in every scan. */
   #gap: { from: StoreKey; to: StoreKey } | undefined;
+  /** Becomes `expired` with the next commit. */
+  #expiring: Bounds | undefined;
+  /** The owner deletes these keys from the file, which costs much less than a tombstone in the overlay for each. */
+  expired: Bounds | undefined;
   uncommittedBytes = 0;
   /** The size of the committed entries that are not in the file yet. */
   unwrittenBytes = 0;
@@ -45,7 +54,14 @@ export class OverlayStore implements ByteStore {
   put(key: StoreKey, value: Uint8Array): void {
     this.#remember(key, value);
     this.#overlay.set(key, value);
-    if (this.#gap && key < this.#gap.to && key >= this.#gap.from) this.#gap.to = key;
+    if (this.#gap && isWithin(this.#gap, key)) this.#gap.to = key;
+    if (this.#expiring && isWithin(this.#expiring, key)) this.#expiring = undefined;
+    if (this.expired && isWithin(this.expired, key)) this.expired = undefined;
+  }
+
+  expire(range: Bounds): boolean {
+    if (this.#file) this.#expiring = range;
+    return this.#file !== undefined;
   }
 
   delete(key: StoreKey): void {
@@ -92,6 +108,8 @@ export class OverlayStore implements ByteStore {
   };
 
   commit(): void {
+    this.expired = this.#expiring ?? this.expired;
+    this.#expiring = undefined;
     if (this.uncommittedBytes === 0) return;
     if (this.#file) this.unwrittenBytes += this.#growthBytes;
     this.#dropUndoLog();
@@ -102,7 +120,7 @@ export class OverlayStore implements ByteStore {
       if (value === undefined) this.#overlay.delete(key);
       else this.#overlay.set(key, value);
     }
-    this.#gap = undefined;
+    this.#gap = this.#expiring = undefined;
     this.#dropUndoLog();
   }
 
@@ -178,6 +196,10 @@ export class OverlayStore implements ByteStore {
       return;
     }
   }
+}
+
+function isWithin({ from, to }: Bounds, key: StoreKey): boolean {
+  return key < to && key >= from;
 }
 
 /** An estimate of the heap that an entry occupies; 0 for an absent one. */

@@ -18,7 +18,8 @@ export interface Cursor {
   fail(error: Error): void;
 }
 
-const RECORDS_PER_READ = 500;
+/** Every collection of the young generation copies the decoded records that wait in queues. */
+const RECORDS_PER_READ = 128;
 /** How long the second fetch stays at one position while cursors at other positions wait. */
 const TURN_MS = 1000;
 

@@ -40,11 +40,16 @@ export function encodeUtf8Into(text: string, bytes: Uint8Array): number {
   return encoder.encodeInto(text, bytes).written;
 }
 
+/** A Buffer decodes itself faster than TextDecoder does, with the same result. */
+function decodeNatively(bytes: Uint8Array & { utf8Slice?(): string }): string {
+  return bytes.utf8Slice ? bytes.utf8Slice() : decoder.decode(bytes);
+}
+
 export function decodeUtf8(bytes: Uint8Array): string {
-  if (bytes.length > SHORT_TEXT_MAX) return decoder.decode(bytes);
+  if (bytes.length > SHORT_TEXT_MAX) return decodeNatively(bytes);
   const codes = codesByLength[bytes.length]!;
   for (let i = 0; i < bytes.length; i++) {
-    if (bytes[i]! > 0x7f) return decoder.decode(bytes);
+    if (bytes[i]! > 0x7f) return decodeNatively(bytes);
     codes[i] = bytes[i]!;
   }
   return String.fromCharCode.apply(null, codes);

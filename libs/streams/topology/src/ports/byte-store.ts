@@ -20,6 +20,11 @@ export interface ByteStore {
   /** The store keeps `value`, so the caller must not modify it afterwards. */
   put(key: StoreKey, value: Uint8Array): void;
   delete(key: StoreKey): void;
+  /**
+   * Lets the store delete the present entries of a range at any time after the next commit. A later range, or a write within this one,
+   * cancels what is left to do. Returns false if the caller must delete the entries itself.
+   */
+  expire?(range: { readonly from: StoreKey; readonly to: StoreKey }): boolean;
   /** The store may be modified during the iteration. Entries that are written ahead of the iterator may or may not be returned. */
   range(range: KeyRange): Iterable<readonly [key: StoreKey, value: Uint8Array]>;
   approximateCount(): number;

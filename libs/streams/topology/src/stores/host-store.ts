@@ -35,6 +35,11 @@ export class HostStore implements ByteStore {
     }
   }
 
+  expire(range: { readonly from: StoreKey; readonly to: StoreKey }): boolean {
+    this.checkWritable();
+    return this.store.expire?.(range) === true;
+  }
+
   *range(range: KeyRange): Iterable<readonly [StoreKey, Uint8Array]> {
     try {
       yield* this.store.range(range);

@@ -10,7 +10,6 @@ import {
   triggerOf,
 } from "./definition";
 import { AHEAD, type Layout, stamp, timestampOf, valueOf } from "./layout";
-import type { ValueSlabs } from "./value-slabs";
 
 /** An update of a store by a record. */
 export interface Update {
@@ -71,12 +70,13 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   protected readonly scope: RecordScope;
   protected readonly log: Changelog;
   readonly admit: Changelog | undefined;
-  protected slabs: ValueSlabs | undefined;
   private readonly entries = new Map<StoreKey, CacheEntry>();
   private dirty: CacheEntry[] = [];
   private unwritten: CacheEntry[] = [];
   /** Saves the second lookup when a key is read and then updated. */
   private recent: CacheEntry | undefined;
+  /** The caller's string, which unlike the entry's is compared by its address. */
+  private recentId = "";
   private updates = 0;
   private cachedBytes = 0;
   private listener: FlushListener | undefined;
@@ -161,7 +161,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     entry.data = data;
     entry.timestampMs = isExact || data ? timestampMs : recordMs;
     entry.record = this.scope.record;
-    entry.headers = headers;
+    entry.headers = headers.length === 0 ? NO_HEADERS : headers;
     if (entry.order === 0) this.dirty.push(entry);
     entry.order = ++this.updates;
     if (entry.isWritten) this.unwritten.push(entry);
@@ -175,7 +175,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   putBytes(id: StoreKey, data: Uint8Array | string | null, timestampMs: number, headers: readonly Header[]): void {
     this.admit?.(id, data, timestampMs, headers);
     const isInTime = this.layout.observe(id, this.scope);
-    this.layout.write(id, this.slabs ? this.slabs.stamp(timestampMs, data) : stamp(timestampMs, data));
+    this.layout.write(id, stamp(timestampMs, data));
     this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
   }
 
@@ -226,7 +226,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   }
 
   private entryOf(id: StoreKey): CacheEntry {
-    if (this.recent?.id === id) return this.recent;
+    if (this.recent !== undefined && this.recentId === id) return this.recent;
     let entry = this.entries.get(id);
     if (entry) {
       entry.wasUsed = true;
@@ -236,6 +236,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
       this.entries.set(id, entry);
       this.measure(entry);
     }
+    this.recentId = id;
     return (this.recent = entry);
   }
 

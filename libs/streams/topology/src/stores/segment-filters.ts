@@ -1,14 +1,14 @@
 import type { StoreKey } from "../ports";
 
-const FIRST_WORDS = 256;
-const GROWTH = 8;
+const FIRST_WORDS = 512;
+const GROWTH = 16;
 /** 512 KiB. A filter of this size takes all further keys, and excludes fewer and fewer. */
-const WORDS_MAX = FIRST_WORDS * GROWTH ** 3;
-const KEYS_PER_WORD = 2;
+const WORDS_MAX = FIRST_WORDS * GROWTH ** 2;
 /** A store has three live segments, unless timestamps are scattered. */
 const SEGMENTS_MAX = 8;
 
 interface Filter {
+  readonly segment: number;
   readonly words: Int32Array;
   keys: number;
   readonly smaller: Filter | undefined;
@@ -17,19 +17,23 @@ interface Filter {
 /** Bloom filters of the keys in each segment. Most searches of a join find nothing, and a range scan is costly even then. */
 export class SegmentFilters {
   private readonly filters = new Map<number, Filter>();
+  private hashedKey = "";
+  private hash = hashOf("");
 
   /** All keys of the segments from `firstSegment` on are passed to `add`. */
   constructor(public firstSegment: number) {}
 
   add(segment: number, key: StoreKey): void {
-    const hash = hashOf(key);
+    const hash = this.hashOf(key);
     let filter = this.filters.get(segment);
     if (segment < this.firstSegment || contains(filter, hash)) return;
-    if (
-      filter === undefined ||
-      (filter.keys >= KEYS_PER_WORD * filter.words.length && filter.words.length < WORDS_MAX)
-    ) {
-      filter = { words: new Int32Array(filter ? GROWTH * filter.words.length : FIRST_WORDS), keys: 0, smaller: filter };
+    if (filter === undefined || (filter.keys >= filter.words.length && filter.words.length < WORDS_MAX)) {
+      filter = {
+        segment,
+        words: new Int32Array(filter ? GROWTH * filter.words.length : FIRST_WORDS),
+        keys: 0,
+        smaller: filter,
+      };
       this.filters.set(segment, filter);
     }
     filter.words[indexOf(filter, hash)]! |= bitsOf(hash);
@@ -38,19 +42,25 @@ export class SegmentFilters {
   }
 
   mayHave(segment: number, key: StoreKey): boolean {
-    return segment < this.firstSegment || contains(this.filters.get(segment), hashOf(key));
+    return segment < this.firstSegment || contains(this.filters.get(segment), this.hashOf(key));
   }
 
-  /** Whether no segment from `firstSegment` on has the key. */
-  lacks(key: StoreKey): boolean {
-    const hash = hashOf(key);
-    for (const filter of this.filters.values()) if (contains(filter, hash)) return false;
+  /** Whether the key is known to be in no segment from `segment` on. */
+  lacks(key: StoreKey, segment: number): boolean {
+    if (segment < this.firstSegment) return false;
+    const hash = this.hashOf(key);
+    for (const filter of this.filters.values()) if (filter.segment >= segment && contains(filter, hash)) return false;
     return true;
   }
 
   dropBefore(segment: number): void {
     this.firstSegment = Math.max(this.firstSegment, segment);
     for (const each of this.filters.keys()) if (each < segment) this.filters.delete(each);
+  }
+
+  private hashOf(key: StoreKey): number {
+    if (key !== this.hashedKey) this.hash = hashOf((this.hashedKey = key));
+    return this.hash;
   }
 }
 
@@ -61,9 +71,10 @@ function contains(largest: Filter | undefined, hash: number): boolean {
   return false;
 }
 
-/** The low 15 bits of a hash choose three bits of a word, and the others choose the word. */
+/** Five bits of a word. The hash is mixed again, because its high bits choose the word. */
 function bitsOf(hash: number): number {
-  return (1 << hash) | (1 << (hash >>> 5)) | (1 << (hash >>> 10));
+  const mix = Math.imul(hash, 0x9e3779b1);
+  return (1 << (mix >>> 7)) | (1 << (mix >>> 12)) | (1 << (mix >>> 17)) | (1 << (mix >>> 22)) | (1 << (mix >>> 27));
 }
 
 function indexOf({ words }: Filter, hash: number): number {

@@ -26,6 +26,16 @@ export interface SegmentedOptions {
   readonly retentionMs: number;
   readonly suffixLength: number;
   readonly isIndexed: boolean;
+  /** Set if no cache or operator reads expired entries, so that it does not matter when they are deleted. */
+  readonly ignoresExpired?: boolean;
+}
+
+interface SplitId {
+  readonly id: StoreKey;
+  readonly key: StoreKey;
+  readonly timeMs: number;
+  /** The time and the suffix. */
+  readonly tail: StoreKey;
 }
 
 export class SegmentedLayout implements Layout {
@@ -41,8 +51,8 @@ export class SegmentedLayout implements Layout {
   private firstSegment = 0;
   private writes = 0;
   private filters: SegmentFilters | undefined;
-  /** The last result of `prefixOf`. The windows of a record share it, and so do consecutive records of a key. */
-  private located = { key: "", segment: -1, prefix: "" };
+  /** The start of all locations in the segment that was used last. */
+  private located = { segment: -1, prefix: "" };
 
   constructor(
     private readonly bytes: ByteStore,
@@ -70,12 +80,16 @@ export class SegmentedLayout implements Layout {
 
   /** Whether the key is known to have no entry from this time on. */
   lacks(key: StoreKey, fromMs: number): boolean {
-    return this.filters !== undefined && this.segmentOf(fromMs) >= this.filters.firstSegment && this.filters.lacks(key);
+    return this.filters?.lacks(key, this.segmentOf(fromMs)) === true;
   }
 
-  /** Call it before a write that a search is likely to follow. If the key is new, that search needs no scan. */
-  expectSearch(key: StoreKey): void {
-    if (this.filters?.lacks(key)) this.recent.add(key, this.filters.firstSegment * this.segmentMs, []);
+  /** As `write`, for an id that is given in its parts. If the key is new, the search that is likely to follow needs no scan. */
+  append({ id, key, timeMs, tail }: SplitId, stored: Uint8Array): void {
+    const { filters, recent } = this;
+    if (filters?.lacks(key, filters.firstSegment) && this.segmentOf(timeMs) >= filters.firstSegment) {
+      recent.add(key, filters.firstSegment * this.segmentMs, [[id, stored]]);
+    } else recent.update(key, timeMs, id, stored);
+    this.writeParts(key, timeMs, tail, stored);
   }
 
   keyOf(id: StoreKey): StoreKey {
@@ -102,23 +116,32 @@ export class SegmentedLayout implements Layout {
 
   write(id: StoreKey, stored: Uint8Array | undefined): void {
     const timeMs = this.timeOf(id);
+    const key = this.keyOf(id);
+    this.recent.update(key, timeMs, id, stored);
+    this.writeParts(key, timeMs, id.slice(-this.tailLength), stored);
+  }
+
+  private writeParts(key: StoreKey, timeMs: number, tail: StoreKey, stored: Uint8Array | undefined): void {
+    const segment = this.segmentOf(timeMs);
     // A cache may still serve an expired entry. The next checkpoint deletes it.
-    if (stored) this.firstSegment = Math.min(this.firstSegment, this.segmentOf(timeMs));
+    if (stored) this.firstSegment = Math.min(this.firstSegment, segment);
     if (timeMs > this.latestMs) this.latestMs = timeMs;
     this.writes++;
-    const key = this.keyOf(id);
-    if (stored) this.filters?.add(this.segmentOf(timeMs), key);
-    this.recent.update(key, timeMs, id, stored);
-    if (stored) this.bytes.put(this.locate(id, timeMs), stored);
-    else this.bytes.delete(this.locate(id, timeMs));
+    if (stored) this.filters?.add(segment, key);
+    const location = this.locationOf(segment, key, tail);
+    if (stored) this.bytes.put(location, stored);
+    else this.bytes.delete(location);
     if (!this.options.isIndexed) return;
-    const indexKey = INDEX + id.slice(-this.tailLength) + key;
+    const indexKey = INDEX + tail + key;
     if (stored) this.bytes.put(indexKey, NOTHING);
     else this.bytes.delete(indexKey);
   }
 
   observe(id: StoreKey, scope?: Horizon): boolean {
-    const timeMs = this.timeOf(id);
+    return this.observeTime(this.timeOf(id), scope);
+  }
+
+  observeTime(timeMs: number, scope?: Horizon): boolean {
     if (scope !== undefined && timeMs > scope.horizonMs) {
       if (scope.hasLeadingRecords) this.observedMs = Math.max(this.observedMs, scope.horizonMs);
       return false;
@@ -138,7 +161,7 @@ export class SegmentedLayout implements Layout {
       if (last - segment >= SEGMENTS_TRIED_MAX) segment = this.existingSegment(segment);
       if (segment > last) break;
       if (this.filters?.mayHave(segment, key) === false) continue;
-      const prefix = this.prefixOf(key, segment);
+      const prefix = this.locationOf(segment, key, "");
       const range = { from: prefix + int64Key(firstMs), to: prefix + int64Key(lastMs + 1) };
       for (const [location, stored] of this.bytes.range(range)) {
         if (found.push([key + location.slice(prefix.length), stored]) === countMax) return found;
@@ -157,6 +180,11 @@ export class SegmentedLayout implements Layout {
       recent = this.recent.add(key, startMs, this.fetch(key, startMs, Infinity, RECENT_ENTRIES_MAX + 1));
     }
     if (recent.entries === undefined) return this.fetch(key, fromMs, toMs);
+    // The result of `filter` reserves 17 slots.
+    if (recent.entries.length === 1) {
+      const timeMs = this.timeOf(recent.entries[0]![0]);
+      return timeMs >= firstMs && timeMs <= toMs ? [recent.entries[0]!] : [];
+    }
     return recent.entries.filter((entry) => {
       const timeMs = this.timeOf(entry[0]);
       return timeMs >= firstMs && timeMs <= toMs;
@@ -200,8 +228,11 @@ export class SegmentedLayout implements Layout {
     const firstLive = this.segmentOf(this.observedMs - this.options.retentionMs);
     if (firstLive <= this.firstSegment) return;
     this.filters?.dropBefore(firstLive);
-    const isDataGone = this.deleteSome({ from: DATA, to: DATA + int64Key(firstLive) }, count);
-    const isIndexGone = this.deleteSome({ from: INDEX, to: INDEX + int64Key(firstLive * this.segmentMs) }, count);
+    const expired = { from: DATA, to: DATA + int64Key(firstLive) };
+    const isDataGone = (this.options.ignoresExpired && this.bytes.expire?.(expired)) || this.deleteSome(expired, count);
+    const isIndexGone =
+      !this.options.isIndexed ||
+      this.deleteSome({ from: INDEX, to: INDEX + int64Key(firstLive * this.segmentMs) }, count);
     if (isDataGone && isIndexGone) this.firstSegment = firstLive;
   }
 
@@ -226,13 +257,12 @@ export class SegmentedLayout implements Layout {
   }
 
   private locate(id: StoreKey, timeMs: number): StoreKey {
-    return this.prefixOf(this.keyOf(id), this.segmentOf(timeMs)) + id.slice(-this.tailLength);
+    return this.locationOf(this.segmentOf(timeMs), this.keyOf(id), id.slice(-this.tailLength));
   }
 
-  private prefixOf(key: StoreKey, segment: number): StoreKey {
-    if (this.located.key !== key || this.located.segment !== segment) {
-      this.located = { key, segment, prefix: DATA + int64Key(segment) + delimited(key) };
-    }
-    return this.located.prefix;
+  /** A concatenation would return a tree of strings, which the store would keep, and which is slow to hash and compare. */
+  private locationOf(segment: number, key: StoreKey, tail: StoreKey): StoreKey {
+    if (this.located.segment !== segment) this.located = { segment, prefix: DATA + int64Key(segment) };
+    return [this.located.prefix, delimited(key), tail].join("");
   }
 }

@@ -17,8 +17,8 @@ export class ValueSlabs {
   private slab: ArrayBuffer | undefined;
   private used = SLAB_BYTES;
 
-  stamp(timestampMs: number, value: Uint8Array | string | null): Uint8Array | undefined {
-    if (value === null || value.length <= LENGTH_MIN || value.length > LENGTH_MAX) return stamp(timestampMs, value);
+  stamp(timestampMs: number, value: Uint8Array | string): Uint8Array {
+    if (value.length <= LENGTH_MIN || value.length > LENGTH_MAX) return stamp(timestampMs, value)!;
     const bytes = typeof value === "string" ? scratch.subarray(0, encodeUtf8Into(value, scratch)) : value;
     const size = 8 + bytes.length;
     if (this.used + size > SLAB_BYTES) [this.slab, this.used] = [new ArrayBuffer(SLAB_BYTES), 0];

@@ -5,7 +5,7 @@ import type { Window, Windowed } from "../serdes/windowed";
 import type { SessionStore, WindowStore } from "./api";
 import { DeferredWrites } from "./deferred-writes";
 import { type Mark, NO_HEADERS, type StoreContext } from "./definition";
-import type { StoredEntry } from "./layout";
+import { AHEAD, type StoredEntry } from "./layout";
 import { RecordStore } from "./record-store";
 import { SegmentedLayout } from "./segmented-layout";
 import { ValueSlabs } from "./value-slabs";
@@ -67,9 +67,17 @@ export interface WindowStoreShape {
   readonly isIndexed: boolean;
 }
 
-export function windowLayout(bytes: StoreContext["bytes"], { retentionMs, isIndexed }: WindowStoreShape) {
+export function windowLayout(
+  bytes: StoreContext["bytes"],
+  { retentionMs, isIndexed, retainsDuplicates }: WindowStoreShape,
+) {
   // Java's time-ordered window store keeps entries one millisecond longer than its other stores.
-  return new SegmentedLayout(bytes, { retentionMs: retentionMs + Number(isIndexed), suffixLength: 4, isIndexed });
+  return new SegmentedLayout(bytes, {
+    retentionMs: retentionMs + Number(isIndexed),
+    suffixLength: 4,
+    isIndexed,
+    ignoresExpired: retainsDuplicates,
+  });
 }
 
 const NO_SEQUENCE = int32Key(0);
@@ -94,14 +102,13 @@ export class WindowRecords extends SegmentedRecords {
   };
   private readonly sizeMs: number;
   private readonly sequence: Mark | undefined;
+  private readonly slabs = new ValueSlabs();
 
   constructor(context: StoreContext, formats: Formats, shape: WindowStoreShape, isCached: boolean) {
     super(context, formats, windowLayout(context.bytes, shape), isCached && !shape.retainsDuplicates);
     this.sizeMs = shape.sizeMs;
     this.sequence = shape.retainsDuplicates ? context.scope.mark(`${shape.name}#sequence`, 0) : undefined;
-    if (!shape.retainsDuplicates) return;
-    this.slabs = new ValueSlabs();
-    this.layout.filterKeys();
+    if (shape.retainsDuplicates) this.layout.filterKeys();
   }
 
   startId(key: StoreKey, startMs: number): StoreKey {
@@ -126,10 +133,16 @@ export class WindowRecords extends SegmentedRecords {
     const data = this.values.data(value);
     const sequence = this.sequence!;
     sequence.value = (sequence.value + 1) & 0x7fff_ffff;
-    const id = key + int64Key(startMs) + int32Key(sequence.value);
-    this.layout.expectSearch(key);
-    if (data !== null) this.putBytes(id, data, timestampMs, headers);
-    else if (startMs <= this.scope.horizonMs) this.log(id, null, timestampMs, headers);
+    const tail = int64Key(startMs) + int32Key(sequence.value);
+    const id = key + tail;
+    if (data === null) {
+      if (startMs <= this.scope.horizonMs) this.log(id, null, timestampMs, headers);
+      return;
+    }
+    this.admit?.(id, data, timestampMs, headers);
+    const isInTime = this.layout.observeTime(startMs, this.scope);
+    this.layout.append({ id, key, timeMs: startMs, tail }, this.slabs.stamp(timestampMs, data));
+    this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
   }
 }
 

@@ -9,7 +9,7 @@ import { OUTPUT_WRITERS_MAX, siblingsOf, writerOf } from "../time/writer-header"
 import type { InputQueue } from "./input-queue";
 
 /** Queues are short, because decoded records cost far more memory than fetched bytes. */
-const REFILL_BELOW_BYTES = 32 * 1024;
+const REFILL_BELOW_BYTES = 8 * 1024;
 const QUEUE_BYTES_MAX = 512 * 1024;
 /** Reading on over this many offsets costs less than a new fetch. */
 const SEEK_DISTANCE_MIN = 2000;
