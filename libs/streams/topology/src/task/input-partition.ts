@@ -81,6 +81,11 @@ export class InputPartition {
     return this.furthestOffset >= this.endOffset && this.furthestOffset >= this.lookedUpEnd;
   }
 
+  /** As `isAtEnd`, including the records that the last fetch has missed, or that an open transaction hides. */
+  get isAtConfirmedEnd(): boolean {
+    return this.isAtEnd && (this.confirmedOffset === Infinity || this.furthestOffset >= this.confirmedOffset);
+  }
+
   /** All records before this offset are known to exist. */
   get knownEnd(): number {
     return Math.max(this.furthestOffset, this.lookedUpEnd, this.endOffset === Infinity ? 0 : this.endOffset);

@@ -1,5 +1,5 @@
 import { StreamsBuilder } from "../dsl/streams-builder";
-import { TimeWindows } from "../operators/windows";
+import { JoinWindows, TimeWindows } from "../operators/windows";
 import { Harness, strings } from "../testing/harness";
 
 it("a join does not trust a fetch that is older than its next record", () => {
@@ -71,4 +71,27 @@ it("a delayed record is joined before its version expires, and one that comes af
   harness.pipe("orders", "k", "", 20);
   harness.pipe("orders", "k", "", 501);
   expect([harness.output(), harness.task.counters.droppedLate]).toEqual([["k=valid@5"], 1]);
+});
+
+it("the watermark of one side of a join waits for the hidden records of the other", () => {
+  const builder = new StreamsBuilder();
+  const moved = builder.stream("b", strings).repartition({ name: "moved" });
+  const window = JoinWindows.of({ timeDifferenceMs: 10, graceMs: 0 });
+  builder
+    .stream("a", strings)
+    .leftJoin(moved, (value) => value, { name: "pairs", window })
+    .to("out", strings);
+  const topic = "app-moved-repartition";
+  const harness = new Harness(builder, {
+    confirmsInputs: true,
+    writers: new Map([[topic, [0]]]),
+    committed: [{ topic, offset: 0, metadata: "" }],
+  });
+  const { task } = harness;
+  for (const each of ["a", "b", topic]) task.advance(each, { position: 0, lag: 0 });
+  task.reportWriters(topic, [{ writer: 0, fromOffset: 0, timeMs: 1000, idle: undefined }]);
+  task.confirm((each) => (each === "a" ? 1 : 0));
+  harness.commit();
+  harness.pipe("a", "k", "hidden", 5);
+  expect([harness.output(), task.counters.droppedLate]).toEqual([["k=hidden@5"], 0]);
 });

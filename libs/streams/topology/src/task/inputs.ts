@@ -85,7 +85,7 @@ export class Inputs {
   watermarkMs(): number {
     let timeMs = Infinity;
     for (const partition of this.partitions) {
-      if (!partition.awaitsWriters && partition.bytes === 0 && !partition.isAtEnd) return -1;
+      if (!partition.awaitsWriters && partition.bytes === 0 && !partition.isAtConfirmedEnd) return -1;
       for (const queue of partition.queues) {
         if (queue.hasHead && !queue.isConfirmed) timeMs = Math.min(timeMs, queue.writerTimeMs);
         if (queue.hasHead) timeMs = Math.min(timeMs, queue.orderMs);
