@@ -75,3 +75,8 @@ it("reports what the limit of a collection leaves out", () => {
   expect([[1], [1], [2]].reduce<Value>(add, initial)).toEqual([1]);
   expect(reports).toEqual([expect.stringContaining("ksql.functions.collect_set.limit")]);
 });
+
+it("matches one character of any plane with _", () => {
+  const matches = compilePredicate(parseExpression("s LIKE '%😀_a_'"), scopeOf("s STRING"));
+  expect(["x😀😀a😀", "😀bac", "😀a😀"].map((text) => matches([text]))).toEqual([true, true, false]);
+});

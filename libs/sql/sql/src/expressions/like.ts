@@ -6,8 +6,20 @@ const STEPS_MAX = 50_000_000;
 /** What stands between two `%`: characters, and null for `_`. */
 type Segment = (string | null)[];
 
+/** A string, or its characters if some of them take two code units. */
+type Text = string | readonly string[];
+
+const SURROGATE = /[\ud800-\udfff]/;
+
 /** Matches without backtracking: each segment is taken at the first place where it fits. */
 export function likeMatcher(pattern: string, escape?: string): (text: string) => boolean {
+  const byUnits = matcherOf(pattern, escape);
+  if (!pattern.includes("_")) return byUnits;
+  const byCharacters = matcherOf(Array.from(pattern), escape);
+  return (text) => (SURROGATE.test(text) ? byCharacters(Array.from(text)) : byUnits(text));
+}
+
+function matcherOf(pattern: Text, escape: string | undefined): (text: Text) => boolean {
   const segments: Segment[] = [[]];
   for (let i = 0; i < pattern.length; i++) {
     const character = pattern[i]!;
@@ -28,16 +40,16 @@ export function likeMatcher(pattern: string, escape?: string): (text: string) =>
   };
 }
 
-function fitsAt(segment: Segment, text: string, start: number): boolean {
+function fitsAt(segment: Segment, text: Text, start: number): boolean {
   for (let i = 0; i < segment.length; i++) if (segment[i] !== null && segment[i] !== text[start + i]) return false;
   return true;
 }
 
 /** The search returns the position after the first occurrence, or -1. */
-function searchOf(segment: Segment): (text: string, from: number) => number {
+function searchOf(segment: Segment): (text: Text, from: number) => number {
   const literal = segment.includes(null) ? undefined : segment.join("");
   return (text, from) => {
-    if (literal !== undefined) {
+    if (literal !== undefined && typeof text === "string") {
       const start = text.indexOf(literal, from);
       return start < 0 ? -1 : start + literal.length;
     }
