@@ -25,6 +25,7 @@ const usage = `Compares the SQL server with Flink SQL on the same topics, with e
   --events N         events in a round (default 100000)
   --rounds N         measured rounds of each query (default 3)
   --warm-up N        rounds before them, in the same query (default 5)
+  --seconds N        until a query has run this long, the warm-up continues while Flink is not warm (default 60)
   --placement NAME   moldau.key.placement: any (default), or murmur2, with which q20 and q5 need no repartition
   --cpu-prof DIR     run only Moldau, write a CPU profile of each query's measured rounds, and print the top functions
   --pull             measure only the latency of pull queries, without Flink`;
@@ -33,6 +34,7 @@ interface Options {
   readonly events: number;
   readonly rounds: number;
   readonly warmUp: number;
+  readonly seconds: number;
   readonly profiles: string | undefined;
 }
 
@@ -44,7 +46,9 @@ async function measure(cluster: Cluster, engines: Engine[], query: Query, option
   const trial = new Trial(cluster, engines, query, options.events);
   const rounds = engines.map((): Round[] => []);
   await trial.start();
-  for (let round = -options.warmUp; round < options.rounds; round++) {
+  const endMs = performance.now() + 1000 * options.seconds;
+  const coldness = () => rounds[1] && notWarm(engines[1]!.name, rounds[1].slice(-options.rounds));
+  for (let round = -options.warmUp; round < options.rounds || (coldness() && performance.now() < endMs); round++) {
     if (round === 0 && options.profiles !== undefined) process.kill(pidOf(engines[0]!), "SIGUSR2");
     for (const [i, result] of (await trial.round()).entries()) rounds[i]!.push(result);
   }
@@ -57,9 +61,9 @@ async function measure(cluster: Cluster, engines: Engine[], query: Query, option
     console.log(`  ${engine.name}, records per CPU second (compilers' share), warm-up first: ${rates.join(", ")}`);
     console.log(`  ${engine.name}, peak RSS so far: ${whole(peakRssMb(pidOf(engine)))} MB`);
   }
-  const problem = rounds[1] && notWarm(engines[1]!.name, rounds[1].slice(options.warmUp));
+  const problem = coldness();
   if (problem) console.log(problem);
-  return rounds.map((all) => all.slice(options.warmUp));
+  return rounds.map((all) => all.slice(-options.rounds));
 }
 
 async function printProfile(pid: number, { name }: Query, profiles: string): Promise<void> {
@@ -108,6 +112,7 @@ async function main(): Promise<void> {
       events: { type: "string", default: "100000" },
       rounds: { type: "string", default: "3" },
       "warm-up": { type: "string", default: "5" },
+      seconds: { type: "string", default: "60" },
       placement: { type: "string", default: "any" },
       "cpu-prof": { type: "string" },
       pull: { type: "boolean" },
@@ -122,6 +127,7 @@ async function main(): Promise<void> {
     events: wholeNumber("--events", values.events, 10_000),
     rounds: wholeNumber("--rounds", values.rounds, 1),
     warmUp: wholeNumber("--warm-up", values["warm-up"], 0),
+    seconds: wholeNumber("--seconds", values.seconds, 0),
     profiles: values["cpu-prof"] && resolve(values["cpu-prof"]),
   };
   if (!existsSync("/proc/self/stat")) return console.log("SKIPPED: CPU time and memory are read from Linux's /proc");
