@@ -17,11 +17,15 @@ function read(type: DataType, payload: Uint8Array): Value {
   if (payload.length !== size) {
     throw new ValueError(`${type.kind} has ${size} bytes in the KAFKA format, but the record has ${payload.length}`);
   }
-  const bytes = bufferOf(payload);
-  if (type.kind === "INTEGER") return bytes.readInt32BE();
-  if (type.kind === "DOUBLE") return bytes.readDoubleBE();
-  const value = bytes.readInt32BE() * 2 ** 32 + bytes.readUInt32BE(4);
-  return Number.isSafeInteger(value) ? value : checkedInteger(type, int64(bytes.readBigInt64BE()));
+  if (type.kind === "INTEGER") return int32At(payload, 0);
+  if (type.kind === "DOUBLE") return bufferOf(payload).readDoubleBE();
+  const value = int32At(payload, 0) * 2 ** 32 + (int32At(payload, 4) >>> 0);
+  return Number.isSafeInteger(value) ? value : checkedInteger(type, int64(bufferOf(payload).readBigInt64BE()));
+}
+
+/** A Buffer around a small array would move its bytes off the heap. */
+function int32At(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }
 
 function write({ kind }: DataType, value: Value): Uint8Array | string {

@@ -16,6 +16,11 @@ const REMEMBERED_NAME_BYTES_MAX = 128;
 /** Every integer with this many digits is exact as a double. */
 const DIGITS_MAX = 15;
 
+/** 1 for the bytes that a string can hold without an escape, and without a check of its encoding. */
+const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH),
+);
+
 const GIVE_UP = new Error("the record needs the general reader");
 
 /** A position in a payload. Methods throw GIVE_UP at invalid JSON. */
@@ -29,6 +34,12 @@ class Scanner {
 
   /** The next byte after any white space; -1 at the end. */
   peek(): number {
+    const { bytes, at } = this;
+    // This case is small enough to be inlined everywhere.
+    return at < bytes.length && bytes[at]! > 0x20 ? bytes[at]! : this.skipSpace();
+  }
+
+  private skipSpace(): number {
     const { bytes } = this;
     for (; this.at < bytes.length; this.at++) {
       const byte = bytes[this.at]!;
@@ -59,7 +70,16 @@ class Scanner {
     this.expect(QUOTE);
     this.hasEscapes = false;
     const { bytes } = this;
-    for (let at = this.at; at < bytes.length; at++) {
+    const { length } = bytes;
+    const plain = PLAIN;
+    let { at } = this;
+    // One branch for four bytes.
+    while (
+      at + 4 < length &&
+      plain[bytes[at]!]! & plain[bytes[at + 1]!]! & plain[bytes[at + 2]!]! & plain[bytes[at + 3]!]!
+    )
+      at += 4;
+    for (; at < length; at++) {
       const byte = bytes[at]!;
       if (byte === QUOTE) return void (this.at = at + 1);
       if (byte === BACKSLASH) {
@@ -180,19 +200,21 @@ function scanOf(type: DataType, options: JsonOptions): Scan {
 function structScan(fields: readonly Field[], options: JsonOptions): (scanner: Scanner) => Row {
   const scans = fields.map(({ name, type }) => scanOf(type, optionsOfField(options, name)));
   const indexes = new Map(fields.map(({ name }, index) => [name, index]));
-  // The records of a topic nearly always have the same names in the same order. A name is remembered with its quotes.
+  // The records of a topic nearly always have the same names in the same order. A name is remembered with its quotes and its colon, and
+  // with the white space around them, so that one comparison passes all of that.
   const remembered: (
     { readonly name: Uint8Array; readonly index: number; readonly misfit: Misfit | undefined } | undefined
   )[] = [];
   const indexOfName = (scanner: Scanner, position: number): number => {
-    scanner.peek();
     const last = remembered[position];
     if (last && scanner.acceptAll(last.name)) {
       if (last.misfit) options.onMisfit?.(last.misfit);
       return last.index;
     }
     const start = scanner.at;
+    scanner.peek();
     const name = scanner.string();
+    scanner.expect(COLON);
     const index = indexes.get(name) ?? indexes.get(name.toUpperCase()) ?? -1;
     const misfit = index < 0 && options.onMisfit ? hiddenField(options, name) : undefined;
     if (misfit) options.onMisfit?.(misfit);
@@ -208,7 +230,6 @@ function structScan(fields: readonly Field[], options: JsonOptions): (scanner: S
       let position = 0;
       do {
         const index = indexOfName(scanner, position++);
-        scanner.expect(COLON);
         if (index < 0) scanner.skipValue();
         else if (row[index] === undefined) row[index] = scans[index]!(scanner);
         else throw GIVE_UP;

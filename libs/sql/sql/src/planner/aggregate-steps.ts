@@ -160,9 +160,8 @@ function groupedRecords(planning: Planning, { stream }: StreamFlow, grouping: Gr
   const valueOf = node.sends === "rows" ? narrow : (row: Row) => add(null, row, initial);
   // `keyOf` has logged a row without a group, which the repartition would report again.
   const keyed = stream
-    .filter((_key, row) => row !== null)
     .map<Key, Row | null>((_key, row) => {
-      const key = keyOf(row!);
+      const key = row && keyOf(row);
       return [key, key && valueOf(row!)];
     })
     .filter((key) => key !== null);
