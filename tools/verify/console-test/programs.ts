@@ -13,7 +13,7 @@ export interface Cluster {
   readonly url: string;
   readonly client: ClientOptions;
   readonly admin: Admin;
-  serviceUrl(name: "sql" | "connect"): Promise<string>;
+  serviceUrl(name: "registry" | "rest" | "sql" | "connect"): Promise<string>;
   stop(): Promise<unknown>;
 }
 
@@ -49,6 +49,24 @@ export async function up(...args: string[]): Promise<Cluster> {
   const client = { ...(await optionsFromProperties(properties)), bootstrap, timeoutMs: CLIENT_TIMEOUT_MS };
   const admin = createAdmin(client);
   return { data, client, admin, serviceUrl, url: `${adminUrl}/console/`, stop: () => admin.close().then(() => stop()) };
+}
+
+/** Runs parts of the manual's example pipeline against a secured cluster. */
+export async function startExample({ data, serviceUrl }: Cluster, ...parts: string[]): Promise<Program> {
+  const env = {
+    ...process.env,
+    // For the state of the streams application.
+    TMPDIR: data,
+    CLIENT_PROPERTIES: join(data, "security/admin/client.properties"),
+    MOLDAU_SCHEMA_REGISTRY: await serviceUrl("registry"),
+    MOLDAU_REST: await serviceUrl("rest"),
+    MOLDAU_SQL_SERVER: await serviceUrl("sql"),
+    MOLDAU_CONNECT: await serviceUrl("connect"),
+  };
+  const args = ["--conditions=@moldau/source", "--import", "tsx", "docs/examples/pipeline/main.ts", ...parts];
+  const program = Program.node(args, { env, cwd: join(__dirname, "../../..") });
+  stops.unshift(() => program.stop());
+  return program;
 }
 
 /** `fetch` does not let a caller set `Host`. */

@@ -6,6 +6,7 @@ import { checkConnect } from "./checks/connect";
 import { checkDenied } from "./checks/denied";
 import { checkGroupKinds } from "./checks/group-kinds";
 import { checkPages } from "./checks/pages";
+import { checkPipeline } from "./checks/pipeline";
 import { checkProducing } from "./checks/producing";
 import { checkReading } from "./checks/reading";
 import { checkRecords } from "./checks/records";
@@ -21,7 +22,18 @@ import { openShop } from "./data/shop";
 import { type Cluster, stopPrograms, temporaryFolder, up } from "./programs";
 import { record } from "./recording";
 
-const PARTS = ["pages", "use", "actions", "groups", "services", "tiering", "rights", "denied", "service-access"];
+const PARTS = [
+  "pages",
+  "use",
+  "actions",
+  "groups",
+  "services",
+  "pipeline",
+  "tiering",
+  "rights",
+  "denied",
+  "service-access",
+];
 
 const help = `Tests the console in Chromium, against moldau up.
 
@@ -31,7 +43,7 @@ const help = `Tests the console in Chromium, against moldau up.
   npm run console-test -- --only pages       or several, with commas: ${PARTS.join(", ")}
   npm run console-test -- --shots DIR        also screenshots: light, dark and narrow
   npm run console-test -- --warm 300         first so many seconds of traffic, for the charts
-  npm run console-test -- --record           only the recording for the README
+  npm run console-test -- --record           only the pictures for the README
   npm run console-test -- --serve            only a cluster with data, until Ctrl-C`;
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
@@ -111,7 +123,10 @@ describeUnless(lacksBrowser && "no chromium on PATH (Debian: apt-get install chr
     afterAll(() => tester.close());
   }
   describe("with a shop's data", withShop);
-  if (values.serve || values.record) return;
+  if (values.serve) return;
+  const pipeline = { topics: Math.max(200, size.topics), records: values.record === true };
+  if (includesLong) test("pipeline", () => checkPipeline(tester, pipeline));
+  if (values.record) return;
   test("rights", () => checkRights(tester));
   if (!includesLong) return;
   test("tiering", () => checkTiering(tester));

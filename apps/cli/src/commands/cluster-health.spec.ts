@@ -19,3 +19,22 @@ it("fails with the last problem when the time is over", async () => {
   expect(await run(WAIT, terminal)).toBe(1);
   expect(terminal.out().toString()).toMatch(/degraded.*nodes are missing: 4/s);
 });
+
+it.each([
+  ["degraded", "cluster health", 1, /Status: +degraded.*Problem: +feed/s],
+  ["degraded", "cluster health --wait 1", 0, /Status: +healthy.*Warning: +feed/s],
+  ["degraded", "cluster health --wait 1 --scope all", 1, /Status: +degraded/],
+  ["degraded", "doctor", 1, /ERROR +connectors: feed/],
+  ["unreachable", "cluster health", 1, /Status: +unknown/],
+  ["denied", "cluster health", 1, /Status: +unknown/],
+  ["denied", "cluster health --wait 1", 0, /feed/],
+  ["unsupported", "cluster health --checks", 0, /Unknown: +feed.*connectors: +unknown/s],
+  ["warning", "cluster health", 0, /Status: +healthy.*Warning: +feed/s],
+  ["warning", "cluster health --wait 1 --require sql", 1, /the required SQL server/],
+] as const)("with a finding that is %s, %s exits with status %i", async (level, command, status, output) => {
+  const cluster = new FakeCluster();
+  cluster.findings = [{ check: "connectors", level, subject: "feed", message: "feed" }];
+  const terminal = fakeTerminal(cluster);
+  expect(await run(command.split(" "), terminal)).toBe(status);
+  expect(terminal.out().toString()).toMatch(output);
+});

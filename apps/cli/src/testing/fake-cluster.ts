@@ -1,5 +1,5 @@
 // A cluster in memory behind the client's interface: enough behaviour for the commands' specs, without network and timers.
-import { KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
+import { type HealthFinding, KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
 import type {
   ActiveProducer,
   Admin,
@@ -50,6 +50,8 @@ const toBytes = (value: Uint8Array | string | null | undefined): Uint8Array | nu
 const BYTES_OF_A_RECORD = 1_000;
 
 export class FakeCluster {
+  /** What the cluster reports about its pipeline. */
+  findings: HealthFinding[] = [];
   readonly topics = new Map<string, FakeTopic>();
   readonly groups = new Map<string, GroupDescription>();
   readonly queues = new FakeQueues();
@@ -205,7 +207,7 @@ export class FakeCluster {
         return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
       describePipeline: async () => ({
-        findings: [],
+        findings: this.findings,
         counts: {},
         hiddenPartitions: "in-sync",
         stages: [],

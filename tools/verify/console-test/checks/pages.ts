@@ -19,9 +19,9 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
       return `${ms.toFixed(0).padStart(5)} ms ${String(elements).padStart(5)} elements`;
     });
   const openedMs = Date.now();
-  // The disk of the machine that runs this may be full.
-  const healthy = /4 nodes are up, and all [\d,]+ partitions are in sync|of the disk is free/;
+  const healthy = /4 nodes are up, and all [\d,]+ partitions are in sync/;
   await visit("overview", "", healthy);
+  await visit("pipeline of the shop", "pipeline", "checkout");
   await visit("topics", "topics", `1–25 of ${(size.topics + 6).toLocaleString("en")}`);
   await visit("topics filtered", "topics?q=00042", "store-00042.sales");
   await visit("large topic", `topics/${LARGE_TOPIC}`, `50 of ${size.records.toLocaleString("en")} records`);

@@ -18,20 +18,27 @@ const RECORDS_A_STEP = 10_000;
 const TOPICS_A_STEP = 1_000;
 
 /** The large topic, whose keys count from 0, and the many small ones. */
-export async function createBulk({ admin, client }: Cluster, { topics, records }: Size): Promise<void> {
+export async function createBulk(cluster: Cluster, { topics, records }: Size): Promise<void> {
+  const { admin, client } = cluster;
   await admin.createTopic({ name: LARGE_TOPIC, partitions: PARTITIONS, replicationFactor: 1 });
   await admin.listOffsets(
     Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: LARGE_TOPIC, partition })),
     "latest",
   );
   await writeClicks(client, records);
-  const names = Array.from({ length: topics }, (_, i) => `store-${String(i).padStart(5, "0")}.sales`);
+  await createSmallTopics(cluster, topics);
+}
+
+/** Resolves with their names. */
+export async function createSmallTopics({ admin, client }: Cluster, count: number): Promise<string[]> {
+  const names = Array.from({ length: count }, (_, i) => `store-${String(i).padStart(5, "0")}.sales`);
   await createTopics(client, names);
   // Answered once the brokers have opened them.
   await admin.listOffsets(
     names.map((topic) => ({ topic, partition: 0 })),
     "latest",
   );
+  return names;
 }
 
 async function createTopics(client: ClientOptions, names: readonly string[]): Promise<void> {

@@ -1,0 +1,207 @@
+import type { ServiceReport, WorkloadReport } from "@moldau/base";
+import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
+import type { MetadataImage } from "@moldau/metadata";
+import { AclOperation, CLUSTER_NAME } from "@moldau/security";
+import { examinePipeline } from "./examine-pipeline";
+import { isServiceReport, ServiceReports } from "./service-reports";
+import { visiblePipeline } from "./visible-pipeline";
+
+const TOPICS = ["in", "out", "app-sums-changelog", "app-v2-sums-changelog", "app-events", "configs"];
+const QUERY_GROUP = "_moldau-sql-default_-query_Q_0123456789ab";
+
+interface Scene extends Partial<GatheredFacts> {
+  gateway?: object;
+  leader?: number;
+  config?: Record<string, string>;
+  /** The only resources that the caller may describe. */
+  describes?: string[];
+}
+
+function examine({ gateway, leader = 1, config = {}, describes, missing = [], ...facts }: Scene) {
+  const partitions = [{ leader, replicas: [1], isr: [1], adding: [] }];
+  const image = {
+    brokers: new Map([
+      [1, { nodeId: 1, roles: ["coordinator"] }],
+      [2, { nodeId: 2, roles: ["gateway"], ...gateway }],
+    ]),
+    topicsByName: new Map(TOPICS.map((name) => [name, { name, partitions }])),
+    configs: () => new Map(Object.entries(config)),
+  } as unknown as MetadataImage;
+  return visiblePipeline(examinePipeline({ missing, ...mergeFacts([facts]) }, image), image, {
+    requester: { principal: "User:ada", host: "" },
+    access: {
+      allows: (_, operation, __, name) =>
+        !describes || (operation === AclOperation.DESCRIBE && describes.includes(name)),
+    },
+    wantsStages: true,
+  });
+}
+
+const group = (facts: Partial<GroupFacts>): GroupFacts => ({
+  groupId: "app",
+  kind: "streams",
+  members: 1,
+  clientIds: [],
+  topics: ["in"],
+  lag: 9,
+  lagSeconds: 0,
+  rate: null,
+  stillSeconds: 0,
+  deadLettersPending: 0,
+  retentionUsed: 0,
+  ...facts,
+});
+const sink = (facts: Partial<WorkloadReport> = {}): WorkloadReport => ({
+  name: "mail",
+  detail: "",
+  state: "running",
+  groupId: "connect-mail",
+  reads: ["out"],
+  writes: [],
+  rate: 1,
+  errors: 0,
+  ...facts,
+});
+const worker = (facts: Partial<ServiceReport> = {}, ageMs = 0, knownMs = 1e9) => {
+  const report: ServiceReport = {
+    kind: "connect",
+    groupId: "g",
+    instance: "a",
+    clientId: "w",
+    internalTopics: ["configs"],
+    workloads: [sink()],
+    ...facts,
+  };
+  return { report, ageMs, knownMs };
+};
+const flow = (direction: ClientFlow["direction"], clientId: string, topic: string): ClientFlow => ({
+  direction,
+  clientId,
+  topic,
+  principal: "User:bob",
+  rate: 2,
+  errors: 0,
+  errorCode: 0,
+});
+const failed = worker({ workloads: [sink({ state: "failed", error: "bad card 4711" })] });
+const unattended = { members: 0, lagSeconds: 40 };
+const idleQueue = [group({ kind: "queue", ...unattended })];
+
+it.each<[string, Scene, string[]]>([
+  ["a working pipeline", { groups: [group({})], services: [worker()] }, []],
+  ["a stopped gateway", { gateway: { fenced: true, inControlledShutdown: true } }, []],
+  ["a lost gateway", { gateway: { fenced: true } }, ["degraded gateways 2"]],
+  [
+    "a task that has failed on one of two workers",
+    { services: [worker({ instance: "b" }), failed] },
+    ["degraded connectors mail"],
+  ],
+  ["a paused connector", { services: [worker({ workloads: [sink({ state: "paused", lagSeconds: 999 })] })] }, []],
+  [
+    "the only worker lost",
+    { services: [worker({}, 20_000)] },
+    ["degraded connect connect", "degraded connectors mail"],
+  ],
+  [
+    "one of two workers lost",
+    { services: [worker({}, 20_000), worker({ instance: "b" })] },
+    ["degraded connect connect"],
+  ],
+  ["a replaced worker", { services: [worker({}, 20_000), worker({ instance: "b" }, 0, 5_000)] }, []],
+  ["one of two workers stopped", { services: [worker({ isStopped: true }, 20_000), worker({ instance: "b" })] }, []],
+  [
+    "a worker that does not report",
+    { groups: [group({ kind: "connect", topics: [] })] },
+    ["unsupported connectors", "unsupported connect connect"],
+  ],
+  ["a query without any server", { groups: [group({ groupId: QUERY_GROUP, ...unattended })] }, ["degraded queries Q"]],
+  ["an application without instances", { groups: [group(unattended)] }, ["degraded streams app"]],
+  ["an application that hangs", { groups: [group({ lagSeconds: 130, stillSeconds: 130 })] }, ["degraded streams app"]],
+  ["an application that catches up", { groups: [group({ lagSeconds: 900 })] }, ["warning streams app"]],
+  [
+    "a nightly consumer",
+    { groups: [group({ kind: "group", members: 0, lagSeconds: 9_000 })] },
+    ["warning consumers app"],
+  ],
+  ["a queue without workers", { groups: idleQueue }, ["degraded queues app"]],
+  ["a paused queue", { groups: idleQueue, config: { "moldau.share.paused": "true" } }, []],
+  ["a delayed queue", { groups: idleQueue, config: { "moldau.share.delivery.delay.ms": "35000" } }, []],
+])("judges %s", (_, scene, expected) => {
+  expect(examine(scene).findings.map(({ level, check, subject }) => `${level} ${check} ${subject}`.trim())).toEqual(
+    expected,
+  );
+});
+
+it("leaves the checks of groups open while a coordinator does not respond", () => {
+  const { findings } = examine({ missing: [{ nodeId: 1, roles: ["coordinator"], reason: "no response" }] });
+  expect(findings).toContainEqual(expect.objectContaining({ check: "queues", level: "unreachable" }));
+});
+
+it("folds internal topics, groups and clients into their owners", () => {
+  const thread = "app-0a1b2c3d-0000-0000-0000-0123456789ab-StreamThread-1";
+  const { stages } = examine({
+    services: [worker()],
+    groups: [
+      group({}),
+      group({ groupId: "app-v2", clientIds: ["rdkafka"] }),
+      group({ groupId: "connect-mail", kind: "group" }),
+    ],
+    flows: [
+      flow("produce", `${thread}-producer`, "out"),
+      flow("produce", `${thread}-producer`, "app-sums-changelog"),
+      flow("fetch", "rdkafka", "in"),
+      flow("produce", "rdkafka", "app-events"),
+      flow("fetch", "tail", "out"),
+    ],
+  });
+  expect(
+    stages.map(({ id, reads, writes, internalTopics }) => [reads, id, writes, internalTopics].flat().join(" ")),
+  ).toEqual([
+    "service:connect configs",
+    "out connector:mail",
+    "in streams:app out app-sums-changelog",
+    "in streams:app-v2 app-v2-sums-changelog",
+    "producer:rdkafka app-events",
+    "out consumer:tail",
+    "topic:in",
+    "topic:out",
+    "topic:app-events",
+  ]);
+});
+
+it("follows the caller's ACLs", () => {
+  const seen = (describes?: string[]) =>
+    JSON.stringify(
+      examine({
+        services: [failed],
+        groups: [group({})],
+        flows: [flow("produce", "till", "in")],
+        leader: -1,
+        describes,
+      }),
+    );
+  expect(seen()).toContain("connector mail has failed: bad card 4711");
+  expect(seen(["g.mail"])).toContain('"connector mail has failed"');
+  expect(seen(["g.mail"])).not.toMatch(/4711|"out"/);
+  expect(seen([CLUSTER_NAME])).toMatch(/a connector that this user may not describe has failed.*"offline"/);
+  for (const name of [CLUSTER_NAME, "in"]) expect(seen([name])).not.toMatch(/mail|4711|app|till|bob|configs/);
+  expect(seen(["in"])).toContain('"denied"');
+});
+
+it("keeps the newest report of a process, and bounds their number", () => {
+  const reports = new ServiceReports();
+  reports.receive(worker().report, 0);
+  reports.adopt([worker({ isStopped: true }, 1_000), worker({}, 5_000)], 9_000);
+  expect(reports.sightings(9_000)).toMatchObject([{ report: { isStopped: true }, ageMs: 1_000 }]);
+  const accepted = Array.from({ length: 1_000 }, (_, i) => reports.receive(worker({ instance: `${i}` }).report, 9_000));
+  expect(accepted.indexOf(false)).toBe(999);
+  expect(reports.receive(worker({ instance: "late" }).report, 60_000)).toBe(true);
+});
+
+it("rejects malformed reports, but not the fields of a later release", () => {
+  const isValid = (change: object) => isServiceReport(Object.assign(worker().report, change));
+  expect(isValid({ later: ["x"] })).toBe(true);
+  expect(
+    [{ kind: "x" }, { workloads: [null] }, { workloads: [{}] }, { groupId: 1 }, { later: [[1]] }].filter(isValid),
+  ).toEqual([]);
+});

@@ -1,0 +1,64 @@
+// npm run bench:discovery: the share of a standalone gateway's CPU time that finding producers takes, from a CPU profile.
+// Each request has one small record, which is the worst case.
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import type { Profiler } from "node:inspector";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createAdmin, createProducer } from "@moldau/client";
+import { eventually, startLocalCluster } from "../../support/cluster";
+
+const PRODUCERS = 32;
+const TOPICS = 8;
+const REQUESTS = { warmUp: 48_000, measured: 160_000 };
+/** On the request path, and for the other gateway. */
+const FUNCTIONS = /^(?:countProduced|flows|deposit)$/;
+
+async function main(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "moldau-profile-"));
+  process.env.CPU_PROFILE_DIR = folder;
+  process.env.NODE_OPTIONS = `--require ${JSON.stringify(join(__dirname, "cpu-profile.cjs"))}`;
+  const { bootstrap, data, stop } = await startLocalCluster({ args: ["--split", "--gateways", "2"] });
+  const admin = createAdmin({ bootstrap });
+  const producers = Array.from({ length: PRODUCERS }, (_, i) =>
+    createProducer({ bootstrap, clientId: `till-${i}`, lingerMs: 0 }),
+  );
+  const send = (requests: number) =>
+    Promise.all(
+      producers.map(async (producer) => {
+        for (let i = 0; i < requests / PRODUCERS; i++)
+          await producer.send({ topic: `sales-${i % TOPICS}`, value: "tea" });
+      }),
+    );
+  try {
+    for (let i = 0; i < TOPICS; i++) await admin.createTopic({ name: `sales-${i}` });
+    const pids = [301, 302].map((id) => Number(readFileSync(join(data, `run/gateway-${id}.pid`), "utf8")));
+    for (const requests of Object.values(REQUESTS)) {
+      await send(requests);
+      for (const pid of pids) process.kill(pid, "SIGUSR2");
+    }
+    for (const pid of pids) {
+      const read = () => JSON.parse(readFileSync(join(folder, `${pid}.cpuprofile`), "utf8")) as Profiler.Profile;
+      console.log(shareText(await eventually(read)));
+    }
+    const { stages } = (await admin.describePipeline({ stages: true }))!;
+    console.log(`found ${stages.filter(({ kind }) => kind === "producer").length} of ${PRODUCERS} producers`);
+  } finally {
+    await Promise.all([admin, ...producers].map((client) => client.close()));
+    await stop();
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function shareText({ nodes, samples = [] }: Profiler.Profile): string {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const own = new Set(nodes.filter(({ callFrame }) => FUNCTIONS.test(callFrame.functionName)).map(({ id }) => id));
+  for (const id of own) for (const child of byId.get(id)!.children ?? []) own.add(child);
+  const busy = samples.filter((id) => byId.get(id)!.callFrame.functionName !== "(idle)");
+  const found = busy.filter((id) => own.has(id)).length;
+  return `finding producers: ${found} of ${busy.length} busy samples, ${((100 * found) / busy.length).toFixed(2)} %`;
+}
+
+main().catch((error: unknown) => {
+  console.error(error);
+  process.exitCode = 1;
+});
