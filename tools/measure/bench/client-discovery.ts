@@ -11,7 +11,7 @@ const PRODUCERS = 32;
 const TOPICS = 8;
 const REQUESTS = { warmUp: 48_000, measured: 160_000 };
 /** On the request path, and for the other gateway. */
-const FUNCTIONS = /^(?:countProduced|flows|deposit)$/;
+const FUNCTIONS = /^(?:countProduced|claimedRecordCount|deposit)$/;
 
 async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "moldau-profile-"));

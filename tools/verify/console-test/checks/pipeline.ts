@@ -96,6 +96,7 @@ export async function checkPipeline(
     await tester.open(cluster, "pipeline");
     await box("queue:payments", "stuck").waitFor({ timeout: 180_000 });
     await page.locator("[data-check=queues][data-status=degraded]").waitFor();
+    await shows(STAGES);
     await tester.look("pipeline stuck");
     await box("queue:payments").click();
     await tester.sees(/has no workers, and \d+ jobs are waiting/, tester.dialog);

@@ -28,7 +28,7 @@ interface Surroundings {
   ownIds: NodeId[];
   clock: Clock;
   peers: Pick<Peers, "node">;
-  image(): MetadataImage | undefined;
+  image: () => MetadataImage | undefined;
   nodes(): Promise<KnownNode[]>;
 }
 
@@ -36,12 +36,15 @@ interface Surroundings {
 const RESPONSE_MS = 4_000;
 const PROBE_MS = 500;
 const KEEPERS = 2;
+/** Clients are deposited less often than services, and the more rarely the more there are, to bound the cost. */
+const CLIENTS_INTERVAL = { baseMs: 5_000, perFlowMs: 10 };
 const DEPOSITS_MAX = 64;
 const FRESH_MS = 4 * SERVICE_REPORT_INTERVAL_MS;
 
 export class ClusterFacts implements FactExchange {
   private readonly sources: FactSource[] = [];
   private readonly deposits = new BoundedMap<string, ProcessPart & { atMs: number }>(DEPOSITS_MAX);
+  private clientsDueMs = 0;
   private timer: NodeJS.Timeout | undefined;
   private services: (() => PipelineFacts["services"]) | undefined;
 
@@ -71,7 +74,8 @@ export class ClusterFacts implements FactExchange {
 
   keep(deposit: string): void {
     const { id, nodeIds, facts } = JSON.parse(deposit) as Deposit;
-    this.deposits.set(id, { nodeIds, facts, atMs: this.around.clock.monotonicMs() });
+    const earlier = nodeIds.length > 0 ? this.deposits.get(id)?.facts : undefined;
+    this.deposits.set(id, { nodeIds, facts: Object.assign({}, earlier, facts), atMs: this.around.clock.monotonicMs() });
   }
 
   /** This process's own facts, followed by those that it keeps for others. */
@@ -141,7 +145,7 @@ export class ClusterFacts implements FactExchange {
   }
 
   private async deposit(id: string): Promise<void> {
-    const { ownIds, peers, image } = this.around;
+    const { ownIds, peers, image, clock } = this.around;
     const nodes = [...(image()?.brokers.values() ?? [])].filter(isActive).sort((a, b) => a.nodeId - b.nodeId);
     const others = nodes.filter(({ nodeId }) => !ownIds.includes(nodeId));
     const keepers = others.filter(({ endpoints }) => endpoints.has("RPC")).slice(0, KEEPERS);
@@ -149,7 +153,12 @@ export class ClusterFacts implements FactExchange {
     const depositsAll = !canBeAsked && others.some(({ roles }) => roles.includes("gateway"));
     const services = this.services!();
     if (keepers.length === 0 || (!depositsAll && services.length === 0)) return;
-    const part = depositsAll ? await this.ownPart() : { nodeIds: [], facts: { services } };
+    let part: ProcessPart = { nodeIds: depositsAll ? ownIds : [], facts: { services } };
+    if (depositsAll && clock.monotonicMs() >= this.clientsDueMs) {
+      part = await this.ownPart();
+      const { baseMs, perFlowMs } = CLIENTS_INTERVAL;
+      this.clientsDueMs = clock.monotonicMs() + baseMs + perFlowMs * part.facts.flows!.length;
+    }
     const deposit = JSON.stringify({ id, ...part } satisfies Deposit);
     await Promise.all(
       keepers.map(async ({ nodeId }) => peers.node(nodeId).report({ part: "", deposit }, within(RESPONSE_MS))),

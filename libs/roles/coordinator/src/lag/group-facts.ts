@@ -12,6 +12,8 @@ interface Draft {
   topics: Set<string>;
   /** The sum of the committed offsets. */
   position: number;
+  /** The time since the last commit. */
+  quietMs?: number;
 }
 
 interface Sample {
@@ -36,7 +38,7 @@ const STREAMS_PROTOCOLS = ["stream", "moldau-streams"];
 const STREAMS_METADATA = /^A(?:[Qg]AA|[fv]\/\/)[\w+/]{8}/;
 
 export class GroupFactsReader {
-  private progress = new Map<string, { older: Sample; newer: Sample; changed: Sample }>();
+  private progress = new Map<string, { older: Sample; newer: Sample; changed: Sample; clientIds: string[] }>();
 
   constructor(
     private readonly context: LagMetricsContext,
@@ -67,7 +69,9 @@ export class GroupFactsReader {
       if (committed === undefined) continue;
       const { facts } = draft;
       draft.position += committed;
-      if (STREAMS_METADATA.test(state.offset(groupId, topic, partition)?.metadata ?? "")) facts.kind = "streams";
+      const commit = state.offset(groupId, topic, partition);
+      if (commit) draft.quietMs = Math.min(draft.quietMs ?? Infinity, nowMs - commit.commitTimestampMs);
+      if (STREAMS_METADATA.test(commit?.metadata ?? "")) facts.kind = "streams";
       const lag = this.parts.tracker.lagOf({ topicId, partition }, committed, nowMs);
       if (lag === undefined) continue;
       facts.lag = (facts.lag ?? 0) + lag.records;
@@ -104,15 +108,18 @@ export class GroupFactsReader {
     const before = this.progress;
     const atMs = this.parts.clock.monotonicMs();
     this.progress = new Map();
-    for (const [groupId, { facts, position }] of drafts) {
+    for (const [groupId, { facts, position, quietMs = 0 }] of drafts) {
       const now = { position, atMs };
-      const known = before.get(groupId) ?? { older: now, newer: now, changed: now };
+      const known = before.get(groupId) ?? { older: now, newer: now, changed: now, clientIds: [] };
+      // The last members still connect a stopped program with the topics that it has written.
+      if (facts.members > 0) known.clientIds = facts.clientIds;
+      else facts.clientIds = known.clientIds;
       if (atMs - known.newer.atMs >= RATE_WINDOW_MS) [known.older, known.newer] = [known.newer, now];
       if (position !== known.changed.position) known.changed = now;
       this.progress.set(groupId, known);
       const spanMs = atMs - known.older.atMs;
       if (spanMs >= RATE_WINDOW_MS / 3) facts.rate = (1000 * Math.max(0, position - known.older.position)) / spanMs;
-      facts.stillSeconds = (atMs - known.changed.atMs) / 1000;
+      facts.stillSeconds = Math.max(quietMs, atMs - known.changed.atMs) / 1000;
     }
   }
 }

@@ -16,6 +16,7 @@ import { type ProduceRequest, readProduceRequest, writeProduceResponse } from "@
 import { isTransactional, Layout, readInt32 } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
+import { BatchSampler } from "../pipeline/batch-sampler";
 import { type ResponseFrame, encodeResponse, type Call, decode, nodeEndpoints } from "../requests/call";
 import { joinProducerTrace } from "../requests/record-traces";
 import { noteFailure } from "../requests/request-trace";
@@ -40,12 +41,19 @@ const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
  */
 const beingSplit = new WeakMap<object, Promise<void>>();
 
+/** The figures for `countProduced` are noted during routing, while their memory is in the processor's cache. */
+interface Item extends PartitionAppend {
+  /** Undefined if the topic does not exist. */
+  readonly topic: string | undefined;
+  readonly recordCount: number;
+}
+
 export async function produce(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readProduceRequest);
   const bandwidthThrottleMs = gateway.quotas.countProduce(call);
   joinProducerTrace(call, gateway.context, request);
   const items = await appendToLeaders(call, gateway, request);
-  countProduced(call, gateway, request, items);
+  countProduced(call, gateway, items);
   const failed = items.find(hasFailed);
   if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
   if (request.acks === 0) return endWithoutResponse(call, gateway, failed);
@@ -60,11 +68,7 @@ export async function produce(call: Call, gateway: Gateway): Promise<ResponseFra
 }
 
 /** Checks and routes the records of each partition, and sends them. Resolves with the results, in the order of the request. */
-async function appendToLeaders(
-  call: Call,
-  gateway: Gateway,
-  request: ProduceRequest,
-): Promise<readonly PartitionAppend[]> {
+async function appendToLeaders(call: Call, gateway: Gateway, request: ProduceRequest): Promise<readonly Item[]> {
   const { client } = call;
   const isUnauthorized = isUnauthorizedTransaction(call, gateway, request);
   while (beingSplit.has(client)) await beingSplit.get(client);
@@ -74,14 +78,15 @@ async function appendToLeaders(
   order.beginRequest();
   const leaderChecksStart = request.transactionalId !== null && call.version >= TRANSACTIONS_V2_VERSION;
   const turn = new LoopTurn(gateway.clock);
-  const items: PartitionAppend[] = [];
+  const items: Item[] = [];
   let endSplit: (() => void) | undefined;
   let delivered: Promise<readonly PartitionAppend[]>;
   try {
     for (const { name, topicId, partitionData } of request.topicData) {
+      const topic = byId ? image.topicsById.get(topicId)?.name : name;
       const topicError = isUnauthorized
         ? KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-        : checkTopic(call, gateway, byId ? image.topicsById.get(topicId)?.name : name, request.acks);
+        : checkTopic(call, gateway, topic, request.acks);
       for (const { index, records } of partitionData) {
         if (turn.isOver()) {
           if (!endSplit) beingSplit.set(client, new Promise((resolve) => (endSplit = resolve)));
@@ -92,7 +97,8 @@ async function appendToLeaders(
         // Without responses a client retries nothing, and may disconnect before a delayed batch is sent.
         const sequenced =
           request.acks === 0 ? undefined : order.enter(byId ? topicId : name, index, bytes, leaderChecksStart);
-        items.push(routed(route, index, bytes, sequenced, topicError));
+        const exists = byId || route.error === undefined || image.topicsByName.has(name);
+        items.push(routed(route, exists ? topic : undefined, index, bytes, sequenced, topicError));
       }
     }
     delivered = new PartitionAppends(call, gateway, request, order).deliver(items);
@@ -102,21 +108,23 @@ async function appendToLeaders(
       endSplit();
     }
   }
-  return await delivered;
+  await delivered;
+  return items;
 }
 
-/** `items` are in the order of the request. */
-function countProduced(call: Call, gateway: Gateway, request: ProduceRequest, items: readonly PartitionAppend[]): void {
-  const { image, pipeline } = gateway;
-  let next = 0;
-  for (const { name, topicId, partitionData } of request.topicData) {
-    const topic = name ? image.topicsByName.get(name) : image.topicsById.get(topicId);
-    for (const end = next + partitionData.length; next < end; next++) {
-      const { append, result } = items[next]!;
-      const records = append.records.length < Layout.records ? 0 : readInt32(append.records, Layout.recordCount);
-      if (topic !== undefined) pipeline.traffic.count(call, "produce", topic.name, records, result!.errorCode);
-    }
+function countProduced(call: Call, { pipeline }: Gateway, items: readonly Item[]): void {
+  const sampler = (call.client.sampler ??= new BatchSampler());
+  for (const { topic, recordCount, append, result } of items) {
+    const { errorCode } = result!;
+    // A request with several batches is expensive enough to be counted exactly.
+    const weight = errorCode === 0 && items.length === 1 ? sampler.weightOf(append.topicId, call.startedMs) : 1;
+    if (weight > 0 && topic !== undefined)
+      pipeline.traffic.count(call, "produce", topic, weight * recordCount, errorCode);
   }
+}
+
+function claimedRecordCount(records: Uint8Array): number {
+  return records.length < Layout.records ? 0 : readInt32(records, Layout.recordCount);
 }
 
 /** Whether the request has transactional records, but no transactional id that the client may write with. */
@@ -142,16 +150,17 @@ function checkTopic(call: Call, gateway: Gateway, name: string | undefined, acks
 /** A partition's records with their leader, or with the error that keeps them from being sent. */
 function routed(
   route: LeaderRoute,
+  topic: string | undefined,
   partition: number,
   records: Uint8Array,
   sequenced: PartitionAppend["sequenced"],
   topicError: KafkaErrorCode | undefined,
-): PartitionAppend {
+): Item {
   const { topicId, leaderId, leaderEpoch } = route.error === undefined ? route : NO_LEADER;
   const append: AppendPartition = { topicId, partition, leaderEpoch: -1, ownerEpoch: -1, claimOffset: -1, records };
   const error = topicError ?? (records.length === 0 ? KafkaError.INVALID_RECORD : route.error);
   const result = error === undefined ? undefined : newAppendResult(append, error);
-  return { append, sequenced, leaderId, leaderEpoch, result };
+  return { append, sequenced, leaderId, leaderEpoch, result, topic, recordCount: claimedRecordCount(records) };
 }
 
 /** With acks=0 there is no response: closing the connection is the only way to report that records were rejected. */

@@ -18,9 +18,9 @@ it("measures the rate of each client id, also on a shared connection, and lets i
     { clientId: "b", rate: 0, errors: 150, errorCode: 29 },
   ]);
   expect(traffic.flows(60_000)).toMatchObject([{ rate: 0 }, { errors: 0 }]);
-  expect(traffic.flows(3_600_000)).toEqual([]);
-  traffic.count(call("b", 3_600_000, connection), "produce", "orders", 3, 0);
-  expect(traffic.flows(3_600_000)).toHaveLength(1);
+  expect(traffic.flows(4_000_000)).toEqual([]);
+  traffic.count(call("b", 4_000_000, connection), "produce", "orders", 3, 0);
+  expect(traffic.flows(4_000_000)).toHaveLength(1);
 });
 
 it("bounds its memory, reports the overflow, and makes room when clients are idle", () => {

@@ -8,11 +8,11 @@ export const FLOWS_MAX = 10_000;
 const CLIENT_ID_LENGTH_MAX = 200;
 const WINDOW_MS = 10_000;
 /** A producer may write rarely, but a consumer fetches all the time. */
-const KEEP_MS = { produce: 15 * 60_000, fetch: WINDOW_MS };
+const KEEP_MS = { produce: 3_600_000, fetch: WINDOW_MS };
 /** When the table is full, idle producers make room sooner. */
 const CROWDED_KEEP_MS = 60_000;
 
-/** The counts of the current window and of the one before it. */
+/** The counts of the current window and of the one before it. Times are whole seconds, which V8 stores in the object itself. */
 class Flow {
   amount = 0;
   errors = 0;
@@ -20,10 +20,15 @@ class Flow {
   earlierErrors = 0;
   earlierMs = 0;
   errorCode = 0;
-  lastMs: number;
+  lastSecond = 0;
+  startSecond = 0;
 
-  constructor(public startMs: number) {
-    this.lastMs = startMs;
+  constructor(nowMs: number) {
+    this.startSecond = this.lastSecond = secondOf(nowMs);
+  }
+
+  get startMs(): number {
+    return 1000 * this.startSecond;
   }
 
   advance(nowMs: number): void {
@@ -33,7 +38,7 @@ class Flow {
     this.earlierErrors = windows === 1 ? this.errors : 0;
     this.earlierMs = WINDOW_MS;
     this.amount = this.errors = 0;
-    this.startMs += windows * WINDOW_MS;
+    this.startSecond += secondOf(windows * WINDOW_MS);
   }
 }
 
@@ -43,9 +48,8 @@ interface Client extends Record<Direction, Map<string, Flow>> {
 }
 
 /** What a connection remembers. A connection keeps its principal, but each request may have another client id. */
-export interface TrafficEntry {
+export interface TrafficEntry extends Record<Direction, Map<string, Flow>> {
   readonly clientId: string | null;
-  readonly flows: Client;
 }
 
 interface Request {
@@ -64,12 +68,15 @@ export class ClientTraffic {
   /** `amount`: records that were produced, or bytes that were fetched. The topic must exist. */
   count(call: Request, direction: Direction, topic: string, amount: number, errorCode: number): void {
     const entry = call.client.traffic;
-    const flows = entry?.clientId === call.clientId ? entry.flows : undefined;
+    const flows = entry?.clientId === call.clientId ? entry : undefined;
     const known = (direction === "produce" ? flows?.produce : flows?.fetch)?.get(topic);
     const flow = known ?? this.findFlow(call, direction, topic);
     if (flow === undefined) return;
-    if (call.startedMs - flow.startMs >= WINDOW_MS) flow.advance(call.startedMs);
-    flow.lastMs = call.startedMs;
+    const second = secondOf(call.startedMs);
+    if (second > flow.lastSecond) {
+      flow.lastSecond = second;
+      flow.advance(call.startedMs);
+    }
     flow.errorCode = errorCode;
     if (errorCode === 0) flow.amount += amount;
     else flow.errors++;
@@ -117,7 +124,7 @@ export class ClientTraffic {
     }
     client ??= { principal: requester.principal, clientId, produce: new Map(), fetch: new Map() };
     this.clients.set(key, client);
-    call.client.traffic = { clientId: call.clientId, flows: client };
+    call.client.traffic = { clientId: call.clientId, produce: client.produce, fetch: client.fetch };
     if (flow !== undefined) return flow;
     this.size++;
     client[direction].set(topic, (flow = new Flow(nowMs)));
@@ -127,8 +134,8 @@ export class ClientTraffic {
   private sweep(nowMs: number, idleMsMax: number): void {
     for (const [key, client] of this.clients) {
       for (const direction of ["produce", "fetch"] as const) {
-        for (const [topic, { lastMs }] of client[direction]) {
-          if (nowMs - lastMs <= Math.min(idleMsMax, KEEP_MS[direction])) continue;
+        for (const [topic, { lastSecond }] of client[direction]) {
+          if (nowMs - 1000 * lastSecond <= Math.min(idleMsMax, KEEP_MS[direction])) continue;
           client[direction].delete(topic);
           this.size--;
         }
@@ -136,6 +143,10 @@ export class ClientTraffic {
       if (client.produce.size + client.fetch.size === 0) this.clients.delete(key);
     }
   }
+}
+
+function secondOf(ms: number): number {
+  return (ms / 1000) | 0;
 }
 
 /** Copies the start of a long id, because a slice would keep the whole string in memory. */

@@ -32,8 +32,11 @@ const MISSING = {
 };
 
 export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pipeline {
-  const topicRates = sums(facts.topicRates);
   const lacksGateway = facts.missing.some(({ roles }) => roles.includes("gateway"));
+  const omitsClients = lacksGateway || facts.overflowing.length > 0;
+  // The brokers' rates include transaction markers, but also dead letters, which pass no gateway.
+  const produced = omitsClients ? [] : facts.flows.filter(({ direction, rate }) => direction === "produce" && rate > 0);
+  const topicRates = new Map([...sums(facts.topicRates), ...sums(produced.map(({ topic, rate }) => [topic, rate]))]);
   const groups = new Map(facts.groups.map((group) => [group.groupId, group]));
   const services = serviceStages(facts.services, groups, lacksGateway);
   const owned = new Set(services.flatMap(({ view }) => view.internalGroups));
@@ -76,7 +79,7 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
     stages: [...owners, ...clients, ...Array.from(topics.values(), (topic) => topicStage(topic, topicRates))],
     findings,
     counts,
-    omitsClients: lacksGateway || facts.overflowing.length > 0,
+    omitsClients,
   };
 }
 

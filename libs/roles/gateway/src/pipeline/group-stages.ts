@@ -36,6 +36,7 @@ export function groupStage(group: GroupFacts, around: GroupSurroundings): Stage 
   else if (kind === "streams") judgeProgress(stage, group, `streams application ${groupId}`, "degraded");
   // Many consumers run only now and then, and their groups outlive them.
   else judgeProgress(stage, group, `group ${groupId}`, (lagSeconds ?? 0) > BEHIND_SECONDS ? "warning" : undefined);
+  if (view.state === "stuck" && members === 0) view.rate = 0;
   return stage;
 }
 
@@ -44,10 +45,10 @@ export function judgeProgress(stage: Stage, group: GroupFacts, title: string, le
   const seconds = group.lagSeconds ?? 0;
   const age = durationText(1000 * seconds);
   // An application may commit without joining its group.
-  const isCommitting = (group.rate ?? 0) > 0 && group.stillSeconds < UNATTENDED_SECONDS;
-  if (group.members === 0 && !isCommitting && seconds > UNATTENDED_SECONDS)
+  const stuckSeconds = Math.min(seconds, group.stillSeconds);
+  if (group.members === 0 && stuckSeconds > UNATTENDED_SECONDS)
     mark(stage, "stuck", level, `${title} is not running, and its input has waited for ${age}`);
-  else if (Math.min(seconds, group.stillSeconds) > STALLED_SECONDS)
+  else if (stuckSeconds > STALLED_SECONDS)
     mark(stage, "stuck", level, `${title} commits nothing, and its input has waited for ${age}`);
   else if (seconds > BEHIND_SECONDS) mark(stage, "behind", "warning", `${title} is ${age} behind`);
 }

@@ -84,7 +84,7 @@ const flow = (direction: ClientFlow["direction"], clientId: string, topic: strin
   errorCode: 0,
 });
 const failed = worker({ workloads: [sink({ state: "failed", error: "bad card 4711" })] });
-const unattended = { members: 0, lagSeconds: 40 };
+const unattended = { members: 0, lagSeconds: 40, stillSeconds: 40 };
 const idleQueue = [group({ kind: "queue", ...unattended })];
 
 it.each<[string, Scene, string[]]>([

@@ -5,6 +5,7 @@ import type { CallContext } from "@moldau/rpc";
 import type { Requester } from "@moldau/security";
 import type { Span } from "@moldau/telemetry";
 import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
+import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
 import { remedy } from "./request-budgets";
@@ -111,6 +112,7 @@ export interface ClientInformation {
   share?: number;
   /** Created by its first Produce request. */
   appendOrder?: AppendOrder;
+  sampler?: BatchSampler;
   /** Set by its first Produce or Fetch request. */
   traffic?: TrafficEntry;
 }

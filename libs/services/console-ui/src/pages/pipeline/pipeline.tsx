@@ -13,7 +13,7 @@ import { nameOf, rateOf, STATE_TONES } from "./stage-text";
 type Stage = Pipeline["stages"][number];
 
 /** In pixels. */
-const BOX = { width: 146, height: 78 };
+const BOX = { width: 152, height: 84 };
 
 export function PipelinePage() {
   const { topic, q: typed = "", stage: openedId } = useRoute().query;
