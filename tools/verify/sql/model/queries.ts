@@ -32,8 +32,6 @@ interface Input {
   readonly isTable: boolean;
   /** The key column of its rows. */
   readonly key: string;
-  /** The condition of DuckDB's rows that Moldau must have. */
-  readonly condition?: Sql;
 }
 
 const ALL: readonly Form[] = ["finite", "push", "persistent"];
@@ -100,23 +98,18 @@ export class Queries {
       isTable: !kind.startsWith("stream"),
       key: type === "FULL" ? "ROWKEY" : `b.${key}`,
     };
-    const condition = departing("nullKey", {
-      standard: "TRUE",
-      imitation: onKeys ? "TRUE" : "(a.id IS NULL OR a.item IS NOT NULL)",
-    });
     switch (kind) {
       case "stream-stream": {
         const within = spelled({
           moldau: sql`WITHIN 30 SECONDS ${GRACE} ON ${on}`,
           duckdb: sql`ON ${on} AND ABS(a.ts - b.ts) <= 30000`,
         });
-        return { ...input, condition, from: sql`${stream} a ${type} JOIN shipments b ${within}` };
+        return { ...input, from: sql`${stream} a ${type} JOIN shipments b ${within}` };
       }
       case "stream-table": {
         const current = sql`${table}_versions b ON ${on} AND a.ts >= b.ts AND a.ts < b.until`;
         return {
           ...input,
-          condition,
           from: sql`${stream} a ${type} JOIN ${spelled({ moldau: sql`${table} b ON ${on}`, duckdb: current })}`,
         };
       }
@@ -143,7 +136,7 @@ export class Queries {
     const partitionBy = repartitions ? continuous(" PARTITION BY a.shop") : "";
     return {
       ...input,
-      text: sql`SELECT ${continuous(`${key} AS k0, `)}${named(columns)} FROM ${input.from} ${this.where(input, expressions)}${partitionBy}`,
+      text: sql`SELECT ${continuous(`${key} AS k0, `)}${named(columns)} FROM ${input.from} ${this.where(expressions)}${partitionBy}`,
       lookup: input.isTable ? this.allKeys("k0") : undefined,
     };
   }
@@ -155,7 +148,7 @@ export class Queries {
     const having = this.random.chance(0.25)
       ? ` HAVING COUNT(*) ${this.random.pick([">", "<"])} ${1 + this.random.below(6)}`
       : "";
-    const where = this.where(input, expressions, hasKeys(keys));
+    const where = this.where(expressions, hasKeys(keys));
     return {
       kind: `GROUP BY on a ${input.kind}`,
       forms: input.forms,
@@ -175,7 +168,7 @@ export class Queries {
     const keys = isFinal
       ? [random.pick([this.id(), expressions.column("item", "shop")])]
       : this.groupKeys(expressions, true);
-    const where = this.where(input, isFinal ? undefined : expressions, hasKeys(keys));
+    const where = this.where(isFinal ? undefined : expressions, hasKeys(keys));
     const shape = random.pick(["TUMBLING", "HOPPING", "SESSION"] as const);
     const minutes = random.pick(shape === "SESSION" ? [1, 2] : [2, 4, 6]);
     const [sizeMs, advanceMs] = [minutes * 60_000, (shape === "HOPPING" ? minutes / 2 : minutes) * 60_000];
@@ -233,7 +226,7 @@ export class Queries {
     const { random } = this;
     const expressions = new Expressions(random, input.aliases, isInferred);
     const common = { forms: ["finite"], isTable: false } as const;
-    const rest = sql`FROM ${input.from} ${this.where(input, expressions)}`;
+    const rest = sql`FROM ${input.from} ${this.where(expressions)}`;
     if (random.chance(0.35)) {
       const aggregates = this.several(() => expressions.aggregate({ subtracts: false }));
       return { ...common, kind: `totals of a ${input.kind}`, text: sql`SELECT ${named(aggregates)} ${rest}` };
@@ -261,11 +254,11 @@ export class Queries {
     return this.report({ ...this.source(false), kind: "topic", from }, true);
   }
 
-  private where(input: Input, expressions: Expressions | undefined, alsoInDuckdb: Sql = sql`TRUE`): Sql {
+  private where(expressions: Expressions | undefined, alsoInDuckdb: Sql = sql`TRUE`): Sql {
     const condition = expressions && this.random.chance(0.6) ? expressions.condition(2) : undefined;
     return spelled({
       moldau: condition ? sql`WHERE ${condition}` : "",
-      duckdb: sql`WHERE ${condition ?? "TRUE"} AND ${input.condition ?? "TRUE"} AND ${alsoInDuckdb}`,
+      duckdb: sql`WHERE ${condition ?? "TRUE"} AND ${alsoInDuckdb}`,
     });
   }
 

@@ -13,10 +13,12 @@ export interface TemporaryCluster {
 }
 
 const LOG_LENGTH_MAX = 4000;
-const CONFIG = ["group.initial.rebalance.delay.ms=0", "auto.create.topics.enable=false"].flatMap((each) => [
-  "-o",
-  each,
-]);
+// Records of cases often have timestamps of 1970, which the first check of retention would delete.
+const CONFIG = [
+  "log.retention.check.interval.ms=86400000",
+  "group.initial.rebalance.delay.ms=0",
+  "auto.create.topics.enable=false",
+].flatMap((each) => ["-o", each]);
 const PORTS = ["--port", "--admin-port", "--registry-port", "--sql-port"].flatMap((flag) => [flag, "0"]);
 
 /** Starts `moldau up` as a child process, on loopback ports that the system chooses. */
