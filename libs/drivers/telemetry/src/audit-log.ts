@@ -57,7 +57,7 @@ export function openAuditLog(config: Pick<Config, "string" | "number">, nodeId: 
   return { write: (event) => log.info(event) };
 }
 
-/** The HTTP services report a change as a line of their log, which also leaves a child process. This copies such lines. */
+/** The HTTP services report a change or a denial as a line of their log, which also leaves a child process. This copies such lines. */
 export function auditServiceLine(audit: AuditLog | undefined, fields: Readonly<Record<string, unknown>>): void {
-  if (fields["event"] === "change") audit?.write(fields as AuditEvent);
+  if (fields["event"] === "change" || fields["event"] === "denied") audit?.write(fields as AuditEvent);
 }

@@ -43,6 +43,8 @@ export interface Authenticator {
 }
 
 export const ANONYMOUS = "User:ANONYMOUS";
+/** The authenticated user of each request, for the audit log. */
+export const principals = new WeakMap<IncomingMessage, string>();
 const CALLERS_MAX = 1_000;
 const PENDING_MAX = 128;
 /** Failures in a minute from one address: for one user, and in all. */
@@ -118,8 +120,15 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
   return {
     required,
     authenticateHeader,
-    authenticate: ({ headers, socket }) =>
-      authenticateHeader({ authorization: headers.authorization, from: socket.remoteAddress ?? "" }),
+    async authenticate(request) {
+      const { headers, socket } = request;
+      const caller = await authenticateHeader({
+        authorization: headers.authorization,
+        from: socket.remoteAddress ?? "",
+      });
+      if (required) principals.set(request, caller.principal);
+      return caller;
+    },
   };
 }
 

@@ -1,5 +1,6 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import createRouter from "find-my-way";
+import { denialAuditor } from "./audit";
 import { HttpError } from "./http-error";
 import type { ServiceTelemetry } from "./log";
 import { type RequestTrace, traceRequest } from "./server-span";
@@ -72,6 +73,7 @@ export function createHandler(options: HandlerOptions): Handler {
   const { contentType = JSON_TYPE } = options;
   const { log, tracing } = options.telemetry ?? {};
   const find = finderOf(options.routes);
+  const auditDenial = denialAuditor(log);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const startMs = performance.now();
     let route: Route | undefined;
@@ -93,7 +95,7 @@ export function createHandler(options: HandlerOptions): Handler {
         const fields = { err: error, method, route: route?.path, traceparent: headers.traceparent };
         // Work for a caller that has disconnected ends with an error too.
         log?.(response.destroyed ? "debug" : "error", `a request failed: ${String(error)}`, fields);
-      }
+      } else if (translated.status === 403) auditDenial(request);
       sendError(response, translated, contentType, options.errorBodyOf);
     }
     trace?.end(response.statusCode);

@@ -143,7 +143,7 @@ it("names the registry's password file after a password change, and reads it aga
   expect(await statusOf(subjects, "admin:another password")).toBe(200);
 }, 60_000);
 
-it("audits the changes of schemas, queries and connectors with their user, and nothing else of them", async () => {
+it("audits the changes of schemas, queries and connectors with their user, and denied ones", async () => {
   const file = join(directory, "audit.log");
   const output = await start("--secure", "-o", `moldau.audit.log.file=${file}`, "moldau.log.level=error");
   const login = { ca: readFileSync(adminFile("../ca.crt")), auth: `admin:${/password (\S+);/.exec(output)![1]}` };
@@ -155,10 +155,17 @@ it("audits the changes of schemas, queries and connectors with their user, and n
     ["connect", "PUT /connector-plugins/DatagenConnector/config/validate", { name: "samples", ...config }],
     ["connect", "POST /connectors", { name: "samples", initial_state: "STOPPED", config }],
   ] as const;
+  const urlOf = (service: string) => readFileSync(join(directory, `data/run/${service}.url`), "utf8").trim();
   for (const [service, request, body] of requests) {
-    const url = readFileSync(join(directory, `data/run/${service}.url`), "utf8").trim();
-    expect((await callerOf(url, login)(request, body)).status).toBeLessThan(300);
+    expect((await callerOf(urlOf(service), login)(request, body)).status).toBeLessThan(300);
   }
+  writeFileSync(join(directory, "password"), "of-bob-alone");
+  const create = ["user", "create", "bob", "--password-file", join(directory, "password")];
+  await promisify(execFile)(process.execPath, [moldau, ...create, "--command-config", adminFile("client.properties")]);
+  await callerOf(urlOf("connect"), { ...login, auth: "bob:of-bob-alone" })("DELETE /connectors/samples");
+  expect(readFileSync(file, "utf8")).toMatch(
+    /"denied","principal":"User:bob".*"DELETE","resource":"\/connectors\/samples"/,
+  );
   const change = (api: string, name: string) => ({ principal: "User:admin", host: "127.0.0.1", api, names: [name] });
   await eventually(() => {
     const lines = readFileSync(file, "utf8").match(/^.*"api":"[A-Z]+ \/.*$/gm) ?? [];

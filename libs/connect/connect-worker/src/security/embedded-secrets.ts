@@ -1,11 +1,13 @@
 // Finds the secrets that are a part of a value: in a URL, a query string or a request body.
 
-const SECRET_NAME = /(?:passw(?:or)?d|passphrase|pwd|secret|token|key|signature|sig|credentials?|auth|authorization)$/i;
+const SECRET_NAME =
+  /(?:pass(?:word|wd|phrase)?|pwd|secrets?|tokens?|key|signature|sig|credentials?|auth|authorization)$/i;
 /** The password in `scheme://user:password@host`, or a token in place of both. */
 const USER_INFO = /(:\/\/(?:[^/?#@:\s]*:)?)([^/?#\s]+)(?=@)/g;
 /** A parameter of a URL, a form or a JDBC connection string. */
 const PARAMETER = /((?:^|[?&;])([\w.-]{1,60})=)((?:(?![,\s]\s?\w+:\/\/)[^&;#])+)/g;
-const JSON_FIELD = /("([\w.-]{1,60})"\s{0,20}:\s{0,20}")((?:[^"\\]|\\.)+)/g;
+/** A string, which is a name if a colon follows, or a bracket. A body may have variables, so it need not be valid JSON. */
+const JSON_TOKEN = /"((?:[^"\\]|\\.)*)("\s{0,20}:|"|\\?$)|[[\]{}]/gs;
 const XML_ELEMENT = /(<([\w.:-]{1,60})(?:\s[^<>]{0,300})?>)([^<]+)/g;
 const HTTP_PATH = /(https?:\/\/([^/?#\s,]*))([^?#\s,"]*)/gi;
 /** Keys whose values become a part of a request. */
@@ -37,9 +39,22 @@ export function replaceEmbedded(
   };
   const isRequestPart = REQUEST_PART.test(key);
   if (!isRequestPart && !value.includes("://")) return value;
-  const text = isRequestPart ? value.replace(JSON_FIELD, field).replace(XML_ELEMENT, field) : value;
+  const text = isRequestPart ? replaceInJson(value, replace).replace(XML_ELEMENT, field) : value;
   return text
     .replace(USER_INFO, (_, before: string, secret: string) => before + replace(secret))
     .replace(HTTP_PATH, path)
     .replace(PARAMETER, field);
+}
+
+/** A string is a secret if it looks generated, or if its field or any field around it has the name of one. */
+function replaceInJson(json: string, replace: (secret: string) => string): string {
+  const around: boolean[] = [];
+  let isSecret = false;
+  return json.replace(JSON_TOKEN, (token, text: string | undefined, end: string) => {
+    if (token === "{" || token === "[") around.push(isSecret);
+    else if (text === undefined) isSecret = around.pop() ?? false;
+    else if (end.endsWith(":")) isSecret = around.at(-1) === true || SECRET_NAME.test(text);
+    else if (text !== "" && (isSecret || isToken(text))) return `"${replace(text)}${end}`;
+    return token;
+  });
 }

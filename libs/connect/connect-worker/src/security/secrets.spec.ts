@@ -25,6 +25,10 @@ it.each([
 
 it.each([
   ['{"user": "ann", "login": {"password": "s\\"3"}}', '{"user": "ann", "login": {"password": "[hidden]"}}'],
+  [
+    '{"tokens":["a"],"secret":{"value":"b"},"q":["c"]}',
+    '{"tokens":["[hidden]"],"secret":{"value":"[hidden]"},"q":["c"]}',
+  ],
   ["client_secret=s3cret&scope=all", "client_secret=[hidden]&scope=all"],
   ['<a><w:Password type="text">s3cret</w:Password></a>', '<a><w:Password type="text">[hidden]</w:Password></a>'],
 ])("shows the body %s as %s", (body, shown) =>
