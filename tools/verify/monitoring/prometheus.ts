@@ -9,8 +9,8 @@ import { freePort } from "../../support/cluster";
 export interface Prometheus {
   /** How many series a query finds at the last scrape that succeeded: on a busy machine, some take too long. */
   ask(query: string): Promise<number>;
-  /** Names of the alerts that fire. */
-  firing(): Promise<string[]>;
+  /** The labels of the alerts that fire. */
+  firing(): Promise<Record<string, string>[]>;
   stop(): Promise<void>;
 }
 
@@ -82,7 +82,7 @@ export async function startPrometheus(options: { target: string; rules: string }
     },
     firing: async () => {
       const { alerts } = await get<{ alerts: { state: string; labels: { alertname: string } }[] }>("alerts");
-      return alerts.filter(({ state }) => state === "firing").map(({ labels }) => labels.alertname);
+      return alerts.filter(({ state }) => state === "firing").map(({ labels }) => labels);
     },
     stop,
   };

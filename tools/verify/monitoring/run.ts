@@ -53,7 +53,7 @@ async function emptyPanels(foreignFiles: readonly string[]): Promise<number> {
         console.log(`${series === 0 ? "EMPTY " : "filled"}  ${title} / ${panel}: ${series} series`);
       }
       for (const file of foreignFiles) await reportForeign(prometheus, file);
-      const firing = await prometheus.firing();
+      const firing = (await prometheus.firing()).map(({ alertname }) => alertname);
       if (firing.length > 0) console.log(`FIRING  ${firing.join(", ")}, although nothing is wrong`);
       return empty + firing.length;
     } finally {

@@ -60,7 +60,7 @@ interface Up {
   stop(): Promise<void>;
 }
 
-async function up(place: Place, ...options: string[]): Promise<Up> {
+export async function up(place: Place, ...options: string[]): Promise<Up> {
   const data = mkdtempSync(join(place.folder, "data-"));
   const { bootstrap, adminUrl, readyMs, program, serviceUrl } = await startLocalCluster({
     data,

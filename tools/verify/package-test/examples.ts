@@ -1,6 +1,6 @@
 // The programs of docs/examples, compiled and run as a reader would.
 import { Program } from "../../support/cluster";
-import { type Check, expectThat, tsc, withCluster } from "./checks";
+import { type Check, expectThat, tsc, up, withCluster } from "./checks";
 import { type Place, run, start } from "./command";
 
 export const nestPackages = [
@@ -72,6 +72,27 @@ export const serviceExamples: Check = {
       await queue.printed(/RejectedJobError: nobody is not an address$/m);
       await queue.end();
     });
+  },
+};
+
+export const pipelineExample: Check = {
+  what: "docs/examples: the pipeline",
+  async run(place) {
+    await compile(place, "pipeline/main");
+    const cluster = await up(place);
+    try {
+      const pipeline = new Running(place, "pipeline/main", {
+        MOLDAU_BOOTSTRAP: cluster.bootstrap,
+        MOLDAU_SCHEMA_REGISTRY: await cluster.serviceUrl("registry"),
+        MOLDAU_REST: await cluster.serviceUrl("rest"),
+        MOLDAU_SQL_SERVER: await cluster.serviceUrl("sql"),
+        MOLDAU_CONNECT: await cluster.serviceUrl("connect"),
+      });
+      await pipeline.printed(/^receipt .* --id \w{32}$/m);
+      await pipeline.end();
+    } finally {
+      await cluster.stop();
+    }
   },
 };
 

@@ -22,7 +22,7 @@ import {
   vitest,
 } from "./checks";
 import { endAll, type Place, run } from "./command";
-import { nestExample, nestPackages, serviceExamples } from "./examples";
+import { nestExample, nestPackages, pipelineExample, serviceExamples } from "./examples";
 import { toolchain, withBun, withNpm, withPnpm } from "./installers";
 import { compileStreamsExamples, ordersExample, testDriver, wordCountExample } from "./streams";
 import { testingGuide } from "./testing-guide";
@@ -125,7 +125,7 @@ function fromTarball(): void {
     wordCountExample({ judgesTime: !isBrief }),
     ordersExample,
   ];
-  if (!isBrief) once.push(testDriver, nestExample, processes, olderTypes);
+  if (!isBrief) once.push(testDriver, nestExample, pipelineExample, processes, olderTypes);
   for (const version of isBrief ? [ownVersion] : values.node.split(",")) {
     inProject(`Node ${version}`, version, install, version === ownVersion ? [...all, ...once, openTelemetry] : all);
   }
