@@ -63,6 +63,7 @@ export class BulkWriter {
       method: "POST",
       path: PATH,
       body,
+      records: operations.map(({ record }) => record),
       contentType: "application/x-ndjson",
     });
     if (!response.failure) return this.settle(operations, response.body);

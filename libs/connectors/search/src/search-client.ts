@@ -2,7 +2,14 @@
 // official client accepts only its own product.
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { ConfigError, type Context, errorKindOf, RetriableError } from "@moldau/connect";
+import {
+  ConfigError,
+  type Context,
+  errorKindOf,
+  RetriableError,
+  type SinkContext,
+  type SinkRecord,
+} from "@moldau/connect";
 import {
   basicAuthorization,
   ConnectorHttp,
@@ -20,11 +27,15 @@ export interface SearchRequest {
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
+  /** The request continues their traces. */
+  readonly records?: readonly SinkRecord[];
 }
 
 export type SearchResponse<T> =
   | { readonly failure?: undefined; readonly body: T }
   | { readonly failure: Failure; readonly retryAfterMs: number | undefined };
+
+type Tracing = Pick<SinkContext<SearchConfig>, "traceRequest">;
 
 /** The error of each document can quote the document. */
 const RESPONSE_BYTES_MAX = 128 << 20;
@@ -38,6 +49,7 @@ export class SearchClient {
     private readonly http: ConnectorHttp,
     private readonly config: SearchConfig,
     private readonly authorization: string | undefined,
+    private readonly tracing: Tracing,
   ) {
     this.nodes = config["connection.url"].map((url) => ({
       url: new URL(url.replace(/\/*$/, "/")),
@@ -45,14 +57,14 @@ export class SearchClient {
     }));
   }
 
-  static async open(context: Context<SearchConfig>): Promise<SearchClient> {
+  static async open(context: Context<SearchConfig> & Tracing): Promise<SearchClient> {
     const { config, access, signal } = context;
     const authorization = authorizationOf(config);
     const tls = await tlsOf(context, TLS_PREFIX);
     const timeoutMs = config["read.timeout.ms"];
     const proxy = proxyOf(config, "proxy.");
     const http = new ConnectorHttp({ access, signal, timeoutMs, tls, proxy, responseBytesMax: RESPONSE_BYTES_MAX });
-    return new SearchClient(http, config, authorization);
+    return new SearchClient(http, config, authorization, context);
   }
 
   /** @throws RetriableError if no node responds */
@@ -80,6 +92,7 @@ export class SearchClient {
     method,
     path,
     body,
+    records,
     contentType = "application/json",
   }: SearchRequest): Promise<HttpResponse> {
     const isCompressed = body !== undefined && this.config["connection.compression"];
@@ -92,9 +105,19 @@ export class SearchClient {
     // Every request is harmless to repeat, so another node can take it at once.
     const nodes = this.nodesInOrder();
     for (const node of nodes) {
+      const url = new URL(`./${path}`, node.url);
+      const trace = records && this.tracing.traceRequest?.(records, { method, url });
       try {
-        return await this.http.request({ method, url: new URL(`./${path}`, node.url), headers, body: content });
+        const response = await this.http.request({
+          method,
+          url,
+          headers: { ...headers, ...trace?.headers },
+          body: content,
+        });
+        trace?.end(response.status);
+        return response;
       } catch (error) {
+        trace?.end(undefined);
         node.failedMs = performance.now();
         if (node === nodes.at(-1) || errorKindOf(error) !== "retriable") throw error;
       }

@@ -14,7 +14,8 @@ const columns: Column<TraceRow>[] = [
     look: "long",
     cell: ({ id, request, error }) => (
       <>
-        <a href={href(["traces", id])}>{request}</a> {error && <Badge tone="bad">failed</Badge>}
+        <a href={href(["traces", id])}>{request.split(/(?=\/)/).flatMap((segment) => [segment, <wbr />])}</a>{" "}
+        {error && <Badge tone="bad">failed</Badge>}
       </>
     ),
   },
