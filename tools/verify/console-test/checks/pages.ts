@@ -47,7 +47,7 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
     await tester.open(cluster, "traces?q=Produce");
     await tester.press("Sample for 3 s");
     await tester.settled();
-    trace = (await tester.rows.first().getByRole("link").getAttribute("href"))!.slice(2);
+    trace = (await tester.rows.first().getByRole("link").first().getAttribute("href"))!.slice(2);
   });
   await visit("traces", "traces", "Slowest part");
   await visit("trace", trace, "kafka.Produce");
