@@ -33,8 +33,10 @@ export class Observers {
   /** Returns the message of the finding. */
   async expectNamed({ check, subject, stage, alert }: Fault): Promise<string> {
     const messageIn = (health: Health): string => {
-      const findings = findingsOf(health).filter(({ level }) => level === "degraded" || level === "unhealthy");
-      expect(findings).toContainEqual(expect.objectContaining({ check, ...(subject && { subject }) }));
+      const findings = findingsOf(health);
+      const level: unknown = expect.stringMatching(/^(degraded|unhealthy)$/);
+      expect(findings).toContainEqual(expect.objectContaining({ check, level }));
+      if (subject) expect(findings).toContainEqual(expect.objectContaining({ check, subject }));
       return findings.find((each) => each.check === check)!.message;
     };
     await soon(async () => expect(await this.prometheus.firing()).toContainEqual(expect.objectContaining(alert)));

@@ -34,3 +34,10 @@ it("joins the brokers, the other registered nodes and the controllers", () => {
 it("lists the brokers of a cluster that reports nothing else", () => {
   expect(lines([broker], undefined, undefined)).toEqual(["1 broker up gateway"]);
 });
+
+it("reports a fenced broker as down although Metadata lists it", () => {
+  const listed = { nodeId: 1, host: "gateway", port: 9093, rack: null };
+  expect(mergeNodes([listed], [{ ...listed, roles: ["broker"], state: "down" }], undefined)).toMatchObject([
+    { state: "down" },
+  ]);
+});

@@ -52,7 +52,8 @@ export function mergeNodes(
   const nodes = new Map<number, ClusterNode>();
   for (const node of registered ?? []) nodes.set(node.nodeId, { ...node, roles: [...node.roles] });
   for (const broker of brokers) {
-    nodes.set(broker.nodeId, { roles: ["broker"], ...nodes.get(broker.nodeId), ...broker, state: "up" });
+    // The registered state wins, because a gateway still lists a broker when all are down.
+    nodes.set(broker.nodeId, { roles: ["broker"], state: "up", ...nodes.get(broker.nodeId), ...broker });
   }
   // The leader's own entry has the current time of its clock.
   const nowMs = quorum?.voters.find(({ id }) => id === quorum.leaderId)?.lastFetchTimestamp ?? -1;
