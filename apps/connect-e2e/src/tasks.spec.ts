@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { Properties } from "@moldau/connect";
 import type { TaskRuntime } from "@moldau/connect-tasks";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, freePort } from "@moldau/e2e-support";
+import { createTestTelemetry, ServiceTracing, startTracing } from "@moldau/telemetry";
 import { Fixture, headersOf, range } from "./tasks-support/fixture";
 
 jest.setTimeout(90_000);
@@ -286,31 +287,23 @@ describe("a sink", () => {
   });
 });
 
-test.concurrent("a record's trace starts at the source and ends at the sink", async () => {
-  type Span = { name: string; traceId: string; spanId: string; parentSpanId?: string };
-  const spans: Span[] = [];
-  const collector = createServer((request, response) => {
-    void json(request).then((body) => {
-      const { resourceSpans } = body as { resourceSpans: { scopeSpans: { spans: Span[] }[] }[] };
-      spans.push(...resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((each) => each.spans)));
-      response.setHeader("content-type", "application/json").end("{}");
-    });
-  });
-  await once(collector.listen(0, "127.0.0.1"), "listening");
-  const endpoint = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`;
-  const traced = fixture.runtime({ "moldau.otlp.endpoint": endpoint, "moldau.trace.sample.ratio": "1" });
-  await fixture.admin.createTopic({ name: "traced" });
-  fixture.start(traced, source("tracer", { topic: "traced", count: "1" }));
-  fixture.start(traced, sink("traced"));
-  try {
+test.concurrent(
+  "a record's trace leads from the source to the sink, and a collector that is down is logged",
+  async () => {
+    const tracing = startTracing({ ...createTestTelemetry(), service: "test", nodeId: 0, url: "", sampleRatio: 0 });
+    const keys = { "moldau.otlp.endpoint": `http://127.0.0.1:${await freePort()}`, "moldau.trace.sample.ratio": "1" };
+    const traced = fixture.runtime(keys, new ServiceTracing(tracing, "moldau-connect"));
+    await fixture.admin.createTopic({ name: "traced" });
+    fixture.start(traced, source("tracer", { topic: "traced", count: "1" }));
+    fixture.start(traced, sink("traced"));
     await eventually(() => expect(fixture.lines(join(fixture.folder, "traced"))).toEqual([0]));
-  } finally {
     await traced.close();
-    collector.close();
-  }
-  const { traceId, spanId } = spans.find(({ name }) => name === "send traced")!;
-  expect(spans.find(({ name }) => name === "process traced")).toMatchObject({ traceId, parentSpanId: spanId });
-});
+    const spans = tracing.recent();
+    const { traceId, spanId } = spans.find(({ name }) => name === "send traced")!;
+    expect(spans.find(({ name }) => name === "process traced")).toMatchObject({ traceId, parentSpanId: spanId });
+    expect(fixture.logs).toContainEqual(expect.stringMatching(/^warn traces /));
+  },
+);
 
 test("the HTTP sink writes responses to its default report topics, and never reads them", async () => {
   const server = createServer((request, response) => {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { type Admin, createAdmin, createConsumer, createProducer, type IncomingRecord } from "@moldau/client";
 import type { Properties } from "@moldau/connect";
 import { createTaskRuntime, type RunningTask, type TaskRuntime, type TaskStatus } from "@moldau/connect-tasks";
+import type { ServiceTracing } from "@moldau/telemetry";
 import { eventually } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -41,9 +42,10 @@ export class Fixture {
     return { bootstrap: [this.cluster.bootstrap].flat() };
   }
 
-  runtime(properties: Properties = {}): TaskRuntime {
+  runtime(properties: Properties = {}, tracing?: ServiceTracing): TaskRuntime {
     const runtime = createTaskRuntime({
       client: this.client,
+      tracing,
       groupId: "workers",
       offsetsTopic: "offsets",
       log: (level, message) => this.logs.push(`${level} ${message}`),

@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import {
+  createLogger,
   createMetrics,
   type FinishedSpan,
   type Logger,
@@ -20,9 +21,7 @@ export class TaskSpans implements RecordSpans {
     private readonly options: Pick<RuntimeOptions, "log" | "tracing">,
     config: RuntimeConfig,
   ) {
-    const warn = (...parts: unknown[]) =>
-      options.log("warn", parts.filter((part) => typeof part === "string").join(" "));
-    const variables = new OtelVariables(process.env, warn);
+    const variables = new OtelVariables(process.env, (message) => options.log("warn", message));
     const endpoint = config["moldau.otlp.endpoint"] ?? process.env.OTEL_EXPORTER_OTLP_ENDPOINT ?? "";
     const url = variables.exportUrl("traces", endpoint);
     if (url === "") return;
@@ -33,7 +32,7 @@ export class TaskSpans implements RecordSpans {
       instance: `${hostname()}:${process.pid}`,
       url,
       variables,
-      log: { warn, info: warn } as unknown as Logger,
+      log: loggerFor(options.log),
       metrics: createMetrics(),
       sampleRatio: 0,
     });
@@ -51,4 +50,12 @@ export class TaskSpans implements RecordSpans {
   async close(): Promise<void> {
     await this.exporting?.shutdown();
   }
+}
+
+function loggerFor(log: RuntimeOptions["log"]): Logger {
+  const write = (line: string): void => {
+    const { level, msg, reason } = JSON.parse(line) as { level: string; msg: string; reason?: string };
+    log(level === "info" ? "info" : "warn", reason === undefined ? msg : `${msg}: ${reason}`);
+  };
+  return createLogger({ service: "moldau-connect", nodeId: 0, level: "info", destination: { write } });
 }
