@@ -38,7 +38,7 @@ export interface WorkloadReport {
   /** Unread records. */
   lag?: number | undefined;
   lagSeconds?: number | undefined;
-  /** Records that have failed since the process started. */
+  /** Records and attempts that have failed since the process started. */
   errors: number;
 }
 

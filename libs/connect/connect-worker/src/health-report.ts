@@ -29,7 +29,8 @@ export function reportHealth(herder: Herder): () => Promise<void> {
 function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport {
   const { name, config } = connector;
   const local = herder.tasks.all().flatMap((task) => (task.connector === name ? (task.statistics() ?? []) : []));
-  const sum = (figure: "recordsPerSecond" | "skipped") => local.reduce((total, each) => total + each[figure], 0);
+  const sum = (figure: "recordsPerSecond" | "skipped" | "retries" | "restarts") =>
+    local.reduce((total, each) => total + each[figure], 0);
   const lags = local.flatMap(({ lagSeconds }) => lagSeconds ?? []);
   const listed = (key: string): string[] => config[key]?.match(/[^,\s]+/g) ?? [];
   const used = [...(herder.store.statuses.topics.get(name) ?? [])];
@@ -43,7 +44,7 @@ function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport 
     writes: [...(isSink ? [] : used), ...listed("errors.deadletterqueue.topic.name")],
     rate: sum("recordsPerSecond"),
     lagSeconds: lags.length === 0 ? undefined : Math.max(...lags),
-    errors: sum("skipped"),
+    errors: sum("skipped") + sum("retries") + sum("restarts"),
     ...stateOf(herder, connector, local),
   };
 }

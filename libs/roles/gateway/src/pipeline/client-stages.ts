@@ -7,6 +7,8 @@ import { groupBy, mark, newStage, type Stage } from "./stage";
 const DEFAULT_ID = /^(?:|rdkafka|kafkajs|sarama|kgo|moldau-(?:client|cli)|(?:aiokafka|kafka-python)-[\d.]+)$/;
 /** Kafka Streams derives the ids of its clients from one prefix. */
 const STREAMS_SUFFIX = /(?:-[0-9a-f-]{36})?-(?:StreamThread-|StateUpdater-|global-consumer).*$/;
+/** Each task of a sink appends its number. */
+const SINK_TASK = /^(connector-consumer-.+)-\d+$/;
 /** It fetches what its visitors look at. */
 const CONSOLE = "moldau-console";
 
@@ -37,7 +39,7 @@ export function clientStages(flows: readonly ClientFlow[], known: readonly Stage
 }
 
 function programOf(clientId: string): string {
-  return clientId.replace(STREAMS_SUFFIX, "");
+  return clientId.replace(STREAMS_SUFFIX, "").replace(SINK_TASK, "$1");
 }
 
 function ownerOf({ clientId, direction, topic }: ClientFlow, candidates: readonly Stage[]): Stage | undefined {

@@ -14,7 +14,7 @@ import { ConfigResourceType, type MetadataImage, type TopicImage } from "@moldau
 import { clientStages } from "./client-stages";
 import { groupStage } from "./group-stages";
 import { serviceStages } from "./service-stages";
-import { groupBy, mark, newStage, type Stage } from "./stage";
+import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
 
 /** The whole cluster, before it is filtered for a caller. */
 export interface Pipeline extends Pick<PipelineDescription, "counts" | "omitsClients"> {
@@ -39,9 +39,11 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
   const topicRates = new Map([...sums(facts.topicRates), ...sums(produced.map(({ topic, rate }) => [topic, rate]))]);
   const groups = new Map(facts.groups.map((group) => [group.groupId, group]));
   const services = serviceStages(facts.services, groups, lacksGateway);
+  for (const stage of services) checkInputs(stage, image);
   const owned = new Set(services.flatMap(({ view }) => view.internalGroups));
   const around = {
     topicRates,
+    knowsConnectors: services.some(({ check, level }) => check === "connect" && level === undefined),
     failedJobs: sums(facts.failedJobs),
     lostJobs: sums(facts.lostJobs),
     configOf: (groupId: string) => image.configs(ConfigResourceType.GROUP, groupId),
@@ -64,7 +66,10 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
   for (const same of groupBy([...owners, ...clients], ({ view }) => view.id).values())
     for (const [i, { view }] of same.entries()) if (i > 0) view.id = `${i}:${view.id}`;
 
-  const counts: Pipeline["counts"] = { certificates: facts.certificateDays.length };
+  const counts: Pipeline["counts"] = {
+    certificates: facts.certificateDays.length,
+    replication: sumOf([...image.topicsByName.values()], ({ partitions }) => partitions.length),
+  };
   for (const { check } of owners) if (check) counts[check] = (counts[check] ?? 0) + 1;
   const findings = [
     ...facts.findings,
@@ -81,6 +86,15 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
     counts,
     omitsClients,
   };
+}
+
+/** A sink waits for a topic that does not exist, and reports no error. */
+function checkInputs(stage: Stage, { topicsByName }: MetadataImage): void {
+  const { kind, name, state, reads } = stage.view;
+  const absent = reads.filter((topic) => !topicsByName.has(topic));
+  if (state !== "ok" || absent.length === 0) return;
+  mark(stage, "stuck", "warning", `${kind} ${name} reads a topic that does not exist`);
+  stage.cause = absent.join(", ");
 }
 
 /** Gives the internal topics to their owners, and returns the other topics. */
@@ -114,13 +128,15 @@ function topicStage({ name, partitions }: TopicImage, rates: ReadonlyMap<string,
 }
 
 /** A node that has shut down cleanly was stopped on purpose. */
-function* nodeFindings({ brokers }: MetadataImage): Generator<HealthFinding> {
+function* nodeFindings({ brokers, topicsByName }: MetadataImage): Generator<HealthFinding> {
   const nodes = [...brokers.values()];
   for (const { nodeId, roles, fenced, inControlledShutdown } of nodes) {
     if (!fenced || inControlledShutdown) continue;
     const message = `node ${nodeId} (${roles.join(", ")}) is not running, and has not shut down cleanly`;
-    // A broker is missed if it has replicas, which is a finding of its own.
-    const level = roles.includes("broker") ? "warning" : "degraded";
+    const hasReplicas = [...topicsByName.values()].some(({ partitions }) =>
+      partitions.some(({ replicas }) => replicas.includes(nodeId)),
+    );
+    const level = roles.includes("broker") && !hasReplicas ? "warning" : "degraded";
     for (const role of roles) yield { check: `${role}s` as HealthCheckName, level, subject: String(nodeId), message };
   }
   if (nodes.some(({ roles, fenced }) => !fenced && roles.includes("coordinator"))) return;

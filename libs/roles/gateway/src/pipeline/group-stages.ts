@@ -15,6 +15,8 @@ export interface GroupSurroundings {
   topicRates: ReadonlyMap<string, number>;
   failedJobs: ReadonlyMap<string, number>;
   lostJobs: ReadonlyMap<string, number>;
+  /** Whether a working Connect worker reports its connectors. */
+  knowsConnectors: boolean;
   configOf(groupId: string): ReadonlyMap<string, string>;
 }
 
@@ -34,8 +36,9 @@ export function groupStage(group: GroupFacts, around: GroupSurroundings): Stage 
   view.rate = keepsUp ? sumOf(inputs, (topic) => around.topicRates.get(topic) ?? 0) : group.rate;
   if (kind === "queue") judgeQueue(stage, group, around);
   else if (kind === "streams") judgeProgress(stage, group, `streams application ${groupId}`, "degraded");
+  else if (members === 0 && around.knowsConnectors && groupId.startsWith("connect-")) judgeLeftover(stage);
   // Many consumers run only now and then, and their groups outlive them.
-  else judgeProgress(stage, group, `group ${groupId}`, (lagSeconds ?? 0) > BEHIND_SECONDS ? "warning" : undefined);
+  else judgeProgress(stage, group, `group ${groupId}`, "warning");
   if (view.state === "stuck" && members === 0) view.rate = 0;
   return stage;
 }
@@ -51,6 +54,12 @@ export function judgeProgress(stage: Stage, group: GroupFacts, title: string, le
   else if (stuckSeconds > STALLED_SECONDS)
     mark(stage, "stuck", level, `${title} commits nothing, and its input has waited for ${age}`);
   else if (seconds > BEHIND_SECONDS) mark(stage, "behind", "warning", `${title} is ${age} behind`);
+}
+
+/** A deleted sink leaves its offsets. They matter only when their lag is about to raise MoldauConsumerBehind. */
+function judgeLeftover(stage: Stage): void {
+  const level = (stage.view.lagSeconds ?? 0) > BEHIND_SECONDS ? "warning" : undefined;
+  mark(stage, "paused", level, `group ${stage.view.name} belongs to no connector; moldau group delete removes it`);
 }
 
 function judgeQueue(stage: Stage, group: GroupFacts, around: GroupSurroundings): void {

@@ -124,6 +124,16 @@ it.each<[string, Scene, string[]]>([
     ["warning consumers app"],
   ],
   ["a queue without workers", { groups: idleQueue }, ["degraded queues app"]],
+  [
+    "a sink without its topic",
+    { services: [worker({ workloads: [sink({ reads: ["typo"] })] })] },
+    ["warning connectors mail"],
+  ],
+  [
+    "a deleted sink",
+    { services: [worker()], groups: [group({ groupId: "connect-old", kind: "group", ...unattended })] },
+    [],
+  ],
   ["a paused queue", { groups: idleQueue, config: { "moldau.share.paused": "true" } }, []],
   ["a delayed queue", { groups: idleQueue, config: { "moldau.share.delivery.delay.ms": "35000" } }, []],
 ])("judges %s", (_, scene, expected) => {
@@ -151,6 +161,7 @@ it("folds internal topics, groups and clients into their owners", () => {
       flow("produce", `${thread}-producer`, "app-sums-changelog"),
       flow("fetch", "rdkafka", "in"),
       flow("produce", "rdkafka", "app-events"),
+      flow("fetch", "connector-consumer-mail-3", "out"),
       flow("fetch", "tail", "out"),
     ],
   });
@@ -167,6 +178,11 @@ it("folds internal topics, groups and clients into their owners", () => {
     "topic:out",
     "topic:app-events",
   ]);
+});
+
+it("keeps the lag of a stuck sink that has never committed", () => {
+  const { stages } = examine({ services: [worker({ workloads: [sink({ state: "retrying", lagSeconds: 45 })] })] });
+  expect(stages[1]).toMatchObject({ state: "stuck", lagSeconds: 45 });
 });
 
 it("follows the caller's ACLs", () => {

@@ -91,10 +91,13 @@ function workloadStage(
   const { view } = stage;
   stage.check = isQuery ? "queries" : "connectors";
   stage.clientIds = [clientId ?? service.clientId, ...(group?.clientIds ?? [])];
+  // A task that has failed is no longer a member of its group.
+  if (!isQuery) stage.clientIds.push(`connector-consumer-${name}-0`);
   Object.assign(view, { detail, reads: [...reads], writes: [...writes] });
   if (groupId !== undefined) view.internalGroups = isQuery ? [groupId] : [groupId, `${groupId}-replay`];
   view.errors = sumOf(parts, ({ errors }) => errors);
-  view.lagSeconds = group?.lagSeconds ?? null;
+  const lags = [group, ...parts].flatMap((each) => each?.lagSeconds ?? []);
+  view.lagSeconds = lags.length === 0 ? null : Math.max(...lags);
   if (state === "paused") view.state = "paused";
   if (!isRunning) return stage;
 

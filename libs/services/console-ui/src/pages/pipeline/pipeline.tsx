@@ -1,4 +1,5 @@
 import type { Pipeline } from "@moldau/console-api";
+import { useEffect } from "preact/hooks";
 import { Await, Badge, Heading } from "../../parts/basics";
 import { Graph } from "../../parts/graph";
 import type { Edge } from "../../parts/graph-layout";
@@ -69,6 +70,14 @@ function Picture({ stages }: { stages: readonly Stage[] }) {
     ...reads.map((name): Edge => [`topic:${name}`, id]),
     ...writes.map((name): Edge => [id, `topic:${name}`]),
   ]);
+  // A long pipeline scrolls sideways, which must not hide a new problem.
+  useEffect(() => {
+    const box = document.querySelector(".stage.bad");
+    const frame = box?.closest(".graph");
+    if (!box || !frame) return;
+    const beyond = box.getBoundingClientRect().right - frame.getBoundingClientRect().right;
+    if (beyond > 0) frame.scrollBy(beyond + BOX.width, 0);
+  }, [stages.find(({ state }) => STATE_TONES[state] === "bad")?.id]);
   // Records pile up on the way into a stage that has a problem.
   const lookOf = (edge: Edge) =>
     STATE_TONES[byId.get(edge[1])!.state] ?? (edge.every((id) => byId.get(id)!.rate) ? "accent" : undefined);
