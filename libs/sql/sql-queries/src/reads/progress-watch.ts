@@ -137,7 +137,7 @@ const inputsOf = ({ subtopologies }: TopologyPlan): string[] =>
 const isInternal = ({ repartitionTopics }: TopologyPlan, topic: string): boolean =>
   repartitionTopics.some(({ name }) => name === topic);
 
-/** The writers of the topics, and of all topics before them. A writer that closes a cycle is left out. */
+/** The writers of the topics, and of all topics before them. An input that closes a cycle, as in a foreign-key join, is left out. */
 function upstreamsOf(
   topics: readonly string[],
   plans: readonly TopologyPlan[],
@@ -148,8 +148,10 @@ function upstreamsOf(
     if (upstreams.has(topic)) return;
     const found = plans.flatMap((plan) =>
       plan.subtopologies.flatMap(({ id, lanes, sourceTopics }): Upstream[] => {
-        const inputs = lanes.flatMap((lane) => (lane.sinkTopics.includes(topic) ? lane.inputs : []));
-        if (inputs.length === 0 || inputs.some((input) => path.includes(input.topic))) return [];
+        const inputs = lanes
+          .flatMap((lane) => (lane.sinkTopics.includes(topic) ? lane.inputs : []))
+          .filter((input) => !path.includes(input.topic));
+        if (inputs.length === 0) return [];
         const { applicationId } = plan;
         const tasks = Math.max(...sourceTopics.map((each) => counts.get(each)!));
         const firstId = isInternal(plan, topic) ? 0 : firstWriterIdOf(applicationId, id);

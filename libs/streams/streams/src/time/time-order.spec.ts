@@ -37,3 +37,24 @@ it("a topology does not wait for output that depends on its own", () => {
   );
   expect(new Chain([loop]).orderOf(loop, true).writers.get("again")).toEqual([]);
 });
+
+it("the reader of a foreign-key join waits for its subscriptions and responses, which the join does not merge", () => {
+  const joined = linkOf("joined", (builder) =>
+    builder
+      .table("items", { name: "items", ...text })
+      .join(
+        builder.table("makers", { name: "makers", ...text }),
+        (item) => item,
+        (item) => item,
+        { name: "fk" },
+      )
+      .toStream()
+      .to("prices", text),
+  );
+  const chain = new Chain([joined, join]);
+  const { upstreams } = chain.orderOf(join, true);
+  const inputsOf = (topic: string): string[] =>
+    upstreams.get(topic)?.flatMap(({ inputs }) => inputs.flatMap((input) => inputsOf(input.topic))) ?? [topic];
+  expect(inputsOf("prices").sort()).toEqual(["items", "items", "makers"]);
+  expect([...chain.orderOf(joined, true).writers.values()].flat()).toEqual([]);
+});

@@ -84,14 +84,25 @@ export class Chain {
       if (found.length === 0) return [];
       const all = found.map(({ upstream }) => upstream);
       upstreams.set(topic, all);
-      for (const { part, upstream } of found) {
-        for (const input of upstream.inputs) {
-          const count = part.link.partitionCounts.get(input.topic)!;
-          partitionCounts.set(input.topic, Math.min(count, partitionCounts.get(input.topic) ?? count));
-          trace(input.topic);
+      for (const { part, upstream } of found) traceInputs(part, upstream, []);
+      return all;
+    };
+    // The topics of a foreign-key join form a cycle, and are not merged. Its readers must still wait for the records in them.
+    const unmerged = new Map<string, Upstream[]>();
+    const traceInputs = ({ link }: Part, { inputs }: Upstream, path: readonly string[]): void => {
+      for (const { topic } of inputs) {
+        const count = link.partitionCounts.get(topic)!;
+        partitionCounts.set(topic, Math.min(count, partitionCounts.get(topic) ?? count));
+        if (trace(topic).length > 0 || !isInternal(link, topic) || unmerged.has(topic)) continue;
+        const visited = [...path, topic];
+        for (const part of this.writers.get(topic) ?? []) {
+          const whole = upstreamOf(part, topic);
+          const upstream = { ...whole, inputs: whole.inputs.filter((input) => !visited.includes(input.topic)) };
+          if (upstream.inputs.length === 0) continue;
+          unmerged.set(topic, [...(unmerged.get(topic) ?? []), upstream]);
+          traceInputs(part, upstream, visited);
         }
       }
-      return all;
     };
     const merge = (topic: string, limit: number): void => {
       const all = trace(topic);
@@ -122,7 +133,14 @@ export class Chain {
         );
       }
     }
-    return { writers, upstreams, partitionCounts, outputWriters, eager, warnings };
+    return {
+      writers,
+      upstreams: new Map([...upstreams, ...unmerged]),
+      partitionCounts,
+      outputWriters,
+      eager,
+      warnings,
+    };
   }
 
   /** Whether the results of the part reach, through an output topic, a part that depends on time. */
