@@ -13,8 +13,6 @@ export type Stage = "shop" | "billing" | "cashier" | "mailer";
 
 const root = join(__dirname, "../../..");
 const example = (file: string) => join(root, "docs/examples/pipeline", file);
-/** Relative to the bootstrap port: the ports of both gateways for the broker and the coordinator. The RPC ports lie above the reserved range. */
-const CLUSTER_PORTS = [1, 101, 200, 201, 301];
 
 export class Platform {
   readonly folder = temporaryFolder("pipeline");
@@ -29,8 +27,10 @@ export class Platform {
 
   async start(): Promise<void> {
     for (const name of SERVICES) this.urls[name] = `https://127.0.0.1:${await freePort()}`;
-    this.ports = { port: await freePort(CLUSTER_PORTS), adminPort: await freePort() };
+    this.ports.adminPort = await freePort();
     await this.startCluster();
+    // The cluster has chosen ports below those of outgoing connections, and keeps them at a restart.
+    this.ports.port = Number(this.cluster.bootstrap[0]!.split(":")[1]);
     for (const name of SERVICES) await this.startService(name);
     await this.runExample("setup").printed(/is set up/);
   }
