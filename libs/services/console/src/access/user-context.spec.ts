@@ -12,7 +12,7 @@ it.each([
     const parts = {
       caller: { client: { bootstrap: ["127.0.0.1:1"] } },
       authorization,
-      settings: { ...modes, registryUrl: "" },
+      settings: { ...modes, registryUrl: "", traceUrls: [] as string[] },
     };
     const ctx = new UserContext(parts as unknown as ConstructorParameters<typeof UserContext>[0]);
     await ctx.close();
