@@ -161,7 +161,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     entry.data = data;
     entry.timestampMs = isExact || data ? timestampMs : recordMs;
     entry.record = this.scope.record;
-    entry.headers = headers.length === 0 ? NO_HEADERS : headers;
+    entry.headers = headers;
     if (entry.order === 0) this.dirty.push(entry);
     entry.order = ++this.updates;
     if (entry.isWritten) this.unwritten.push(entry);
