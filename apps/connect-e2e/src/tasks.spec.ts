@@ -332,3 +332,10 @@ test("the HTTP sink writes responses to its default report topics, and never rea
   const looping = fixture.start(runtime, { ...config, name: "loop", "reporter.result.topic.name": "hook" });
   expect(await looping.failure()).toContain("would read its own reports");
 });
+
+test.concurrent("the offset of a barrier is stored before the next record, whatever the interval is", async () => {
+  const rare = fixture.runtime({ "offset.flush.interval.ms": "3600000" });
+  fixture.start(rare, source("barrier", { "barrier.at": "3", stays: "true", ...fault("barrier", "exit") }));
+  await eventually(async () => expect((await fixture.numbers("barrier")).at(-1)).toBe(9));
+  expect((await fixture.numbers("barrier")).filter((n) => n < 3)).toEqual(range(3));
+});

@@ -2,6 +2,7 @@ export { Decimal } from "@moldau/rows";
 export * from "./config/definition";
 export * from "./config/parse-config";
 export * from "./data/json";
+export * from "./data/literal-fields";
 export * from "./data/record";
 export * from "./data/schema";
 export * from "./data/value";

@@ -1,4 +1,11 @@
-import { type Properties, requireConfig, Schemas, type SourceRecord, type Struct } from "@moldau/connect";
+import {
+  literalHeader,
+  type Properties,
+  requireConfig,
+  Schemas,
+  type SourceRecord,
+  type Struct,
+} from "@moldau/connect";
 import { ChangeCapture } from "./change-capture";
 import { changeCaptureConfig } from "./config";
 import { sourceSchema } from "./source-info";
@@ -36,6 +43,17 @@ describe("ChangeCapture", () => {
       false,
       true,
     ]);
+  });
+
+  it("marks and truncates a real value that equals the placeholder, but not an unavailable one", () => {
+    const placeholder = "__debezium_unavailable_value";
+    const table = tableWith("real", "cut", "unsent");
+    const out: SourceRecord[] = [];
+    create({ "column.truncate.to.3.chars": ".*(cut|unsent)" })
+      .table({ ...table, columns: table.columns.map((column) => ({ ...column, placeholder })) })
+      .update(out, null, [placeholder, placeholder, undefined], {});
+    expect(out[0]!.value).toMatchObject({ after: { real: placeholder, cut: "__d", unsent: placeholder } });
+    expect(out[0]!.headers).toEqual([literalHeader("real")]);
   });
 
   it("turns a change of the key into a delete, a tombstone and a create, with one offset", () => {

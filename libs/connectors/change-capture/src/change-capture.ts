@@ -7,6 +7,7 @@ import {
   type Struct,
   type StructSchema,
 } from "@moldau/connect";
+import { Placeholder, placeholderKey } from "@moldau/connectors-kit";
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
@@ -48,6 +49,7 @@ export class ChangeCapture {
   private readonly keyColumns: (table: string) => NameFilter[];
   private readonly mapColumn: ReturnType<typeof columnMappers>;
   private readonly overrides: ReadonlyMap<string, string>;
+  private readonly placeholder: Placeholder;
   private time = eventTime(0);
   private heartbeatDueMs = 0;
 
@@ -64,6 +66,8 @@ export class ChangeCapture {
       snapshot: config[snapshotKey]?.length ? anyOf(snapshotKey, config[snapshotKey]) : () => true,
     };
     this.keyColumns = keyColumnFilters(config["message.key.columns"]);
+    const textKey = "unavailable.value.placeholder";
+    this.placeholder = new Placeholder(properties[textKey]?.trim() || placeholderKey[textKey].default);
     this.mapColumn = columnMappers(config, properties);
     this.overrides = snapshotOverrides(config["snapshot.select.statement.overrides"], properties);
   }
@@ -135,8 +139,8 @@ export class ChangeCapture {
   table(table: Table): TableEvents {
     const { config } = this;
     const name = qualifiedName(table);
-    const fields = table.columns.map((column, index): ColumnField => {
-      return { name: adjustFieldName(config["field.name.adjustment.mode"], column.name), schema: column.schema, index };
+    const fields = table.columns.map(({ name, schema, placeholder }, index): ColumnField => {
+      return { name: adjustFieldName(config["field.name.adjustment.mode"], name), schema, index, placeholder };
     });
     const keyFields = this.keyIndexes(table).map((index) => fields[index]!);
     const valueFields = table.columns.flatMap((column, index) =>
@@ -179,6 +183,7 @@ export class ChangeCapture {
         skipped: new Set(config["skipped.operations"]),
         tombstones: config["tombstones.on.delete"],
         skipUnchanged: config["skip.messages.without.change"],
+        placeholder: this.placeholder,
         now: () => this.now(),
         transaction: () => this.transaction?.count(name) ?? null,
       },

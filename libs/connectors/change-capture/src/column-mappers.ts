@@ -8,6 +8,8 @@ import type { Column } from "./table";
 export interface MappedColumn {
   readonly schema: Schema;
   readonly map?: ((value: Value) => Value) | undefined;
+  /** Replaces that of the column. */
+  readonly placeholder?: Value;
 }
 
 /** Returns undefined for a column of a type that it does not apply to. */
@@ -66,28 +68,26 @@ function mapperOf(key: string): Mapper {
 function mask(replacement: string): Mapper {
   return ({ schema }) =>
     schema.type === "string"
-      ? { schema: withParameters(schema, { masked: "true" }), map: () => replacement }
+      ? { schema: withParameters(schema, { masked: "true" }), map: () => replacement, placeholder: replacement }
       : undefined;
 }
 
 function hash(digest: (text: string) => string): Mapper {
-  return ({ schema, length, placeholder }) => {
+  return ({ schema, length }) => {
     if (schema.type !== "string") return undefined;
     return {
       schema: withParameters(schema, { masked: "true" }),
-      map: (value) =>
-        value === null || value === placeholder ? value : digest(value as string).slice(0, length || undefined),
+      map: (value) => (value === null ? value : digest(value as string).slice(0, length || undefined)),
     };
   };
 }
 
 function truncate(length: number): Mapper {
-  return ({ schema, placeholder }) => {
+  return ({ schema }) => {
     if (schema.type !== "string" && (schema.type !== "bytes" || schema.name !== undefined)) return undefined;
     return {
       schema: withParameters(schema, { truncateLength: String(length) }),
-      map: (value) =>
-        value === null || value === placeholder ? value : (value as string | Uint8Array).slice(0, length),
+      map: (value) => (value === null ? value : (value as string | Uint8Array).slice(0, length)),
     };
   };
 }

@@ -1,6 +1,8 @@
 // Turns the changes of one table into records (RelationalChangeRecordEmitter, EventDispatcher).
 import { isDeepStrictEqual } from "node:util";
+import { literalHeader } from "@moldau/connect";
 import type { Field, Header, Position, SourceItem, Struct, StructSchema, Value } from "@moldau/connect";
+import type { Placeholder } from "@moldau/connectors-kit";
 import type { EventTime } from "./source-info";
 import type { Row } from "./table";
 
@@ -8,6 +10,7 @@ import type { Row } from "./table";
 export interface ColumnField extends Field {
   readonly index: number;
   readonly map?: ((value: Value) => Value) | undefined;
+  readonly placeholder?: Value | undefined;
 }
 
 export interface TableLayout {
@@ -25,6 +28,7 @@ export interface EventOptions {
   readonly skipped: ReadonlySet<string>;
   readonly tombstones: boolean;
   readonly skipUnchanged: boolean;
+  readonly placeholder: Placeholder;
   now(): EventTime;
   /** Counts an event in the current transaction, and returns its `transaction` field. */
   transaction(): Struct | null;
@@ -39,6 +43,8 @@ type Operation = "r" | "c" | "u" | "d" | "t";
 export class TableEvents {
   private readonly keyOf: (row: Row) => Struct | null;
   private readonly structOf: (row: Row) => Struct;
+  /** The fields whose types have a placeholder. */
+  private readonly ambiguousFields: readonly ColumnField[];
 
   constructor(
     readonly layout: TableLayout,
@@ -46,16 +52,29 @@ export class TableEvents {
   ) {
     this.keyOf = layout.keySchema ? compileStruct(layout.keyFields) : () => null;
     this.structOf = compileStruct(layout.valueFields);
+    this.ambiguousFields = layout.valueFields.filter(({ schema }) => options.placeholder.in(schema) !== null);
   }
 
   /** A row of a snapshot. */
   read(out: SourceItem[], row: Row, source: Struct, offset?: Position): void {
-    this.append(out, this.keyOf(row), this.envelope("r", null, this.structOf(row), source), offset);
+    this.append(
+      out,
+      this.keyOf(row),
+      this.envelope("r", null, this.structOf(row), source),
+      offset,
+      this.withLiterals(row),
+    );
   }
 
   create(out: SourceItem[], row: Row, source: Struct, offset?: Position): void {
     if (this.options.skipped.has("c")) return;
-    this.append(out, this.keyOf(row), this.envelope("c", null, this.structOf(row), source), offset);
+    this.append(
+      out,
+      this.keyOf(row),
+      this.envelope("c", null, this.structOf(row), source),
+      offset,
+      this.withLiterals(row),
+    );
   }
 
   /** A change of the key becomes a delete event, a tombstone and a create event. */
@@ -68,9 +87,10 @@ export class TableEvents {
       const oldKey = this.keyOf(before);
       const header = (name: string, value: Value): Header[] => [{ key: name, value, schema: this.layout.keySchema }];
       this.appendDelete(out, oldKey, oldValue, source, undefined, header("__debezium.newkey", key));
-      this.append(out, key, this.envelope("c", null, value, source), offset, header("__debezium.oldkey", oldKey));
+      const headers = this.withLiterals(after, header("__debezium.oldkey", oldKey));
+      this.append(out, key, this.envelope("c", null, value, source), offset, headers);
     } else if (!this.options.skipUnchanged || !isDeepStrictEqual(oldValue, value)) {
-      this.append(out, key, this.envelope("u", oldValue, value, source), offset);
+      this.append(out, key, this.envelope("u", oldValue, value, source), offset, this.withLiterals(after));
     }
   }
 
@@ -82,6 +102,17 @@ export class TableEvents {
   truncate(out: SourceItem[], source: Struct, offset?: Position): void {
     if (this.options.skipped.has("t")) return;
     this.append(out, null, this.envelope("t", null, null, source), offset);
+  }
+
+  /** Adds a header for each real value that a sink would take for a placeholder. */
+  private withLiterals(row: Row, headers?: Header[]): Header[] | undefined {
+    const { placeholder } = this.options;
+    for (const { name, index, map } of this.ambiguousFields) {
+      const value = row[index] ?? null;
+      if (placeholder.matches(value) && (map === undefined || placeholder.matches(map(value))))
+        (headers ??= []).push(literalHeader(name));
+    }
+    return headers;
   }
 
   private appendDelete(
@@ -130,10 +161,12 @@ function isSame(a: Value | undefined, b: Value | undefined): boolean {
 
 /** An object literal is several times faster than assignments in a loop. Names enter the code only as JSON strings. */
 function compileStruct(fields: readonly ColumnField[]): (row: Row) => Struct {
-  const members = fields.map(({ name, index, map }, position) => {
+  const members = fields.map(({ name, index, map, placeholder = null }, position) => {
     const key = name === "__proto__" ? '["__proto__"]' : JSON.stringify(name);
-    return map ? `${key}: maps[${position}](row[${index}])` : `${key}: row[${index}]`;
+    const value = map ? `fields[${position}].map(row[${index}])` : `row[${index}]`;
+    if (placeholder === null) return `${key}: ${value}`;
+    return `${key}: row[${index}] === undefined ? fields[${position}].placeholder : ${value}`;
   });
-  const create = new Function("maps", `return (row) => ({ ${members.join(", ")} });`);
-  return create(fields.map(({ map }) => map)) as (row: Row) => Struct;
+  const create = new Function("fields", `return (row) => ({ ${members.join(", ")} });`);
+  return create(fields) as (row: Row) => Struct;
 }

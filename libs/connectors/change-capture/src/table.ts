@@ -15,7 +15,7 @@ export interface Column {
   /** The declared length or precision. */
   readonly length?: number | undefined;
   readonly scale?: number | undefined;
-  /** The very value that a row has in place of one that the server did not send. */
+  /** What an event has in place of a value that the server did not send. */
   readonly placeholder?: Value;
 }
 
@@ -25,8 +25,8 @@ export interface Table extends TableId {
   readonly primaryKey: readonly string[];
 }
 
-/** One value for each column of a table. */
-export type Row = readonly Value[];
+/** One value for each column of a table. Undefined stands for the column's `placeholder`. */
+export type Row = readonly (Value | undefined)[];
 
 /** The name that filters match. It is not quoted, and must not be used in SQL. */
 export function qualifiedName({ namespace, name }: TableId): string {

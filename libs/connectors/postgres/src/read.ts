@@ -79,7 +79,9 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
   try {
     if (snapshot && resumed) {
       const { scans, connection } = snapshot;
-      const filter = resumed.snapshot && catchUpFilter({ scans, connection, keepsDeletions: !context.isExactlyOnce });
+      // In these modes, the topics can have the rows of an earlier snapshot.
+      const keepsDeletions = !context.isExactlyOnce || ["always", "when_needed"].includes(config["snapshot.mode"]);
+      const filter = resumed.snapshot && catchUpFilter({ scans, connection, keepsDeletions });
       yield* streamChanges(scope, { from: resumed, untilLsn: lsn, filter });
     }
     if (snapshot) yield* snapshot.read();

@@ -45,6 +45,13 @@ describe("planStart", () => {
     expect(renewed).toEqual({ kind: "create-slot", takesSnapshot: true, warning: expect.stringMatching(cause) });
   });
 
+  it("replaces a lost slot with a warning if only the start of the snapshot was stored", () => {
+    expect(plan({ stored: { lsn: 200, snapshot: { tableOid: 0 } }, slot: undefined })).toMatchObject({
+      kind: "create-slot",
+      warning: expect.stringContaining("does not exist"),
+    });
+  });
+
   it("skips to a trusted slot with a warning", () => {
     expect(plan({ stored: { lsn: 50 } }, { "offset.mismatch.strategy": "trust_slot" })).toMatchObject({
       from: { lsn: 100 },

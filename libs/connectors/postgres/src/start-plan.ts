@@ -34,7 +34,8 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
 
   const gap = (cause: string, otherRemedy = ""): StartPlan => {
     const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;
-    if (mode === "when_needed" || mode === "always") {
+    const hasNoProgress = allowsSnapshot && stored.snapshot?.tableOid === 0;
+    if (mode === "when_needed" || mode === "always" || (hasNoProgress && (slot?.isInvalidated ?? true))) {
       return { kind: "create-slot", takesSnapshot: true, warning: `${problem} A new snapshot starts.` };
     }
     const remedy = "To take a new snapshot, set snapshot.mode to when_needed, or reset the connector's offsets.";

@@ -1,6 +1,6 @@
 // A record as an action of the bulk API. Source: Elasticsearch's reference, "Bulk API".
-import { ConfigError, DataError, fieldOf, formatJson, isDecimal, isMap, isStruct } from "@moldau/connect";
-import type { Schema, SinkRecord, Struct, Value } from "@moldau/connect";
+import { ConfigError, DataError, fieldOf, formatJson, isDecimal, isLiteral, isMap, isStruct } from "@moldau/connect";
+import type { Log, Schema, SinkRecord, Struct, Value } from "@moldau/connect";
 import { isSuperseded, lacksField, Placeholder } from "@moldau/connectors-kit";
 import type { SearchConfig } from "./config";
 import { documentOf, type DocumentOptions } from "./documents";
@@ -25,7 +25,7 @@ const ID_BYTES_MAX = 512;
 const UPDATE_RETRIES = 5;
 
 /** Returns the operation of a record, or undefined if it is ignored. That function throws a `DataError`. @throws ConfigError */
-export function operationsOf(config: SearchConfig): (record: SinkRecord) => Operation | undefined {
+export function operationsOf(config: SearchConfig, log?: Log): (record: SinkRecord) => Operation | undefined {
   const targetOf = targetsOf(config);
   const isUpsert = config["write.method"] === "UPSERT";
   const versionHeader = config["external.version.header"];
@@ -35,6 +35,17 @@ export function operationsOf(config: SearchConfig): (record: SinkRecord) => Oper
   }
   const compactsMaps = config["compact.map.entries"];
   const placeholder = new Placeholder(config["unavailable.value.placeholder"]);
+  let hasWarned = false;
+  const isUnavailable = (record: SinkRecord, name: string, value: Value): boolean => {
+    if (lacksField(record, name)) return true;
+    if (!placeholder.matches(value) || isLiteral(record, name)) return false;
+    if (!hasWarned)
+      log?.warn(
+        `Some values of ${name} in ${record.topic} are not written, because they equal unavailable.value.placeholder. If they are real values, choose another placeholder.`,
+      );
+    hasWarned = true;
+    return true;
+  };
 
   return (record) => {
     const { topic, value, valueSchema } = record;
@@ -58,7 +69,7 @@ export function operationsOf(config: SearchConfig): (record: SinkRecord) => Oper
     let lines = `{"${action}":{${parameters}}}\n`;
     if (value !== null) {
       const whole = objectOf(documentOf(value, valueSchema, options));
-      const object = withoutUnavailable(whole, record, placeholder);
+      const object = withoutUnavailable(whole, (name, field) => isUnavailable(record, name, field));
       if (object !== whole && action === "index" && !ignoresKey && !isSuperseded(record)) {
         throw new DataError(
           "The record lacks a large value that its update did not change, and would erase it from the document. " +
@@ -74,12 +85,12 @@ export function operationsOf(config: SearchConfig): (record: SinkRecord) => Oper
 }
 
 /** Returns `row` itself if it has all its values. In a change event, the row is the field `after`. */
-function withoutUnavailable(row: Struct, record: SinkRecord, placeholder: Placeholder): Struct {
+function withoutUnavailable(row: Struct, isUnavailable: (name: string, value: Value) => boolean): Struct {
   if (typeof row.op === "string" && isStruct(row.after)) {
-    const after = withoutUnavailable(row.after, record, placeholder);
+    const after = withoutUnavailable(row.after, isUnavailable);
     return after === row.after ? row : { ...row, after };
   }
-  const isAvailable = (name: string) => !lacksField(record, name) && !placeholder.matches(fieldOf(row, name));
+  const isAvailable = (name: string) => !isUnavailable(name, fieldOf(row, name));
   if (Object.keys(row).every(isAvailable)) return row;
   return Object.fromEntries(Object.entries(row).filter(([name]) => isAvailable(name)));
 }

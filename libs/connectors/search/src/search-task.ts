@@ -59,7 +59,7 @@ export class SearchTask implements SinkTask {
   }
 
   static async start(context: SinkContext<SearchConfig>): Promise<SearchTask> {
-    const operationOf = operationsOf(context.config);
+    const operationOf = operationsOf(context.config, context.log);
     return new SearchTask(context, await SearchClient.open(context), operationOf);
   }
 

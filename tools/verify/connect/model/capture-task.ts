@@ -54,7 +54,7 @@ export class CaptureTask {
         if (record.sourceOffset === undefined) continue;
         this.holdsSnapshot = this.isInSnapshot;
         this.isInSnapshot = Boolean(record.sourceOffset.snapshot);
-        if (stores)
+        if (stores || (!this.isExactlyOnce && "isBarrier" in record && record.isBarrier))
           this.stored = { offsets: harness.commit(), records: this.records.length, isInSnapshot: this.isInSnapshot };
         return;
       }

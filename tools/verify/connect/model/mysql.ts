@@ -1,5 +1,5 @@
 import { type Flavor, MysqlServer } from "../../../support/connect/mysql-server";
-import type { ColumnType, Dialect, Row } from "./schema";
+import { type ColumnType, type Dialect, PLACEHOLDER, type Row } from "./schema";
 
 const plain: ColumnType[] = [
   ["varchar(20)", "'a'", "'Ž''b'", "''"],
@@ -32,8 +32,8 @@ const all: ColumnType[] = [
   ["datetime(6)", "'9999-12-31 23:59:59.999999'"],
   ["char(6) CHARACTER SET latin1", "'café €'"],
   ["text CHARACTER SET utf16", "'😀'"],
-  ["mediumtext", "repeat('😀x', 2000)"],
-  ["blob", "x'00ff'", "''"],
+  ["mediumtext", "repeat('😀x', 2000)", PLACEHOLDER],
+  ["blob", "x'00ff'", "''", PLACEHOLDER],
   ["json", `'{"a": [1, 2.5, null, "é"]}'`],
   ["point", "point(1.5, -2)"],
   ["geometry", "ST_GeomFromText('LINESTRING(1 2,3 4)', 3857)"],

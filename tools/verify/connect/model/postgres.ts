@@ -1,6 +1,6 @@
 import { PostgresServer } from "../../../support/connect/postgres-server";
 import { until } from "@moldau/e2e-support";
-import type { ColumnType, Dialect, Row } from "./schema";
+import { type ColumnType, type Dialect, PLACEHOLDER, type Row } from "./schema";
 
 /** Two values that do not compress, so that the server stores them outside their rows. */
 const large = (aggregate: string, count: number): string[] =>
@@ -16,8 +16,8 @@ const key: ColumnType[] = [
 ];
 const added: ColumnType[] = [...key, ["boolean", "true", "false"], ["int", "7", "0"], ["float8", "0.1", "-1e300"]];
 const toasted: ColumnType[] = [
-  ["text", "'short'", ...large("string_agg(md5(g::text), '')", 100)],
-  ["bytea", "'\\x00ff'", ...large("decode(string_agg(md5(g::text), ''), 'hex')", 200)],
+  ["text", "'short'", PLACEHOLDER, ...large("string_agg(md5(g::text), '')", 100)],
+  ["bytea", "'\\x00ff'", PLACEHOLDER, ...large("decode(string_agg(md5(g::text), ''), 'hex')", 200)],
   ["jsonb", "'null'", ...large("jsonb_agg(md5(g::text))", 100)],
   ["int[]", "'{1,NULL}'", ...large("array_agg(hashint4(g))", 600)],
   ["float8[]", "'{}'", ...large("array_agg(sin(g))", 300)],
@@ -33,7 +33,7 @@ const all: ColumnType[] = [
   ["numeric", "0", "-1234567890123456789012.000001"],
   ["money", "'-12.34'"],
   ["char(4)", "'ab'"],
-  ["text[]", `'{"a,b","NULL",NULL,"\\\\"}'`],
+  ["text[]", `'{"a,b","NULL",NULL,"\\\\"}'`, `ARRAY[${PLACEHOLDER}]`],
   ["json", `'{"a":  1}'`],
   ["xml", "'<a/>'"],
   ["date", "'infinity'", "'-infinity'"],

@@ -12,6 +12,7 @@ const STEPS = 24;
 const RACING_UPDATES = 25;
 /** A dropped partition has no rows that a snapshot could read. */
 const NAMED_TABLE = /(?:connect snapshot \S+ \w+|^public(?=\.\w+_p\d+ was dropped))\.([a-z\d]+)/;
+const NEW_COLUMN = /^The column (\w+) of \S+ is new/;
 const SINK = {
   "insert.mode": "upsert",
   "pk.mode": "record_key",
@@ -81,11 +82,15 @@ export class Scenario {
       // A start publishes new tables and reviews the catalog at once, which a running task does every 30 seconds.
       if (this.dialect.isPostgres || task.isDisconnected) await this.crash();
       await this.catchUp();
-      const named = task.warnings.map((warning) => NAMED_TABLE.exec(warning)?.[1]);
-      const reported = workload.tables.filter(({ name }) => named.includes(name));
+      // The review that follows the backlog.
+      if (this.dialect.isPostgres) await this.crash().then(() => this.catchUp());
+      const named = task.warnings.filter((each) => !NEW_COLUMN.test(each)).map((each) => NAMED_TABLE.exec(each)?.[1]);
+      const reported: Table[] = [];
       for (const table of workload.tables) {
-        if (reported.includes(table)) assert.ok(table.mayBeStale, `${table.name} was reported without a reason`);
-        else await this.compare(table, task.records);
+        const [isNamed, lacking] = [named.includes(table.name), this.lackingColumns(table)];
+        if (isNamed) assert.ok(table.mayBeStale, `${table.name} was reported without a reason`);
+        else if (!lacking.includes(table.id)) await this.compare(table, task.records, lacking);
+        if (isNamed || lacking.length > 0) reported.push(table);
       }
       totals.reported = reported.length;
       totals.equal = workload.tables.length - reported.length;
@@ -94,6 +99,14 @@ export class Scenario {
       this.trace.push(...new Set(task.warnings.map((warning) => `-- warning: ${warning}`)));
       await task.crash();
     }
+  }
+
+  /** A warning about a new column excuses only that column, and only while no row has it. */
+  private lackingColumns(table: Table): string[] {
+    const { warnings, records } = this.task;
+    const announced = warnings.map((warning) => NEW_COLUMN.exec(warning)?.[1]);
+    const rows = records.flatMap((record) => (record.value as { after?: Struct } | null)?.after ?? []);
+    return this.workload.namesOf(table).filter((name) => announced.includes(name) && !rows.some((row) => name in row));
   }
 
   private sourceOf(subject: Subject): SourceConnector {
@@ -120,7 +133,8 @@ export class Scenario {
       );
       await this.execute([`CREATE PUBLICATION dbz_publication FOR TABLE marks, ${parts.join()}`]);
     }
-    await task.step({ stores: true });
+    // The release has no barrier at the start of its snapshot.
+    await task.step({ stores: options.release !== undefined || this.dice.oneIn(2) });
     if (!options.release) return;
     for (let rounds = this.dice.below(4); rounds > 0; rounds--) await this.read();
     await this.crash();
@@ -201,13 +215,13 @@ export class Scenario {
     }
   }
 
-  private async compare(table: Table, all: readonly SourceRecord[]): Promise<void> {
+  private async compare(table: Table, all: readonly SourceRecord[], lacking: readonly string[] = []): Promise<void> {
     const { dialect } = this;
     const { name } = table;
     const records = all.filter((record) => tableOf(record) === name);
     await dialect.query(
       "copy",
-      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter(({ isAdded }) => !isAdded) })}`,
+      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter((each) => !each.isAdded && !lacking.includes(each.name)) })}`,
     );
     const sink = await testSink(this.options.subject.debeziumSink, {
       config: { ...dialect.sinkConfig, ...SINK, "table.name.format": name },
@@ -224,6 +238,7 @@ export class Scenario {
     assert.ok(idsOf(copied) === idsOf(rows), `${name} has the rows ${idsOf(rows)}, and its copy ${idsOf(copied)}`);
     for (const [index, row] of rows.entries()) {
       for (const [column, value] of Object.entries(isPartial ? { ...row, secret: null } : row)) {
+        if (lacking.includes(column)) continue;
         const other = copied[index]![column];
         assert.ok(
           value === other,

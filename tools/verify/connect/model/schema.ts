@@ -22,6 +22,9 @@ export class Dice {
 /** The SQL of a type, and of some of its values. */
 export type ColumnType = readonly [sql: string, ...values: string[]];
 
+/** As a real value, it must reach the copy. */
+export const PLACEHOLDER = "'__debezium_unavailable_value'";
+
 export interface Column {
   name: string;
   type: ColumnType;

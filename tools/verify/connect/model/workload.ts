@@ -62,13 +62,16 @@ export class Workload {
     }
   }
 
-  /** A row follows, because PostgreSQL describes a table only with a change. */
+  /** PostgreSQL describes a table only with a change, so it matters whether a row follows. */
   migration(): string[] {
     const table = this.dice.pick(this.tables);
     if (table.trait === "partitioned") return this.partitionMigration(table);
     if (this.dialect.isPostgres && this.dice.oneIn(5)) return this.silentRewrite(table);
+    const count = table.columns.length;
     const statements = this.dice.oneIn(2) ? this.harmlessMigration(table) : this.rewritingMigration(table);
-    return [...statements, this.insert(table, 1)];
+    // Without a row in between, a drop and a later addition look like a rename, which would excuse the table.
+    const staysIdle = table.columns.length >= count && this.dice.oneIn(2);
+    return staysIdle ? statements : [...statements, this.insert(table, 1)];
   }
 
   /** The stream shows none of these statements. */

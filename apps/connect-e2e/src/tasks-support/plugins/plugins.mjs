@@ -33,6 +33,7 @@ export const counter = defineSource({
     count: { type: "int", default: 10 },
     password: { type: "password" },
     "large.at": { type: "int" },
+    "barrier.at": { type: "int" },
     stays: { type: "boolean", documentation: "The source does not return after its last record." },
     "offset.every": { type: "int", default: 1 },
     "transaction.every": { type: "int", default: 1 },
@@ -54,6 +55,8 @@ export const counter = defineSource({
         await sleep(300);
         faults[config.fault]();
       }
+      if (n === config["barrier.at"])
+        yield { sourcePartition: { db: "d", table: "t" }, sourceOffset: { next: n }, isBarrier: true };
       yield {
         topic: config.topic,
         value: { n, text: n === config["large.at"] ? "x".repeat(20_000) : "small" },

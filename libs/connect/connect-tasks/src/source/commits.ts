@@ -63,6 +63,7 @@ export class PeriodicCommits implements Commits {
   private readonly written = new Map<string, string>();
   private readonly producer;
   private loop: Promise<void> | undefined;
+  private committed: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly task: Task,
@@ -92,8 +93,9 @@ export class PeriodicCommits implements Commits {
 
   sourceEnded(): undefined {}
 
-  after(item: SourceItem): undefined {
+  after(item: SourceItem): Promise<void> | undefined {
     this.pending.add(item);
+    return item.topic === undefined && item.isBarrier ? this.commit() : undefined;
   }
 
   async finish(): Promise<void> {
@@ -101,7 +103,12 @@ export class PeriodicCommits implements Commits {
     await this.commit();
   }
 
-  private async commit(): Promise<void> {
+  /** A barrier can arrive during a periodic commit, whose older offsets must not be written last. */
+  private commit(): Promise<void> {
+    return (this.committed = this.committed.then(() => this.storePending()));
+  }
+
+  private async storePending(): Promise<void> {
     const offsets = this.pending.take();
     await this.writer.flush();
     if (offsets.length === 0) return;

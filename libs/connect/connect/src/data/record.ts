@@ -40,6 +40,8 @@ export interface Checkpoint {
   readonly sourcePartition?: Position | undefined;
   readonly sourceOffset: Position;
   readonly endsTransaction?: boolean | undefined;
+  /** No later record becomes visible before this offset and the source's state are stored. The task waits for that. */
+  readonly isBarrier?: boolean | undefined;
 }
 
 export interface TopicPartition {

@@ -1,4 +1,4 @@
-import { fieldOf, formatJson, type SourceRecord, type Struct } from "@moldau/connect";
+import { fieldOf, formatJson, isLiteral, literalHeader, type SourceRecord, type Struct } from "@moldau/connect";
 import { lacksField } from "@moldau/connectors-kit";
 import type { Chunk } from "./chunks";
 
@@ -35,6 +35,9 @@ export class ChunkWindow {
     // Only the chunk has the large values that the event lacks.
     const merge = (record: SourceRecord): SourceRecord => ({
       ...record,
+      headers: fields
+        .filter(([name]) => isLiteral(lacksField(event, name) ? record : event, name))
+        .map(([name]) => literalHeader(name)),
       value: { ...(record.value as Struct), after: { ...rowOf(record), ...Object.fromEntries(known) } },
     });
     this.rows.set(id, held.map(merge));

@@ -41,6 +41,12 @@ export function staleRowsWarning(connectorName: string, table: TableId | string,
   return `${cause}. No events describe that, so in the topic and its copies, older rows are missing or outdated. To read them again, run: moldau connect snapshot ${connectorName} ${typeof table === "string" ? table : qualifiedName(table)}`;
 }
 
+/** A sink learns of a column only from a record that has it. */
+export function newColumnWarning(connectorName: string, table: TableId, column: string): string {
+  const name = qualifiedName(table);
+  return `The column ${column} of ${name} is new. The topic and its copies lack it until the table's next insert or update. If the table is idle, run: moldau connect snapshot ${connectorName} ${name}`;
+}
+
 export class IncrementalSnapshots<P> {
   /** A stream that waits for its server sets this, so that a signal takes effect at once. */
   onSignal = (): void => undefined;

@@ -1,4 +1,4 @@
-import { requireConfig } from "@moldau/connect";
+import { literalHeader, requireConfig } from "@moldau/connect";
 import { Placeholder } from "@moldau/connectors-kit";
 import { changeOf } from "./changes";
 import { sinkKeys } from "./config";
@@ -13,6 +13,7 @@ it.each([
   };
   const value = {
     title: "new",
+    real: placeholder,
     text: placeholder,
     bytes: Buffer.from(placeholder),
     list: [placeholder],
@@ -21,9 +22,9 @@ it.each([
     base64: btoa(placeholder),
   };
   const change = changeOf(
-    { topic: "t", originalTopic: "t", partition: 0, offset: 0, key: null, value },
+    { topic: "t", originalTopic: "t", partition: 0, offset: 0, key: null, value, headers: [literalHeader("real")] },
     settings,
     new Placeholder(placeholder),
   );
-  expect(change).toMatchObject({ others: [{ name: "title" }] });
+  expect(change).toMatchObject({ others: [{ name: "title" }, { name: "real" }], presumedUnavailable: "text" });
 });

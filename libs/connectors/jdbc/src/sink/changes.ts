@@ -3,6 +3,7 @@ import {
   ConfigError,
   DataError,
   fieldOf,
+  isLiteral,
   isMap,
   isStruct,
   type Schema,
@@ -31,6 +32,8 @@ export interface Change {
   readonly origin?: Value | undefined;
   /** Set if the record lacks values, which the existing row keeps. After `superseded`, another record deletes the row. */
   readonly partial?: "current" | "superseded" | undefined;
+  /** A field that is left out only because its value equals the placeholder. No header says whether that value is real. */
+  readonly presumedUnavailable?: string | undefined;
 }
 
 const COORDINATES = [
@@ -71,7 +74,9 @@ export function changeOf(
   const selected = fields.filter(
     ({ name }) => !keys.some((key) => key.name === name) && isSelected(name, record.topic, settings),
   );
-  const others = selected.filter(({ name, value }) => !lacksField(record, name) && !placeholder.matches(value));
+  const others = selected.filter(
+    ({ name, value }) => !lacksField(record, name) && (!placeholder.matches(value) || isLiteral(record, name)),
+  );
   const partial = others.length === selected.length ? undefined : isSuperseded(record) ? "superseded" : "current";
   return {
     table: tableOf(record, event, settings),
@@ -81,6 +86,8 @@ export function changeOf(
     isEvent: event !== undefined,
     origin: event && (event.source as Struct).connector,
     partial,
+    presumedUnavailable:
+      partial && selected.find((each) => !others.includes(each) && !lacksField(record, each.name))?.name,
   };
 }
 

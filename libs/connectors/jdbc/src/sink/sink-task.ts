@@ -72,6 +72,11 @@ export class JdbcSinkTask implements SinkTask {
     const table = this.tables.get(name) ?? new TargetTable(database, name, this.settings, this.context.log);
     this.tables.set(name, table);
     for (const change of changes) if (!table.fits(change)) await table.adapt(change);
+    const field = changes.find((change) => change.presumedUnavailable)?.presumedUnavailable;
+    if (field)
+      this.warnOnce(
+        `Some values of ${field} are not written to ${name}, because they equal unavailable.value.placeholder. If they are real values, choose another placeholder.`,
+      );
     const write = changes.find(({ kind }) => kind === "write");
     if (write) this.warnOfLooseKeys(table, write);
     if (write && this.settings["insert.mode"] === "upsert") this.warnOfOtherIndexes(table, write);

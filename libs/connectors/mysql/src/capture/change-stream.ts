@@ -238,10 +238,11 @@ export class ChangeStream {
   private async alter(out: SourceItem[], changes: readonly TableChange[], by: { sql: string; event: BinlogEvent }) {
     const { context, selection, catalog, history, snapshots, start } = this.options;
     await history.apply(changes, by.event);
+    const { file, pos } = this.provenanceOfDdl(by.event);
     for (const change of changes) {
       if (![change.table, change.renamedFrom].some((id) => id && selection.hasTable(id))) continue;
       this.tables.forgetDefinitions();
-      for (const warning of [migrationWarning(context, selection, change), cascadeWarning(change)])
+      for (const warning of [migrationWarning(context, selection, change, `${file}:${pos}`), cascadeWarning(change)])
         if (warning) context.log.warn(warning);
       // The snapshot reads tables in the order of their names, so it would never come back to this one.
       const isPassed = start.snapshot && change.renamedFrom && compareTables(change.table, start.snapshot.table) <= 0;

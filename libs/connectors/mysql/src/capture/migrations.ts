@@ -1,5 +1,5 @@
 // DDL can change or rename all rows of a table without an event.
-import { qualifiedName, staleRowsWarning } from "@moldau/connectors-change-capture";
+import { newColumnWarning, qualifiedName, staleRowsWarning } from "@moldau/connectors-change-capture";
 import type { TableChange } from "../binlog/statements";
 import type { TableEdit } from "../binlog/table-edits";
 import type { ReadContext } from "../config";
@@ -9,11 +9,15 @@ const REMEMBERED_COLUMNS_MAX = 100;
 /** In strict mode, the server rejects a conversion to these types that would change a value. */
 const KEEPS_VALUES = /^(VARCHAR|VARBINARY|ENUM|\w*TEXT|\w*BLOB)$/;
 
-/** For a table that is captured before or after the change. Undefined if its events still describe its rows. */
+/**
+ * For a table that is captured before or after the change, whose statement is at `position` in the binlog. Undefined if its
+ * events still describe its rows.
+ */
 export function migrationWarning(
   { connectorName, state }: Pick<ReadContext, "connectorName" | "state">,
-  selection: Pick<Selection, "hasTable">,
+  selection: Pick<Selection, "hasTable" | "capture">,
   { type, table, renamedFrom, isReplacing, edits = [] }: TableChange,
+  position: string,
 ): string | undefined {
   const name = qualifiedName(table);
   if (type === "CREATE")
@@ -27,13 +31,19 @@ export function migrationWarning(
   }
   // Copies keep the values of a dropped column, and fill an added one with the default that its next event has.
   const entry = `columns:${name}`;
-  const remembered = JSON.parse(state?.get(entry) ?? "[]") as string[];
+  const stored = JSON.parse(state?.get(entry) ?? "[]") as [column: string, position: string][];
+  // The state can be ahead of the offset, and a statement that is read again must not find its own columns.
+  const repeated = stored.findIndex(([, each]) => each === position);
+  const earlier = repeated < 0 ? stored : stored.slice(0, repeated);
+  const remembered = earlier.map(([column]) => column);
   const dropped = edits.flatMap((edit) => (edit.kind === "drop" ? edit.from : []));
   const added = edits.flatMap((edit) => (edit.kind === "column" && edit.from === undefined ? edit.name : []));
-  if (dropped.length + added.length > 0)
-    state?.set(entry, JSON.stringify([...remembered, ...dropped, ...added].slice(-REMEMBERED_COLUMNS_MAX)));
+  const own = [...dropped, ...added].map((column) => [column, position]);
+  if (own.length > 0) state?.set(entry, JSON.stringify([...earlier, ...own].slice(-REMEMBERED_COLUMNS_MAX)));
   const cause = edits.map((edit) => causeOf(edit, [...remembered, ...dropped])).find(Boolean);
-  return cause && staleRowsWarning(connectorName, table, `In ${name}, ${cause}`);
+  if (cause) return staleRowsWarning(connectorName, table, `In ${name}, ${cause}`);
+  const column = added.find((each) => selection.capture.capturesColumn(table, each));
+  return column && newColumnWarning(connectorName, table, column);
 }
 
 export function cascadeWarning({ table, cascades }: TableChange): string | undefined {

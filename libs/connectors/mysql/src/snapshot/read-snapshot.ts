@@ -40,7 +40,8 @@ export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGene
     else if (!context.isDryRun) yield* describeTables(task, view);
     const position = { ...view.position, schemaVersion: history.mark };
     const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
-    records.checkpoint(progress);
+    // A successor without this offset would start at a later position, and miss the deletes and the DDL in between.
+    records.checkpoint(progress, { isBarrier: true });
     yield records.take();
 
     for (const id of view.tables) {

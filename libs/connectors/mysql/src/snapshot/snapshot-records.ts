@@ -89,10 +89,15 @@ export class SnapshotRecords {
     return this.out.splice(0);
   }
 
-  checkpoint(snapshot: SnapshotProgress | undefined): void {
+  checkpoint(snapshot: SnapshotProgress | undefined, { isBarrier = false } = {}): void {
     const { selection, position } = this.options;
     const sourceOffset = formatOffset({ ...position, snapshot });
-    this.out.push({ sourcePartition: selection.capture.sourcePartition, sourceOffset, endsTransaction: true });
+    this.out.push({
+      sourcePartition: selection.capture.sourcePartition,
+      sourceOffset,
+      endsTransaction: true,
+      isBarrier,
+    });
     this.lastRow = undefined;
   }
 

@@ -64,7 +64,7 @@ export class CapturedTable {
    */
   row(tuple: Tuple, isKeyOnly = false): Row {
     const { columns } = this;
-    const row = new Array<Value>(columns.length);
+    const row = new Array<Row[number]>(columns.length);
     let at = 0;
     try {
       for (; at < columns.length; at++) {
@@ -117,8 +117,8 @@ export class CapturedTable {
     }
   }
 
-  private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Value {
-    if (text === undefined && column.placeholder !== null) return column.placeholder;
+  private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Row[number] {
+    if (text === undefined && column.placeholder !== null) return undefined;
     if (column.schema.optional) return null;
     if (isKeyOnly) return column.schema.defaultValue ?? emptyValue(column.type);
     // The catalog describes the present. The column may have become NOT NULL after this change was made.

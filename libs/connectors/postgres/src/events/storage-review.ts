@@ -12,6 +12,7 @@ import {
 import type { ListedTable } from "../catalog/tables";
 import type { Connection } from "../connection/connection";
 import type { TableScope } from "./task-scope";
+import { forgetWritten, reviewWritten } from "./written-tables";
 
 export interface Review {
   readonly all: readonly ListedTable[];
@@ -44,6 +45,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
   const newParts = checked.flatMap(({ now, known }) => Object.keys(now.parts).filter((oid) => !known?.parts[oid]));
   const arrivals = newParts.length > 0 ? await describeArrivals(connection, newParts.map(Number)) : [];
   const skipped = read<number[]>(state, SKIPPED) ?? [];
+  const settled = new Set(review.settled);
 
   for (const { now, known } of checked) {
     const table = streamed.get(now.oid)!;
@@ -56,11 +58,17 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
       publishesAllTables: review.publishesAllTables,
     };
     const cause = causeOfUnsentRows(comparison);
-    if (cause) log.warn(staleRowsWarning(connectorName, table, cause));
-    else if (mayHaveBeenUnlogged(comparison)) {
+    if (cause) {
+      log.warn(staleRowsWarning(connectorName, table, cause));
+      settled.add(table);
+    } else if (mayHaveBeenUnlogged(comparison)) {
       const rewrite = `${comparison.name} was rewritten. That is harmless after VACUUM FULL, CLUSTER or TRUNCATE, but after SET UNLOGGED its changes were not logged`;
       scope.warnOnce(staleRowsWarning(connectorName, table, rewrite));
     }
+  }
+  for (const { now } of tables) {
+    const table = streamed.get(now.oid)!;
+    await reviewWritten(scope, connection, { table, now, isSettled: settled.has(table) });
   }
   const existing = new Set(review.all.map(({ oid }) => oid));
   for (const oid of (read<number[]>(state, TABLES) ?? []).filter((oid) => !streamed.has(oid))) {
@@ -68,6 +76,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     if (known && !existing.has(oid))
       log.warn(`${known.name} was dropped, but its topic and its copies keep their rows.`);
     state.set(`storage:${oid}`, null);
+    forgetWritten(scope, oid);
   }
   for (const { oid, parts, columns, labels, memberships } of tables.map(({ now }) => now))
     state.set(

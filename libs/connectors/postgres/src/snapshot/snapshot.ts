@@ -1,4 +1,4 @@
-import type { Position, SourceItem } from "@moldau/connect";
+import type { Checkpoint, Position, SourceItem } from "@moldau/connect";
 import { eventTime, qualifiedName, type SnapshotMarker } from "@moldau/connectors-change-capture";
 import { findPublication, listOf, reportedTables } from "../catalog/publication";
 import type { ExportedSnapshot } from "../catalog/slot";
@@ -10,6 +10,7 @@ import { type Provenance, sourceOf } from "../events/capture";
 import type { Tuple } from "../events/captured-table";
 import { noteVersion } from "../events/migrations";
 import type { TaskScope } from "../events/task-scope";
+import { noteWritten } from "../events/written-tables";
 import type { Lsn } from "../lsn";
 import { commitOffset, type SnapshotProgress } from "../offsets";
 import { parseCopyRow } from "./copy-text";
@@ -46,6 +47,9 @@ export class Snapshot {
   ) {}
 
   async *read(): AsyncGenerator<SourceItem[]> {
+    for (const { table } of this.scansWithRows) noteVersion(this.scope, table);
+    // A successor needs the state of the catalog to notice DDL on the rows that this task has written.
+    yield [{ ...this.checkpoint(commitOffset(this.lsn, this.progress)), isBarrier: true }];
     for (const scan of this.scansWithRows) yield* this.readTable(scan);
     if (this.scansWithRows.length === 0) yield [this.checkpoint(commitOffset(this.lsn))];
     this.scope.context.log.info("The snapshot is complete.");
@@ -94,7 +98,7 @@ export class Snapshot {
   private async *readTable(scan: TableScan): AsyncGenerator<SourceItem[]> {
     const { context, config } = this.scope;
     const { table } = scan;
-    noteVersion(this.scope, table);
+    noteWritten(this.scope, table);
     context.log.info(`The snapshot ${scan.lastKey ? "continues" : "starts"} reading ${qualifiedName(table.table)}.`);
     const sourceWith = (marker: SnapshotMarker) => sourceOf(config, this.provenance, table.table, this.lsn, marker);
     const append = (out: SourceItem[], tuple: Tuple, source: ReturnType<typeof sourceWith>): void => {
@@ -137,7 +141,7 @@ export class Snapshot {
     yield out;
   }
 
-  private checkpoint(sourceOffset: Position): SourceItem {
+  private checkpoint(sourceOffset: Position): Checkpoint {
     return { sourcePartition: this.scope.capture.sourcePartition, sourceOffset, endsTransaction: true };
   }
 }

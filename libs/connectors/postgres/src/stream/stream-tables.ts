@@ -5,6 +5,7 @@ import { describeTypes } from "../catalog/types";
 import type { CapturedTable } from "../events/captured-table";
 import { noteUncaptured, noteVersion } from "../events/migrations";
 import type { TaskScope } from "../events/task-scope";
+import { noteWritten } from "../events/written-tables";
 import type { Relation, RowChange, WalMessage } from "./pgoutput";
 import { tableOfRelation } from "./relation-table";
 import { LOOKUPS_MAX, needsLookup, reselect, vacatesDeferrableKey } from "./reselect";
@@ -12,6 +13,7 @@ import type { SideConnection } from "./side-connection";
 
 export class StreamTables {
   private readonly tables = new WeakMap<Relation, CapturedTable | null>();
+  private readonly written = new WeakSet<CapturedTable>();
   private transaction = { commitLsn: 0, txId: 0 };
 
   constructor(
@@ -34,6 +36,10 @@ export class StreamTables {
         const table = this.tables.has(message.relation)
           ? this.of(message.relation)
           : await this.describe(message.relation);
+        if (table && message.after && !this.written.has(table)) {
+          this.written.add(table);
+          noteWritten(this.scope, table);
+        }
         if (table && needsLookup(this.scope, table, message)) incomplete.push(message);
       } else if (message.kind === "BEGIN") {
         this.side.received(message.txId);
