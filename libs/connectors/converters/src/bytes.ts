@@ -18,25 +18,3 @@ export function registryHint(bytes: Uint8Array): string {
     ? " They begin with a schema id: use AvroConverter, ProtobufConverter or JsonSchemaConverter."
     : "";
 }
-
-const SLAB_BYTES = 256 * 1024;
-
-/** Cuts records from large buffers. Node's own pool has 8 KB, which is three records with their JSON schema. */
-export class Slab {
-  private buffer = Buffer.alloc(0);
-  private used = 0;
-
-  /** The prefix, followed by the text in UTF-8. */
-  join(prefix: Uint8Array, text: string): Uint8Array {
-    const sizeMax = prefix.length + 3 * text.length;
-    if (sizeMax > SLAB_BYTES / 4) return Buffer.concat([prefix, Buffer.from(text)]);
-    if (this.used + sizeMax > this.buffer.length) {
-      this.buffer = Buffer.allocUnsafeSlow(SLAB_BYTES);
-      this.used = 0;
-    }
-    const { buffer, used: start } = this;
-    if (prefix.length > 0) buffer.set(prefix, start);
-    this.used += prefix.length + buffer.write(text, start + prefix.length);
-    return new Uint8Array(buffer.buffer, start, this.used - start);
-  }
-}

@@ -1,5 +1,5 @@
-import { Slab } from "../bytes";
 import { parseBytes } from "../json/json-converter";
+import { JsonOutput } from "../json/json-output";
 import { jsonReaders } from "../json/read-value";
 import { jsonWriters, writeSchemaless } from "../json/write-value";
 import type { Format } from "../registry/format";
@@ -8,7 +8,7 @@ import { type JsonSchemaOptions, jsonSchemaText } from "./to-json-schema";
 
 export function jsonSchemaFormat(given: JsonSchemaOptions & { readonly validates: boolean }): Format {
   const options = { ...given, isJsonSchema: true };
-  const [writerOf, readerOf, slab] = [jsonWriters(options), jsonReaders(options), new Slab()];
+  const [writerOf, readerOf, out] = [jsonWriters(options), jsonReaders(options), new JsonOutput()];
   return {
     schemaType: "JSON",
     converterName: "JsonSchemaConverter",
@@ -16,7 +16,7 @@ export function jsonSchemaFormat(given: JsonSchemaOptions & { readonly validates
     encoder(schema, { codec, isForeign }, prefix) {
       const write = schema ? writerOf(schema) : writeSchemaless;
       return (value) => {
-        const bytes = slab.join(prefix, write(value));
+        const bytes = out.record(prefix, write, value);
         if (isForeign) codec.check(bytes.subarray(prefix.length));
         return bytes;
       };

@@ -1,5 +1,6 @@
 // The JSON Schema of a Connect schema, with the `connect.*` keywords of Confluent's JsonSchemaConverter.
 import { formatJson, LogicalNames, parseJson, type Schema, type Struct, type Value } from "@moldau/connect";
+import { jsonText } from "../json/json-output";
 import { isObjectMap, type JsonDialect, jsonWriters, ONE_OF } from "../json/write-value";
 
 export interface JsonSchemaOptions extends JsonDialect {
@@ -20,7 +21,7 @@ export function jsonSchemaText(root: Schema, options: JsonSchemaOptions): string
       ...typeOf(schema),
       ...(name !== undefined && { title: name }),
       ...(doc !== undefined && { description: doc }),
-      ...(defaultValue !== null && { default: parseJson(writerOf(schema)(defaultValue)) }),
+      ...(defaultValue !== null && { default: parseJson(jsonText(writerOf(schema), defaultValue)) }),
       ...(version !== undefined && { "connect.version": version }),
       ...(parameters && { "connect.parameters": parameters }),
     };

@@ -2,8 +2,8 @@
 import { DataError, isStruct, type Schema, type SchemaOptions, type Struct, type Value } from "@moldau/connect";
 import { quoted } from "../java-text";
 import type { Read } from "./read-value";
-import type { Write } from "./write-struct";
-import { writeSchemaless } from "./write-value";
+import { jsonText, type Write } from "./json-output";
+import { schemalessText } from "./write-value";
 
 const PLAIN_TYPES = ["int8", "int16", "int32", "int64", "boolean", "string", "bytes"] as const;
 const DEPTH_MAX = 100;
@@ -19,9 +19,9 @@ export function printSchema(schema: Schema, writerOf: (schema: Schema) => Write,
   }
   members.push(`"optional":${optional}`);
   for (const [key, value] of Object.entries({ name, version, doc, parameters })) {
-    if (value !== undefined) members.push(`"${key}":${writeSchemaless(value)}`);
+    if (value !== undefined) members.push(`"${key}":${schemalessText(value)}`);
   }
-  if (defaultValue !== null) members.push(`"default":${writerOf(schema)(defaultValue)}`);
+  if (defaultValue !== null) members.push(`"default":${jsonText(writerOf(schema), defaultValue)}`);
   if (field !== undefined) members.push(`"field":${quoted(field)}`);
   return `{${members.join(",")}}`;
 }
@@ -56,7 +56,7 @@ function typeOf(json: Struct, parse: (json: Value | undefined) => Schema): Schem
     }
     default: {
       const type = PLAIN_TYPES.find((each) => each === json.type);
-      if (type === undefined) throw invalid(`the type ${writeSchemaless(json.type).slice(0, 40)} is unknown`);
+      if (type === undefined) throw invalid(`the type ${schemalessText(json.type).slice(0, 40)} is unknown`);
       return { type };
     }
   }

@@ -1,8 +1,9 @@
 import { cachedBySchema, ConfigError, DataError, formatJson, isStruct, parseJson } from "@moldau/connect";
 import type { Schema, Value } from "@moldau/connect";
-import { bufferOf, registryHint, Slab, textOf } from "../bytes";
+import { bufferOf, registryHint, textOf } from "../bytes";
 import { type Converter, type ConverterContext, defineConverter, NULL, type SchemaAndValue } from "../converter";
 import { parseSchema, printSchema } from "./envelope-schema";
+import { JsonOutput, NO_PREFIX, type Write } from "./json-output";
 import { jsonReaders } from "./read-value";
 import { type JsonDialect, jsonWriters, writeSchemaless } from "./write-value";
 
@@ -54,16 +55,16 @@ interface JsonOptions extends JsonDialect {
   readonly schemaContent?: string | undefined;
 }
 
-const NO_PREFIX = Buffer.alloc(0);
 const START = '{"schema":';
 const PAYLOAD = ',"payload":';
 const END = "}".charCodeAt(0);
 const CACHED_CHARACTERS_MAX = 4 << 20;
 
 export class JsonConverter implements Converter {
-  private readonly slab = new Slab();
+  private readonly out = new JsonOutput();
   private readonly readerOf;
   private readonly writingOf;
+  private readonly schemaless;
   private readonly fixedSchema: Schema | undefined;
   /** By their text. A sink's caches depend on getting the same object for the same schema. */
   private readonly schemas = new Map<string, Schema>();
@@ -73,10 +74,12 @@ export class JsonConverter implements Converter {
   constructor(private readonly options: JsonOptions) {
     const writerOf = jsonWriters(options);
     this.readerOf = jsonReaders(options);
-    this.writingOf = cachedBySchema((schema: Schema) => ({
-      prefix: options.hasEnvelope ? Buffer.from(START + printSchema(schema, writerOf) + PAYLOAD) : NO_PREFIX,
-      write: writerOf(schema),
-    }));
+    const writing = (write: Write, schema?: Schema) =>
+      options.hasEnvelope
+        ? inEnvelope(write, schema ? printSchema(schema, writerOf) : "null")
+        : { prefix: NO_PREFIX, write };
+    this.writingOf = cachedBySchema((schema: Schema) => writing(writerOf(schema), schema));
+    this.schemaless = writing(writeSchemaless);
     try {
       if (options.hasEnvelope && options.schemaContent) this.fixedSchema = this.schemaOf(options.schemaContent);
     } catch (cause) {
@@ -85,14 +88,9 @@ export class JsonConverter implements Converter {
   }
 
   serialize(_topic: string, value: Value, schema: Schema | undefined): Uint8Array | null {
-    const { hasEnvelope } = this.options;
-    if (schema !== undefined) {
-      const { prefix, write } = this.writingOf(schema);
-      return this.slab.join(prefix, hasEnvelope ? `${write(value)}}` : write(value));
-    }
-    if (value === null) return null;
-    const text = writeSchemaless(value);
-    return this.slab.join(NO_PREFIX, hasEnvelope ? `${START}null${PAYLOAD}${text}}` : text);
+    if (schema === undefined && value === null) return null;
+    const { prefix, write } = schema === undefined ? this.schemaless : this.writingOf(schema);
+    return this.out.record(prefix, write, value);
   }
 
   deserialize(_topic: string, bytes: Uint8Array | null): SchemaAndValue {
@@ -147,6 +145,16 @@ export class JsonConverter implements Converter {
     this.schemas.set(text, schema);
     return schema;
   }
+}
+
+function inEnvelope(write: Write, schemaText: string): { prefix: Uint8Array; write: Write } {
+  return {
+    prefix: new TextEncoder().encode(START + schemaText + PAYLOAD),
+    write(out, value) {
+      write(out, value);
+      out.text("}");
+    },
+  };
 }
 
 /** @throws DataError */

@@ -1,9 +1,11 @@
 import { SeededRandom } from "@moldau/base";
-import { Decimal, Schemas } from "@moldau/connect";
+import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
 import { toTwosComplement } from "@moldau/rows";
+import { jsonText } from "./json-output";
 import { jsonWriters } from "./write-value";
 
-const writerOf = jsonWriters({ decimalFormat: "BASE64", replacesNull: false });
+const bytesWriterOf = jsonWriters({ decimalFormat: "BASE64", replacesNull: false });
+const writerOf = (schema: Schema) => (value: Value) => jsonText(bytesWriterOf(schema), value);
 
 test("each record gets its own text, whichever fields stay the same, also after a bad record", () => {
   const optional = true;

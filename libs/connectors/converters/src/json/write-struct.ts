@@ -1,10 +1,9 @@
 // Prints structs as JSON. Most fields of a change event have the same value in consecutive records, so the text between the
-// fields that vary is kept. That saves their conversion, and most of the pieces that the record's text is joined from.
+// fields that vary is kept. That saves their conversion, and most of the pieces that are copied into the record.
 import { fieldOf, type Schema, type StructSchema, type Value } from "@moldau/connect";
 import * as check from "../checks";
 import { quoted } from "../java-text";
-
-export type Write = (value: Value) => string;
+import { type JsonOutput, NO_PREFIX, type Write } from "./json-output";
 
 /** Longer text is not worth keeping alive. */
 const KEPT_LENGTH_MAX = 256;
@@ -16,38 +15,54 @@ class Template {
   /** The values of the constant fields. */
   readonly constants: (Value | undefined)[];
   /** The text before each variable field, and at the end the text after the last one. */
-  readonly texts: string[];
+  readonly texts: Uint8Array[];
   recordsLeft = 0;
 
   constructor(
-    private readonly labels: readonly string[],
+    private readonly names: readonly string[],
     private readonly writers: readonly Write[],
   ) {
-    this.isVariable = labels.map(() => false);
-    this.constants = labels.map(() => undefined);
-    this.texts = [...labels, ""];
+    this.isVariable = names.map(() => false);
+    this.constants = names.map(() => undefined);
+    this.texts = [...names, ""].map(() => NO_PREFIX);
   }
 
   /** @throws DataError */
-  fit(values: readonly Value[]): void {
+  fit(out: JsonOutput, values: readonly Value[]): void {
     const { isVariable, constants, texts } = this;
     const isNew = this.recordsLeft <= 0;
     const left = isNew ? TEMPLATE_RECORDS : this.recordsLeft;
     // After an error, the next record starts a new template.
     this.recordsLeft = 0;
-    let pieces = ["{"];
+    let first = 0;
     for (const [index, value] of values.entries()) {
       isVariable[index] = !isKept(value) || (!isNew && (isVariable[index]! || value !== constants[index]));
       constants[index] = isVariable[index] ? undefined : value;
-      pieces.push(this.labels[index]!);
-      if (isVariable[index]) {
-        // Unlike `+`, `join` gives a flat string, which is copied into each record in one step.
-        texts[index] = pieces.join("");
-        pieces = [];
-      } else pieces.push(this.writers[index]!(value));
+      if (!isVariable[index]) continue;
+      texts[index] = out.copyOf(() => this.writeConstants(out, { first, end: index }));
+      first = index + 1;
     }
-    texts[values.length] = [...pieces, "}"].join("");
+    texts[values.length] = out.copyOf(() => this.writeConstants(out, { first, end: values.length }));
     this.recordsLeft = left;
+  }
+
+  inField(index: number, error: unknown): unknown {
+    return check.Mismatch.inField(this.names[index]!, error);
+  }
+
+  /** Also writes the label of the field at `end`, or the end of the struct. */
+  private writeConstants(out: JsonOutput, { first, end }: Record<"first" | "end", number>): void {
+    if (first === 0) out.text("{");
+    for (let index = first; index < this.names.length; index++) {
+      out.text(`${index === 0 ? "" : ","}${quoted(this.names[index]!)}:`);
+      if (index === end) return;
+      try {
+        this.writers[index]!(out, this.constants[index]!);
+      } catch (error) {
+        throw this.inField(index, error);
+      }
+    }
+    out.text("}");
   }
 }
 
@@ -59,8 +74,8 @@ function isKept(value: Value): boolean {
 
 /** Generated code reads each field at a site of its own, which V8 optimizes. Names enter it only as JSON strings. */
 export function structWriter({ fields }: StructSchema, writerOf: (schema: Schema) => Write): Write {
-  const writers = fields.map(({ name, schema }) => fieldWriter(name, writerOf(schema)));
-  const labels = fields.map(({ name }, index) => `${index === 0 ? "" : ","}${quoted(name)}:`);
+  const writers = fields.map(({ schema }) => writerOf(schema));
+  const names = fields.map(({ name }) => name);
   const each = (code: (index: number) => string): string => fields.map((_, index) => code(index)).join("");
   const read = (name: string, key = JSON.stringify(name)) =>
     check.isInherited(name) ? `fieldOf(struct, ${key})` : `struct[${key}] ?? null`;
@@ -68,31 +83,18 @@ export function structWriter({ fields }: StructSchema, writerOf: (schema: Schema
     const struct = asStruct(value);
     ${each((i) => `const v${i} = ${read(fields[i]!.name)};`)}
     if (template.recordsLeft-- <= 0 ${each((i) => `|| (!isVariable[${i}] && v${i} !== constants[${i}])`)})
-      template.fit([${each((i) => `v${i},`)}]);
-    let text = "";
-    ${each((i) => `if (isVariable[${i}]) text += texts[${i}] + writers[${i}](v${i});`)}
-    return text + texts[${fields.length}];`;
-  const code = `const { isVariable, constants, texts } = template; return (value) => { ${body} };`;
-  const create = new Function("asStruct", "fieldOf", "writers", "template", code);
-  return create(check.asStruct, fieldOf, writers, new Template(labels, writers)) as Write;
-}
-
-/** A field that varies may still repeat its value, as a time does. */
-function fieldWriter(name: string, write: Write): Write {
-  let previous: Value | undefined;
-  let previousText = "";
-  return (value) => {
-    if (value === previous) return previousText;
-    let text: string;
+      template.fit(out, [${each((i) => `v${i},`)}]);
+    let index = 0;
     try {
-      text = write(value);
+      ${each((i) => `if (isVariable[${i}]) { index = ${i}; out.bytes(texts[${i}]); write${i}(out, v${i}); }`)}
     } catch (error) {
-      throw check.Mismatch.inField(name, error);
+      throw template.inField(index, error);
     }
-    if (isKept(value)) {
-      previous = value;
-      previousText = text;
-    }
-    return text;
-  };
+    out.bytes(texts[${fields.length}]);`;
+  const code = `
+    const { isVariable, constants, texts } = template;
+    const [${each((i) => `write${i},`)}] = writers;
+    return (out, value) => { ${body} };`;
+  const create = new Function("asStruct", "fieldOf", "writers", "template", code);
+  return create(check.asStruct, fieldOf, writers, new Template(names, writers)) as Write;
 }

@@ -3,6 +3,7 @@
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { DataError, isStruct, parseJson, type Schema, Schemas, type StructSchema } from "@moldau/connect";
 import { fieldParametersOf } from "@moldau/schema-codecs";
+import { jsonText } from "../json/json-output";
 import { jsonReaders } from "../json/read-value";
 import { jsonWriters } from "../json/write-value";
 
@@ -31,7 +32,7 @@ export function annotationsOf(schema: Schema): Record<string, string> {
   return {
     ...(name !== undefined && name !== BOX && { "connect.name": name }),
     ...(parameters && { "connect.parameters": JSON.stringify(parameters) }),
-    ...(defaultValue !== null && { "connect.default": writerOf(schema)(defaultValue) }),
+    ...(defaultValue !== null && { "connect.default": jsonText(writerOf(schema), defaultValue) }),
   };
 }
 

@@ -1,0 +1,136 @@
+// JSON goes straight into bytes. Joining strings and encoding them afterwards would copy each piece twice, and V8 keeps the
+// text of each number in a cache, where it survives garbage collections.
+import type { Value } from "@moldau/connect";
+import { quoted } from "../java-text";
+
+/** @throws DataError */
+export type Write = (out: JsonOutput, value: Value) => void;
+
+const SLAB_BYTES = 256 * 1024;
+/** Above these lengths, a native call is faster than a loop. */
+const LOOPED_CHARACTERS_MAX = 96;
+const LOOPED_BYTES_MAX = 8;
+const [QUOTE, BACKSLASH, MINUS, ZERO] = [0x22, 0x5c, 0x2d, 0x30];
+
+/** Cuts records from large buffers. Node's own pool has 8 KB, which is three records with their JSON schema. */
+export class JsonOutput {
+  private buffer = Buffer.alloc(0);
+  /** Reading `buffer.buffer` is a call into V8's runtime. */
+  private memory = this.buffer.buffer;
+  private start = 0;
+  private end = 0;
+
+  constructor(private readonly slabBytes = SLAB_BYTES) {}
+
+  /** The prefix, followed by the value. Later records do not overwrite the result. */
+  record(prefix: Uint8Array, write: Write, value: Value): Uint8Array {
+    // This discards the part of a record that has failed.
+    this.end = this.start;
+    this.bytes(prefix);
+    write(this, value);
+    const record = new Uint8Array(this.memory, this.start, this.end - this.start);
+    this.start = this.end;
+    // The memory of a large record must not outlive it.
+    if (this.buffer.length > this.slabBytes) this.moveTo(0);
+    return record;
+  }
+
+  /** What `write` appends, which is then removed from the record. */
+  copyOf(write: () => void): Uint8Array {
+    const length = this.end - this.start;
+    write();
+    const copy = new Uint8Array(this.buffer.subarray(this.start + length, this.end));
+    this.end = this.start + length;
+    return copy;
+  }
+
+  bytes(bytes: Uint8Array): void {
+    const { length } = bytes;
+    const buffer = this.reserve(length);
+    const { end } = this;
+    if (length > LOOPED_BYTES_MAX) buffer.set(bytes, end);
+    else for (let index = 0; index < length; index++) buffer[end + index] = bytes[index]!;
+    this.end = end + length;
+  }
+
+  /** Text that is JSON already. */
+  text(text: string): void {
+    const { length } = text;
+    if (length > LOOPED_CHARACTERS_MAX) return this.encode(text);
+    const buffer = this.reserve(length);
+    const { end } = this;
+    for (let index = 0; index < length; index++) {
+      const code = text.charCodeAt(index);
+      if (code > 0x7f) return this.encode(text);
+      buffer[end + index] = code;
+    }
+    this.end = end + length;
+  }
+
+  string(text: string): void {
+    const { length } = text;
+    if (length > LOOPED_CHARACTERS_MAX) return this.encode(quoted(text));
+    const buffer = this.reserve(2 * length + 2);
+    let { end } = this;
+    buffer[end++] = QUOTE;
+    for (let index = 0; index < length; index++) {
+      const code = text.charCodeAt(index);
+      if (code < 0x20 || code > 0x7f) return this.encode(quoted(text));
+      if (code === QUOTE || code === BACKSLASH) buffer[end++] = BACKSLASH;
+      buffer[end++] = code;
+    }
+    buffer[end++] = QUOTE;
+    this.end = end;
+  }
+
+  /** For a safe integer. Its two halves have 32 bits each, with which division is fast. */
+  integer(value: number): void {
+    const buffer = this.reserve(17);
+    if (value < 0) buffer[this.end++] = MINUS;
+    const size = Math.abs(value);
+    if (size < 1e8) return this.digits(size | 0, 1);
+    const high = Math.floor(size / 1e8);
+    this.digits(high | 0, 1);
+    this.digits((size - high * 1e8) | 0, 8);
+  }
+
+  private digits(value: number, countMin: number): void {
+    let count = 1;
+    for (let limit = 10; limit <= value; limit *= 10) count++;
+    const { buffer, end: first } = this;
+    this.end += Math.max(count, countMin);
+    for (let at = this.end - 1, rest = value; at >= first; at--) {
+      const next = (rest / 10) | 0;
+      buffer[at] = ZERO + rest - 10 * next;
+      rest = next;
+    }
+  }
+
+  private encode(text: string): void {
+    const sizeMax = 3 * text.length;
+    const buffer = this.reserve(sizeMax > this.slabBytes / 4 ? Buffer.byteLength(text) : sizeMax);
+    this.end += buffer.write(text, this.end);
+  }
+
+  private reserve(bytes: number): Buffer {
+    if (this.end + bytes > this.buffer.length)
+      this.moveTo(Math.max(this.slabBytes, Math.ceil(1.25 * (this.end - this.start + bytes))));
+    return this.buffer;
+  }
+
+  private moveTo(size: number): void {
+    const buffer = Buffer.allocUnsafeSlow(size);
+    buffer.set(this.buffer.subarray(this.start, this.end));
+    this.end -= this.start;
+    this.start = 0;
+    this.buffer = buffer;
+    this.memory = buffer.buffer;
+  }
+}
+
+export const NO_PREFIX: Uint8Array = new Uint8Array(0);
+
+/** For a single value, such as the default of a schema. */
+export function jsonText(write: Write, value: Value): string {
+  return Buffer.from(new JsonOutput(256).record(NO_PREFIX, write, value)).toString();
+}
