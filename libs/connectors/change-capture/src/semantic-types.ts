@@ -71,8 +71,22 @@ export function decimalType(
 /** `Decimal.parse` limits the number of digits to fewer than databases allow. */
 function decimalOf(text: string): Decimal {
   const point = text.indexOf(".");
-  if (point < 0) return new Decimal(BigInt(text), 0);
-  return new Decimal(BigInt(text.slice(0, point) + text.slice(point + 1)), text.length - point - 1);
+  const unscaled = BigInt(shortDigits(text, point) ?? text.replace(".", ""));
+  return new Decimal(unscaled, point < 0 ? 0 : text.length - point - 1);
+}
+
+/** The text without its point, if that is a safe integer. A bigint is slow to parse. */
+function shortDigits(text: string, point: number): number | undefined {
+  if (text.length > 15) return undefined;
+  const isNegative = text[0] === "-";
+  let value = 0;
+  for (let at = isNegative ? 1 : 0; at < text.length; at++) {
+    if (at === point) continue;
+    const digit = text.charCodeAt(at) - 48;
+    if (digit < 0 || digit > 9) return undefined;
+    value = 10 * value + digit;
+  }
+  return isNegative ? -value : value;
 }
 
 /** In the mode `bytes`, the result is the given buffer, not a copy. */

@@ -69,12 +69,17 @@ export type WalMessage =
 /** PostgreSQL counts time from the year 2000. */
 export const EPOCH_MICROS = 946_684_800e6;
 
+const SHARED_TEXT_BYTES_MAX = 4096;
+const SHORT_VALUE_BYTES_MAX = 64;
+
 const IDENTITIES = { d: "default", n: "nothing", f: "full", i: "index" } as const;
 
 export class PgoutputDecoder {
   private readonly relations = new Map<number, Relation>();
   private bytes: Buffer = Buffer.alloc(0);
   private at = 0;
+  /** The message with one character for each byte. */
+  private latin1: string | undefined;
   private changeLsn = 0;
   private ordinal = 0;
 
@@ -85,6 +90,7 @@ export class PgoutputDecoder {
   decode(bytes: Buffer, start: number, lsn: Lsn): WalMessage | undefined {
     this.bytes = bytes;
     this.at = start;
+    this.latin1 = undefined;
     const tag = this.character();
     switch (tag) {
       case "B":
@@ -131,13 +137,24 @@ export class PgoutputDecoder {
       const tag = this.character();
       if (tag === "t") {
         const end = this.end(this.uint32());
-        tuple[column] = this.bytes.toString("utf8", this.at, end);
+        tuple[column] = this.text(end);
         this.at = end;
       } else if (tag === "n") tuple[column] = null;
       else if (tag === "u") tuple[column] = before?.[column] ?? undefined;
       else throw new Error(`The server sent a column in the unknown format ${JSON.stringify(tag)}.`);
     }
     return tuple;
+  }
+
+  /** Short ASCII values are cut from one string, which saves a native call for each. */
+  private text(end: number): string {
+    const { bytes, at } = this;
+    if (bytes.length <= SHARED_TEXT_BYTES_MAX && end - at <= SHORT_VALUE_BYTES_MAX) {
+      let bits = 0;
+      for (let index = at; index < end; index++) bits |= bytes[index]!;
+      if (bits < 0x80) return (this.latin1 ??= bytes.toString("latin1")).slice(at, end);
+    }
+    return bytes.toString("utf8", at, end);
   }
 
   private truncation(lsn: Lsn): Truncation {

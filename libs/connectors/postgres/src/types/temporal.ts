@@ -26,7 +26,7 @@ const INFINITIES = {
   iso: ["+292278994-08-16T23:00:00Z", "-292275055-05-16T23:00:00Z"],
 } as const;
 
-const isInfinite = (text: string): boolean => text.endsWith("y");
+const isInfinite = (text: string): boolean => text[text.length - 1] === "y";
 
 export function date(mode: Mode): Representation<string> {
   const { schema, convert } = dateType(mode);
@@ -107,7 +107,7 @@ function daysOf(text: string): number {
   const yearEnd = text.indexOf("-");
   const year = digitsAt(text, 0, yearEnd);
   return epochDays(
-    text.endsWith("BC") ? 1 - year : year,
+    text[text.length - 1] === "C" ? 1 - year : year,
     digitsAt(text, yearEnd + 1, 2),
     digitsAt(text, yearEnd + 4, 2),
   );
