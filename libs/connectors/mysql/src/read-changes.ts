@@ -47,6 +47,10 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
 async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator<SourceItem[]> {
   const { context, settings } = task;
   const { config } = context;
+  if (offset && config["snapshot.mode"] === "always")
+    context.log.warn(
+      "With snapshot.mode=always, rows that were deleted while the task was stopped may get no events, so copies keep them.",
+    );
   let start: Offset;
   if (!takesSnapshot(config)) start = offset ? { ...offset, snapshot: undefined } : yield* startWithoutRows(task);
   else if (offset?.snapshot) start = yield* readSnapshot(task, offset);

@@ -79,8 +79,8 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
   try {
     if (snapshot && resumed) {
       const { scans, connection } = snapshot;
-      // In these modes, the topics can have the rows of an earlier snapshot.
-      const keepsDeletions = !context.isExactlyOnce || ["always", "when_needed"].includes(config["snapshot.mode"]);
+      // With `always`, the topics have the rows of an earlier snapshot.
+      const keepsDeletions = !context.isExactlyOnce || config["snapshot.mode"] === "always";
       const filter = resumed.snapshot && catchUpFilter({ scans, connection, keepsDeletions });
       yield* streamChanges(scope, { from: resumed, untilLsn: lsn, filter });
     }
