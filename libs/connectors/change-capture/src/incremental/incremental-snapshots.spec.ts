@@ -1,4 +1,4 @@
-import { OffsetState, requireConfig, type SourceRecord, Schemas, type Struct } from "@moldau/connect";
+import { ConfigError, OffsetState, requireConfig, type SourceRecord, Schemas, type Struct } from "@moldau/connect";
 import { unavailableHeaders } from "@moldau/connectors-kit";
 import { ChangeCapture } from "../change-capture";
 import { changeCaptureConfig } from "../config";
@@ -33,7 +33,8 @@ async function start(state = new OffsetState()) {
     {
       tables: async () => [table],
       endOfLog: async () => ++end,
-      async read({ after }) {
+      async read({ table: { name }, after }) {
+        if (name !== table.name) throw new ConfigError("It no longer exists.");
         const records: SourceRecord[] = [];
         for (const id of after ? ["4"] : ["1", "2", "3"]) events.read(records, [id, "old", "old"], {});
         return { layout: events.layout, records, next: after ? undefined : { order: "id", values: ["3"] } };
@@ -63,6 +64,13 @@ it("holds a chunk until the stream has caught up, and never writes a row that is
   await snapshots.observe(changes);
   expect(await streamTo(2)).toEqual(["2 new old", "3 old old"]);
   expect(await (await start(state)).streamTo(9)).toEqual(["4 old old"]);
+});
+
+it("stores the end of a failed snapshot without waiting for a change", async () => {
+  const { snapshots, state } = await start();
+  snapshots.request({ ...table, name: "dropped" });
+  for await (const _ of snapshots.advance({ sourceOffset: {} }, () => true)) state.takeChanges();
+  expect(state.hasChanges).toBe(false);
 });
 
 it("pauses, resumes and stops", async () => {

@@ -120,6 +120,8 @@ export class IncrementalSnapshots<P> {
           break;
         case "ready":
           if (!(await this.readChunk(request))) return;
+          // An idle database causes no other offset, with which the end of a failed snapshot would be stored.
+          if (work.requests[0] !== request) yield [checkpoint];
           break;
         case "holding":
           this.phase = { name: "ready" };
