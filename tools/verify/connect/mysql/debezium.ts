@@ -32,7 +32,10 @@ export async function checkBesideDebezium(servers: readonly MysqlServer[], boots
       config,
     })),
   );
-  for (const server of servers) await run(server, tablesAndRows(server.flavor));
+  for (const server of servers) {
+    await dropOtherDatabases(server);
+    await run(server, tablesAndRows(server.flavor));
+  }
   const moldau = await startMoldauWorker({ bootstrap: bootstrap.join(), properties: { "group.id": "moldau" } });
   let debezium: JavaWorker | undefined;
   try {
@@ -48,6 +51,15 @@ export async function checkBesideDebezium(servers: readonly MysqlServer[], boots
     await debezium?.stop("SIGKILL");
     await moldau.stop("SIGKILL");
   }
+}
+
+/** Debezium also parses and describes the tables that it does not capture, such as those of earlier checks. */
+async function dropOtherDatabases(server: MysqlServer): Promise<void> {
+  const others = await server.query<{ name: string }>(
+    `SELECT schema_name AS name FROM information_schema.schemata
+     WHERE schema_name NOT IN ('test', 'mysql', 'sys', 'information_schema', 'performance_schema')`,
+  );
+  for (const { name } of others) await server.query(`DROP DATABASE ${name}`);
 }
 
 function configOf({ server, name, config }: Case, topic: string): Config {
