@@ -1,4 +1,4 @@
-import { createConsumer } from "@moldau/client";
+import { createAdmin, createConsumer } from "@moldau/client";
 import { until } from "../../../support/cluster";
 import type { ConnectApi } from "../../../support/connect/connect-api";
 import type { Config } from "./scenario";
@@ -25,8 +25,13 @@ export async function readTopic(
   onRecord: (record: TextRecord) => boolean,
 ): Promise<void> {
   const consumer = createConsumer({ bootstrap, isolation: "read_committed" });
+  const admin = createAdmin({ bootstrap });
   const text = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();
   try {
+    await until(`the connector has created ${topic}`, async () => {
+      await api?.healthyStatus(connector ?? topic);
+      return (await admin.listTopics()).some(({ name }) => name === topic);
+    });
     await consumer.assign([{ topic, partition: 0, offset: "earliest" }]);
     await until(`the last record is in ${topic}`, async () => {
       await api?.healthyStatus(connector ?? topic);
@@ -37,6 +42,6 @@ export async function readTopic(
       return false;
     });
   } finally {
-    await consumer.close();
+    await Promise.all([consumer.close(), admin.close()]);
   }
 }
