@@ -30,7 +30,7 @@ export class CaptureTask {
   constructor(
     public source: SourceConnector,
     private readonly config: Config,
-    private readonly isExactlyOnce: boolean,
+    readonly isExactlyOnce: boolean,
   ) {}
 
   get hasIncrementalWork(): boolean {

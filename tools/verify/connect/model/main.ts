@@ -24,6 +24,7 @@ const { values, positionals } = parseArgs({
     seeds: { type: "string", default: "200" },
     first: { type: "string", default: "1" },
     mutants: { type: "boolean" },
+    only: { type: "string", default: "" },
     release: { type: "string" },
     trace: { type: "boolean" },
   },
@@ -61,10 +62,10 @@ async function runSeeds(server: string, options: Options): Promise<boolean> {
 
 async function huntMutants(server: string, options: Options): Promise<boolean> {
   let survivors = 0;
-  for (const mutant of captureMutants.filter((each) => each.server === server)) {
+  for (const mutant of captureMutants.filter((each) => each.server === server && each.name.match(values.only))) {
     const subject = await loadSubject({ plugins: [mutate(mutant)] });
     let found: string | undefined;
-    for (const seed of seeds) {
+    for (const seed of new Set([...mutant.likelySeeds, ...seeds])) {
       const { error } = await attempt({ ...options, subject }, seed);
       if (error === undefined) continue;
       if ((await attempt(options, seed)).error)

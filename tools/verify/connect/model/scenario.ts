@@ -43,7 +43,7 @@ export class Scenario {
 
   constructor(
     private readonly options: Options,
-    seed: number,
+    private readonly seed: number,
   ) {
     const { dialect, subject, release } = options;
     const dice = (this.dice = new Dice(seed));
@@ -105,7 +105,7 @@ export class Scenario {
   private lackingColumns(table: Table): string[] {
     const { warnings, records } = this.task;
     const announced = warnings.map((warning) => NEW_COLUMN.exec(warning)?.[1]);
-    const rows = records.flatMap((record) => (record.value as { after?: Struct } | null)?.after ?? []);
+    const rows = records.map((record) => (record.value as { after?: object } | null)?.after ?? {});
     return this.workload.namesOf(table).filter((name) => announced.includes(name) && !rows.some((row) => name in row));
   }
 
@@ -134,11 +134,25 @@ export class Scenario {
       await this.execute([`CREATE PUBLICATION dbz_publication FOR TABLE marks, ${parts.join()}`]);
     }
     // The release has no barrier at the start of its snapshot.
-    await task.step({ stores: options.release !== undefined || this.dice.oneIn(2) });
+    const stores = options.release !== undefined || this.dice.oneIn(2);
+    await task.step({ stores });
+    if (!stores && !task.isExactlyOnce && this.seed % 2 === 0) await this.crashBeforeFirstCommit();
     if (!options.release) return;
     for (let rounds = this.dice.below(4); rounds > 0; rounds--) await this.read();
     await this.crash();
     task.source = this.sourceOf(options.subject);
+  }
+
+  /** The rows of the snapshot stay in Kafka, and the tables change before the next start. */
+  private async crashBeforeFirstCommit(): Promise<void> {
+    const { task, workload } = this;
+    this.trace.push("-- read the snapshot, store nothing");
+    while (task.isInSnapshot) await task.step({ stores: false });
+    await this.crash();
+    for (let rounds = 0; rounds < 2; rounds++) {
+      await this.execute(workload.transaction());
+      if (this.setting !== "partial") await this.execute(workload.migration());
+    }
   }
 
   private async step(): Promise<void> {
