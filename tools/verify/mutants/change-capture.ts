@@ -41,13 +41,14 @@ const faults: Readonly<Record<string, readonly Row[]>> = {
 
 /** The hunt tries these seeds first, because few seeds have the events that these faults need. */
 const LIKELY_SEEDS: Readonly<Record<string, readonly number[]>> = {
-  "only-partitions-are-published": [78, 110, 113, 115, 154, 183, 73],
-  "attached-rows-are-not-reported": [20, 23, 45, 65, 78, 94, 102, 115],
-  "catalog-is-stored-after-rows": [12, 86, 98, 154, 168, 176, 198],
-  "position-is-stored-after-rows": [2, 16, 22, 26, 28, 30, 40, 42],
-  "idle-table-is-not-reported": [53, 148, 178],
-  "new-column-is-not-reported": [28],
   "deferrable-key-is-deleted": [17],
+  "only-partitions-are-published": [115],
+  "migration-is-not-reported": [33],
+  "rewrite-is-not-reported": [16],
+  "attached-rows-are-not-reported": [45],
+  "idle-table-is-not-reported": [53],
+  "catalog-is-stored-after-rows": [622, 476, 762],
+  "new-column-is-not-reported": [28],
 };
 
 export const captureMutants = Object.entries(faults).flatMap(([server, list]) =>
