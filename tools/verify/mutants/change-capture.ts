@@ -47,7 +47,8 @@ const LIKELY_SEEDS: Readonly<Record<string, readonly number[]>> = {
   "rewrite-is-not-reported": [16],
   "attached-rows-are-not-reported": [45],
   "idle-table-is-not-reported": [53],
-  "catalog-is-stored-after-rows": [622, 476, 762],
+  "catalog-is-stored-after-rows": [622],
+  "added-column-has-no-default": [17],
   "new-column-is-not-reported": [28],
 };
 

@@ -28,3 +28,14 @@ it.each([
   );
   expect(change).toMatchObject({ others: [{ name: "title" }, { name: "real" }], presumedUnavailable: "text" });
 });
+
+it.each([
+  ["r", "postgresql", 1],
+  ["u", "mysql", 1],
+  ["u", "postgresql", 0],
+])("without headers, an event %s of %s writes %i values that equal the placeholder", (op, connector, count) => {
+  const settings = { ...requireConfig({ config: sinkKeys }, { "connection.url": "unused" }), isDebezium: true };
+  const value = { op, source: { connector }, after: { text: "?" } };
+  const record = { topic: "t", originalTopic: "t", partition: 0, offset: 0, key: null, value };
+  expect(changeOf(record, settings, new Placeholder("?"))).toHaveProperty("others.length", count);
+});

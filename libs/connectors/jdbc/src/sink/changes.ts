@@ -74,8 +74,12 @@ export function changeOf(
   const selected = fields.filter(
     ({ name }) => !keys.some((key) => key.name === name) && isSelected(name, record.topic, settings),
   );
+  const origin = event && (event.source as Struct).connector;
+  // Debezium and earlier releases write no headers, but these events never have a placeholder.
+  const isComplete = event?.op === "r" || origin === "mysql" || origin === "mariadb";
   const others = selected.filter(
-    ({ name, value }) => !lacksField(record, name) && (!placeholder.matches(value) || isLiteral(record, name)),
+    ({ name, value }) =>
+      !lacksField(record, name) && (isComplete || !placeholder.matches(value) || isLiteral(record, name)),
   );
   const partial = others.length === selected.length ? undefined : isSuperseded(record) ? "superseded" : "current";
   return {
@@ -84,7 +88,7 @@ export function changeOf(
     keys,
     others,
     isEvent: event !== undefined,
-    origin: event && (event.source as Struct).connector,
+    origin,
     partial,
     presumedUnavailable:
       partial && selected.find((each) => !others.includes(each) && !lacksField(record, each.name))?.name,
