@@ -13,7 +13,7 @@ export { compareSchemas, type SchemaComparison } from "./compare-schemas";
 export { generatedSchema } from "./generated";
 export { parseExactJson, parseJson, printJson } from "./json";
 export { type ReadOptions, readRecord, type ReadValue } from "./read-record";
-export { createRegistryClient, type RegistryClient } from "./registry-client";
+export { createRegistryClient, type RegistryClient, registryInTrace } from "./registry-client";
 export { SchemaRegistryError } from "./registry-error";
 export { schemaSerde, type SerdeOptions } from "./schema-serde";
 export { type SchemaChoice, type Writer, writerFor } from "./writer";

@@ -24,7 +24,6 @@ export class RegistryClient {
   readonly latestTtlMs: number;
   private readonly http: Pick<RegistryHttp, "request" | "close">;
   private readonly answers: LookupCache;
-  private traceparent: string | undefined;
 
   constructor(options: RegistryOptions) {
     this.http = memoryRegistryAt(options.url) ?? new RegistryHttp(options);
@@ -37,17 +36,7 @@ export class RegistryClient {
    * number.
    */
   request<T>(method: string, path: string, body?: object): Promise<T> {
-    return this.http.request(method, path, body, this.traceparent) as Promise<T>;
-  }
-
-  /**
-   * Returns a view of this client, with the same cache and connections, whose requests carry this W3C traceparent. By default they
-   * carry the current span of `@opentelemetry/api`, if the program uses that package.
-   */
-  inTrace(traceparent: string): RegistryClient {
-    const view = Object.create(this) as RegistryClient;
-    view.traceparent = traceparent;
-    return view;
+    return this.http.request(method, path, body, traceparents.get(this)) as Promise<T>;
   }
 
   subjects(options: { subjectPrefix?: string; deleted?: boolean } = {}): Promise<string[]> {
@@ -223,4 +212,16 @@ function contentOf({ schemaType, schema, references, metadata, ruleSet }: Schema
     metadata: metadata && fieldsOf(metadata),
     ruleSet: ruleSet && fieldsOf(ruleSet),
   };
+}
+
+const traceparents = new WeakMap<RegistryClient, string>();
+
+/**
+ * Returns a view of a client, with the same cache and connections, whose requests carry this W3C traceparent. By default they
+ * carry the current span of `@opentelemetry/api`, if the program uses that package.
+ */
+export function registryInTrace(registry: RegistryClient, traceparent: string): RegistryClient {
+  const view = Object.create(registry) as RegistryClient;
+  traceparents.set(view, traceparent);
+  return view;
 }

@@ -139,7 +139,7 @@ export class Schemas {
 
 function inTraceOf({ trace }: Traced, registry: Serdes.RegistryClient): Serdes.RegistryClient {
   const traceparent = trace?.span?.traceparent ?? trace?.traceparent;
-  return traceparent === undefined ? registry : registry.inTrace(traceparent);
+  return traceparent === undefined ? registry : registryInTrace(registry, traceparent);
 }
 
 /** `code` is for failures that lie in the record or its schema. */
