@@ -69,7 +69,8 @@ export class Schemas {
     const options = { topic: record.topic, headers: record.headers, isKey: part === "key", form: "avro-json" } as const;
     try {
       return serdes.printJson(
-        (await serdes.readRecord(inTraceOf(request, registry), record[part]!, { exact: true, ...options })).value,
+        (await serdes.readRecord(inTraceOf(request, serdes, registry), record[part]!, { exact: true, ...options }))
+          .value,
       );
     } catch (error) {
       throw translated(serdes, error, Code.NOT_CONVERTIBLE);
@@ -91,7 +92,7 @@ export class Schemas {
       ...rest,
     };
     const writer = await serdes
-      .writerFor(inTraceOf(request, registry), { exact: true, ...choice }, { topic, isKey: part === "key" })
+      .writerFor(inTraceOf(request, serdes, registry), { exact: true, ...choice }, { topic, isKey: part === "key" })
       .catch((error: unknown) => {
         throw translated(
           serdes,
@@ -137,9 +138,9 @@ export class Schemas {
   }
 }
 
-function inTraceOf({ trace }: Traced, registry: Serdes.RegistryClient): Serdes.RegistryClient {
+function inTraceOf({ trace }: Traced, serdes: typeof Serdes, registry: Serdes.RegistryClient): Serdes.RegistryClient {
   const traceparent = trace?.span?.traceparent ?? trace?.traceparent;
-  return traceparent === undefined ? registry : registryInTrace(registry, traceparent);
+  return traceparent === undefined ? registry : serdes.registryInTrace(registry, traceparent);
 }
 
 /** `code` is for failures that lie in the record or its schema. */
