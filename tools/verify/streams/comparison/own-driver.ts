@@ -22,6 +22,7 @@ export function runScenario(scenario: Scenario): Result {
     const driver = new TopologyTestDriver(topology, {
       applicationId: APPLICATION_ID,
       wallClockMs: START_WALL_CLOCK_MS,
+      retractsAsJava: true,
     });
     for (const event of scenario.events) {
       index++;

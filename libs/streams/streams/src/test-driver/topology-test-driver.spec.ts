@@ -1,5 +1,5 @@
 import { json, text } from "@moldau/client";
-import { type Serde, Serdes, Stores, StreamsBuilder, StreamsError } from "@moldau/topology";
+import { type Serde, Serdes, SessionWindows, Stores, StreamsBuilder, StreamsError } from "@moldau/topology";
 import { TopologyTestDriver } from "./topology-test-driver";
 
 const strings = { key: Serdes.string, value: Serdes.string };
@@ -155,5 +155,54 @@ describe("TopologyTestDriver", () => {
       ["all until 10", "ab"],
       ["all until 10", "bc"],
     ]);
+  });
+});
+
+describe.each([false, true])("with retractsAsJava=%s", (retractsAsJava) => {
+  function tableOf(builder: StreamsBuilder, input: [key: string, value: string, timestampMs: number][]) {
+    const driver = new TopologyTestDriver(builder.build(), { retractsAsJava });
+    const topic = driver.createInputTopic("in", strings);
+    for (const record of input) topic.pipeInput(...record);
+    return Object.fromEntries(driver.createOutputTopic("out", strings).readKeyValuesToMap());
+  }
+
+  it("aggregates a suppressed table", () => {
+    const builder = new StreamsBuilder();
+    builder
+      .table("in", { name: "rows", ...strings })
+      .suppress({ name: "held", timeLimitMs: 10 })
+      .groupBy((_, color) => [color, color], { name: "colors", ...strings })
+      .count({ name: "counts" })
+      .toStream()
+      .mapValues(String)
+      .to("out", strings);
+    const table = tableOf(builder, [
+      ["a", "red", 0],
+      ["a", "blue", 20],
+      ["b", "red", 40],
+      ["b", "blue", 41],
+      ["a", "green", 42],
+      ["a", "black", 43],
+      ["c", "white", 99],
+    ]);
+    expect(table).toEqual({ blue: retractsAsJava ? "2" : "1", black: "1" });
+  });
+
+  it("extends an expired session", () => {
+    const builder = new StreamsBuilder();
+    builder
+      .stream("in", strings)
+      .groupByKey()
+      .windowedBy(SessionWindows.of({ inactivityGapMs: 10, graceMs: 0 }))
+      .count({ name: "visits" })
+      .toStream()
+      .map(({ key, window }, count) => [`${key}${window.startMs}-${window.endMs}`, String(count)])
+      .to("out", strings);
+    const table = tableOf(builder, [
+      ["a", "", 0],
+      ["b", "", 15],
+      ["a", "", 8],
+    ]);
+    expect(table).toEqual({ "a0-0": retractsAsJava ? "1" : "null", "a0-8": "2", "b15-15": "1" });
   });
 });

@@ -30,6 +30,11 @@ export interface TestDriverOptions {
   readonly cacheBytesMax?: number;
   /** As the option of an application. There is no limit by default, so that a test can close windows with any timestamp. */
   readonly futureMsMax?: number;
+  /**
+   * For comparisons with Java's driver. It keeps two of its faults: the aggregate of a suppressed table subtracts values that it never
+   * received, and an expired session that a late record extends is not deleted.
+   */
+  readonly retractsAsJava?: boolean;
   /** Receives the records that are too late. */
   readonly lateRecordTopic?: string;
   /** Decides about a record that cannot be decoded or processed. By default it fails the test, unless there is a dead-letter topic. */
@@ -42,6 +47,7 @@ const OPTION_NAMES: Record<keyof TestDriverOptions, 1> = {
   applicationId: 1,
   wallClockMs: 1,
   cacheBytesMax: 1,
+  retractsAsJava: 1,
   futureMsMax: 1,
   lateRecordTopic: 1,
   onFailure: 1,
@@ -115,6 +121,7 @@ export class TopologyTestDriver {
       },
       {
         cacheBytesMax: options.cacheBytesMax ?? 10 * 1024 * 1024,
+        retractsAsJava: options.retractsAsJava,
         idleMsMax: -1,
         futureMsMax: options.futureMsMax,
         onLate: (late) => {

@@ -120,7 +120,9 @@ class SuppressionBuffer {
     const { task, forward } = this.step;
     const { id, bytes } = this.order.peek()!;
     const buffered = this.read(id);
-    const { origin, newValue, oldValue } = buffered;
+    const { origin, newValue } = buffered;
+    // Later steps have last seen the value from before the first buffered update.
+    const oldValue = task.retractsAsJava ? buffered.oldValue : buffered.priorValue;
     if (newValue !== null || !this.options.isFinal) {
       const { record } = task;
       const changed = change(store.values.decode(newValue), store.values.decode(oldValue));

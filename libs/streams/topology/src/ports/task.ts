@@ -108,6 +108,8 @@ export interface TaskOptions {
    * The time of a versioned table then also ends the grace period of a join with it.
    */
   readonly forwardsEagerly?: boolean | undefined;
+  /** Keeps two faults of Java: `suppress` retracts values that it never forwarded, and a cache does not retract an expired window. */
+  readonly retractsAsJava?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
   readonly onSkipped?: ((skipped: SkippedRecord) => void) | undefined;
   readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;

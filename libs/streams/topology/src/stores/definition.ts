@@ -40,6 +40,8 @@ export interface RecordScope {
   timestampMs: number;
   headers: readonly Header[];
   readonly cache: CacheBudget;
+  /** See `TaskOptions`. */
+  readonly retractsAsJava?: boolean;
   /** A record with a later timestamp is ahead of time: it is processed, but it closes no window and makes nothing expire. */
   readonly horizonMs: number;
   /** Whether the current step also gets the records of a leading lane. They are usually ahead, and advance its time to the horizon. */

@@ -249,7 +249,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
   private flush(entry: CacheEntry): void {
     if (!entry.isWritten) this.write(entry);
     const { id, data, exact, timestampMs, headers } = entry;
-    const old = this.layout.isLive(id) ? entry.flushed : null;
+    const old = this.scope.retractsAsJava && !this.layout.isLive(id) ? null : entry.flushed;
     this.scope.record = entry.record;
     entry.flushed = data;
     entry.order = 0;

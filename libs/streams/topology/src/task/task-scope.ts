@@ -188,6 +188,10 @@ export class TaskScope implements TaskContext {
     }
   }
 
+  get retractsAsJava(): boolean {
+    return this.options.retractsAsJava === true;
+  }
+
   get forwardsEagerly(): boolean {
     return this.options.forwardsEagerly === true;
   }
