@@ -49,6 +49,7 @@ const LIKELY_SEEDS: Readonly<Record<string, readonly number[]>> = {
   "idle-table-is-not-reported": [53],
   "catalog-is-stored-after-rows": [622],
   "added-column-has-no-default": [17],
+  "superseded-row-is-inserted": [40],
   "new-column-is-not-reported": [28],
 };
 
