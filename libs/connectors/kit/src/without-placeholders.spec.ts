@@ -1,4 +1,4 @@
-import { requireConfig, Schemas, type SinkRecord } from "@moldau/connect";
+import { literalHeader, requireConfig, Schemas, type SinkRecord } from "@moldau/connect";
 import { unavailableHeaders } from "./unavailable-values";
 import { unavailableValueKeys, withoutPlaceholders } from "./without-placeholders";
 
@@ -12,6 +12,10 @@ function apply(behavior: string, record: Partial<SinkRecord>) {
   const log = { debug() {}, info() {}, warn() {} };
   return withoutPlaceholders({ config, log })({ ...place, value: null, ...record });
 }
+
+test("a real value that equals the placeholder is written", () => {
+  expect(apply("fail", { value: event, headers: [literalHeader("body")] }).value).toBe(event);
+});
 
 test.each([
   ["an event", event, rest],

@@ -6,6 +6,7 @@ import {
   type Context,
   DataError,
   formatJson,
+  isLiteral,
   isStruct,
   parseJson,
 } from "@moldau/connect";
@@ -49,7 +50,9 @@ export function withoutPlaceholders({
     const whole = isText && (placeholder.occursIn(value) || lacksAnyField(record)) ? parsed(value) : value;
     if (!isStruct(whole)) return record;
     const row = rowOf(whole);
-    const names = Object.keys(row).filter((name) => placeholder.matches(row[name]!) || lacksField(record, name));
+    const names = Object.keys(row).filter(
+      (name) => lacksField(record, name) || (placeholder.matches(row[name]!) && !isLiteral(record, name)),
+    );
     if (names.length === 0) return record;
     // A later event deletes a superseded row, so the last state of its key is right without the value.
     if (behavior === "fail" && !isSuperseded(record)) {
