@@ -98,6 +98,8 @@ it("decodes each version of Avro, Protobuf and JSON Schema values with exact typ
     empty: {},
   });
   await registry.register("empty-value", second);
+  const extended = protobuf.schema.replace("data = 1;", "data = 1; bool added = 2;");
+  await registry.register("protobuf-value", { ...protobuf, schema: extended });
   const values = (topic: string) =>
     `SELECT to_json(t)::VARCHAR AS r FROM (SELECT COLUMNS('^[^_]|_key') FROM ${topic}) t`;
   const types = "SELECT to_json(list(column_type)[:5])::VARCHAR FROM (DESCRIBE empty)";
@@ -114,7 +116,7 @@ it("decodes each version of Avro, Protobuf and JSON Schema values with exact typ
   expect(lines.map((line) => (JSON.parse(line) as { r: string }).r)).toEqual([
     `{"amount":5,${exact},"currency":"EUR","unset":null,"removed":0.1,"_key":{"id":3}}`,
     `{"amount":9007199254740993,${exact},"currency":"CZK","unset":null,"removed":null,"_key":{"id":3}}`,
-    '{"id":18446744073709551615,"at":"2026-03-01 10:00:00.123456789","parts":{"a":{"data":["\\\\xFF\\\\x00"]}},"_key":null}',
+    '{"id":18446744073709551615,"at":"2026-03-01 10:00:00.123456789","parts":{"a":{"data":["\\\\xFF\\\\x00"],"added":false}},"_key":null}',
     '{"day":"1970-01-02","n":null,"extra":{"x":9007199254740993},"_key":null}',
     '["BIGINT","DECIMAL(30,10)","TIMESTAMP WITH TIME ZONE","VARCHAR","INTEGER"]',
   ]);

@@ -78,6 +78,7 @@ it.each(
     SELECT SUM(DISTINCT id / 2), STDDEV_SAMP(id * 2) FILTER (WHERE id < 4), STDDEV(id) FILTER (WHERE id = 1) FROM orders ==> [[3,2,null]]
     SELECT STRING_AGG(coupon, ', '), ARRAY_AGG(DISTINCT buyer), BOOL_OR(isPaid) FROM orders ==> [["x, y",["Ada Byron","Bob","alan"],true]]
     SELECT SUM(CASE WHEN isPaid THEN 1 ELSE 0 END) * 100 / COUNT(*) FROM orders   ==> [[50]]
+    SELECT ROUND(-2.5), ROUND(-2.5e0), ROUND(-0.1e0), ROUND(-15, -1)              ==> [[-3,-3,0,-20]]
     SELECT ROUND(AVG(total)::numeric, 2), MAX(total)::numeric(4, 1) FROM orders   ==> [[20.17,30]]
     SELECT id::text, '7'::int8, id::double precision / 2 FROM orders WHERE id = 1 ==> [["1",7,0.5]]
     SELECT LOWER(buyer), UPPER(buyer), LENGTH(buyer) FROM orders WHERE id = 3     ==> [["bob","BOB",3]]
@@ -270,5 +271,24 @@ it.each([
       rows: [[1]],
       warning: expect.stringContaining("was skipped") as string,
     });
+  }
+});
+
+it("warns if an older row of another partition follows the deletion of its key", async () => {
+  await sql.run(
+    "CREATE TABLE spread (k STRING PRIMARY KEY, n INT) WITH (kafka_topic='spread', partitions=2, value_format='JSON');",
+  );
+  const [topic, nowMs] = ["spread", Date.now()];
+  await fixture.producer.send([
+    { topic, partition: 0, key: "y", value: null, timestampMs: nowMs - 3 },
+    { topic, partition: 1, key: "x", value: '{"n":1}', timestampMs: nowMs - 1 },
+    { topic, partition: 1, key: "y", value: '{"n":2}', timestampMs: nowMs - 7 },
+  ]);
+  for (const query of [
+    "SELECT * FROM spread",
+    "SELECT * FROM spread WHERE n = 2 EMIT CHANGES LIMIT 1",
+    "SELECT n, COUNT(*) FROM spread WHERE n = 2 GROUP BY n EMIT CHANGES LIMIT 1",
+  ]) {
+    expect((await select(query)).warning).toContain("an older row has replaced a newer one");
   }
 });

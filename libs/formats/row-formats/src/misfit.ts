@@ -17,6 +17,11 @@ export interface RenamedField extends Field {
   readonly isRenamed?: boolean;
 }
 
+/** A field of a resolved schema that holds only a default. */
+interface AddedField extends Field {
+  readonly isAdded?: boolean;
+}
+
 /** What the conversion of a schema's type to the type of the columns loses. */
 export function misfitsOf(from: DataType, to: DataType, path: readonly string[] = []): Misfit[] {
   if (to.kind === "STRING") return from.kind === "STRING" ? [] : [{ kind: "text", path }];
@@ -24,9 +29,9 @@ export function misfitsOf(from: DataType, to: DataType, path: readonly string[] 
   if (from.kind === "MAP" && to.kind === "MAP") return misfitsOf(from.value, to.value, path);
   if (from.kind !== "STRUCT" || to.kind !== "STRUCT") return [];
   const targets = new Map(to.fields.map((field) => [indexOfField(from.fields, field.name), field]));
-  return from.fields.flatMap(({ name, type, isRenamed }: RenamedField, index): Misfit[] => {
+  return from.fields.flatMap(({ name, type, isRenamed, isAdded }: RenamedField & AddedField, index): Misfit[] => {
     const target = targets.get(index);
     if (target) return misfitsOf(type, target.type, [...path, target.name]);
-    return isRenamed ? [] : [{ kind: "hidden", path: [...path, name] }];
+    return isRenamed || isAdded ? [] : [{ kind: "hidden", path: [...path, name] }];
   });
 }

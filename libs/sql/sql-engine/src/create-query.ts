@@ -24,7 +24,7 @@ import {
   WithClause,
 } from "@moldau/sql";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
-import { warnOfKeptState, warnOfUsedTopic } from "./earlier-rows";
+import { warnOfKeptState, warnOfUncheckedColumns, warnOfUsedTopic } from "./earlier-rows";
 import { resolveSources } from "./infer-source";
 import { choosePlan, FIRST_PLAN } from "./plan-choices";
 import { contextOf, type Session } from "./session";
@@ -81,12 +81,8 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
 
   if (existing) checkReplacement(existing, sink, at);
   if (existing && !running) await checkHasNoRows(existing, statement, session);
-  const problem =
-    running &&
-    replacementProblem(
-      { ...running, state: planOf(running, { ...session, registry: ports.registry }).state },
-      { sources, state: plan.state },
-    );
+  const former = running && planOf(running, { ...session, registry: ports.registry });
+  const problem = former && replacementProblem({ ...running, state: former.state }, { sources, state: plan.state });
   if (problem !== undefined) {
     throw new SqlError(
       `Query ${running!.id} cannot keep its state: ${problem}. To compute ${quoteName(name.text)} again, drop it with DELETE TOPIC and create it.`,
@@ -94,6 +90,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     );
   }
   if (running) warnOfKeptState(running, query, sources, session);
+  if (former) warnOfUncheckedColumns({ former, plan }, session);
   if (found && !existing) await warnOfUsedTopic(sink, session);
   const retentionMs = query.window?.retention?.ms;
   const create = await planStorage(sink, session, {

@@ -2,6 +2,7 @@
 import {
   formatExpression,
   parseStatement,
+  type PersistentPlan,
   type Query,
   type QueryDefinition,
   quoteName,
@@ -28,6 +29,18 @@ export function warnOfKeptState(
       `The rows of ${quoteName(name)} that the query has read have NULL for ${added.join(", ")} until they change. ${REMEDY}`,
     );
   }
+}
+
+export function warnOfUncheckedColumns(
+  { former, plan }: Record<"former" | "plan", PersistentPlan>,
+  { warn }: Session,
+): void {
+  const names = [...former.uncheckedColumns].filter((name) => !plan.uncheckedColumns.has(name));
+  if (names.length === 0) return;
+  warn?.(
+    `The query has not used ${names.join(", ")} before. If a row that it has read had an invalid value there, that value is NULL. ` +
+      "To find such rows, select these columns from their table.",
+  );
 }
 
 export async function warnOfUsedTopic({ kind, topic }: Source, { ports, warn }: Session): Promise<void> {

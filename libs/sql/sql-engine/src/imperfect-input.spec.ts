@@ -56,3 +56,38 @@ it.each([
   await bench.run(script);
   expect(bench.warnings).toEqual([expect.stringContaining(warning)]);
 });
+
+it("warns when a replaced query starts to use a stored column", async () => {
+  const bench = await shop(`
+    CREATE TABLE t AS SELECT name, price FROM items;
+    CREATE OR REPLACE TABLE t AS SELECT name, price FROM items WHERE price > 1;`);
+  expect(bench.warnings).toEqual([]);
+  await bench.run("CREATE OR REPLACE TABLE t AS SELECT name, price, maker FROM items;");
+  expect(bench.warnings).toEqual([expect.stringContaining("has not used ITEMS.MAKER before")]);
+});
+
+it("reads an added Protobuf field as its zero value, unless it is optional", async () => {
+  const bench = await shop();
+  const register = (more: string) =>
+    bench.ports.registry.register("p-value", {
+      schemaType: "PROTOBUF",
+      schema: `syntax = "proto3"; message M { int32 a = 1; ${more} }`,
+    });
+  const oldId = await register("");
+  await register("bool flag = 2; optional int32 n = 3; repeated string tags = 4;");
+  await bench.run("CREATE STREAM p WITH (kafka_topic='p', partitions=1, value_format='PROTOBUF');");
+  await send(bench, "p", null, Uint8Array.of(0, 0, 0, 0, oldId, 0, 0x08, 50));
+  expect(await bench.rowsOf("P")).toEqual([[50, false, null, []]]);
+});
+
+it("reports an older row that replaces a newer one only if its key is in several partitions", async () => {
+  const bench = await shop("CREATE TABLE t AS SELECT * FROM items;");
+  const write = (position: { partition: number; timestampMs: number }) =>
+    bench.produce({ topic: "items", key: '"tea"', value: "{}", headers: [], ...position });
+  await write({ partition: 0, timestampMs: 5 });
+  await write({ partition: 0, timestampMs: 4 });
+  await write({ partition: 1, timestampMs: 7 });
+  expect(bench.log).toEqual([]);
+  await write({ partition: 0, timestampMs: 6 });
+  expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("an older row") as unknown }]);
+});

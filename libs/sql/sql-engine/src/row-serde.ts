@@ -161,7 +161,11 @@ class RegistrySerde implements RowSerde {
             rowCodec(
               this.format,
               this.columns,
-              resolvedRowSchema(schema, codec, target, this.format.unwrapped ? {} : { columns: this.columns }),
+              resolvedRowSchema(schema, codec, target, {
+                ...(!this.format.unwrapped && { columns: this.columns }),
+                // A default would change the identity of keys that queries have stored.
+                addsDefaults: !context.isKey,
+              }),
               this.onMisfit,
             ),
           );

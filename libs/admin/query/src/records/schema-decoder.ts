@@ -88,7 +88,7 @@ export class SchemaDecoder {
 
   private readerOf(source: SchemaSource, codec: Codec): (payload: Uint8Array) => Datum {
     const isJson = source.schemaType === "JSON";
-    const { type, read } = resolvedRowSchema(source, codec, this.target, { isExact: true });
+    const { type, read } = resolvedRowSchema(source, codec, this.target, { isExact: true, addsDefaults: true });
     declare(this.shapes.of(type.kind === "STRUCT"), type, isJson);
     if (isJson) {
       const convert = logicalTypeReader(type);

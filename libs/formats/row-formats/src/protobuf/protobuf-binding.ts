@@ -21,6 +21,8 @@ export interface MessageOptions {
   readonly columns?: readonly Field[];
   /** Another version of the message. A field that has another name there is read under both names. */
   readonly reader?: DescMessage | undefined;
+  /** Whether a field that only `reader` has is read as its zero value, unless it can be NULL. */
+  readonly addsDefaults?: boolean;
 }
 
 /** Reads and writes a `ReflectMessage`. A message inside itself is a STRING that holds its JSON text. */
@@ -55,24 +57,44 @@ function namedFields({ fields }: DescMessage, reader: DescMessage | undefined) {
   });
 }
 
+/** Presence is implicit (2) for a proto3 scalar, whose zero value cannot be told from an absent one. */
+function hasPresence({ fieldKind, presence }: DescField): boolean {
+  return fieldKind === "message" || (fieldKind !== "list" && fieldKind !== "map" && presence !== 2);
+}
+
+function addedFields({ fields }: DescMessage, { reader, addsDefaults }: MessageOptions) {
+  if (!reader || !addsDefaults) return [];
+  const numbers = new Set(fields.map(({ number }) => number));
+  return reader.fields
+    .filter((field) => !hasPresence(field) && !numbers.has(field.number) && indexOfField(fields, field.name) < 0)
+    .map((field) => ({ name: field.name, field, reader: undefined, isRenamed: false }));
+}
+
 function structBinding(message: DescMessage, options: MessageOptions, expansion: Expansion): Binding {
-  const { isExact = false, columns } = options;
-  const fields = namedFields(message, options.reader).map(({ name, field, reader, isRenamed }) => ({
+  const { isExact = false, addsDefaults = false, columns } = options;
+  const added = addedFields(message, options);
+  const defaults = added[0] && reflect(added[0].field.parent);
+  const fields = [...namedFields(message, options.reader), ...added].map(({ name, field, reader, isRenamed }) => ({
     name,
     field,
     isRenamed,
     isRead: columns === undefined || indexOfField(columns, name) >= 0,
-    // Presence is implicit (2) for a proto3 scalar, whose zero value cannot be told from an absent one.
-    isNullable:
-      field.fieldKind === "message" ||
-      (field.fieldKind !== "list" && field.fieldKind !== "map" && field.presence !== 2),
-    ...fieldBinding(field, { isExact, reader }, expansion),
+    isNullable: hasPresence(field),
+    isAdded: added.some((each) => each.field === field),
+    ...fieldBinding(field, { isExact, addsDefaults, reader }, expansion),
   }));
   return binding(
-    Types.struct(fields.map(({ name, type, isRenamed }) => ({ name, type, ...(isRenamed && { isRenamed }) }))),
+    Types.struct(
+      fields.map(({ name, type, isRenamed, isAdded }) => ({
+        name,
+        type,
+        ...(isRenamed && { isRenamed }),
+        ...(isAdded && { isAdded }),
+      })),
+    ),
     (datum: ReflectMessage): Row =>
-      mapFields(fields, ({ field, isRead, isNullable, read }) =>
-        !isRead || (isNullable && !datum.isSet(field)) ? null : read(datum.get(field)),
+      mapFields(fields, ({ field, isRead, isNullable, isAdded, read }) =>
+        !isRead || (isNullable && !datum.isSet(field)) ? null : read((isAdded ? defaults! : datum).get(field)),
       ),
     (row) => {
       const result = reflect(message);

@@ -2,7 +2,16 @@
 // later one reads only what has been added. A table that is too large for that is read in full by every query.
 import type { IncomingRecord } from "@moldau/client";
 import type { Row, Value } from "@moldau/rows";
-import { bytesOfValue, columnsOf, compareValues, copyValue, identityOf, type Source, sortInSteps } from "@moldau/sql";
+import {
+  bytesOfValue,
+  columnsOf,
+  compareValues,
+  copyValue,
+  identityOf,
+  RowOrder,
+  type Source,
+  sortInSteps,
+} from "@moldau/sql";
 import type { SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { PartitionSpan } from "../reads/cursor";
@@ -31,8 +40,15 @@ class TableRows {
   /** Undefined after a key was added. */
   private ordered: readonly Entry[] | undefined;
   private additions = 0;
+  /** For the rows that `apply` cannot order: those of windows, and those of deleted keys. */
+  private readonly order: RowOrder;
 
-  constructor(private readonly source: Source) {}
+  constructor(
+    private readonly source: Source,
+    errors: RecordErrors,
+  ) {
+    this.order = new RowOrder(source, errors.count);
+  }
 
   /** Returns the change in size. */
   apply({ key, row, isTombstone }: SourceRecord, { partition, timestampMs }: IncomingRecord): number {
@@ -41,6 +57,7 @@ class TableRows {
     const entry = this.entries.get(identity) ?? { key: copyValue(key), rows: [], partition, timestampMs };
     // Only timestamps order the records of a key in several partitions.
     if (partition !== entry.partition && timestampMs < entry.timestampMs && !this.source.window) return 0;
+    this.order.check(this.source.window ? [key, row.slice(-2)] : key, { partition, timestampMs });
     entry.partition = partition;
     entry.timestampMs = timestampMs;
     const isSame = (other: Row) => !this.source.window || (other.at(-2) === row.at(-2) && other.at(-1) === row.at(-1));
@@ -172,7 +189,7 @@ export class TableCache {
 
   /** Keeps only the rows that match WHERE, in the query's own memory. */
   private async matchingRows({ source, matches, used }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
-    const rows = new TableRows(source);
+    const rows = new TableRows(source, run.errors);
     const apply = decoding(source, { host: this.host, errors: run.errors, used }, ({ key, row, isTombstone }, record) =>
       run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) }, record)),
     );
@@ -184,10 +201,11 @@ export class TableCache {
     const name = JSON.stringify([source.name, used && [...used].sort()]);
     const origin = `${topicId} ${JSON.stringify(source)}`;
     const known = this.copies.get(name);
+    const errors = new RecordErrors();
     const copy =
       known?.origin === origin
         ? known
-        : { origin, rows: new TableRows(source), offsets: new Map(), usedMs: 0, errors: new RecordErrors() };
+        : { origin, rows: new TableRows(source, errors), offsets: new Map(), usedMs: 0, errors };
     // A table that was too large is tried again when its entry has expired.
     if (copy.rows) copy.usedMs = performance.now();
     this.copies.delete(name);

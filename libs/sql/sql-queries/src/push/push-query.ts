@@ -4,6 +4,7 @@ import {
   isSimpleSelect,
   planAccess,
   type Query,
+  RowOrder,
   SeenValues,
   type SelectShape,
   type Source,
@@ -69,16 +70,18 @@ function selection(query: Query, request: QueryRequest, { reader, host, recent }
     const results = resultsOf(query, request, run);
     // The keys of a filtered table that the client has received, and for which it needs a tombstone later.
     const visible = query.where && new SeenValues(run.memory);
+    const order = new RowOrder(source, run.errors.count);
     const visit = decoding(
       source,
       { host, errors: run.errors, recent, used, properties: session.properties },
-      ({ row, key, isTombstone }) => {
+      ({ row, key, isTombstone }, record) => {
         const isMatch = !isTombstone && matches(row);
         if (source.kind === "STREAM") {
           if (isMatch) for (const result of project(row)) results.append(result);
           return results.settle();
         }
         const rowKey = [key, source.window ? row.slice(-2) : null];
+        order.check(source.window ? rowKey : key, record);
         if (isMatch) {
           visible?.add(rowKey);
           for (const result of project(row)) results.update(rowKey, result, false);

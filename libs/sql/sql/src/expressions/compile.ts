@@ -37,8 +37,24 @@ export function compilePredicate(node: Expression, scope: Scope): (row: Row) => 
 /** For a value that is stored in a column, as in INSERT VALUES. Numbers widen, and strings become dates and times. */
 export function compileAssignment(node: Expression, type: DataType, scope: Scope): Evaluate {
   const operand = compileNode(node, contextOf(scope));
-  if (operand.type && !isAssignable(operand.type, type)) throw mismatch(operand, typeName(type));
+  if (operand.type && !isAssignable(operand.type, type)) {
+    const unknown = unknownFieldOf(operand.type, type);
+    if (unknown === undefined) throw mismatch(operand, typeName(type));
+    throw new SqlError(`The column has no field ${unknown}. Expected ${typeName(type)}.`, operand.at);
+  }
   return perRow(node, coerce(operand, type).evaluate, scope);
+}
+
+/** The path of the first field that the target lacks. It is hard to find by comparing two long types. */
+function unknownFieldOf(from: DataType, to: DataType): string | undefined {
+  if (from.kind !== "STRUCT" || to.kind !== "STRUCT") return undefined;
+  const targets = new Map(to.fields.map(({ name, type }) => [name, type]));
+  for (const { name, type } of from.fields) {
+    if (!targets.has(name)) return name;
+    const inner = unknownFieldOf(type, targets.get(name)!);
+    if (inner !== undefined) return `${name}->${inner}`;
+  }
+  return undefined;
 }
 
 function isAssignable(from: DataType, to: DataType): boolean {

@@ -31,6 +31,10 @@ it.each(
     NOT (n = 1 OR s IS NULL)                           ==> negatedNull
     (n > 1) IS FALSE                                   ==> comparedNull
     s || 'a' = 'a'                                     ==> concatenation
+    ROUND(n / 2.0) = 1                                 ==> negativeHalf
+    SUBSTRING(s FROM 0 FOR 3) = 'a'                    ==> substringStart
+    SUBSTRING(s, -1) = 'a'                             ==> substringStart
+    SUBSTRING(s, 1, 3) = 'a' AND ROUND(n) = 1          ==> nothing
     s::BOOLEAN                                         ==> textToBoolean
     n * 1000 > 1                                       ==> integerArithmetic
     CAST(big AS INT) > CAST(ROUND(1.5) AS INT)         ==> narrowing
@@ -79,4 +83,10 @@ it("reports what the limit of a collection leaves out", () => {
 it("matches one character of any plane with _", () => {
   const matches = compilePredicate(parseExpression("s LIKE '%😀_a_'"), scopeOf("s STRING"));
   expect(["x😀😀a😀", "😀bac", "😀a😀"].map((text) => matches([text]))).toEqual([true, true, false]);
+});
+
+it("reports the first computed position of SUBSTRING below 1", () => {
+  const { scope, reports } = watched();
+  const matches = compilePredicate(parseExpression("SUBSTRING('ab', n, 1) = 'a'"), scope);
+  expect([1, 0, 0].map((n) => matches([n]) && reports.length)).toEqual([0, 1, 1]);
 });

@@ -99,6 +99,7 @@ it("assigns a value only without loss", () => {
   expect(() => assign("ARRAY[1.234]", "ARRAY<DECIMAL(4, 2)>")).toThrow("does not fit");
   expect(() => assign("1.5", "INT")).toThrow("Expected INTEGER");
   expect(() => assign("STRUCT(b := 1)", "STRUCT<a INT>")).toThrow("Expected STRUCT");
+  expect(() => assign("STRUCT(a := STRUCT(c := 1))", "STRUCT<a STRUCT<b INT>>")).toThrow("no field A->C");
 });
 
 it.each([

@@ -12,6 +12,9 @@ export const DEPARTURES = {
   integerArithmetic: "As in ksqlDB, arithmetic on INTEGER values wraps around at 32 bits. CAST an operand to BIGINT.",
   narrowing: "As in ksqlDB, a CAST to an integer type does not fail for a number that is out of range.",
   truncation: "As in ksqlDB, a CAST to an integer type drops the fraction. To round, use ROUND first.",
+  negativeHalf: "As in ksqlDB, ROUND rounds a negative half upward, so -2.5 becomes -2 instead of -3.",
+  substringStart:
+    "As in ksqlDB, SUBSTRING takes position 0 as 1, and counts a negative one from the end. SUBSTR follows standard SQL.",
   textToBoolean: "As in ksqlDB, a CAST of text to BOOLEAN is false for any text but 'true'.",
   concatenation: "As in ksqlDB, || is CONCAT, which skips NULL instead of returning it.",
   emptyGroup:

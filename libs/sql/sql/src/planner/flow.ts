@@ -60,6 +60,7 @@ export interface StateDescription {
 export class Planning {
   readonly builder = new StreamsBuilder();
   readonly state: StateDescription[] = [];
+  readonly uncheckedColumns = new Set<string>();
 
   constructor(
     readonly context: PlanContext,

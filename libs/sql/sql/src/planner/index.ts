@@ -5,4 +5,5 @@ export { type Materialization, type PersistentPlan, planPersistent, type QueryTo
 export { compileSelection, type Selection, type SelectShape } from "./projection";
 export * from "./record-rows";
 export { replacementProblem } from "./replacement";
+export { RowOrder } from "./row-order";
 export { planTransient, type SelectResult, type TransientPlan } from "./transient-plan";

@@ -52,6 +52,8 @@ export interface PersistentPlan {
   /** The key format that a new sink inherits, if any. */
   readonly keyFormat: DataFormat | undefined;
   readonly state: readonly StateDescription[];
+  /** The unused columns of tables, whose invalid values are stored as NULL without a report. */
+  readonly uncheckedColumns: ReadonlySet<string>;
   /** Completes the topology; call it once. @throws SqlError if the sink does not fit */
   into(sink: Source): QueryTopology;
 }
@@ -102,6 +104,7 @@ export function planPersistent(
     window,
     keyFormat: [keptKeys, ...sources].find((source) => source && source.keyFormat.name !== "NONE")?.keyFormat,
     state: planning.state,
+    uncheckedColumns: planning.uncheckedColumns,
     into(sink) {
       const writes = !isReadOnly;
       const targets = columnsOf(sink, "value");

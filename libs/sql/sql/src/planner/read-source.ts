@@ -2,6 +2,7 @@
 import { type Field, formatTraits, type Row } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";
 import { columnsOf, isSystemColumn, isWindowColumn, type Source } from "../catalog";
+import { quoteName } from "../syntax";
 import {
   keyingOf,
   keySerdeOf,
@@ -16,9 +17,10 @@ import {
 import { checkKeys } from "./key-check";
 import type { ReadNode } from "./logical/nodes";
 import { fieldReader, type Key, type RecordMetadata, recordReader, timestampReader } from "./record-rows";
+import { RowOrder, watchRows } from "./row-order";
 
 /** The records of a source as a stream, whose rows hold at least the columns of the node. */
-export function readSource(planning: Planning, { input, columns, needsKey, check }: ReadNode): StreamFlow {
+export function readSource(planning: Planning, { input, columns, needsKey, check, checksOrder }: ReadNode): StreamFlow {
   const { source } = input;
   const { context } = planning;
   const isNeeded = ({ name }: Field) => columns?.has(idOf(input.reference(name))) ?? true;
@@ -26,6 +28,10 @@ export function readSource(planning: Planning, { input, columns, needsKey, check
   const isInKey = ({ name }: Field) => isWindowColumn(name) || input.keys.some((key) => key.name === name);
   const values: readonly Field[] = columnsOf(source, "value");
   const isTable = source.kind === "TABLE";
+  for (const field of isTable ? values : []) {
+    if (!isUsed(field) && canBeInvalid(field, source))
+      planning.uncheckedColumns.add(`${quoteName(source.name)}.${quoteName(field.name)}`);
+  }
   const decoded = isTable || !isReadByName(source) ? values : atLeastOne(values.filter(isUsed), values);
   const others = input.fields.filter(
     (field) => !values.includes(field) && (isNeeded(field) || (isTable && !isSystemColumn(field.name))),
@@ -46,7 +52,8 @@ export function readSource(planning: Planning, { input, columns, needsKey, check
 
   const layout = fields.map(({ name, type }) => ({ id: idOf(input.reference(name)), type }));
   const flow = { stream: records, layout, keying: keyingOf(source, context) };
-  const stream = check ? checkKeys(flow, source, check, context) : records;
+  let stream = check ? checkKeys(flow, source, check, context) : records;
+  if (checksOrder) stream = watchRows(stream, new RowOrder(source, context.log).check);
   if (others.length === 0) return { ...flow, stream };
   const rowOf = recordReader(fields.map(({ name }) => fieldReader(source, decoded, name)));
   if (!others.every(isInKey)) return { ...flow, stream: withMetadata(stream, rowOf) };
@@ -62,6 +69,10 @@ function withMetadata(records: Stream, rowOf: (key: Key, value: Row, record: Rec
       context.forward({ value: value && rowOf(key, value, { timestampMs, partition, offset, headers }) });
     },
   }));
+}
+
+function canBeInvalid({ type }: Field, { valueFormat: { name } }: Source): boolean {
+  return type.kind !== "STRING" || (name !== "JSON" && name !== "DELIMITED");
 }
 
 /** Whether a serde can skip columns. */

@@ -4,24 +4,16 @@ import { mergeByTime, type Serde } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
 import { checkKeyType } from "../catalog";
 import type { Expression } from "../syntax";
-import {
-  type Flow,
-  type Keying,
-  keyingOf,
-  keySerdeOf,
-  type Planning,
-  type Stream,
-  type StreamFlow,
-  streamOf,
-} from "./flow";
+import { type Flow, type Keying, keyingOf, keySerdeOf, type Planning, type StreamFlow, streamOf } from "./flow";
 import { labeledSerde } from "./internal-serde";
 import { partitionOf } from "./key-check";
 import { type Layout, narrowing } from "./layout";
 import type { RepartitionNode } from "./logical/nodes";
 import { type Key, keyRowOf } from "./record-rows";
+import { RowOrder, watchRows } from "./row-order";
 
 export function repartition(planning: Planning, flow: Flow, node: RepartitionNode): StreamFlow {
-  const { name, by, like, carries, columns, isLabeled, isMerged } = node;
+  const { from, name, by, like, carries, columns, isLabeled, isMerged } = node;
   const { context } = planning;
   const selector = by && keySelector(planning, flow, by, carries === "table");
   const types = selector ? [selector.type] : flow.keying.types;
@@ -32,6 +24,9 @@ export function repartition(planning: Planning, flow: Flow, node: RepartitionNod
   };
   const { layout, narrow } = columns ? narrowing(flow.layout, columns) : { layout: flow.layout, narrow: undefined };
   let stream = streamOf(flow);
+  const isSourceTable = carries === "table" && !by && from.kind === "read" && !from.checksOrder;
+  const order = isSourceTable ? new RowOrder(from.input.source, context.log) : undefined;
+  if (order) stream = watchRows(stream, order.onRead);
   if (selector) stream = stream.selectKey(selector.keyOf);
   if (narrow) stream = stream.mapValues((row) => row && narrow(row));
 
@@ -54,7 +49,8 @@ export function repartition(planning: Planning, flow: Flow, node: RepartitionNod
           key === null ? undefined : partitionOf(keying, keyRowOf(key)!, topic, partitionCount),
       }),
   });
-  return { stream: isMerged ? (mergeByTime(stream) as Stream) : stream, layout, keying };
+  if (isMerged) stream = mergeByTime(stream);
+  return { stream: order ? watchRows(stream, order.onApplied) : stream, layout, keying };
 }
 
 function labeledRows({ context }: Planning, layout: Layout): Serde<Row | null> {

@@ -3,6 +3,7 @@ import type { DecimalType } from "../../values/common-type";
 import { doubleToInt64 } from "../../values/convert";
 import { type IntegerKind, integerOperations, overflowHandler } from "../../values/integers";
 import { bound, type Implementation, nullable, scalarsOf, strict, type Variant } from "../definition";
+import { DEPARTURES } from "../departures";
 
 const scalar = scalarsOf("MATHEMATICAL");
 
@@ -45,20 +46,13 @@ function toWhole(name: string, description: string, compute: (value: number) => 
   return scalar(name, description, ...wholeNumbers, decimal, strict("value DOUBLE", "DOUBLE", compute));
 }
 
-function toPlaces(
-  name: string,
-  description: string,
-  compute: (value: number) => number,
-  modeOf: (value: Decimal) => Rounding,
-) {
+function toPlaces(compute: (value: number) => number, modeOf: (value: Decimal) => Rounding) {
   // No digit is further than this from the point, so more places have no effect.
   const round = (value: Decimal, places: number) =>
     places >= value.scale ? value : value.withScale(Math.max(places, -1001), modeOf(value));
   const wholePart = ({ precision, scale }: DecimalType) => Types.decimal(Math.max(1, precision - scale), 0);
   const ofBigint = (value: Int64, places: number) => int64(round(Decimal.of(value), places).toBigInt());
-  return scalar(
-    name,
-    description,
+  return [
     strict("value INT, [places INT]", "BIGINT", (value: number, places = 0) => ofBigint(value, places)),
     strict("value BIGINT, [places INT]", "BIGINT", (value: Int64, places = 0) => ofBigint(value, places)),
     ofDecimal("value DECIMAL", (value) => round(value, 0), wholePart),
@@ -67,7 +61,30 @@ function toPlaces(
     strict("value DOUBLE, places INT", "DOUBLE", (value: number, places: number) =>
       Number.isFinite(value) ? round(Decimal.of(value), places).toNumber() : value,
     ),
+  ];
+}
+
+function roundVariants(): Variant<Implementation>[] {
+  const standard = toPlaces(
+    (value) => (value < 0 ? -Math.round(-value) : Math.round(value)),
+    () => "half-up",
   );
+  const upward = toPlaces(Math.round, (value) => (value.sign < 0 ? "half-down" : "half-up"));
+  return upward.map((variant, index) => ({
+    ...variant,
+    bind(site) {
+      const {
+        types,
+        constants: [value],
+        environment,
+      } = site;
+      if (environment.isStandard) return standard[index]!.bind(site);
+      const isWhole = types.length === 1 && ["INTEGER", "BIGINT"].includes(types[0]!.kind);
+      const isPositive = value instanceof Decimal ? value.sign > 0 : Number(value) > 0;
+      if (!isWhole && !isPositive) environment.warn?.(DEPARTURES.negativeHalf);
+      return variant.bind(site);
+    },
+  }));
 }
 
 const EARTH_RADIUS: ReadonlyMap<string, number> = new Map([
@@ -99,10 +116,16 @@ export const mathFunctions = [
   ),
   toWhole("CEIL", "The smallest whole number that is not less than the value.", Math.ceil, "ceiling"),
   toWhole("FLOOR", "The greatest whole number that is not greater than the value.", Math.floor, "floor"),
-  toPlaces("ROUND", "Rounds to a number of decimal places, by default 0. Halves round upward.", Math.round, (value) =>
-    value.sign < 0 ? "half-down" : "half-up",
+  scalar(
+    "ROUND",
+    "Rounds to a number of decimal places, by default 0. Halves round upward, or away from zero in a pull query.",
+    ...roundVariants(),
   ),
-  toPlaces("TRUNC", "Rounds toward zero to a number of decimal places, by default 0.", Math.trunc, () => "down"),
+  scalar(
+    "TRUNC",
+    "Rounds toward zero to a number of decimal places, by default 0.",
+    ...toPlaces(Math.trunc, () => "down"),
+  ),
   scalar(
     "SIGN",
     "-1, 0 or 1 for a negative number, zero or a positive number.",

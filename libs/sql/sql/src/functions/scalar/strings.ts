@@ -1,6 +1,7 @@
 import { type Value, ValueError } from "@moldau/rows";
 import { checkElements, checkLength, ELEMENTS_MAX, joinBounded } from "../../values/limits";
-import { bound, type Implementation, nullable, scalarsOf, strict, type Variant } from "../definition";
+import { bound, type CallSite, type Implementation, nullable, scalarsOf, strict, type Variant } from "../definition";
+import { DEPARTURES } from "../departures";
 
 const scalar = scalarsOf("STRING");
 
@@ -36,6 +37,23 @@ function joinPresent(parts: readonly Text[], separator: string): string {
 function substring(text: string, position: number, length = Infinity): string {
   const start = Math.max(0, position < 0 ? text.length + position : position - 1);
   return text.slice(start, start + Math.max(0, length));
+}
+
+/** A computed position is rarely below 1, so it is reported only when that first happens. */
+function bindSubstring({ constants, environment }: CallSite): Implementation {
+  const departs = (position: number) => position < 0 || (position === 0 && constants.length > 2);
+  if (typeof constants[1] === "number") {
+    if (departs(constants[1])) environment.warn?.(DEPARTURES.substringStart);
+    return substring;
+  }
+  let isReported = false;
+  return (text: string, position: number, length?: number) => {
+    if (!isReported && departs(position)) {
+      isReported = true;
+      environment.report?.(DEPARTURES.substringStart);
+    }
+    return substring(text, position, length);
+  };
 }
 
 function pad(side: "padStart" | "padEnd") {
@@ -142,7 +160,7 @@ export const stringFunctions = [
   scalar(
     "SUBSTRING",
     "The part that starts at a position, counted from 1, or from the end if it is negative.",
-    ...alsoForBytes(strict("text STRING, position INT, [length INT]", "STRING", substring)),
+    ...alsoForBytes(bound("text STRING, position INT, [length INT]", "STRING", bindSubstring)),
   ),
   scalar("LPAD", "Pads at the start, or truncates, to a length.", ...pad("padStart")),
   scalar("RPAD", "Pads at the end, or truncates, to a length.", ...pad("padEnd")),

@@ -24,6 +24,8 @@ export interface ReadNode {
   readonly needsKey: boolean;
   /** What a later step with state assumes about the place of keys. */
   readonly check?: KeyCheck;
+  /** Set for a table whose partitions are all read by one task. */
+  readonly checksOrder?: boolean;
 }
 
 export interface FilterNode {

@@ -135,7 +135,12 @@ export function placeKeys(
   placementOf: (source: Source) => Placement,
 ): { root: PlanNode; isKeyRouted: boolean } {
   const place = (node: PlanNode, isJoined = false): Placed => {
-    if (node.kind === "read") return { node, like: node.input.source, placement: placementOf(node.input.source) };
+    if (node.kind === "read") {
+      const { source } = node.input;
+      const placement = placementOf(source);
+      const checksOrder = placement === "unchecked" && source.kind === "TABLE";
+      return { node: checksOrder ? { ...node, checksOrder } : node, like: source, placement };
+    }
     if (node.kind === "join") return placeJoin(node, place(node.left, true), place(node.right, true));
     const input = place(node.from, isJoined);
     const own = { ...input, node: { ...node, from: input.node } };
