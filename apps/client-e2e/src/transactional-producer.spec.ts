@@ -159,6 +159,21 @@ describe.each([
     expect(await read(topic, "read_committed")).toEqual(["of its successor"]);
   });
 
+  it("a fenced producer closes without an error while a record is in flight", async () => {
+    const topic = await createTopic(name("closing"), 1);
+    const zombie = transactional(name("closing"));
+    await zombie.beginTransaction();
+    await zombie.send({ topic, value: "first" });
+    await transactional(name("closing")).initTransactions();
+    const fault = await cluster.delayRequests({ api: "Produce", delayMs: Infinity });
+    const sent = zombie.send({ topic, value: "in flight" }).catch(() => "failed");
+    await until(() => fault.hits() > 0);
+    const offsets = zombie.sendOffsetsToTransaction([{ topic, partition: 0, offset: 1 }], { groupId: name("closing") });
+    await expect(offsets).rejects.toMatchObject({ remedy: "close" });
+    await Promise.all([zombie.close(), fault.clear()]);
+    expect(await sent).toBe("failed");
+  });
+
   it("a transaction that takes too long is aborted by its coordinator", async () => {
     const topic = await createTopic(name("slow"), 1);
     const producer = transactional(name("slow"), 500);

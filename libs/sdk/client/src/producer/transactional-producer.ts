@@ -135,7 +135,10 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
       const open = this.core.stateName === "open" || this.core.stateName === "abortable";
       // No other client would end it before its time limit, and read_committed consumers would have to wait until then.
       if (open) await this.abortTransaction().catch(() => undefined);
-      await this.records.close();
+      // Records that are still in flight belong to a failed transaction, and each `send` reports its own failure.
+      await this.records.close().catch((error: unknown) => {
+        if (this.core.stateName !== "lost") throw error;
+      });
     })();
     return this.closed;
   }
