@@ -5,150 +5,17 @@ import {
   ControllerDefinition,
   KafkaCall,
   MetadataUpdate,
-  ReadReply,
-  ReadRequest,
   WatchMetadataRequest,
 } from "@moldau/contracts";
 import { spawn } from "node:child_process";
-import { connect as http2Connect, type Settings } from "node:http2";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { freePort, until } from "@moldau/e2e-support";
-import { createPeers, type OwnedPeers, type PeersOptions } from "./peers";
-import { createServiceRegistry, type LocalServices } from "./registry";
-import { startRpcServer, type RpcServer } from "./server";
-import { PeerUnavailable, RemoteError, type CallContext, type Service } from "./service";
+import { createServiceRegistry } from "./registry";
+import { type RpcServer } from "./server";
+import { PeerUnavailable, RemoteError, type CallContext } from "./service";
+import { append, offsetReply, peersTo, serve } from "./testing/served-peers";
 import { broker, context, controller, deferred } from "./testing/services";
 import { withSerialization } from "./with-serialization";
-
-const open: { stop(graceMs: number): Promise<void> }[] = [];
-const peersOpen: OwnedPeers[] = [];
-afterEach(async () => {
-  for (const peers of peersOpen.splice(0)) peers.close();
-  for (const server of open.splice(0)) await server.stop(0);
-});
-
-async function serve(services: LocalServices, port = 0): Promise<RpcServer> {
-  const server = await startRpcServer({ host: "127.0.0.1", port, services });
-  open.push(server);
-  return server;
-}
-
-function peersTo(addresses: Record<number, number>, options: Partial<PeersOptions> = {}): OwnedPeers {
-  const peers = createPeers({
-    nodeId: 77,
-    localNode: () => undefined,
-    addressOf: (nodeId) => {
-      const port = addresses[nodeId];
-      return port === undefined ? undefined : { host: "127.0.0.1", port };
-    },
-    controllers: [],
-    connectTimeoutMs: 2000,
-    ...options,
-  });
-  peersOpen.push(peers);
-  return peers;
-}
-
-function append(records: Uint8Array): AppendRequest {
-  const empty = AppendRequest.decode(new Uint8Array());
-  return {
-    ...empty,
-    partitions: [{ topicId: "t", partition: 0, leaderEpoch: 0, ownerEpoch: -1, claimOffset: -1, records }],
-  };
-}
-
-function offsetReply(baseOffset: number): AppendReply {
-  const result = AppendReply.decode(Uint8Array.of(0x0a, 0)).partitions[0]!;
-  return { partitions: [{ ...result, baseOffset }] };
-}
-
-it("frees the memory of a reply once gRPC has copied it, never before", async () => {
-  const services = createServiceRegistry();
-  const empty = ReadReply.decode(Uint8Array.of(0x0a, 0)).partitions[0]!;
-  let given = 0;
-  const read: Service<typeof BrokerDefinition>["read"] = async (request, call) => {
-    const records = Buffer.alloc(300_000, request.maxWaitMs);
-    call.lend!(() => {
-      records.fill(255);
-      given++;
-    });
-    return { partitions: [{ ...empty, records: [records] }] };
-  };
-  services.offer(BrokerDefinition, broker({ read }));
-  const { port } = await serve(services);
-  const peers = peersTo({ 1: port });
-  const request = ReadRequest.decode(new Uint8Array());
-  const ids = Array.from({ length: 60 }, (_, i) => i + 1);
-  const replies = await Promise.all(ids.map((id) => peers.broker(1).read({ ...request, maxWaitMs: id }, context())));
-  replies.forEach(({ partitions }, i) => {
-    const records = Buffer.concat(partitions[0]!.records);
-    expect(records.equals(Buffer.alloc(300_000, ids[i]))).toBe(true);
-  });
-  await until("the lent memory", () => given === ids.length);
-});
-
-it("reuses the memory of a large reply only after the caller has freed it", async () => {
-  const services = createServiceRegistry();
-  const empty = ReadReply.decode(Uint8Array.of(0x0a, 0)).partitions[0]!;
-  const read: Service<typeof BrokerDefinition>["read"] = async (request) => ({
-    partitions: [{ ...empty, records: [Buffer.alloc(300_000, request.maxWaitMs)] }],
-  });
-  services.offer(BrokerDefinition, broker({ read }));
-  const { port } = await serve(services);
-  const peers = peersTo({ 1: port });
-  const request = ReadRequest.decode(new Uint8Array());
-  let giveBacks: (() => void)[] = [];
-  const ask = async (id: number) => {
-    const lend = (giveBack: () => void) => void giveBacks.push(giveBack);
-    const reply = await peers.broker(1).read({ ...request, maxWaitMs: id }, { ...context(), lend });
-    return reply.partitions[0]!.records[0]!;
-  };
-  const used = new Set<ArrayBufferLike>();
-  for (let round = 0; round < 5; round++) {
-    const ids = Array.from({ length: 8 }, (_, i) => 1 + i + 8 * round);
-    const records = await Promise.all(ids.map(ask));
-    records.forEach((each, i) => expect(Buffer.from(each).equals(Buffer.alloc(300_000, ids[i]))).toBe(true));
-    for (const { buffer } of records) used.add(buffer);
-    expect(giveBacks).toHaveLength(8);
-    for (const giveBack of giveBacks) giveBack();
-    giveBacks = [];
-  }
-  // Both ends are in this process and share the pool.
-  expect(used.size).toBeLessThanOrEqual(16);
-});
-
-it("leaves every reply unchanged until its caller has freed it, whatever its size", async () => {
-  const services = createServiceRegistry();
-  const empty = ReadReply.decode(Uint8Array.of(0x0a, 0)).partitions[0]!;
-  /** Sizes of all classes of the pool, and larger than any. */
-  const sizeOf = (id: number) => [200, 40_000, 70_000, 300_000, 1_100_000, 2_500_000, 5_000_000][(id * 31) % 7]! + id;
-  const read: Service<typeof BrokerDefinition>["read"] = async (request, call) => {
-    const records = Buffer.alloc(sizeOf(request.maxWaitMs), `reply ${request.maxWaitMs};`);
-    call.lend!(() => records.fill(255));
-    return { partitions: [{ ...empty, records: [records] }] };
-  };
-  services.offer(BrokerDefinition, broker({ read }));
-  const { port } = await serve(services);
-  const peers = peersTo({ 1: port });
-  const request = ReadRequest.decode(new Uint8Array());
-  let next = 1;
-  const caller = async () => {
-    while (next <= 250) {
-      const id = next++;
-      const giveBacks: (() => void)[] = [];
-      const lend = (giveBack: () => void) => void giveBacks.push(giveBack);
-      const reply = await peers.broker(1).read({ ...request, maxWaitMs: id }, { ...context(), lend });
-      const records = Buffer.from(reply.partitions[0]!.records[0]!);
-      const view = reply.partitions[0]!.records[0]!;
-      expect(records.equals(Buffer.alloc(sizeOf(id), `reply ${id};`))).toBe(true);
-      await new Promise((resolve) => setTimeout(resolve, id % 9));
-      expect(records.equals(view)).toBe(true);
-      for (const giveBack of giveBacks) giveBack();
-    }
-  };
-  await Promise.all(Array.from({ length: 12 }, caller));
-  expect(next).toBeGreaterThan(250);
-}, 30_000);
 
 describe("a node in this process", () => {
   it("is called directly", () => {
@@ -349,8 +216,7 @@ it("is noticed by both ends when the network is interrupted", async () => {
     }),
   );
   const silence = { silenceMs: 1000 };
-  const server = await startRpcServer({ host: "127.0.0.1", port: 0, services, ...silence });
-  open.push(server);
+  const server = await serve(services, 0, silence);
   // A relay between the two that can be interrupted without closing the connections.
   const ends: Socket[] = [];
   const wire = createServer((socket) => {
@@ -545,51 +411,6 @@ describe("the state of peers", () => {
     child.kill("SIGKILL");
     await ended;
     expect(await peers.probe(1, { host: "127.0.0.1", port }, 5000)).toBe("dead");
-  });
-});
-
-describe("the server", () => {
-  it("has its HTTP/2 windows raised, for each stream and for the connection", async () => {
-    const { port } = await serve(createServiceRegistry());
-    const session = http2Connect(`http://127.0.0.1:${port}`);
-    const settings = await new Promise<Settings>((resolve) => session.once("remoteSettings", resolve));
-    expect(settings.initialWindowSize).toBe(16 * 1024 * 1024);
-    await until("the connection's window", () => (session.state.remoteWindowSize ?? 0) >= 16 * 1024 * 1024);
-    session.destroy();
-  });
-
-  it("names host and port when the port is in use", async () => {
-    const { port } = await serve(createServiceRegistry());
-    await expect(serve(createServiceRegistry(), port)).rejects.toThrow(
-      `cannot listen on 127.0.0.1:${port} for the other roles: the port is in use`,
-    );
-  });
-
-  it("lets calls finish when it stops, and refuses new ones as not sent", async () => {
-    const services = createServiceRegistry();
-    const reply = deferred<AppendReply>();
-    let arrived = 0;
-    services.offer(
-      BrokerDefinition,
-      broker({
-        append: () => {
-          arrived++;
-          return reply.promise;
-        },
-      }),
-    );
-    const server = await serve(services);
-    const stub = peersTo({ 1: server.port }).broker(1);
-    const underWay = stub.append(append(new Uint8Array()), context());
-    await until("the call to arrive", () => arrived === 1);
-    const stopped = server.stop(5000);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-    const late = stub.append(append(new Uint8Array()), context()).catch((error: unknown) => error);
-    reply.resolve(offsetReply(1));
-    expect((await underWay).partitions[0]!.baseOffset).toBe(1);
-    await stopped;
-    expect(await late).toMatchObject({ name: "PeerUnavailable", mayHaveBeenSent: false });
-    expect(arrived).toBe(1);
   });
 });
 

@@ -1,0 +1,51 @@
+import { AppendReply, BrokerDefinition } from "@moldau/contracts";
+import { connect as http2Connect, type Settings } from "node:http2";
+import { until } from "@moldau/e2e-support";
+import { createServiceRegistry } from "./registry";
+import { append, offsetReply, peersTo, serve } from "./testing/served-peers";
+import { broker, context, deferred } from "./testing/services";
+
+describe("the server", () => {
+  it("has its HTTP/2 windows raised, for each stream and for the connection", async () => {
+    const { port } = await serve(createServiceRegistry());
+    const session = http2Connect(`http://127.0.0.1:${port}`);
+    const settings = await new Promise<Settings>((resolve) => session.once("remoteSettings", resolve));
+    expect(settings.initialWindowSize).toBe(16 * 1024 * 1024);
+    await until("the connection's window", () => (session.state.remoteWindowSize ?? 0) >= 16 * 1024 * 1024);
+    session.destroy();
+  });
+
+  it("names host and port when the port is in use", async () => {
+    const { port } = await serve(createServiceRegistry());
+    await expect(serve(createServiceRegistry(), port)).rejects.toThrow(
+      `cannot listen on 127.0.0.1:${port} for the other roles: the port is in use`,
+    );
+  });
+
+  it("lets calls finish when it stops, and refuses new ones as not sent", async () => {
+    const services = createServiceRegistry();
+    const reply = deferred<AppendReply>();
+    let arrived = 0;
+    services.offer(
+      BrokerDefinition,
+      broker({
+        append: () => {
+          arrived++;
+          return reply.promise;
+        },
+      }),
+    );
+    const server = await serve(services);
+    const stub = peersTo({ 1: server.port }).broker(1);
+    const underWay = stub.append(append(new Uint8Array()), context());
+    await until("the call to arrive", () => arrived === 1);
+    const stopped = server.stop(5000);
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    const late = stub.append(append(new Uint8Array()), context()).catch((error: unknown) => error);
+    reply.resolve(offsetReply(1));
+    expect((await underWay).partitions[0]!.baseOffset).toBe(1);
+    await stopped;
+    expect(await late).toMatchObject({ name: "PeerUnavailable", mayHaveBeenSent: false });
+    expect(arrived).toBe(1);
+  });
+});
