@@ -15,7 +15,7 @@ const clusterSimulation = join(root, "libs/testing/simulation/src/index.ts");
 export interface Range {
   from: number;
   seeds: number;
-  /** Time limit for all seeds together, and for a single one, which then counts as hanging. */
+  /** The CPU time for all seeds together, and the elapsed time after which a single one counts as hanging. */
   seconds: number;
   hangSeconds: number;
   /** Fault profile of the cluster simulation; absent: all faults. */
@@ -119,7 +119,6 @@ export function runScenario(bundled: string): Promise<string | undefined> {
 
 /** Runs seeds in a separate process until one finds a violation or the range is finished. */
 export function hunt(bundled: string, range: Range): Promise<Hunt> {
-  const startedAt = performance.now();
   const child = spawn(
     process.execPath,
     [
@@ -137,6 +136,7 @@ export function hunt(bundled: string, range: Range): Promise<Hunt> {
   );
   children.add(child);
   let seedsTried = 0;
+  let seconds = 0;
   let caught: Hunt["caught"];
   let errors = "";
   let watch: NodeJS.Timeout | undefined;
@@ -154,6 +154,7 @@ export function hunt(bundled: string, range: Range): Promise<Hunt> {
     if (!text.startsWith('{"seed":')) return;
     const line = JSON.parse(text) as HuntLine;
     seedsTried++;
+    seconds += line.ms / 1000;
     if (line.is === "caught") caught = { seed: line.seed, invariant: line.invariant, message: line.message };
     expectLine();
   });
@@ -168,7 +169,7 @@ export function hunt(bundled: string, range: Range): Promise<Hunt> {
         caught = { seed: range.from + seedsTried, invariant: "crash", message };
         seedsTried++;
       }
-      resolve({ caught, seedsTried, seconds: (performance.now() - startedAt) / 1000 });
+      resolve({ caught, seedsTried, seconds });
     });
   });
 }

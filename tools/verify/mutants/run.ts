@@ -19,6 +19,7 @@ const { values: options } = parseArgs({
     from: { type: "string", default: "1" },
     seconds: { type: "string", default: "90" },
     workers: { type: "string", default: "2" },
+    "no-direct": { type: "boolean", default: false },
     json: { type: "string" },
     list: { type: "boolean", default: false },
     help: { type: "boolean", short: "h" },
@@ -31,7 +32,8 @@ if (options.help) {
   --only a,b     only these mutants
   --arena raft   only mutants for raft's own simulation, for that of the whole cluster (cluster), or for Streams (streams)
   --seeds N      maximum number of seeds per mutant (default 2000)
-  --seconds S    maximum time per mutant (default 90)
+  --seconds S    maximum CPU time per mutant (default 90)
+  --no-direct    omit the direct scenarios, which otherwise run first, to see what random seeds find
   --from S       first seed (default 1)
   --workers N    mutants to run in parallel (default 2)
   --json FILE    also write the table as JSON
@@ -55,7 +57,7 @@ interface Row {
   mutant: Mutant;
   outcome: "caught" | "survived" | "not run";
   hunt?: Hunt;
-  /** The result of the direct scenario, if the simulation found nothing. */
+  /** The error of the direct scenario that caught it. */
   direct?: string;
   detail?: string;
 }
@@ -86,6 +88,11 @@ class Originals {
 
 /** Seeds that fail without the fault are skipped, and the search continues with the next one. */
 async function huntOne(mutant: Mutant, directory: string, originals: Originals): Promise<Row> {
+  const { direct } = mutant;
+  if (direct !== undefined && !options["no-direct"]) {
+    const message = await runScenario(await bundleScenario(directory, { ...mutant, direct }));
+    if (message !== undefined) return { mutant, outcome: "caught", direct: message };
+  }
   const absent = missing(mutant.arena);
   if (absent !== undefined) return { mutant, outcome: "not run", detail: absent };
   const bundled = await bundleArena(directory, mutant.arena, mutant);
@@ -109,11 +116,6 @@ async function huntOne(mutant: Mutant, directory: string, originals: Originals):
     skipped.push(one.caught.seed);
     // A seed that hung printed nothing, but counts.
     total.seedsTried = Math.max(total.seedsTried, one.caught.seed - range.from + 1);
-  }
-  const { direct } = mutant;
-  if (total.caught === undefined && direct !== undefined) {
-    const message = await runScenario(await bundleScenario(directory, { ...mutant, direct }));
-    if (message !== undefined) return { mutant, outcome: "caught", hunt: total, direct: message };
   }
   const detail = skipped.length > 0 ? `seeds that also fail without the fault: ${skipped.join(", ")}` : undefined;
   return { mutant, outcome: total.caught === undefined ? "survived" : "caught", hunt: total, detail };

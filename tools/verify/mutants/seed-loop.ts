@@ -27,8 +27,9 @@ export async function runSeeds(
   });
   const from = Number(values.from);
   const say = (line: HuntLine): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
-  // Saved, because a simulation may replace the globals while it runs.
-  const now = performance.now.bind(performance);
+  // CPU time, so that a busy machine tries as many seeds. Saved, because a simulation may replace the globals.
+  const cpuUsage = process.cpuUsage.bind(process);
+  const now = (): number => (cpuUsage().user + cpuUsage().system) / 1000;
   const startedAt = now();
   for (let seed = from; seed < from + Number(values.seeds); seed++) {
     const before = now();
