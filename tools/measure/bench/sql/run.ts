@@ -21,7 +21,7 @@ const names = queries.map(({ name }) => name);
 
 const usage = `Compares the SQL server with Flink SQL on the same topics, with exactly-once. It needs Linux, a JDK and Maven.
 
-  --queries LIST     only these: ${names.join(", ")}
+  --queries LIST     only these, in the given order: ${names.join(", ")}
   --events N         events in a round (default 100000)
   --rounds N         measured rounds of each query (default 3)
   --warm-up N        rounds before them, in the same query (default 5)
@@ -121,7 +121,7 @@ async function main(): Promise<void> {
   });
   if (values.help) return console.log(usage);
   const wanted = values.queries.split(",").map((name) => oneOf("--queries", names, name));
-  const chosen = queries.filter(({ name }) => wanted.includes(name));
+  const chosen = [...new Set(wanted)].flatMap((name) => queries.filter((query) => query.name === name));
   const placement = oneOf("--placement", ["any", "murmur2"], values.placement);
   const options: Options = {
     events: wholeNumber("--events", values.events, 10_000),

@@ -15,6 +15,8 @@ const BUFFERED_RECORDS = 10_000;
 /** Enough to reach every partition, also after a repartition. */
 const CLOSING_EVENTS = 2_000;
 const CLOSING_DELAY_MS = 3_600_000;
+/** Enough to include an auction. */
+const WAKING_EVENTS = 16;
 
 const partitionsOf = (topic: string) => Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }));
 
@@ -44,9 +46,14 @@ export class Trial {
     const timesOf = ({ program: { child } }: Engine) => [cpuSeconds(child.pid!), compilerSeconds(child.pid!)] as const;
     let before: (readonly [number, number])[] = [];
     await this.send(events, () => (before = this.engines.map(timesOf)));
+    const inputEnds = await this.cluster.admin.listOffsets(this.inputs, "latest");
+    let waiting = this.engines.length;
+    // Flink commits offsets only between polls, and an idle poll lasts 10 s, whose checkpoints would count against it.
+    const endPoll = async () => (waiting === 1 ? this.send(this.generate(WAKING_EVENTS)) : undefined);
     return Promise.all(
       this.engines.map(async (engine, i) => {
-        await this.caughtUp(engine);
+        await this.caughtUp(engine, { inputEnds, meanwhile: engine.name === "flink" ? endPoll : undefined });
+        waiting--;
         const [seconds, compiler] = timesOf(engine).map((time, j) => time - before[i]![j]!) as [number, number];
         return { recordsPerCpuSecond: events.length / seconds, compilerShare: compiler / seconds };
       }),
@@ -126,24 +133,34 @@ export class Trial {
     }
   }
 
-  /** Waits until the engine has committed all records of its input and repartition topics. */
-  private async caughtUp(engine: Engine): Promise<void> {
+  private get inputs() {
+    return this.query.reads.flatMap((kind) => partitionsOf(`${this.query.name}-${kind}`));
+  }
+
+  /** Waits until the engine has committed its input, or that up to `inputEnds`, and all records of its repartition topics. */
+  private async caughtUp(
+    engine: Engine,
+    { inputEnds, meanwhile }: { inputEnds?: ReadonlyMap<string, number>; meanwhile?: () => Promise<void> } = {},
+  ): Promise<void> {
     const { admin } = this.cluster;
-    const inputs = this.query.reads.map((kind) => `${this.query.name}-${kind}`);
-    const { groupId } = await this.until(engine, "offsets are committed", async () =>
-      (await admin.listGroups()).find((group) => engine.ownsGroup(group.groupId)),
-    );
-    const internal = (await admin.listTopics())
-      .map(({ name }) => name)
-      .filter((name) => name.startsWith(groupId) && name.endsWith("-repartition"));
-    const sources = [...inputs, ...internal].flatMap(partitionsOf);
-    await this.until(engine, "all input is committed", async () => {
+    const isCommitted = async (): Promise<boolean> => {
+      const groupId = (await admin.listGroups()).find((group) => engine.ownsGroup(group.groupId))?.groupId;
+      if (groupId === undefined) return false;
+      const internal = (await admin.listTopics())
+        .map(({ name }) => name)
+        .filter((name) => name.startsWith(groupId) && name.endsWith("-repartition"));
+      const sources = [...this.inputs, ...internal.flatMap(partitionsOf)];
       const committed = await admin.committedOffsets(groupId);
-      const ends = await admin.listOffsets(sources, "latest");
+      const ends = new Map([...(await admin.listOffsets(sources, "latest")), ...(inputEnds ?? [])]);
       return sources.every(({ topic, partition }) => {
         const position = committed.find((at) => at.topic === topic && at.partition === partition)?.offset ?? 0;
         return position >= ends.get(`${topic}-${partition}`)! - MARKER;
       });
+    };
+    await this.until(engine, "all input is committed", async () => {
+      if (await isCommitted()) return true;
+      await meanwhile?.();
+      return false;
     });
   }
 
@@ -152,6 +169,6 @@ export class Trial {
       if (program.exit === undefined) return look();
       throw new Error(`The ${name} process has ended (${program.exit}):\n${program.output}`);
     };
-    return until(`${what} (${this.query.name} in ${name})`, lookWhileRunning, { intervalMs: 100 });
+    return until(`${what} (${this.query.name} in ${name})`, lookWhileRunning, { intervalMs: 200 });
   }
 }
