@@ -39,6 +39,7 @@ import { topicCreate } from "./commands/topic-create";
 import { topicDelete } from "./commands/topic-delete";
 import { topicUndelete } from "./commands/topic-undelete";
 import { topicDescribe } from "./commands/topic-describe";
+import { topicSkew } from "./commands/topic-skew";
 import { topicList } from "./commands/topic-list";
 import { topicReassign } from "./commands/topic-reassign";
 import { trace } from "./commands/trace";
@@ -83,6 +84,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
     topicCreate,
     topicList,
     topicDescribe,
+    topicSkew,
     topicAlter,
     topicReassign,
     topicRedrive,

@@ -3,6 +3,7 @@ export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
 export { assessHealth, checksOfSilentCluster, examineHealth, type Health, type HealthOptions } from "./health";
 export { fixOf } from "./health-checks";
 export { logDirsOf, readHealthFacts } from "./health-facts";
+export { readHotKeys } from "./hot-keys";
 export { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
 export {
   type DeadLetterSummary,
@@ -16,6 +17,7 @@ export { type RedriveOptions, type RedriveResult, redrive } from "./redrive";
 export { RedriveError } from "./redrive-progress";
 export { envelopeOf, type RecordEnvelope } from "./record-envelope";
 export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
+export { type PartitionSkew, percentOf, readSkew, SKEW_PERIOD_MS, type TopicSkew } from "./skew";
 export { readStreamsGroup, type StreamsGroupLag, streamsGroupOf } from "./streams-group";
 export { CLI, serviceTracesPath, type Span } from "./span";
 export {

@@ -15,6 +15,7 @@ import { groupReads, groupWrites } from "./pages/groups";
 import { healthReads } from "./pages/health";
 import type { Readers, Writers } from "./pages/page";
 import { settingReads, settingWrites } from "./pages/settings";
+import { skewReads } from "./pages/skew";
 import { topicWrites } from "./pages/topic-changes";
 import { topicReads } from "./pages/topics";
 import { traceReads } from "./pages/traces";
@@ -34,6 +35,7 @@ const reads: Readers = {
   ...healthReads,
   ...pipelineReads,
   ...topicReads,
+  ...skewReads,
   ...recordReads,
   ...replayReads,
   ...groupReads,

@@ -9,3 +9,4 @@ export * from "./schemas";
 export * from "./search-pattern";
 export * from "./sql";
 export type * from "./views";
+export type * from "./skew";

@@ -4,6 +4,7 @@ import type { Pipeline, PipelineQuery } from "./pipeline";
 import type { LoadSample } from "./process";
 import type * as Records from "./records";
 import type * as Registry from "./schemas";
+import type { HotKeys, SkewQuery, SkewRow } from "./skew";
 import type { QueryRow, SqlCatalog } from "./sql";
 import type * as View from "./views";
 
@@ -36,6 +37,8 @@ export interface Reads {
   topics: Route<PageQuery & { sort?: string; internal?: boolean }, Page<View.TopicRow>>;
   topic: Route<{ topic: string }, View.Topic>;
   partitions: Route<PageQuery & { topic: string }, Page<View.PartitionRow>>;
+  skew: Route<PageQuery & SkewQuery, Page<SkewRow> & { summary: string }>;
+  "hot-keys": Route<SkewQuery & { partition: number }, HotKeys>;
   /** The groups that read the topic, with their lag in that topic. */
   consumers: Route<PageQuery & { topic: string }, Page<View.GroupRow>>;
   record: Route<Records.RecordPlace & { topic: string; format: Records.WantedFormat }, Records.RecordDetail>;

@@ -117,4 +117,20 @@ export async function checkTopics(tester: Tester, cluster: Cluster): Promise<voi
     await tester.sees("Internal topics");
     assert(!(await exists()));
   });
+
+  await tester.check("a hot partition and its key are shown", async () => {
+    await admin.createTopic({ name: "skewed", partitions: 6 });
+    const keyOf = (i: number) => (i % 2 === 0 ? MARKUP : `customer-${i % 101}`);
+    await send(
+      cluster,
+      Array.from({ length: 4_000 }, (_, i) => ({ topic: "skewed", key: keyOf(i), value: "v" })),
+    );
+    await tester.open(cluster, "topics/skewed/skew");
+    await tester.sees("is hot. It has");
+    await tester.press("Find keys", tester.rows.first());
+    await tester.sees("More partitions cannot spread it");
+    await tester.sees(MARKUP);
+    await tester.look("skew");
+    await admin.deleteTopics(["skewed"]);
+  });
 }

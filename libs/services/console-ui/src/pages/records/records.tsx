@@ -153,7 +153,7 @@ function Progress({ search: { phase, found, passed, rest }, isFiltered }: { sear
 /** Characters before a match that stay in sight. */
 const LEAD = 32;
 
-function Preview({ shown: { format, text, schemaId }, marked }: { shown: Shown; marked: RegExp | undefined }) {
+export function Preview({ shown: { format, text, schemaId }, marked }: { shown: Shown; marked: RegExp | undefined }) {
   if (format === "null") return <span class="muted">null</span>;
   const line = format === "hex" ? spacedHex(text) : visible(text);
   const { index: at = -1, 0: match = "" } = marked?.exec(line) ?? {};

@@ -14,7 +14,7 @@ const CONFIG = "config:";
 const usualKeys = { "cleanup.policy": "Cleanup policy", "retention.ms": "Retention" };
 
 /** Why the ACLs deny an operation on the topic; undefined if they allow it. */
-export function denialOf({ operations }: Topic, operation: "Write" | "Alter" | "Delete"): string | undefined {
+export function denialOf({ operations }: Topic, operation: "Read" | "Write" | "Alter" | "Delete"): string | undefined {
   return operations.includes(operation.toLowerCase())
     ? undefined
     : `This needs the ${operation} permission on the topic.`;

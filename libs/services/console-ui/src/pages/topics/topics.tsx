@@ -11,6 +11,7 @@ import { uploadLag } from "../object-store";
 import { titleOf } from "../pipeline/stage-text";
 import { ProduceDialog } from "../records/produce";
 import { Records } from "../records/records";
+import { Skew } from "./skew";
 import { CreateTopic, denialOf, TopicChanges } from "./topic-changes";
 
 function Trouble({ offline, underReplicated }: TopicRow) {
@@ -170,6 +171,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
               Partitions: (
                 <List name="partitions" params={{ topic }} columns={partitionColumns} empty="No partitions." />
               ),
+              Skew: <Skew topic={topic} whyNoRead={data && denialOf(data, "Read")} />,
               Configuration: <Configs type="topic" name={topic} />,
             }}
           />
