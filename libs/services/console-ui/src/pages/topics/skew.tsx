@@ -18,7 +18,9 @@ const keyColumns: Column<HotKeyRow>[] = [
 function HotKeys(query: SkewQuery & { partition: number }) {
   return (
     <section class="card">
-      <h2>Keys of partition {query.partition}</h2>
+      <header>
+        <h2>Keys of partition {query.partition}</h2>
+      </header>
       <Await loaded={useRead("hot-keys", query, { refreshes: false })}>
         {({ sampled, keys, summary }) => (
           <>
@@ -68,7 +70,7 @@ export function Skew({ topic, whyNoRead }: { topic: string; whyNoRead: string | 
     },
   ];
   return (
-    <>
+    <div class="await">
       {keys !== undefined && <HotKeys key={keys} topic={topic} periodMs={periodMs} partition={Number(keys)} />}
       <List
         name="skew"
@@ -91,6 +93,6 @@ export function Skew({ topic, whyNoRead }: { topic: string; whyNoRead: string | 
           ))}
         </select>
       </List>
-    </>
+    </div>
   );
 }
