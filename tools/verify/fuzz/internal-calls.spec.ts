@@ -3,7 +3,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { loadConfig } from "@moldau/config";
 import {
   BrokerDefinition,
@@ -13,6 +12,7 @@ import {
   NodeDefinition,
   QuorumDefinition,
 } from "@moldau/contracts";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { chooseFreePorts, type ClusterShape, planTopology, type Role, type RunningHost, startHost } from "@moldau/host";
 import { apis, Writer } from "@moldau/protocol";
 import { brokerRole } from "@moldau/roles-broker";
@@ -38,7 +38,7 @@ let nodes: ReturnType<typeof planTopology>;
 const nodeWith = (role: Role["name"]) => nodes.find((plan) => plan.roles.includes(role))!.nodeId;
 
 async function ready(): Promise<void> {
-  while (host.notReady().length > 0 && fatal.length === 0) await delay(10);
+  await until("the host is ready or has failed", () => host.notReady().length === 0 || fatal.length > 0);
 }
 
 beforeAll(async () => {
@@ -111,7 +111,7 @@ async function ask(service: object, method: Method, message: unknown): Promise<v
     for await (const update of reply as AsyncIterable<unknown>) return update;
     return undefined;
   };
-  await Promise.race([answered().catch(() => undefined), delay(PATIENCE_MS)]);
+  await Promise.race([answered().catch(() => undefined), simulateDelay(PATIENCE_MS)]);
   gone.abort();
 }
 

@@ -1,7 +1,7 @@
 import fs, { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { simulateDelay } from "@moldau/e2e-support";
 import { nodeDisk } from "./node-disk";
 import { LARGEST_INLINE_WRITE_BYTES } from "./scheduling/inline-write-policy";
 
@@ -28,7 +28,7 @@ it("writes the same synchronously as through the thread pool, or returns false",
       await nodeDisk.write(descriptor, parts, position);
     }
     expected = Buffer.concat([expected, ...parts]);
-    await sleep(2);
+    await simulateDelay(2);
   }
   // Too large for the calling thread, whatever the state of the page cache.
   expect(nodeDisk.writeNow(descriptor, [Buffer.alloc(LARGEST_INLINE_WRITE_BYTES + 1)], expected.length)).toBe(false);

@@ -1,5 +1,7 @@
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { request } from "node:http";
 import { connect, type Socket } from "node:net";
+import { until } from "@moldau/e2e-support";
 import { ListenError, startAdminServer } from "./admin-server";
 
 const traces = () => Promise.resolve([]);
@@ -30,9 +32,11 @@ it("answers readyz with its reasons until there are none, and metrics", async ()
 
 it("renders metrics once for concurrent requests, and again for later ones", async () => {
   let rendered = 0;
+  const onRequest = jest.fn();
+  subscribe("http.server.request.start", onRequest);
   const metrics = async () => {
     const text = `renderings ${++rendered}\n`;
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    await until("all requests have arrived", () => onRequest.mock.calls.length >= 20);
     return text;
   };
   const admin = await startAdminServer({ host: "127.0.0.1", port: 0, source: { notReady: () => [], metrics, traces } });
@@ -43,6 +47,7 @@ it("renders metrics once for concurrent requests, and again for later ones", asy
     expect(all).toContain("renderings 1\n");
     expect(await scrape()).toBe(`renderings ${rendered}\n`);
   } finally {
+    unsubscribe("http.server.request.start", onRequest);
     await admin.close();
   }
 });

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
-import { Client, serve } from "./testing/serve";
+import { quietPeriod, until } from "@moldau/e2e-support";
+import { Client, nextSweep, serve } from "./testing/serve";
 
 describe("connection limits", () => {
   it("apply to all connections and to each address; a closed one makes room", async () => {
@@ -35,10 +34,11 @@ describe("connection limits", () => {
   });
 
   it("that are lowered close the connections silent for longest", async () => {
-    const { port, closed, server } = await serve();
+    let nowMs = 0;
+    const { port, closed, server } = await serve({ monotonicMs: () => nowMs });
     const [silent, busy] = [new Client(port), new Client(port)];
     await until("both connections", () => server.connections.size === 2);
-    await sleep(20);
+    nowMs = 20;
     busy.send("still here");
     await until("an answer", () => busy.frames.length === 1);
     server.limit({ maxConnections: 1, maxConnectionsPerIp: 10, maxConnectionsOf: new Map() });
@@ -71,7 +71,7 @@ describe("connection limits", () => {
     await until("the wait", () => blocked.length > 0);
     for (const each of [first, second, third]) each.send("x");
     await until("the first answer", () => first.frames.length === 1);
-    await sleep(50);
+    await quietPeriod(50);
     expect([second.frames.length, third.frames.length, server.connections.size]).toEqual([0, 0, 1]);
     first.socket.destroy();
     await until("the second answer", () => second.frames.length === 1);
@@ -94,12 +94,14 @@ describe("connection limits", () => {
     for (const each of [inside, more]) each.send("x");
     await until("an answer", () => inside.frames.length === 1);
     await until("the close", () => outside.closed);
-    await sleep(20);
+    await quietPeriod(20);
     expect([more.frames.length, server.connections.size]).toEqual([0, 1]);
   });
 
   it("close idle connections, not busy ones", async () => {
-    const { port, closed } = await serve({
+    let nowMs = 0;
+    const { port, closed, server } = await serve({
+      monotonicMs: () => nowMs,
       limits: { maxIdleMs: 120 },
       sweepMs: 10,
       handle: () => new Promise(() => undefined),
@@ -107,10 +109,14 @@ describe("connection limits", () => {
     const idle = new Client(port);
     const busy = new Client(port);
     busy.send("long poll");
+    await until("both connections", () => server.connections.size === 2);
+    await until("the request", () => [...server.connections].some(({ inFlight }) => inFlight === 1));
+    nowMs = 120;
     await until("the idle one's close", () => idle.closed);
     expect(closed.map(([, reason]) => reason)).toEqual(["idle for 120 ms (connections.max.idle.ms)"]);
-    await sleep(150);
-    expect(busy.closed).toBe(false);
+    nowMs = 1_000;
+    await nextSweep(server);
+    expect([busy.closed, closed.length]).toEqual([false, 1]);
   });
 
   it("keep an idle connection for as long as it is needed", async () => {
@@ -205,7 +211,7 @@ describe("new connections", () => {
     const three = [new Client(port), new Client(port), new Client(port)];
     const big = Buffer.alloc(300_000, 7);
     for (const client of three) client.send("first", big);
-    await sleep(20);
+    await quietPeriod(20);
     expect([server.connections.size, opened]).toEqual([0, []]);
     for (const client of three) await until("both answers", () => client.frames.length === 2);
     expect(performance.now() - start).toBeGreaterThan(290);
@@ -231,7 +237,8 @@ describe("new connections", () => {
   });
 
   it("that still wait are closed when the server stops, and are forgotten if the client disconnects", async () => {
-    const { port, server } = await serve({ admit: () => ({ kind: "accept", afterMs: 100 }) });
+    const admit = jest.fn(() => ({ kind: "accept" as const, afterMs: 100 }));
+    const { port, server } = await serve({ admit });
     const gone = new Client(port);
     gone.raw.on("connect", () => gone.raw.resetAndDestroy());
     await until("the end", () => gone.closed);
@@ -239,8 +246,9 @@ describe("new connections", () => {
     await until("the second one", () => server.connections.size === 1);
     second.send("a");
     await until("its answer", () => second.frames.length === 1);
+    admit.mockClear().mockReturnValue({ kind: "accept", afterMs: 3_600_000 });
     const third = new Client(port);
-    await sleep(30);
+    await until("the third one waits", () => admit.mock.calls.length === 1);
     await server.close(0);
     await until("the end of the third one", () => third.closed);
   });

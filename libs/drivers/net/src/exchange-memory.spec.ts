@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import { Client, serve } from "./testing/serve";
 
 describe("memory", () => {
@@ -51,7 +50,7 @@ describe("memory", () => {
     const deaf = new Client(port, false);
     deaf.send("unread");
     await until("the request of a client that does not read", () => asked === 3);
-    await sleep(50);
+    await quietPeriod(50);
     expect(given).toEqual(["small", "large"]);
     deaf.socket.destroy();
     await until("the memory lent for a closed connection", () => given.length === 3);
@@ -59,12 +58,14 @@ describe("memory", () => {
 
   it("lent for an answer of a closed connection is given back at once", async () => {
     const given: string[] = [];
+    let taken = 0;
     let goOn = (): void => undefined;
     const late = new Promise<void>((resolve) => (goOn = resolve));
     const { port, closed } = await serve({
       pipeline: () => 0,
       handle: async (frame, _connection, memory) => {
         const text = Buffer.from(frame).toString();
+        taken++;
         if (text === "asks twice") void late.then(() => memory.lend(() => given.push("behind the answer")));
         else memory.lend(() => given.push(text));
         // The second one's answer is there before the first one's, and waits for its turn.
@@ -76,7 +77,8 @@ describe("memory", () => {
     client.send("asks twice");
     await until("the answer", () => client.frames.length === 1);
     client.send("first", "second");
-    await sleep(50);
+    await until("both requests", () => taken === 3);
+    await quietPeriod(50);
     expect(given).toEqual([]);
     client.socket.destroy();
     await until("the end of the connection", () => closed.length === 1);

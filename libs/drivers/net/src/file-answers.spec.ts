@@ -1,7 +1,6 @@
 import { writeSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Piece } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { KernelPipes, PipeRange } from "./parcels/kernel-pipes";
 import { bytesOf, CONTENT, onLinux, range, truncateFile } from "./testing/answer-file";
 import { Client, serve } from "./testing/serve";
@@ -64,7 +63,7 @@ describe("answers with pieces of files", () => {
     let taken = 0;
     let given = 0;
     const answer = [range(0, CONTENT.length), Buffer.from("end")];
-    const { port } = await serve({
+    const { port, server } = await serve({
       handle: (_frame, _connection, memory) => {
         taken++;
         memory.lend(() => given++);
@@ -74,10 +73,9 @@ describe("answers with pieces of files", () => {
     const client = new Client(port);
     client.socket.pause();
     client.send("one");
-    await until("the request", () => taken === 1);
-    await sleep(20);
+    await until("the answer begins", () => [...server.connections].some(({ bytesOut }) => bytesOut > 0));
     client.send("two");
-    await sleep(50);
+    await quietPeriod(50);
     expect([taken, given]).toEqual([1, 0]);
     client.socket.resume();
     await until("both answers", () => client.frames.length === 2);
@@ -98,7 +96,7 @@ describe("answers with pieces of files", () => {
     await until("the beginning", () => client.socket.bytesRead > 100_000);
     client.socket.destroy();
     await until("the end", () => closed.length === 1);
-    await sleep(20);
+    await quietPeriod(20);
     expect(given).toBe(1);
   });
 
@@ -109,7 +107,7 @@ describe("answers with pieces of files", () => {
     client.send("go");
     await until("the answer", () => [...server.connections].some(({ bytesOut }) => bytesOut > 0));
     const ended = server.close(10_000);
-    await sleep(20);
+    await simulateDelay(20);
     client.socket.resume();
     await ended;
     await until("the end", () => client.closed);

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { framed } from "./frame-reader";
 import { Client, deferred, serve } from "./testing/serve";
 
@@ -48,7 +47,7 @@ describe("hostile clients", () => {
     const body = Buffer.alloc(100_000);
     for (let i = 0; i < 400; i++) client.send(body); // 40 MB
     await until("as many as fit", () => taken >= 5);
-    await sleep(300);
+    await quietPeriod(300);
     expect(taken).toBe(5);
     const [connection] = [...server.connections];
     expect(connection!.bytesIn).toBeLessThan(1_000_000);
@@ -68,7 +67,7 @@ describe("hostile clients", () => {
     const client = new Client(port);
     for (let i = 0; i < 100; i++) client.send(Buffer.alloc(300_000));
     await until("as many as fit", () => taken >= 4);
-    await sleep(300);
+    await quietPeriod(300);
     expect(taken).toBe(4);
   });
 
@@ -84,7 +83,8 @@ describe("hostile clients", () => {
     });
     const client = new Client(port, false);
     for (let i = 0; i < 200; i++) client.send("fetch"); // 100 MB of answers
-    await sleep(300);
+    await until("the first request", () => taken > 0);
+    await quietPeriod(300);
     const before = taken;
     expect(before).toBeLessThan(60); // as many answers as both socket buffers hold, and a few more
     expect(server.connections.size).toBe(1);
@@ -100,7 +100,7 @@ describe("hostile clients", () => {
       limits: { maxFrameBytes: 1_000_000, maxQueuedBytes: 2_000_000 },
       handle: async () => {
         most = Math.max(most, server.queuedBytes);
-        await sleep(1);
+        await simulateDelay(1);
         return [Buffer.from("done")];
       },
     });
@@ -109,7 +109,7 @@ describe("hostile clients", () => {
     // All of them are in the middle of a request when there is no room left.
     const [start, rest] = [framed([body]).map((chunk) => chunk.subarray(0, 400_000)), body.subarray(400_000)];
     for (const client of all) for (const chunk of start) client.socket.write(chunk);
-    await sleep(50);
+    await until("the budget has no room for another request", () => server.queuedBytes + body.length > 2_000_000);
     for (const client of all) client.socket.write(rest);
     for (const client of all) client.send(body);
     await until("every answer", () => all.every((client) => client.frames.length === 2));
@@ -187,7 +187,7 @@ describe("hostile clients", () => {
     const client = new Client(port);
     client.send("join", Buffer.alloc(3_000_000));
     await until("the first one", () => taken === 1 && server.queuedBytes > 4);
-    await sleep(100);
+    await quietPeriod(100);
     expect(server.queuedBytes).toBeLessThanOrEqual(2 * 64 * 1024);
     first.resolve([Buffer.from("joined")]);
     await until("both answers", () => client.frames.length === 2);
@@ -198,7 +198,7 @@ describe("hostile clients", () => {
     const client = new Client(port);
     client.socket.write(Buffer.alloc(60_000)); // 15,000 empty requests
     await until("the first one", () => server.queuedBytes > 0);
-    await sleep(50);
+    await quietPeriod(50);
     expect(server.queuedBytes).toBeLessThanOrEqual(64 * 1024);
     expect([...server.connections][0]!.inFlight).toBe(1);
   });

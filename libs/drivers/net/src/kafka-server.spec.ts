@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { createKafkaServer } from "./kafka-server";
 import { framed } from "./frame-reader";
-import { Client, deferred, serve } from "./testing/serve";
+import { Client, deferred, nextSweep, serve } from "./testing/serve";
 
 describe("requests and answers", () => {
   it("are handled one after the other, each when the one before it is answered", async () => {
@@ -18,7 +17,7 @@ describe("requests and answers", () => {
     client.send("join", "join again", "leave");
     for (const [i, text] of ["join", "join again", "leave"].entries()) {
       await until(text, () => waiting.length === i + 1);
-      await sleep(20);
+      await quietPeriod(20);
       expect(waiting.map((each) => each.text)).toHaveLength(i + 1);
       waiting[i]!.answer.resolve([Buffer.from(text)]);
     }
@@ -47,7 +46,7 @@ describe("requests and answers", () => {
     client.send("a1", "a2", "b1", "b2", "x1", "x2", "a3");
     for (const together of [["a1", "a2"], ["b1", "b2"], ["x1"], ["x2"], ["a3"]]) {
       await until(together.join(), () => waiting.size >= together.length);
-      await sleep(10);
+      await quietPeriod(10);
       expect([...waiting.keys()]).toEqual(together);
       const answers = [...waiting];
       waiting.clear();
@@ -106,7 +105,7 @@ describe("requests and answers", () => {
     waiting.get("d")!.resolve([Buffer.from("D")]);
     waiting.get("b")!.resolve(null); // acks=0: nothing
     waiting.get("c")!.resolve([Buffer.from("C1"), Buffer.from("C2")]);
-    await sleep(20);
+    await quietPeriod(20);
     expect(client.texts).toEqual([]);
     waiting.get("a")!.resolve([Buffer.from("A")]);
     await until("the answers", () => client.frames.length === 3);
@@ -163,7 +162,7 @@ describe("requests and answers", () => {
     client.socket.setNoDelay(true);
     for (const byte of Buffer.concat(framed([Buffer.from("hello")]))) {
       client.socket.write(Buffer.of(byte));
-      await sleep(1);
+      await simulateDelay(1);
     }
     await until("the answer", () => client.frames.length === 1);
     expect(client.texts).toEqual(["hello"]);
@@ -265,7 +264,7 @@ describe("a connection that leaves", () => {
     const { server, port, endedBy } = await serve({
       handle: async (frame) => {
         handled++;
-        await sleep(1);
+        await simulateDelay(1);
         return [frame];
       },
     });
@@ -290,7 +289,7 @@ describe("a connection that leaves", () => {
     client.send("name");
     await until("the challenge", () => client.frames.length === 1);
     for (const connection of server.connections) connection.leave("another server has its work");
-    await sleep(30);
+    await quietPeriod(30);
     client.send("proof");
     await until("the end", () => client.closed);
     expect(client.texts).toEqual(["name", "proof"]);
@@ -317,7 +316,7 @@ describe("a connection that leaves", () => {
     client.send("3");
     await until("a third", () => answers.length === 3);
     now.ms = 3_000;
-    await sleep(30);
+    await nextSweep(server);
     client.send("4");
     for (const answer of answers) answer.resolve([Buffer.from("late")]);
     await until("the end", () => client.closed);
@@ -342,7 +341,7 @@ describe("a connection that leaves", () => {
     now.ms = 1;
     for (const connection of server.connections) connection.leave("another server has its work");
     now.ms = 5_000;
-    await sleep(30);
+    await nextSweep(server);
     gone.socket.destroy();
     await until("the end of the client that is gone", () => server.connections.size === 1);
     for (const answer of answers) answer.resolve([Buffer.from("joined")]);
@@ -360,7 +359,7 @@ describe("a connection that leaves", () => {
     const many = Array.from({ length: 20 }, () => new Client(port));
     await until("the connections", () => server.connections.size === 20);
     now.ms = 79_000;
-    await sleep(30);
+    await nextSweep(server);
     expect(server.connections.size).toBe(20);
     now.ms = 100_000;
     await until("the first half", () => server.connections.size < 15);

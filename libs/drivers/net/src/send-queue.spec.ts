@@ -1,7 +1,6 @@
 import { createRequire } from "node:module";
 import { createServer, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import type Koffi from "koffi";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
 import type { ClientConnection } from "./client-connection";
@@ -12,7 +11,7 @@ import { bytesOf, CONTENT, onLinux, range } from "./testing/answer-file";
 import { Client, serve } from "./testing/serve";
 
 onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes allows", async () => {
-  const heldWith = async (sendBufferBytes: number): Promise<number> => {
+  const heldWith = async (sendBufferBytes: number): Promise<() => number> => {
     const { port, server } = await serve({
       limits: { sendBufferBytes },
       handle: () => Promise.resolve([range(0, CONTENT.length)]),
@@ -21,10 +20,11 @@ onLinux("the kernel buffers no more of answers than socket.send.buffer.bytes all
     client.send("fetch");
     const connection = () => [...server.connections][0] as ClientConnection<undefined>;
     await until("the answer", () => server.connections.size === 1 && connection().bytesOut > 0);
-    await sleep(50);
-    return connection().bytesOut - connection().unsentBytes;
+    return () => connection().bytesOut - connection().unsentBytes;
   };
-  expect(await heldWith(16 * 1024)).toBeLessThan((await heldWith(-1)) / 2);
+  const [limited, unlimited] = [await heldWith(16 * 1024), await heldWith(-1)];
+  await quietPeriod(50);
+  await eventually(() => expect(limited()).toBeLessThan(unlimited() / 2));
 });
 
 onLinux("the kernel sends to a client on loopback with Reno", async () => {

@@ -9,7 +9,7 @@ import {
 import { once } from "node:events";
 import { connect, type LookupFunction } from "node:net";
 import { Worker } from "node:worker_threads";
-import { until } from "@moldau/e2e-support";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { createPeers, type OwnedPeers, type PeersOptions } from "./peers";
 import { createServiceRegistry, type LocalServices } from "./registry";
 import { startRpcServer, type RpcServerOptions } from "./server";
@@ -236,7 +236,7 @@ it("a stream may have a deadline beyond gRPC's maximum", async () => {
     ControllerDefinition,
     controller({
       async *watchMetadata() {
-        await new Promise((resolve) => setTimeout(resolve, 100));
+        await simulateDelay(100);
         yield MetadataUpdate.decode(new Uint8Array());
       },
     }),

@@ -5,11 +5,12 @@ import {
   ControllerDefinition,
   KafkaCall,
   MetadataUpdate,
+  ReadRequest,
   WatchMetadataRequest,
 } from "@moldau/contracts";
 import { spawn } from "node:child_process";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { freePort, until } from "@moldau/e2e-support";
+import { eventually, freePort, quietPeriod, until } from "@moldau/e2e-support";
 import { createServiceRegistry } from "./registry";
 import { type RpcServer } from "./server";
 import { PeerUnavailable, RemoteError, type CallContext } from "./service";
@@ -180,11 +181,8 @@ describe("a node in another process", () => {
 
     await expect(stub.append(append(new Uint8Array()), context())).rejects.toMatchObject({ mayHaveBeenSent: false });
     await serve(services, first.port);
-    let reply: AppendReply | undefined;
-    for (let tries = 0; tries < 50 && reply === undefined; tries++) {
-      reply = await stub.append(append(new Uint8Array()), context()).catch(() => undefined);
-    }
-    expect(reply?.partitions[0]!.baseOffset).toBe(2);
+    const reply = await eventually(() => stub.append(append(new Uint8Array()), context()));
+    expect(reply.partitions[0]!.baseOffset).toBe(2);
   });
 
   it("that has moved is called at its new address through the same stub", async () => {
@@ -234,7 +232,7 @@ it("is noticed by both ends when the network is interrupted", async () => {
     .catch((error: unknown) => error);
   await until("the call to arrive", () => seen !== undefined);
   const { signal } = seen!;
-  await new Promise((resolve) => setTimeout(resolve, 2000)); // only pings are exchanged
+  await quietPeriod(2000); // only pings are exchanged
   expect(signal!.aborted).toBe(false);
   for (const end of ends) end.removeAllListeners("data").on("data", () => undefined);
   expect(await failure).toMatchObject({ name: "PeerUnavailable", mayHaveBeenSent: true });
@@ -258,6 +256,8 @@ describe("giving up", () => {
     );
     const { port } = await serve(services);
     const stub = peersTo({ 1: port }).broker(1);
+    // Connects first, so that the short deadline cannot pass before the request is sent.
+    await expect(stub.read(ReadRequest.decode(new Uint8Array()), context())).rejects.toThrow(RemoteError);
     await expect(stub.append(append(new Uint8Array()), context({ deadlineMs: 100 }))).rejects.toMatchObject({
       name: "PeerUnavailable",
       mayHaveBeenSent: true,
@@ -298,7 +298,7 @@ describe("server streams", () => {
     for await (const { lastOffset } of peers.controller().watchMetadata(watchRequest, context({ deadlineMs: 0 }))) {
       seen.push(lastOffset);
       if (seen.length === 1) {
-        await new Promise((resolve) => setTimeout(resolve, 400));
+        await quietPeriod(400);
         // 16 MB of window at each end, and what waits before them: far less than an unbounded server would send.
         expect(yielded).toBeLessThan(120);
       }

@@ -1,5 +1,5 @@
 import { BrokerDefinition, ReadReply, ReadRequest } from "@moldau/contracts";
-import { until } from "@moldau/e2e-support";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { createServiceRegistry } from "./registry";
 import { type Service } from "./service";
 import { peersTo, serve } from "./testing/served-peers";
@@ -84,11 +84,11 @@ it("leaves every reply unchanged until its caller has freed it, whatever its siz
       const records = Buffer.from(reply.partitions[0]!.records[0]!);
       const view = reply.partitions[0]!.records[0]!;
       expect(records.equals(Buffer.alloc(sizeOf(id), `reply ${id};`))).toBe(true);
-      await new Promise((resolve) => setTimeout(resolve, id % 9));
+      await simulateDelay(id % 9);
       expect(records.equals(view)).toBe(true);
       for (const giveBack of giveBacks) giveBack();
     }
   };
   await Promise.all(Array.from({ length: 12 }, caller));
   expect(next).toBeGreaterThan(250);
-}, 30_000);
+});

@@ -24,28 +24,23 @@ describe("the server", () => {
 
   it("lets calls finish when it stops, and refuses new ones as not sent", async () => {
     const services = createServiceRegistry();
-    const reply = deferred<AppendReply>();
+    const [early, reply] = [deferred<AppendReply>(), deferred<AppendReply>()];
     let arrived = 0;
-    services.offer(
-      BrokerDefinition,
-      broker({
-        append: () => {
-          arrived++;
-          return reply.promise;
-        },
-      }),
-    );
+    services.offer(BrokerDefinition, broker({ append: () => (arrived++ === 0 ? early : reply).promise }));
     const server = await serve(services);
     const stub = peersTo({ 1: server.port }).broker(1);
+    const first = stub.append(append(new Uint8Array()), context());
     const underWay = stub.append(append(new Uint8Array()), context());
-    await until("the call to arrive", () => arrived === 1);
-    const stopped = server.stop(5000);
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await until("the calls to arrive", () => arrived === 2);
+    const stopped = server.stop(60_000);
+    // This reply follows the announcement of the stop, so the caller has received both.
+    early.resolve(offsetReply(0));
+    await first;
     const late = stub.append(append(new Uint8Array()), context()).catch((error: unknown) => error);
     reply.resolve(offsetReply(1));
     expect((await underWay).partitions[0]!.baseOffset).toBe(1);
     await stopped;
     expect(await late).toMatchObject({ name: "PeerUnavailable", mayHaveBeenSent: false });
-    expect(arrived).toBe(1);
+    expect(arrived).toBe(2);
   });
 });

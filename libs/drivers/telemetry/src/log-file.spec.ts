@@ -18,6 +18,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
+import { until } from "@moldau/e2e-support";
 import { LineWriter, WAITING_BYTES_MAX } from "./line-writer";
 import { LogFile } from "./log-file";
 
@@ -155,10 +156,7 @@ describe("a pipe with a stalled reader", () => {
     for (let i = 0; i < lines; i++) file.write(`${i} `.padEnd(999, ".") + "\n");
     expect(existsSync(`${path}.1`)).toBe(false);
     let text = "";
-    while (!text.includes(`\n${lines - 1} `)) {
-      text += readAll();
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
+    await until("the last line", () => (text += readAll()).includes(`\n${lines - 1} `), { intervalMs: 5 });
     const got = text.trim().split("\n");
     expect(got.every((line) => line.length === 999)).toBe(true);
     const numbers = got.map((line) => parseInt(line, 10));

@@ -2,9 +2,8 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connect, type ConnectionOptions, type SecureContext, TLSSocket } from "node:tls";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import {
   type CertificateAndKey,
   type CertificateRequest,
@@ -162,7 +161,7 @@ describe("a changed file", () => {
     expect(problems[0]).toContain("the key does not match the certificate (CN=server,O=4)");
     expect(credentials.certificate!.subject).toBe("CN=server,O=2");
     writeFileSync(join(folder, "swapped", "other"), "");
-    await sleep(500);
+    await quietPeriod(500);
     put(textOf(one));
     await until("the repaired certificate", () => changes.length === 2);
     expect([credentials.certificate!.subject, problems.length]).toEqual(["CN=server,O=3", 1]);
@@ -175,7 +174,7 @@ describe("a changed file", () => {
     const credentials = await load({ "ssl.keystore.location": location }, { onProblem: (each) => problems.push(each) });
     const text = textOf(await issue("new"));
     writeFileSync(location, text.slice(0, 300));
-    await sleep(500);
+    await simulateDelay(500);
     writeFileSync(location, text);
     await until("the new certificate", () => credentials.certificate!.subject === "CN=new");
     expect(problems).toEqual([]);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName } from "@moldau/base";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { noContext, TestCluster } from "./testing/test-cluster";
 import { batch, requestsTo } from "./testing/text-records";
@@ -102,11 +102,11 @@ it("deletes a removed replica's log only after its own registration is in the me
   let register: () => void = () => undefined;
   cluster.registrationsHeld = new Promise((resolve) => (register = resolve));
   const starting = cluster.startBroker(1, [directory]);
-  await eventually(() => expect(readdirSync(directory)).toContain(".lock"));
-  await new Promise((resolve) => setTimeout(resolve, 300));
+  await until("the broker has opened its directory", () => cluster.nodes.has(1));
+  await quietPeriod(300);
   // The metadata continue from an earlier state, in which the replicas are removed and one is assigned again.
   for (const topic of topics) place(topic, 2);
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await quietPeriod(100);
   place(topics[0]!, 1);
   register();
   await starting;
@@ -198,7 +198,7 @@ it("leads no partition before its own registration is in the metadata", async ()
   cluster.registrationsHeld = new Promise((resolve) => (release = resolve));
   const started = cluster.startBroker(1, directories);
   await eventually(() => expect(cluster.nodes.has(1)).toBe(true));
-  await new Promise((resolve) => setTimeout(resolve, 300));
+  await quietPeriod(300);
   expect(cluster.nodes.get(1)!.service).toBeDefined();
   expect(await append(1, topic, batch(["b"]))).toMatch(/^NOT_LEADER_OR_FOLLOWER/);
   release();

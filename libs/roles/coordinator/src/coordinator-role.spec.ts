@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { type Reader, Writer } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
@@ -148,7 +148,7 @@ describe("the coordinator role", () => {
         protocols: [{ name: "p" }],
       },
     );
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await until("the member waits in its group", async () => (await one.call(apis.list, {})).groups.length === 1);
     cluster.assignAll(2, 2);
     expect((await waiting).errorCode).toBe(NOT_COORDINATOR);
   });
@@ -169,7 +169,7 @@ describe("the coordinator role", () => {
       },
       giveUp.signal,
     );
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await until("the member waits in its group", async () => (await one.call(apis.list, {})).groups.length === 1);
     giveUp.abort(new Error("the client is gone"));
     await expect(waiting).rejects.toThrow("the client is gone");
     // Its member is in the group anyway, as after a lost connection.
@@ -248,7 +248,7 @@ describe("the coordinator role", () => {
       cluster.shardOf("g").faults = ["hang"];
       const hanging = commit(one, "g", 6);
       const reading = fetched(one, "g");
-      const first = await Promise.race([reading, new Promise((resolve) => setTimeout(resolve, 50, "waits"))]);
+      const first = await Promise.race([reading, quietPeriod(50).then(() => "waits")]);
       expect(first).toBe("waits");
       cluster.assignAll(2, 2);
       expect(await hanging).toBe(NOT_COORDINATOR);

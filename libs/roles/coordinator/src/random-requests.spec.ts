@@ -1,4 +1,5 @@
 import { SeededRandom } from "@moldau/base";
+import { quietPeriod, simulateDelay } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { ApiKey, apis, type Reader, type Writer } from "@moldau/protocol";
 import { FakeCluster, ORDERS_ID } from "./testing/fake-cluster";
@@ -134,10 +135,10 @@ it.each([1, 2, 3, 4, 5, 6])("random requests do not stop a shard, and all are an
         .call({ key: apiKey, version, write, read }, body)
         .then(({ memberId }) => clients.memberIds.add(memberId ?? "")),
     );
-    if (clients.pick(true, false, false)) await new Promise((resolve) => setTimeout(resolve, clients.pick(0, 1, 5)));
+    if (clients.pick(true, false, false)) await simulateDelay(clients.pick(0, 1, 5));
   }
   // Requests that still wait for other members are answered when the shard moves.
-  await new Promise((resolve) => setTimeout(resolve, 100));
+  await quietPeriod(100);
   // After an exception the shard would have been claimed again.
   expect([one.role.notReady(), cluster.partitions[0]!.claimOffset]).toEqual([[], claimOffset]);
   cluster.assignAll(2, 2);

@@ -1,5 +1,6 @@
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { KafkaError } from "@moldau/base";
+import { quietPeriod } from "@moldau/e2e-support";
 import { framed, FrameReader } from "@moldau/net";
 import {
   Reader,
@@ -119,7 +120,7 @@ describe("a node that throttles the client (KIP-219)", () => {
     throttleTimeMs = 0;
     const answers = [ask(connection), ask(connection)];
     const sent = seen.length;
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await quietPeriod(50);
     expect(seen).toHaveLength(sent);
     await Promise.all(answers);
     expect(performance.now() - start).toBeGreaterThan(390);

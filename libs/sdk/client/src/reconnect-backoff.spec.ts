@@ -1,5 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
+import { simulateDelay } from "@moldau/e2e-support";
 import { KafkaClientError } from "./client-error";
 import { ReconnectBackoff } from "./reconnect-backoff";
 
@@ -14,7 +14,7 @@ it("after a failure one caller at a time connects, and all learn the outcome", a
   let attempts = 0;
   const attempt = async (): Promise<never> => {
     attempts++;
-    await delay(5);
+    await simulateDelay(5);
     throw new Error("refused");
   };
   await expect(backoff.connect("a:1", attempt)).rejects.toThrow("refused");

@@ -1,3 +1,4 @@
+import { until } from "@moldau/e2e-support";
 import { whileResponsible } from "./while-responsible";
 
 it("gives up a silent node as soon as another one is responsible", async () => {
@@ -14,7 +15,7 @@ it("gives up a silent node as soon as another one is responsible", async () => {
 it("keeps waiting while the responsible node is unknown, and makes no lookup for a quick response", async () => {
   const isResponsible = jest.fn(() => Promise.reject(new Error("not now")));
   const giveUp = jest.fn();
-  const late = new Promise<string>((resolve) => setTimeout(() => resolve("late"), 20));
+  const late = until("a second lookup", () => isResponsible.mock.calls.length > 1 && "late");
   expect(await whileResponsible(late, { checkIntervalMs: 1, isResponsible, giveUp })).toBe("late");
   expect(isResponsible).toHaveBeenCalled();
   isResponsible.mockClear();

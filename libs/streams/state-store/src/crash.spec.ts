@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { SeededRandom } from "@moldau/base";
 import { buildSync } from "esbuild";
+import { simulateDelay } from "@moldau/e2e-support";
 import { openStateDirectory } from "./directory/state-directory";
 import { readStatus, writeStatus } from "./directory/task-status";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "./testing/fixtures";
@@ -42,7 +42,7 @@ describe("a process that writes without pause", () => {
         await once(writer.stdout, "data");
         const message = expect.stringContaining(`in use by process ${writer.pid}`);
         await expect(open(path)).rejects.toMatchObject({ code: "IN_USE", message });
-        await setTimeout(round % 7);
+        await simulateDelay(round % 7);
       } finally {
         writer.kill("SIGKILL");
       }

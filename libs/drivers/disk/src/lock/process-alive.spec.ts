@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { until } from "@moldau/e2e-support";
 import { lockDirectory } from "./directory-lock";
 import { isProcessAlive } from "./process-alive";
 
@@ -26,9 +27,9 @@ it("recognizes its own process, and one that has ended", async () => {
     );
     expect(isProcessAlive(pid)).toBe(true);
     // The shell waits for its children until it is replaced.
-    while (!readFileSync(`/proc/${parent.pid}/cmdline`, "utf8").startsWith("sleep")) await tick();
+    await until("the shell is replaced", () => readFileSync(`/proc/${parent.pid}/cmdline`, "utf8").startsWith("sleep"));
     process.kill(pid, "SIGKILL");
-    while (stateOf(pid) !== "Z") await tick();
+    await until("the process is a zombie", () => stateOf(pid) === "Z");
   });
   afterEach(() => void parent.kill("SIGKILL"));
 
@@ -44,5 +45,3 @@ it("recognizes its own process, and one that has ended", async () => {
     rmSync(directory, { recursive: true });
   });
 });
-
-const tick = () => new Promise((resolve) => setTimeout(resolve, 5));

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from "node:timers/promises";
+import { simulateDelay } from "@moldau/e2e-support";
 import { MemoryDisk } from "../memory/memory-disk";
 import { readText, replaceFile, writeFile } from "../small-files";
 import { ResilientDisk } from "./resilient-disk";
@@ -58,7 +58,7 @@ it("renames a directory on Windows when another program has closed its file", as
   const disk = await resilient(memory);
   await disk.makeDirectory("/d/log");
   const scanner = await memory.open("/d/log/f", { create: true });
-  await Promise.all([disk.rename("/d/log", "/d/deleted"), delay(20).then(() => memory.close(scanner))]);
+  await Promise.all([disk.rename("/d/log", "/d/deleted"), simulateDelay(20).then(() => memory.close(scanner))]);
   expect(await memory.list("/d")).toEqual([{ name: "deleted", isDirectory: true }]);
 });
 

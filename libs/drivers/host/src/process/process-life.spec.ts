@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { quietPeriod } from "@moldau/e2e-support";
 
 let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "moldau-life-"))));
@@ -54,12 +55,16 @@ it.each([
 ] as const)("stops cleanly, and after a %s during the stop ends with status %i", async (again, status) => {
   const { child, said, ended } = run(`
     process.send("ready");
-    return { stop: () => new Promise((resolve) => { process.send("stopping"); setTimeout(resolve, 300); }) };`);
+    return { stop: () => new Promise((resolve) => { process.send("stopping"); process.once("message", resolve); }) };`);
   await said();
   const stopping = said();
   child.kill("SIGTERM");
   await stopping;
   child.kill(again);
+  if (status === 0) {
+    await quietPeriod(300);
+    child.send("finish");
+  }
   expect(await ended).toBe(status);
 });
 

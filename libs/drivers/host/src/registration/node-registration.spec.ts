@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type {
@@ -8,6 +7,7 @@ import type {
   RegisterNodeReply,
   RegisterNodeRequest,
 } from "@moldau/contracts";
+import { until } from "@moldau/e2e-support";
 import { emptyImage } from "@moldau/metadata";
 import { PeerUnavailable, type Service } from "@moldau/rpc";
 import { createTestTelemetry } from "@moldau/telemetry";
@@ -77,9 +77,6 @@ describe("a node's registration", () => {
     } as unknown as RoleContext;
     registration = startNodeRegistration(context, "broker", { logDirs: [], clusterId: "c" });
     return registration;
-  };
-  const until = async (condition: () => boolean) => {
-    while (!condition()) await delay(2);
   };
 
   it("registers with all roles and endpoints, then sends heartbeats", async () => {

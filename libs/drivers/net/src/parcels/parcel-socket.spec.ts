@@ -4,9 +4,9 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
-import { until } from "@moldau/e2e-support";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import fc from "fast-check";
 import { workAtEndOfTurn } from "../end-of-turn";
 import { SendQueue } from "../send-queue";
@@ -157,7 +157,7 @@ it("closes if a file is shorter than its range, and frees all that waited", asyn
     near.write(writeHeader(parcelOf(bytes)));
     for (let at = 0; at < bytes.length; at += 200) {
       near.write(bytes.subarray(at, at + 200));
-      await delay(1);
+      await simulateDelay(1);
     }
     await until(() => came.length === 1);
     expect(await passedOn(came)).toEqual([hash(bytes)]);

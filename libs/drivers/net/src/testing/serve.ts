@@ -1,5 +1,7 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import { until } from "@moldau/e2e-support";
+import type { ClientConnection } from "../client-connection";
 import type { Connection, EndedBy } from "../connection";
 import { framed, FrameReader } from "../frame-reader";
 import { createKafkaServer, type KafkaServer, type KafkaServerOptions, type ListenOptions } from "../kafka-server";
@@ -58,6 +60,13 @@ export async function serve(
     endedBy,
     refused,
   };
+}
+
+/** Waits until the server, which must have a connection, has compared the time limits with its clock again. */
+export async function nextSweep(server: KafkaServer<undefined>): Promise<void> {
+  const sweep = jest.spyOn([...server.connections][0] as ClientConnection<undefined>, "sweep");
+  await until("the next sweep", () => sweep.mock.calls.length > 0);
+  sweep.mockRestore();
 }
 
 export class Client {

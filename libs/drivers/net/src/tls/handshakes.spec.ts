@@ -1,5 +1,4 @@
 import { connect } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from "node:tls";
 import { until } from "@moldau/e2e-support";
 import { contextOf, identity, tlsPort } from "../testing/certificates";
@@ -101,9 +100,15 @@ describe("the deadline", () => {
   });
 
   it("holds for the login too, until the owner says that it is done", async () => {
-    const { port, endedBy } = await serve(
+    let nowMs = 0;
+    const {
+      port,
+      endedBy,
+      server: kafka,
+    } = await serve(
       {
         limits: { loginTimeoutMs: 1500 },
+        monotonicMs: () => nowMs,
         handle: (frame, connection) => (connection.loggedIn(), Promise.resolve([frame])),
       },
       { tls: tlsPort(server), maxLoginBytes: 1000 },
@@ -111,6 +116,8 @@ describe("the deadline", () => {
     const good = new Client(port, true, as());
     const late = new Client(port, true, as());
     expect(await answer(good)).toBe("a");
+    await until("both handshakes", () => kafka.connections.size === 2);
+    nowMs = 1500;
     await until("the end of the one without a login", () => late.closed);
     expect([endedBy, good.closed]).toEqual([["login_timeout"], false]);
   });
@@ -167,5 +174,4 @@ it("a port's keys may change: new connections get the new ones, old ones go on",
   expect([subject(old), subject(renewed)]).toEqual(["localhost", "renewed"]);
   old.send("b");
   await until("an answer on the old connection", () => old.frames.length === 2);
-  await sleep(0);
 });

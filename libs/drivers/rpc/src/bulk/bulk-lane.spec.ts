@@ -19,7 +19,7 @@ import {
   newReadResult,
   ReadRequest,
 } from "@moldau/contracts";
-import { until } from "@moldau/e2e-support";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { connectLocally } from "@moldau/net";
 import type { Dialer } from "../connections/dialer";
 import { asSerialized, pipePath } from "../method";
@@ -144,10 +144,11 @@ async function start(wire: { server?: WireOptions; caller?: WireOptions } = {}) 
   const read = async (part: Partial<CallContext> = {}): Promise<LocalReadResult> =>
     (await peers.broker(1).read(ReadRequest.decode(nothing), context({ deadlineMs: 0, ...part }))).partitions[0]!;
   const openLane = async (): Promise<void> => {
-    for (network.laneBytes = 0; network.laneBytes < content.length;) {
+    network.laneBytes = 0;
+    await until("an append uses the lane", async () => {
       await append(content);
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
+      return network.laneBytes >= content.length;
+    });
     seen.appended.length = 0;
   };
   return { server, seen, network, failures, peers, append, read, openLane };
@@ -301,7 +302,7 @@ it("a server that stops sends the parcels of its last replies first", async () =
   const last = read();
   await until("the read", () => seen.reads === 1);
   void server.stop(5_000);
-  setTimeout(network.releaseLanes, 20);
+  void simulateDelay(20).then(network.releaseLanes);
   expect(hashOfRecords(await last)).toBe(hash(content));
 });
 

@@ -8,6 +8,7 @@ import {
   type KafkaAnswer,
 } from "@moldau/contracts";
 import fc from "fast-check";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import { methodsOf, type Implementation, type Method } from "../method";
 import { controlFrame, headOf } from "./pipe";
 import { PipeResponder } from "./pipe-responder";
@@ -77,13 +78,15 @@ it("supports the longest deadline that a caller can give, and passes it on", asy
   const longest = [2 ** 31 - 1, 2 ** 31 + 999, 2 ** 32, Infinity];
   const replies = longest.map((deadlineMs) => outcome(pair.caller.call(small, call(1), { ...context, deadlineMs })));
   await pair.settle();
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await quietPeriod(20);
   expect(replies.map(({ error }) => error)).toEqual(longest.map(() => undefined));
   expect(asked.map((one) => one.context.deadlineMs)).toEqual(longest.map(() => 2 ** 31 - 1));
   for (const one of asked) one.answer(1);
   await pair.settle();
   expect(replies.every(({ value }) => value !== undefined)).toBe(true);
 });
+
+afterEach(() => jest.useRealTimers());
 
 describe("requests", () => {
   it("of one method stay within the peer's window, and continue in order as answers arrive", async () => {
@@ -270,13 +273,14 @@ describe("giving up", () => {
   });
 
   it("reports at the deadline whether the request may have been sent", async () => {
+    jest.useFakeTimers({ doNotFake: ["setImmediate", "nextTick", "queueMicrotask"] });
     const { implementation } = manual();
     const pair = new PipePair(methods, implementation, { requestWindowBytes: 1000 });
     const deadline = { ...context, deadlineMs: 40 };
     const sent = outcome(pair.caller.call(bulk, call(5000, 1), deadline));
     const queued = outcome(pair.caller.call(bulk, call(5000, 2), deadline));
     await pair.settle();
-    await new Promise((resolve) => setTimeout(resolve, 80));
+    await jest.advanceTimersByTimeAsync(80);
     expect([sent.error?.mayHaveBeenSent, queued.error?.mayHaveBeenSent]).toEqual([true, false]);
   });
 
@@ -313,7 +317,7 @@ describe("a broken stream", () => {
     const pair = new PipePair(methods, echo);
     for (let attempt = 1; attempt <= 4; attempt++) {
       const refused = outcome(pair.caller.call(small, call(1), context));
-      for (let waited = 0; pair.opened < attempt && waited < 2000; waited++) await new Promise((r) => setTimeout(r, 1));
+      await until("the next attempt", () => pair.opened >= attempt);
       expect(pair.opened).toBe(attempt);
       pair.break("refused");
       await new Promise((resolve) => setImmediate(resolve));

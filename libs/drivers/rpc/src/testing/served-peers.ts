@@ -30,7 +30,6 @@ export function peersTo(addresses: Record<number, number>, options: Partial<Peer
       return port === undefined ? undefined : { host: "127.0.0.1", port };
     },
     controllers: [],
-    connectTimeoutMs: 2000,
     ...options,
   });
   peersOpen.push(peers);

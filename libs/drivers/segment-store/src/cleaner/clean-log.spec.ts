@@ -1,3 +1,4 @@
+import { quietPeriod } from "@moldau/e2e-support";
 import { buildBatch, checkCrc, readBatchHeader } from "@moldau/record-batch";
 import { CleaningAborted } from "./cleaning-aborted";
 import { batchesIn, clean, codecs, compacting, contentOf, mark, put } from "../testing/compacting";
@@ -268,7 +269,7 @@ describe("concurrent operations", () => {
     const { store, log, disk, round, go } = await held();
     let isCut = false;
     const cutting = cut(log).then(() => (isCut = true));
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await quietPeriod(20);
     expect(isCut).toBe(false);
     go();
     expect(await round).toBeInstanceOf(CleaningAborted);
@@ -284,7 +285,7 @@ describe("concurrent operations", () => {
     let isOver = false;
     const ending = log.abortCleaning().then(() => (isOver = true));
     expect(log.isCleaningAborted).toBe(true);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await quietPeriod(20);
     expect(isOver).toBe(false);
     go();
     expect(await round).toBeInstanceOf(CleaningAborted);

@@ -1,4 +1,5 @@
 import { MemoryDisk } from "@moldau/disk";
+import { quietPeriod } from "@moldau/e2e-support";
 import { DescriptorCache } from "../caches/descriptor-cache";
 import type { Environment } from "../environment";
 import { Segment } from "./segment";
@@ -40,7 +41,7 @@ it("is not read before its compacted files have their final names", async () => 
     isOpen = true;
     return file;
   });
-  await new Promise((resolve) => setTimeout(resolve, 10));
+  await quietPeriod(10);
   expect(isOpen).toBe(false);
   swapped();
   expect(await opening).toMatchObject({ path: segment.logPath });

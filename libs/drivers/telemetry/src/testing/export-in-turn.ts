@@ -1,6 +1,6 @@
 // Runs in a process of its own: OpenTelemetry's exporter loads its transport by a dynamic import, which jest does not support.
 // Sends batches of two spans, each when the one before has an outcome. Prints the log's lines, then the counters.
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "@moldau/e2e-support";
 import { createLogger, createMetrics, startTracing } from "../index";
 
 async function main(url: string, batches: number): Promise<void> {
@@ -11,7 +11,7 @@ async function main(url: string, batches: number): Promise<void> {
   const outcomes = () => [...metrics.read("moldau_trace_spans_total")].map(([, count]) => count);
   for (let spans = 2; spans <= 2 * batches; spans += 2) {
     for (const name of ["kafka.Produce", "kafka.Fetch"]) tracing.start(name, "")!.end();
-    while (outcomes().reduce((a, b) => a + b) < spans) await sleep(5);
+    await until("the batch is exported", () => outcomes().reduce((a, b) => a + b) >= spans);
   }
   await tracing.shutdown();
   const [sent, failed] = outcomes();

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, type Uuid } from "@moldau/base";
 import { compress, compressionNames, decompress } from "@moldau/compression";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, quietPeriod, simulateDelay } from "@moldau/e2e-support";
 import { batchesOf, buildBatch, compressionCodec, readRecords } from "@moldau/record-batch";
 import { CleaningAborted } from "@moldau/segment-store";
 import { dirtiestOf } from "./log-cleaner";
@@ -117,7 +117,7 @@ it("skips a log whose records exceed the topic's limit, compacts it when the lim
   cluster.configure("large", "max.decompressed.message.bytes", "600000");
   cluster.configure("large", "cleanup.policy", "compact");
   await eventually(async () => expect(await uncleanable()).toBe("1"));
-  await new Promise((resolve) => setTimeout(resolve, 200));
+  await quietPeriod(200);
   expect(told).toHaveBeenCalledTimes(1);
   expect((await content(topic)).lines).toHaveLength(9);
   cluster.configure("large", "max.decompressed.message.bytes", "800000");
@@ -199,7 +199,7 @@ it("shows no aborted record to a read_committed consumer while it deletes them",
     while (!isOver) {
       const { values } = await consumeCommitted(cluster, 1, topic, { maxBytes: 500 });
       expect(values.filter((value) => value.includes("aborted"))).toEqual([]);
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      await simulateDelay(1);
     }
   })();
   for (let i = 0; i < 80; i++) {

@@ -150,7 +150,6 @@ describe("a replica that moves between log directories", () => {
     // The follower is disconnected. Records that only the leader has are copied, and lost when another broker leads.
     cluster.nodes.get(2)!.reachable = false;
     cluster.nodes.get(1)!.reachable = false;
-    await new Promise((resolve) => setTimeout(resolve, 300));
     const { service } = cluster.nodes.get(1)!;
     const alone = buildBatch({ records: [{ value: Buffer.from("alone"), timestamp: 0 }] });
     for (let i = 0; i < 5; i++) await service.append(appendOf(topic, alone.slice(), { acks: 1 }), noContext);

@@ -1,4 +1,4 @@
-import { eventually } from "@moldau/e2e-support";
+import { eventually, quietPeriod } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
@@ -50,7 +50,7 @@ async function turnsOf(work: Promise<unknown>): Promise<number> {
 }
 
 /** The time of several fetches of the follower. */
-const someReads = () => new Promise((resolve) => setTimeout(resolve, 600));
+const someReads = () => quietPeriod(600);
 
 for (const side of ["leader", "follower"] as const) {
   const broker = side === "leader" ? "1" : "2";

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { KafkaError } from "@moldau/base";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, quietPeriod, simulateDelay } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 import { batch, requestsTo } from "../testing/text-records";
@@ -43,9 +43,9 @@ describe("three brokers", () => {
     const turns = [0, 1, 0, 2, 5, 0, 1, 3, 8, 0, 2, 20];
     for (const pauseMs of turns) {
       place(1);
-      if (pauseMs > 1) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      if (pauseMs > 1) await simulateDelay(pauseMs);
       place(1, 2, 3);
-      if (pauseMs % 2 === 1) await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      if (pauseMs % 2 === 1) await simulateDelay(pauseMs);
       place(1, 3);
       place(1, 2, 3);
       await eventually(() => expect([...cluster.image.partition(topic, 0)!.isr].sort()).toEqual([1, 2, 3]));
@@ -76,7 +76,7 @@ describe("three brokers", () => {
     // As the controller does. The change must not restart the failed replica.
     cluster.elect(topic, lost, 1, [1]);
     expect(await append(1, topic, batch(["c"]), { partition: lost })).toBe(2);
-    await new Promise((resolve) => setTimeout(resolve, 1_000));
+    await quietPeriod(1_000);
     expect(cluster.image.partition(topic, lost)!.isr).toEqual([1]);
   });
 
@@ -85,7 +85,6 @@ describe("three brokers", () => {
     expect(await append(1, topic, batch(["a"]))).toBe(0);
     // The follower is disconnected; the leader still writes for producers with acks=1.
     cluster.nodes.get(1)!.reachable = false;
-    await new Promise((resolve) => setTimeout(resolve, 300));
     const service = cluster.nodes.get(1)!.service;
     const lost = await service.append(appendOf(topic, batch(["lost", "lost too"]), { acks: 1 }), noContext);
     expect(lost.partitions[0]).toMatchObject({ errorCode: 0, baseOffset: 1 });
@@ -103,9 +102,9 @@ describe("three brokers", () => {
     cluster.elect(topic, 0, 2);
     cluster.elect(topic, 0, 1);
     cluster.elect(topic, 0, 2);
-    expect(await append(2, topic, batch(["b"]), { timeoutMs: 2_000 })).toBe(1);
+    expect(await append(2, topic, batch(["b"]))).toBe(1);
     cluster.elect(topic, 0, 1);
-    expect(await append(1, topic, batch(["c"]), { timeoutMs: 2_000 })).toBe(2);
+    expect(await append(1, topic, batch(["c"]))).toBe(2);
   });
 
   it("answers DeleteRecords when every replica has deleted the records", async () => {
@@ -140,7 +139,6 @@ describe("three brokers", () => {
     expect(await append(1, topic, batch(["a"]))).toBe(0);
     const { service } = cluster.nodes.get(1)!;
     cluster.nodes.get(1)!.reachable = false;
-    await new Promise((resolve) => setTimeout(resolve, 300));
     const slow = await service.append(appendOf(topic, batch(["b"]), { timeoutMs: 50 }), noContext);
     expect(slow.partitions[0]!.errorCode).toBe(KafkaError.REQUEST_TIMED_OUT);
     const waiting = service.append(appendOf(topic, batch(["c"])), noContext);

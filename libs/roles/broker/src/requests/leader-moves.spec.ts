@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { KafkaError, type Uuid } from "@moldau/base";
+import { simulateDelay } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 
@@ -43,7 +43,7 @@ it.each([
   if (moved === 1) cluster.elect(topicId, 1, 1);
   const release = cluster.holdMetadata(2);
   cluster.elect(topicId, moved, 2);
-  await sleep(20);
+  await simulateDelay(20);
   release();
   expect((await append(2, [moved])).partitions[0]!.errorCode).toBe(KafkaError.NONE);
 });
@@ -53,7 +53,7 @@ it("is followed at once by a broker that has to truncate its log, beside another
   const release = cluster.holdMetadata(1);
   cluster.elect(topicId, 0, 2);
   const lost = append(1, [0]);
-  await sleep(20);
+  await simulateDelay(20);
   release();
   expect((await lost).partitions[0]!.errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
   expect((await append(2, [0])).partitions[0]).toMatchObject({ errorCode: KafkaError.NONE, baseOffset: 1 });

@@ -1,5 +1,6 @@
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import { compress } from "@moldau/compression";
+import { quietPeriod } from "@moldau/e2e-support";
 import { batchesOf, buildBatch, compressionCodec } from "@moldau/record-batch";
 import { record } from "@moldau/metadata";
 import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
@@ -147,19 +148,18 @@ it("lets a reader wait for records, at most max_wait_ms", async () => {
   await cluster.startBroker(1);
   const topic = cluster.createTopic("orders", 2, [1]);
   await append(1, topic, batch(["a"]));
-  const waiting = read(1, topic, { fetchOffset: 1, maxWaitMs: 10_000 });
-  const started = performance.now();
+  // Longer than the test may take, so only the append can end the wait.
+  const waiting = read(1, topic, { fetchOffset: 1, maxWaitMs: 600_000 });
   await append(1, topic, batch(["b"]));
   expect(await waiting).toEqual(["b"]);
-  expect(performance.now() - started).toBeLessThan(5_000);
   expect(await read(1, topic, { fetchOffset: 2, maxWaitMs: 30 })).toEqual([]);
 
   // Several batches together reach min_bytes.
-  const more = read(1, topic, { fetchOffset: 2, maxWaitMs: 10_000, minBytes: 250 });
+  const more = read(1, topic, { fetchOffset: 2, maxWaitMs: 600_000, minBytes: 250 });
   let over = false;
   void more.then(() => (over = true));
   await append(1, topic, batch(["c".repeat(100)]));
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await quietPeriod(20);
   expect(over).toBe(false);
   await append(1, topic, batch(["d".repeat(100)]));
   expect(await more).toEqual(["c".repeat(100), "d".repeat(100)]);
@@ -189,7 +189,7 @@ it("lists offsets by special and normal timestamps, and deletes records", async 
   }
   const offset = async (timestamp: number) => {
     const partitions = [{ topicId: topic, partition: 0, currentLeaderEpoch: -1, timestamp }];
-    const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 1000 };
+    const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 60_000 };
     const { errorCode, offset } = (await cluster.broker(1).listOffsets(request, noContext)).partitions[0]!;
     return errorCode === 0 ? offset : kafkaErrorName(errorCode);
   };
@@ -198,7 +198,7 @@ it("lists offsets by special and normal timestamps, and deletes records", async 
   expect(await offset(now - 2500)).toBe(1);
   expect(await offset(now)).toBe(-1);
   const remove = async (at: number) => {
-    const request = { timeoutMs: 1000, partitions: [{ topicId: topic, partition: 0, offset: at }] };
+    const request = { timeoutMs: 60_000, partitions: [{ topicId: topic, partition: 0, offset: at }] };
     const { errorCode, lowWatermark } = (await cluster.broker(1).deleteRecords(request, noContext)).partitions[0]!;
     return errorCode === 0 ? lowWatermark : kafkaErrorName(errorCode);
   };
@@ -214,7 +214,7 @@ it("deletes no records of the coordinators' topics", async () => {
   cluster = new TestCluster();
   await cluster.startBroker(1);
   const topic = cluster.createTopic("__consumer_offsets", 1, [1]);
-  const request = { timeoutMs: 1000, partitions: [{ topicId: topic, partition: 0, offset: 0 }] };
+  const request = { timeoutMs: 60_000, partitions: [{ topicId: topic, partition: 0, offset: 0 }] };
   const { partitions } = await cluster.broker(1).deleteRecords(request, noContext);
   expect(partitions[0]!.errorCode).toBe(KafkaError.INVALID_TOPIC_EXCEPTION);
 });
@@ -230,7 +230,7 @@ it("finds timestamps in large batches, and returns an error if one exceeds the l
     await append(1, topic, batch);
   const offset = async (timestamp: number) => {
     const partitions = [{ topicId: topic, partition: 0, currentLeaderEpoch: -1, timestamp }];
-    const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 1000 };
+    const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 60_000 };
     const { errorCode, offset } = (await cluster.broker(1).listOffsets(request, noContext)).partitions[0]!;
     return errorCode === 0 ? offset : kafkaErrorName(errorCode);
   };

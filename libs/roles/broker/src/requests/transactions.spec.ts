@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, quietPeriod } from "@moldau/e2e-support";
 import { noContext, readOf, TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 
@@ -36,7 +36,7 @@ class Producer {
 
 async function latest(nodeId: number, topicId: Uuid, isolationLevel: number): Promise<number> {
   const partitions = [{ topicId, partition: 0, currentLeaderEpoch: -1, timestamp: -1 }];
-  const asked = { replicaId: -1, isolationLevel, partitions, timeoutMs: 1000 };
+  const asked = { replicaId: -1, isolationLevel, partitions, timeoutMs: 60_000 };
   return (await cluster.broker(nodeId).listOffsets(asked, noContext)).partitions[0]!.offset;
 }
 
@@ -118,7 +118,7 @@ describe("one broker", () => {
     let over = false;
     void waiting.then(() => (over = true));
     await producer.write("a");
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await quietPeriod(50);
     expect(over).toBe(false);
     expect(await producer.end(true)).toBe("NONE");
     expect((await waiting).partitions[0]!.records.length).toBeGreaterThan(0);
@@ -174,7 +174,9 @@ describe("one broker", () => {
       transactionVersion: 1,
       partitions,
     };
-    const { markers } = await cluster.broker(1).writeMarkers({ markers: [marker, marker], timeoutMs: 1000 }, noContext);
+    const { markers } = await cluster
+      .broker(1)
+      .writeMarkers({ markers: [marker, marker], timeoutMs: 60_000 }, noContext);
     const names = ["NONE", "INVALID_TOPIC_EXCEPTION", "UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID", "NONE"];
     const expected = partitions.map((one, i) => ({
       ...one,

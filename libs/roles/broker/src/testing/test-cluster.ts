@@ -154,7 +154,11 @@ export class TestCluster {
       ...systemEnvironment,
       disk: this.#disk,
       telemetry,
-      peers: withSerialization({ ...this.#peers, openStream: this.#streamOpener(nodeId) }),
+      peers: withSerialization({
+        ...this.#peers,
+        broker: (id) => this.#peerBroker(id),
+        openStream: this.#streamOpener(nodeId),
+      }),
       services: {
         offer: (_definition, implementation) => {
           offered.service = implementation as unknown as Broker;
@@ -264,6 +268,17 @@ export class TestCluster {
   releaseStreams(): void {
     this.holdsStream = () => false;
     for (const deliver of this.#heldMessages.splice(0)) deliver();
+  }
+
+  /** A broker as other brokers see it: if it becomes unreachable, the responses to waiting fetches are lost too. */
+  #peerBroker(nodeId: NodeId): Broker {
+    const service = this.#peers.broker(nodeId);
+    const read: Broker["read"] = async (request, call) => {
+      const reply = await service.read(request, call);
+      if (this.nodes.get(nodeId)?.reachable === false) throw new PeerUnavailable(`broker ${nodeId} is gone`, true);
+      return reply;
+    };
+    return { ...service, read };
   }
 
   #streamOpener(followerId: NodeId): Peers["openStream"] {

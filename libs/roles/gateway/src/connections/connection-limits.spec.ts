@@ -1,4 +1,5 @@
 import { DynamicConfig, loadConfig } from "@moldau/config";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import type { ConnectionLimits } from "@moldau/net";
 import { clientLimits, followConnectionLimits } from "./connection-limits";
 
@@ -18,14 +19,14 @@ it("follows changes at run time, and resolves host names", async () => {
     ["max.connections", "5"],
     ["max.connections.per.ip.overrides", "10.0.0.1:3,localhost:9"],
   ]);
-  while (![...told.at(-1)!.maxConnectionsOf.keys()].some((host) => host === "127.0.0.1" || host === "::1")) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
+  await until("localhost is resolved", () =>
+    ["127.0.0.1", "::1"].some((host) => told.at(-1)!.maxConnectionsOf.has(host)),
+  );
   expect(told.at(-1)).toMatchObject({ maxConnections: 5, maxConnectionsPerIp: 7 });
   expect(told.at(-1)!.maxConnectionsOf.get("10.0.0.1")).toBe(3);
   const before = told.length;
   stop();
   set([]);
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await quietPeriod(20);
   expect(told).toHaveLength(before);
 });

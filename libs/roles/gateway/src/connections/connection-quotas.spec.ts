@@ -1,4 +1,5 @@
 import { loadConfig } from "@moldau/config";
+import { until } from "@moldau/e2e-support";
 import { applyRecords, emptyImage, record } from "@moldau/metadata";
 import { createMetrics } from "@moldau/telemetry";
 import { ConnectionQuotas } from "./connection-quotas";
@@ -40,9 +41,7 @@ it("resolves a host name", async () => {
   set("localhost", 1);
   // The first connection starts the name's resolution.
   served("10.0.0.1", 1);
-  for (let i = 0; i < 400 && served("127.0.0.1", 1) + served("::1", 1) === 2; i++) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
+  await until("the quota applies to an address", () => served("127.0.0.1", 1) + served("::1", 1) < 2);
   expect(Math.min(served("127.0.0.1", 50), served("::1", 50))).toBeLessThan(50);
 });
 

@@ -12,7 +12,7 @@ it("a port that is taken is opened as soon as it is free", async () => {
   };
   const ports = new NodePorts(9092, listen, () => Promise.resolve(), createTestTelemetry().log);
   ports.follow([1, 2]);
-  while (opened.length === 0) await new Promise((resolve) => setImmediate(resolve));
+  await until("a port is open", () => ports.missing([1, 2]).length < 2);
   expect(ports.missing([1, 2])).toEqual(["port 9094 of node 2 is not open"]);
   free.add(9094);
   await until(() => ports.missing([1, 2]).length === 0);

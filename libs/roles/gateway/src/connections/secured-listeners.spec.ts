@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { createAuthority, issueCertificate } from "@moldau/tls";
@@ -78,7 +78,7 @@ it("changed settings hold for new connections; those that cannot be used do not"
   };
   const other = await issueCertificate(authority, { subject: "server", dnsNames: ["localhost"] });
   set(other.key, server.certificate);
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  await quietPeriod(50);
   expect(tls!.context).toBe(before);
   set(other.key, other.certificate);
   await until(() => tls!.context !== before);

@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import { simulateDelay } from "@moldau/e2e-support";
 import type { Draft, ProduceRequest, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { isTransactional, readBatchHeader, readRecords } from "@moldau/record-batch";
 import type { ClientEvent } from "../api";
@@ -67,7 +68,7 @@ class FakeCluster implements ProduceCluster {
     this.transactionalIds.push(transactionalId);
     this.versionsMax.push(call.max);
     this.inFlightMost = Math.max(this.inFlightMost, ++this.inFlight);
-    await new Promise((resolve) => setTimeout(resolve, 1));
+    await simulateDelay(1);
     this.inFlight--;
     const partitionResponses = (topicData![0]!.partitionData ?? []).map(({ index = 0, records }) => {
       const bytes = records as Uint8Array;

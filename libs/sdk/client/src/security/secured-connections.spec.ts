@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
+import { simulateDelay } from "@moldau/e2e-support";
 import {
   readListGroupsRequest,
   readMetadataRequest,
@@ -202,7 +203,7 @@ function withLogins(accounts: Readonly<Record<string, string>>, lifetimeMs = 0) 
     guarded(metadata),
     guarded(
       serve(calls.listGroups, readListGroupsRequest, writeListGroupsResponse, async () => {
-        await new Promise((resolve) => setTimeout(resolve, 100));
+        await simulateDelay(100);
         return {};
       }),
     ),

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
-import { setTimeout as delay } from "node:timers/promises";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import { HttpError, listen } from "@moldau/services-kit";
 import { Memory } from "../api/memory";
 import { defaultLimits as limits } from "../options";
@@ -22,7 +22,8 @@ it("stops reading while the cluster is silent, and while the caller does not rea
       void (served = produceStream({ request: received, response, limits, memory: memory.lease(), caller }, submit)),
   });
   const settled = async (): Promise<number> => {
-    for (let before = -1; before !== submitted || submitted === 0; await delay(100)) before = submitted;
+    await until("the window is full", () => submitted >= 2_000);
+    for (let before = -1; before !== submitted; await quietPeriod(100)) before = submitted;
     return submitted;
   };
   const sent = request(listener.url, { method: "POST", agent: false }).on("error", () => undefined);

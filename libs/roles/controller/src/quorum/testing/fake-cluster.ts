@@ -1,6 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import { type Disk, nodeDisk } from "@moldau/disk";
 import type { QuorumDefinition, RaftEnvelope } from "@moldau/contracts";
+import { until } from "@moldau/e2e-support";
 import { type ControllerAddress, noContext, PeerUnavailable, type Service, type ServiceRegistry } from "@moldau/rpc";
 import type { RaftSettings } from "@moldau/raft";
 import type { CommittedEntry, Leadership, LoadedSnapshot, Quorum } from "../quorum";
@@ -28,6 +29,7 @@ export class FakeCluster {
   readonly #services = new Map<NodeId, QuorumService>();
   readonly #cut = new Set<NodeId>();
   readonly #killed: FakeNode[] = [];
+  readonly #diskCalls = new Map<NodeId, Set<unknown>>();
   /** The node at the bootstrap address, if the voters may change. */
   bootstrap: NodeId;
 
@@ -72,7 +74,7 @@ export class FakeCluster {
       voters: (initialVoters ?? this.ids).map(addressOf),
       ...(dynamic && { dynamic: { self: addressOf(id), bootstrap: [BOOTSTRAP] } }),
       dir: this.directoryOf(id),
-      disk: this.settings.diskOf?.(id) ?? nodeDisk,
+      disk: this.#watchedDisk(id),
       clusterId: this.settings.clusterId ?? "test-cluster",
       peers,
       services,
@@ -91,6 +93,24 @@ export class FakeCluster {
     this.nodes.set(id, node);
     this.#cut.delete(id);
     return node;
+  }
+
+  /** The node's disk, whose calls in progress are kept in `#diskCalls`. */
+  #watchedDisk(id: NodeId): Disk {
+    const calls = new Set<unknown>();
+    this.#diskCalls.set(id, calls);
+    return new Proxy(this.settings.diskOf?.(id) ?? nodeDisk, {
+      get: (disk, name: keyof Disk) => {
+        if (name === "rules") return disk.rules;
+        return (...args: unknown[]) => {
+          const result: unknown = Reflect.apply(disk[name], disk, args);
+          calls.add(result);
+          // The delay covers the gap between the steps of one write.
+          void Promise.allSettled([result]).then(() => setImmediate(() => calls.delete(result)));
+          return result;
+        };
+      },
+    });
   }
 
   #stub(from: NodeId, to: NodeId): QuorumService {
@@ -128,7 +148,7 @@ export class FakeCluster {
     const node = this.nodes.get(id);
     if (node !== undefined) this.#killed.push(node);
     this.nodes.delete(id);
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await until(`the last write of node ${id} has ended`, () => !this.#diskCalls.get(id)?.size);
   }
 
   async stopAll(): Promise<void> {
