@@ -44,6 +44,8 @@ external:
   sourceRanges: []
   # Local preserves the clients' source addresses, which host-based ACLs and per-address limits need.
   trafficPolicy: Local
+  # Addresses and CIDR ranges of load balancers that send the PROXY protocol. Enable it there too, for example with `annotations`.
+  proxyProtocolFrom: []
   # For TLSRoute: the Gateway listeners to attach to. They must be in Passthrough mode.
   parentRefs: []
   # To use a certificate for `host` that is not from the cluster's CA, set either an issuer or a TLS Secret.
@@ -141,6 +143,8 @@ gateway:
   preStopSeconds: 5
   # Connections are closed after about this time, so that reconnecting clients reach new gateways.
   connectionMaxAgeSeconds: 900
+  # Services send each client to a gateway in its own zone, if there is one. Turn this off if most clients are in one zone.
+  preferSameZone: true
   autoscaling:
     # Scales the gateways between `replicas` and `maxReplicas`.
     enabled: false

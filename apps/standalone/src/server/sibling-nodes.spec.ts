@@ -7,6 +7,7 @@ const configOf = (settings: Record<string, string>) =>
 it("derives ids, ports and directories from the node of the file", () => {
   const config = configOf({
     "node.id": "1",
+    "moldau.node.port.offset": "5",
     "process.roles": "controller,broker,coordinator,gateway",
     listeners: "PLAINTEXT://0.0.0.0:9092,RPC://[::1]:19092",
     "advertised.listeners": "PLAINTEXT://a:9092,RPC://a:19092",
@@ -16,6 +17,7 @@ it("derives ids, ports and directories from the node of the file", () => {
   });
   expect(Object.fromEntries(siblingSettings(config, 2))).toEqual({
     "node.id": "2001",
+    "moldau.node.port.offset": "7",
     "process.roles": "broker,coordinator,gateway",
     listeners: "PLAINTEXT://0.0.0.0:9292,RPC://[::1]:19292",
     "advertised.listeners": "PLAINTEXT://a:9292,RPC://a:19292",

@@ -49,6 +49,8 @@ export function siblingSettings(config: File, index: number): Map<string, string
   ]);
   if (config.isSet("broker.id")) settings.set("broker.id", String(id));
   if (config.isSet("advertised.listeners")) settings.set("advertised.listeners", shift("advertised.listeners"));
+  const portOffset = config.number("moldau.node.port.offset");
+  if (portOffset > 0) settings.set("moldau.node.port.offset", String(portOffset + index));
   const admin = /^(.*):(\d+)$/.exec(config.string("moldau.admin.listener"));
   if (admin) settings.set("moldau.admin.listener", `${admin[1]}:${shifted(Number(admin[2]), index)}`);
   const log = config.string("moldau.log.file");

@@ -141,7 +141,7 @@ export function upDefinition(): Command {
         "self: clients connect to the brokers; ports: clients connect to gateways (default with --split)",
       ).choices(["self", "ports"]),
     )
-    .option("--racks <names>", "racks (broker.rack) to assign to the brokers in turn, e.g. a,b,c")
+    .option("--racks <names>", "racks (broker.rack) to assign to the brokers and gateways in turn, e.g. a,b,c")
     .addOption(
       new Option("--restart <when>", "whether to restart a process that has died")
         .choices(["always", "never"])

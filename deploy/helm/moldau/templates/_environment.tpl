@@ -13,7 +13,7 @@
 {{- if eq $role "connect" }}
 - { name: CONNECT_REST_ADVERTISED_HOST_NAME, value: "$(POD_NAME).{{ $.Release.Name }}-connect-pods.{{ include "moldau.zone" $ }}" }
 {{- end }}
-{{- if eq $role "broker" }}
+{{- if has $role (list "broker" "gateway") }}
 - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
 {{- end }}
 {{- if include "moldau.usesBucket" . }}

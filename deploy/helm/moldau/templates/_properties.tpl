@@ -85,6 +85,11 @@ moldau.ready.isr.timeout.ms: {{ max -1 (mul 1000 $.Values.broker.inSyncTimeoutSe
 {{- if eq $role "gateway" }}
 {{- $protocol := ternary "SASL_SSL" "PLAINTEXT" $.Values.security.enabled }}
 listener.security.protocol.map: INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }}
+broker.rack: ${env:ZONE}
+{{- with $.Values.external.proxyProtocolFrom }}
+moldau.proxy.protocol.addresses: {{ join "," . | quote }}
+moldau.proxy.protocol.listeners: EXTERNAL
+{{- end }}
 moldau.console.access: network
 {{- if $.Values.registry.enabled }}
 moldau.console.schema.registry.url: {{ include "moldau.url" (list $ "registry") }}

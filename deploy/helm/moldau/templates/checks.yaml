@@ -19,6 +19,9 @@
 {{- if and (eq $external.type "LoadBalancer") (not $security.enabled) (not $external.sourceRanges) }}
 {{- fail "this load balancer would open a cluster without logins to every address: set external.sourceRanges, or security.enabled" }}
 {{- end }}
+{{- if and $external.proxyProtocolFrom (eq $external.type "None") }}
+{{- fail "external.proxyProtocolFrom applies to external clients: set external.type" }}
+{{- end }}
 {{- with .Values.tieredStorage }}
 {{- if and .restore (not .url) }}
 {{- fail "tieredStorage.restore needs the former cluster's bucket in tieredStorage.url" }}

@@ -10,6 +10,7 @@ metadata: {{- include "moldau.metadata" (list $ "external") | nindent 2 }}
   {{- end }}
 spec:
   selector: {{- include "moldau.roleLabels" (list $ "gateway") | nindent 4 }}
+  {{- include "moldau.trafficDistribution" . }}
   {{- if eq $external.type "TLSRoute" }}
   ports:
     - { name: tls, port: {{ $port }}, targetPort: {{ $target }} }

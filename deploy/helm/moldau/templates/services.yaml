@@ -11,12 +11,20 @@
 {{- end }}
 {{- end }}
 
+{{- /* All gateways have one address, so the Service chooses the zone. PreferClose is the earlier name of PreferSameZone. */}}
+{{- define "moldau.trafficDistribution" -}}
+{{- if and .Values.gateway.preferSameZone (semverCompare ">=1.31.0-0" .Capabilities.KubeVersion.Version) }}
+  trafficDistribution: {{ semverCompare ">=1.34.0-0" .Capabilities.KubeVersion.Version | ternary "PreferSameZone" "PreferClose" }}
+{{- end }}
+{{- end }}
+
 {{- $internal := include "moldau.port" "internal" }}
 apiVersion: v1
 kind: Service
 metadata: {{- include "moldau.metadata" (list $ "") | nindent 2 }}
 spec:
   selector: {{- include "moldau.roleLabels" (list $ "gateway") | nindent 4 }}
+  {{- include "moldau.trafficDistribution" . }}
   ports: {{- include "moldau.portPerNode" (dict "Values" .Values "port" $internal "target" $internal) | trim | nindent 4 }}
 
 {{- /* Each voter has an address that outlives its pod. With the pods' own names, a quick roll could outrun the caches of DNS. */}}

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { record } from "@moldau/metadata";
+import { portOffsetMarker, record } from "@moldau/metadata";
 import { alterPartition } from "./replicas/alter-partition";
 import { balanceLeaders, electLeaders } from "./replicas/elect-leaders";
 import { bootstrapRecords, updateFeatures } from "./configuration/features";
@@ -311,4 +311,16 @@ it("finalizes all requested features or none, and does not lower metadata.versio
   expect(update([elr, 0])).toBe(0);
   expect(world.image.features.has(elr)).toBe(false);
   expect(update(["metadata.version", 7])).toBe(KafkaError.INVALID_UPDATE_VERSION);
+});
+
+it("rejects a node whose port at the gateways belongs to another node", () => {
+  const at = (offset: number) => ({
+    endpoints: [{ name: portOffsetMarker(offset), host: "h", port: 1, securityProtocol: 0 }],
+  });
+  register(1);
+  expect(register(1001, at(1)).errorMessage).toContain("Node 1 already has port offset 1");
+  expect(register(1001, at(2)).errorCode).toBe(KafkaError.NONE);
+  expect(register(1001, at(2)).errorCode).toBe(KafkaError.NONE);
+  expect(register(2).errorCode).toBe(KafkaError.INVALID_REGISTRATION);
+  expect(register(2, { roles: ["gateway"] }).errorCode).toBe(KafkaError.NONE);
 });

@@ -40,9 +40,3 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
   [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],
 ]);
-
-/**
- * The name of an extra endpoint in the registration of a gateway that does not list coordinators as brokers. It is an
- * endpoint because controllers of every release store those unchanged. Names of listeners are in upper case.
- */
-export const BROKERS_ONLY_MARKER = "brokers-only";

@@ -8,7 +8,6 @@ export * from "./delta";
 export { diffImages } from "./diff";
 export { packEntry, unpackEntry } from "./entry";
 export {
-  BROKERS_ONLY_MARKER,
   clusterFeatures,
   type FeatureRange,
   isOwnFeature,
@@ -24,3 +23,4 @@ export { commitPreparedChange } from "./prepared-change";
 export { type ShardMove, shardMoves } from "./shard-moves";
 export { byShareStateOwner, type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
 export { recordsOf } from "./snapshot";
+export { BROKERS_ONLY_MARKER, isMarker, PLACEMENT_MARKER, portOffsetMarker, portOffsetOf } from "./markers";

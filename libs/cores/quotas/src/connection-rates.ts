@@ -1,6 +1,7 @@
 import { type Expiring, ExpiringClients } from "./expiring";
 import { IP, type QuotaEntry } from "./quota-entry";
 import { QuotaKey } from "./quota-keys";
+import type { QuotaShares } from "./quota-shares";
 import { metricsWindow, type SampleOptions, SampledSum } from "./sampled-sum";
 import { throttleTimeMs } from "./throttle-time";
 
@@ -47,7 +48,7 @@ export class ConnectionRates {
 
   /** `listenerLimit`: current limits in connections per second, in total and for one listener. */
   constructor(
-    private readonly options: SampleOptions,
+    private readonly options: SampleOptions & { readonly shares?: QuotaShares | undefined },
     private readonly limits: { broker(): number; listener(name: string): number },
     addressesMax?: number,
   ) {
@@ -90,7 +91,7 @@ export class ConnectionRates {
       const thenMs = nowMs + afterMs;
       const { rate } = this.addresses.get({ user: "", clientId: address }, thenMs, () => newAddress(this.options));
       rate.record(1, thenMs);
-      const closeAfterMs = this.throttle(rate, limit, thenMs);
+      const closeAfterMs = this.takeFromShare(address, limit, thenMs) ?? this.throttle(rate, limit, thenMs);
       if (closeAfterMs > 0) {
         // A rejected connection does not count.
         rate.record(-1, thenMs);
@@ -118,6 +119,16 @@ export class ConnectionRates {
   *addressRates(nowMs: number): Generator<[address: string, rate: number]> {
     this.addresses.sweep(nowMs);
     for (const [, address, { rate }] of this.addresses.entries()) yield [address, rate.rate(nowMs)];
+  }
+
+  /** Counts a connection against a cluster-wide quota unless it has to wait. Returns the wait, or undefined without such a quota. */
+  private takeFromShare(address: string, limit: number, nowMs: number): number | undefined {
+    const { shares, sampleMs } = this.options;
+    const share = shares?.of(QuotaKey.CONNECTION_CREATION_RATE, { user: "", clientId: address, limit }, nowMs);
+    if (share === undefined) return undefined;
+    const throttleMs = share.throttleMs(nowMs);
+    if (throttleMs === 0) share.spend(1, nowMs);
+    return Math.min(throttleMs, sampleMs);
   }
 
   /** Never longer than one sample, so that an acceptor is not blocked for long. */

@@ -8,3 +8,5 @@ export { type ClientReading, RateQuotas, type RateQuotasOptions } from "./rate-q
 export { type SampleOptions, SampledSum } from "./sampled-sum";
 export { throttleTimeMs } from "./throttle-time";
 export { TokenBucket } from "./token-bucket";
+export { QuotaShares } from "./quota-shares";
+export { SHARE_INTERVAL_MS, ShareLedger } from "./share-ledger";

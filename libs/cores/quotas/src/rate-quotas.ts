@@ -1,11 +1,15 @@
 import { type Expiring, ExpiringClients } from "./expiring";
 import type { QuotaClient, QuotaEntry } from "./quota-entry";
+import type { QuotaShare } from "./quota-share";
+import type { QuotaShares } from "./quota-shares";
 import { QuotaTable } from "./quota-table";
 import { metricsWindow, type SampleOptions, SampledSum } from "./sampled-sum";
 import { throttleTimeMs } from "./throttle-time";
 
 interface RatedClient extends Expiring {
   limit: number | undefined;
+  /** Defined if the quota holds for the cluster. `rate` then serves only the metrics. */
+  share: QuotaShare | undefined;
   readonly rate: SampledSum;
   /** Recorded from the first throttling on. Unit: ms. */
   throttled: SampledSum | undefined;
@@ -27,6 +31,7 @@ export interface RateQuotasOptions extends SampleOptions {
   /** Maximum throttle time. Unit: ms. */
   readonly throttleMsMax?: number;
   readonly clientsMax?: number;
+  readonly shares?: QuotaShares | undefined;
 }
 
 /**
@@ -52,10 +57,29 @@ export class RateQuotas {
 
   /** Counts `value` and returns how long the client has to wait. Unit: ms. */
   record(client: QuotaClient, value: number, nowMs: number): number {
-    const { limit, rate } = this.add(client, value, nowMs);
+    const { limit, rate, share } = this.add(client, value, nowMs);
     if (limit === undefined) return 0;
-    const { throttleMsMax = Infinity } = this.options;
-    return Math.min(throttleTimeMs(rate, limit, nowMs), throttleMsMax);
+    const { throttleMsMax = Infinity, samples } = this.options;
+    // A limited throttle time may not slow a client enough, and its debt would then grow without end.
+    if (throttleMsMax !== Infinity) share?.limitDebt(samples * throttleMsMax);
+    return Math.min(share?.throttleMs(nowMs) ?? throttleTimeMs(rate, limit, nowMs), throttleMsMax);
+  }
+
+  /**
+   * Like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota only an earlier debt throttles it,
+   * since the value may be more than this gateway's share can save up.
+   */
+  recordWithholdable(client: QuotaClient, value: number, nowMs: number): number {
+    const debtMs = this.stateOf(client, nowMs).share?.throttleMs(nowMs);
+    if (debtMs === undefined) return this.record(client, value, nowMs);
+    this.add(client, value, nowMs);
+    return debtMs;
+  }
+
+  /** Under a cluster-wide quota, the most to give a client at once: one second of this gateway's share. */
+  shareMax(client: QuotaClient, nowMs: number): number {
+    const { shares, key } = this.options;
+    return Math.ceil(shares?.of(key, this.table.of(client), nowMs)?.assuredRate ?? Infinity);
   }
 
   /** Counts without checking the quota; a negative value corrects an earlier one with the same time. */
@@ -88,6 +112,7 @@ export class RateQuotas {
   private add(client: QuotaClient, value: number, nowMs: number): RatedClient {
     const state = this.stateOf(client, nowMs);
     state.rate.record(value, nowMs);
+    state.share?.spend(value, nowMs);
     return state;
   }
 
@@ -95,12 +120,14 @@ export class RateQuotas {
     const applied = this.table.of(client);
     const state = this.clients.get(applied, nowMs, () => new Rated(this.options));
     state.limit = applied.limit;
+    state.share = this.options.shares?.of(this.options.key, applied, nowMs);
     return state;
   }
 }
 
 class Rated implements RatedClient {
   lastUsedMs = 0;
+  share: QuotaShare | undefined;
   limit: number | undefined;
   throttled: SampledSum | undefined;
   readonly rate: SampledSum;

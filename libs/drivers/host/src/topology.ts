@@ -14,7 +14,7 @@ export interface ClusterShape {
   advertise: "self" | "ports";
   /** Name of the listeners for clients, also their security protocol. Default: PLAINTEXT. */
   clientListener?: string;
-  /** `broker.rack` of the brokers, in rotation; none if empty. */
+  /** `broker.rack` of the brokers and of standalone gateways, in rotation; none if empty. */
   racks?: readonly string[];
   /** The user's configuration, by key. It overrides the topology's. */
   overrides: ReadonlyMap<string, string>;
@@ -106,6 +106,9 @@ export function planTopology(options: ClusterShape): NodePlan[] {
       ]),
     };
   };
+  const { racks = [] } = options;
+  const rackOf = (i: number): [string, string][] =>
+    racks.length > 0 ? [["broker.rack", racks[i % racks.length]!]] : [];
   const plans: NodePlan[] = [];
   for (const i of range(options.controllers)) {
     const id = firstIds.controller + i;
@@ -120,8 +123,7 @@ export function planTopology(options: ClusterShape): NodePlan[] {
     if (shareNode && i < options.coordinators) roles.push("coordinator");
     if (self) roles.push("gateway");
     const own: [string, string][] = [["log.dirs", joinDirectories([join(dataDir, `broker-${id}`)])]];
-    const { racks = [] } = options;
-    if (racks.length > 0) own.push(["broker.rack", racks[i % racks.length]!]);
+    own.push(...rackOf(i));
     plans.push(node("broker", id, roles, own, self ? (options.port === 0 ? 0 : options.port + i) : undefined));
   }
   for (const i of range(options.coordinators)) {
@@ -131,7 +133,7 @@ export function planTopology(options: ClusterShape): NodePlan[] {
   if (options.advertise === "ports") {
     for (const i of range(options.gateways)) {
       const port = options.port === 0 ? 0 : options.port + i * portsPerGateway;
-      plans.push(node("gateway", firstIds.gateway + i, ["gateway"], [], port));
+      plans.push(node("gateway", firstIds.gateway + i, ["gateway"], rackOf(i), port));
     }
   }
   return plans;

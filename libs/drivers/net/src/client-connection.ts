@@ -9,7 +9,7 @@ import type { Limits } from "./limits";
 import { type MemoryBudget, type MemoryHolder, SMALL_REQUEST_BYTES } from "./memory-budget";
 import { SendQueue } from "./send-queue";
 import { ProgressCheck } from "./progress-check";
-import { remoteAddressOf } from "./remote-address";
+import type { ClientAddress } from "./remote-address";
 import { Slot } from "./slot";
 import { descriptorOf, isSecure, queuedInHandle, readInto } from "./socket-handle";
 import type { SharedTurn } from "./shared-turn";
@@ -18,6 +18,7 @@ import { systemCalls } from "./system-calls";
 export interface ConnectionOptions<D> {
   id: number;
   accepted: Socket;
+  client: ClientAddress;
   label: string;
   localPort: number;
   /** When the client connected. Unit: ms of the server's clock. */
@@ -113,8 +114,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     const { accepted } = options;
     this.ending = new ConnectionEnd(this, options.nowMs);
     this.id = options.id;
-    this.remoteAddress = remoteAddressOf(accepted);
-    this.remotePort = accepted.remotePort ?? 0;
+    this.remoteAddress = options.client.address;
+    this.remotePort = options.client.port;
     this.localPort = options.localPort;
     this.label = options.label;
     if (isSecure(accepted)) {

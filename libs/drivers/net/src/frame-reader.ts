@@ -1,4 +1,5 @@
 import { type BufferPool, FileRange, type Piece } from "@moldau/base";
+import { unexpectedProxyHeader } from "./proxy/proxy-header";
 
 /** The stream is not Kafka's protocol, or exceeds a limit; the connection is closed. The message is for people. */
 export class FrameError extends Error {
@@ -233,7 +234,9 @@ export class FrameReader implements StreamReader {
     if (this.head[0] === 0x16 && this.head[1] === 0x03) {
       return "a TLS client on a plaintext port: set its security.protocol to PLAINTEXT, or to SASL_PLAINTEXT if it uses SASL";
     }
-    if (/^(PROX|SSH-)/.test(text)) return `not the Kafka protocol: begins with ${JSON.stringify(text)}`;
+    const proxied = unexpectedProxyHeader(this.head);
+    if (proxied !== undefined) return proxied;
+    if (text === "SSH-") return `not the Kafka protocol: begins with ${JSON.stringify(text)}`;
     if (length < 0) return `frame with a negative length (${length})`;
     return `frame of ${length} bytes; at most ${this.limit.bytes} are allowed (${this.limit.key})`;
   }

@@ -15,3 +15,4 @@ export { ParcelSocket } from "./parcels/parcel-socket";
 export { workAtEndOfTurn, writeAtEndOfTurn } from "./end-of-turn";
 export { isForeignHost } from "./own-host";
 export { MessageSocket } from "./message-socket";
+export type { TrustedProxies } from "./proxy/proxied-connections";

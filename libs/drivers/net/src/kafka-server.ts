@@ -6,7 +6,8 @@ import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { type ConnectionLimits, defaultLimits, type Limits } from "./limits";
 import { MemoryBudget } from "./memory-budget";
 import { MemoryReclaimer } from "./memory-reclaimer";
-import { remoteAddressOf } from "./remote-address";
+import { ProxiedConnections, type TrustedProxies } from "./proxy/proxied-connections";
+import { type ClientAddress, clientOf } from "./remote-address";
 import { GatheredRequests } from "./gathered-requests";
 import { SharedTurn } from "./shared-turn";
 import { tuneSocket } from "./socket-handle";
@@ -56,6 +57,8 @@ export interface ListenOptions {
    * not.
    */
   maxLoginBytes?: number | undefined;
+  /** Load balancers that name their clients with the PROXY protocol. */
+  proxies?: TrustedProxies | undefined;
   /** Accepts the connections instead of a port that this server opens. */
   source?: ConnectionSource | undefined;
 }
@@ -102,6 +105,12 @@ interface OpenPort {
   port: number;
   listener: Pick<Server, "close"> | ConnectionSource;
   pending: PendingConnections;
+  proxied: ProxiedConnections | undefined;
+}
+
+interface Arrival {
+  readonly client: ClientAddress;
+  readonly acceptedMs: number;
 }
 
 /** Serves Kafka's framing over TCP; the handler knows what the requests mean. */
@@ -157,15 +166,22 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     return this.budget.usedBytes;
   }
 
-  async listen({ host, port, label = "", tls, maxLoginBytes, source }: ListenOptions): Promise<number> {
+  async listen({ host, port, label = "", tls, maxLoginBytes, proxies, source }: ListenOptions): Promise<number> {
     if (this.closing !== undefined)
       throw new Error(`cannot listen on ${formatAddress(host, port)}: the server is closing`);
     const open = (bound: number, listener: OpenPort["listener"]): ((socket: Socket) => void) => {
       const pending = this.pendingConnections({ port: bound, label, tls, maxLoginBytes });
-      this.openPorts.push({ port: bound, listener, pending });
+      const proxied =
+        proxies &&
+        new ProxiedConnections(proxies, {
+          nowMs: this.nowMs,
+          accept: (socket) => pending.add(socket),
+          refused: (address, reason) => this.options.refused?.(address, bound, reason, "proxy_protocol"),
+        });
+      this.openPorts.push({ port: bound, listener, pending, proxied });
       return (socket) => {
         this.turn.arrived();
-        pending.add(socket);
+        (proxied ?? pending).add(socket);
       };
     };
     if (source !== undefined) {
@@ -228,7 +244,8 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
 
   private accept(socket: Socket, port: PortOptions): void {
     const { limits, perIp, options } = this;
-    const address = remoteAddressOf(socket);
+    const client = clientOf(socket);
+    const { address } = client;
     const fromThere = perIp.get(address) ?? 0;
     if (fromThere >= (limits.maxConnectionsOf.get(address) ?? limits.maxConnectionsPerIp)) {
       socket.destroy();
@@ -238,10 +255,10 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     }
     perIp.set(address, fromThere + 1);
     tuneSocket(socket, limits, { isTls: port.tls !== undefined });
-    const acceptedMs = this.nowMs();
-    if (port.tls === undefined) return this.welcome(socket, port, acceptedMs);
+    const arrival = { client, acceptedMs: this.nowMs() };
+    if (port.tls === undefined) return this.welcome(socket, port, arrival);
     this.handshakes.begin(socket, port.port, port.tls, {
-      done: (secure) => this.welcome(secure, port, acceptedMs),
+      done: (secure) => this.welcome(secure, port, arrival),
       failed: (reason) => {
         this.release(address);
         options.refused?.(address, port.port, reason, "tls_handshake", port.label);
@@ -250,8 +267,8 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     });
   }
 
-  private welcome(socket: Socket, port: PortOptions, acceptedMs: number): void {
-    const connection = this.openConnection(socket, port, acceptedMs);
+  private welcome(socket: Socket, port: PortOptions, arrival: Arrival): void {
+    const connection = this.openConnection(socket, port, arrival);
     if (!connection.closed) {
       this.connections.add(connection);
       this.perLabel.set(port.label, (this.perLabel.get(port.label) ?? 0) + 1);
@@ -259,11 +276,12 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     this.closeExcess();
   }
 
-  private openConnection(accepted: Socket, port: PortOptions, acceptedMs: number): ClientConnection<D> {
+  private openConnection(accepted: Socket, port: PortOptions, { client, acceptedMs }: Arrival): ClientConnection<D> {
     const { limits, budget, memory, nowMs, turn, gathered, options } = this;
     return new ClientConnection<D>({
       id: this.nextId++,
       accepted,
+      client,
       label: port.label,
       localPort: port.port,
       acceptedMs,
@@ -329,6 +347,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     const now = this.nowMs();
     for (const connection of this.connections) connection.sweep(now);
     this.handshakes.sweep(now, this.limits.loginTimeoutMs);
+    for (const { proxied } of this.openPorts) proxied?.sweep(now, this.limits.loginTimeoutMs);
     if (now - this.shrunkMs < SHRINK_MS) return;
     this.shrunkMs = now;
     this.memory.shrink();
@@ -359,9 +378,10 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   }
 }
 
-function shut({ listener, pending }: OpenPort): void {
+function shut({ listener, pending, proxied }: OpenPort): void {
   listener.close();
   pending.close();
+  proxied?.close();
 }
 
 function bind(listener: Server, host: string, port: number): Promise<number> {

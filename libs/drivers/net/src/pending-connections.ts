@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { timerMs } from "@moldau/base";
-import { remoteAddressOf } from "./remote-address";
+import { clientOf } from "./remote-address";
 
 /**
  * Accept the connection after a delay, during which those behind it on its port wait too; or hold it open unread and close it
@@ -17,10 +17,10 @@ const atOnce: Admission = { kind: "accept", afterMs: 0 };
 const tooFast = "this address opens connections too fast (connection_creation_rate)";
 
 /**
- * Why a connection was closed before it was accepted, for counters. The first two name the configuration key or the quota; the last
- * one is about TLS.
+ * Why a connection was closed before it was accepted, for counters. The first two name the configuration key or the quota.
  */
-export type RejectionReason = "max_connections_per_ip" | "connection_creation_rate" | "backlog" | "tls_handshake";
+export type RejectionReason =
+  "max_connections_per_ip" | "connection_creation_rate" | "backlog" | "tls_handshake" | "proxy_protocol";
 
 export interface PendingConnectionsOptions {
   accept(socket: Socket): void;
@@ -55,7 +55,7 @@ export class PendingConnections {
     const { refused } = this.options;
     if (this.closed) return void socket.destroy();
     if (this.waiting.length >= WAITING_MAX) {
-      refused(remoteAddressOf(socket), `${WAITING_MAX} connections are waiting to be accepted`, "backlog");
+      refused(clientOf(socket).address, `${WAITING_MAX} connections are waiting to be accepted`, "backlog");
       socket.destroy();
       return;
     }
@@ -103,7 +103,7 @@ export class PendingConnections {
     }
     const socket = this.waiting.shift();
     if (socket === undefined) return false;
-    const address = remoteAddressOf(socket);
+    const { address } = clientOf(socket);
     const { kind, afterMs } = this.options.admit?.(address) ?? atOnce;
     if (kind === "close" && this.held.size >= HELD_MAX) {
       this.options.refused(address, tooFast, "connection_creation_rate");

@@ -33,6 +33,7 @@ import { nodeServices } from "./nodes/node-services";
 import { sharedMachine } from "./nodes/voter-machines";
 import { type Quorum, QuorumStorageError, startQuorum, VoterChanges } from "./quorum";
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
+import { quotaDivision } from "./quota-shares";
 import { startSnapshots } from "./metadata/snapshots";
 import { reportUncleanElections } from "./unclean-elections";
 import { watchMetadata } from "./metadata/watch-metadata";
@@ -357,6 +358,7 @@ function controllerService(
         throw error;
       }
     },
+    divideQuotas: quotaDivision(quorum, clock),
     watchMetadata: (request, { signal }) => watchMetadata(source, request, signal),
   };
 }

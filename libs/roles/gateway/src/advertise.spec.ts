@@ -1,13 +1,5 @@
 import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
-import {
-  advertise,
-  CLIENT_SHARES,
-  nodeOfName,
-  nodeOfPort,
-  shareOf,
-  successorOf,
-  type AdvertisedNode,
-} from "./advertise";
+import { advertise, CLIENT_SHARES, nodeOfName, shareOf, successorOf, type AdvertisedNode } from "./advertise";
 
 const node = (nodeId: number, options: Partial<AdvertisedNode> & { kafkaPort?: number } = {}): AdvertisedNode => ({
   nodeId,
@@ -133,11 +125,6 @@ describe("ports", () => {
       if (address.startsWith("host-302")) expect(after.get(nodeId)).not.toMatch(/^host-302/);
       else expect(after.get(nodeId)).toBe(address);
     }
-  });
-
-  it("maps a port to its node", () => {
-    expect(nodeOfPort(9292, 9292)).toBeUndefined();
-    expect(nodeOfPort(9292, 9393)).toBe(101);
   });
 });
 

@@ -1,5 +1,5 @@
 import { type NodeId, shardOf } from "@moldau/base";
-import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
+import { BROKERS_ONLY_MARKER, PLACEMENT_MARKER, portOffsetOf } from "@moldau/metadata";
 
 /** How a gateway gives clients the addresses of the cluster's nodes (`moldau.advertise`). */
 export type AdvertisePolicy =
@@ -14,7 +14,7 @@ export type GatewayPolicy = {
   share?: number;
 } & (ByPort | ByName);
 
-/** A node is at the bootstrap port + its id. */
+/** A node is at the bootstrap port + its offset, which is its id by default. */
 interface ByPort {
   kind: "ports";
 }
@@ -93,7 +93,8 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
   const fenced: AdvertisedEndpoint[] = [];
   const sorted = [...nodes].sort((a, b) => a.nodeId - b.nodeId);
   const gateways = sorted.filter(({ roles, endpoints }) => roles.includes("gateway") && endpoints.has(policy.listener));
-  const addressOf = policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses(gateways, policy);
+  const placeOf = placement(sorted);
+  const addressOf = policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses(gateways, placeOf, policy);
   const listsCoordinators = sorted.some(isGatewayThatListsCoordinators);
   for (const node of sorted) {
     const { nodeId, rack } = node;
@@ -117,7 +118,7 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
       const usual = standInFor(nodeId);
       if (usual === undefined || policy.kind === "self") return usual;
       const isUnmoved = (each: AdvertisedEndpoint) =>
-        !preferredGateway(gateways, each.nodeId, policy)?.inControlledShutdown;
+        !preferredGateway(gateways, placeOf(each.nodeId), policy)?.inControlledShutdown;
       return [usual, ...all].find(isUnmoved) ?? usual;
     },
   };
@@ -136,14 +137,39 @@ export function isAddressable({ roles }: Pick<AdvertisedNode, "roles">): boolean
   return roles.includes("broker") || roles.includes("coordinator");
 }
 
+/** What decides a node's address at standalone gateways. */
+interface Place {
+  readonly nodeId: NodeId;
+  readonly rack: string | null;
+  readonly portOffset: number;
+}
+
+/** Gateways must agree on addresses, so racks and port offsets count only while every running gateway knows them. */
+export function placement(nodes: readonly AdvertisedNode[]): (nodeId: NodeId) => Place {
+  const isOlder = ({ roles, fenced, endpoints }: AdvertisedNode) =>
+    roles.includes("gateway") && !fenced && !endpoints.has(PLACEMENT_MARKER);
+  const placed = new Map(nodes.some(isOlder) ? [] : nodes.map((node) => [node.nodeId, node]));
+  return (nodeId) => {
+    const node = placed.get(nodeId);
+    return { nodeId, rack: node?.rack ?? null, portOffset: portOffsetOf(nodeId, node?.endpoints.keys() ?? []) };
+  };
+}
+
 function ownListener(listener: string) {
   return ({ endpoints }: AdvertisedNode): Address | undefined => endpoints.get(listener);
 }
 
-function gatewayAddresses(gateways: readonly AdvertisedNode[], policy: GatewayPolicy) {
+function gatewayAddresses(
+  gateways: readonly AdvertisedNode[],
+  placeOf: (nodeId: NodeId) => Place,
+  policy: GatewayPolicy,
+) {
   const serving = gateways.filter(isServing);
-  return ({ nodeId }: AdvertisedNode): Address =>
-    addressAt(preferredGateway(serving, nodeId, policy)?.endpoints.get(policy.listener) ?? policy.own, nodeId, policy);
+  return ({ nodeId }: AdvertisedNode): Address => {
+    const place = placeOf(nodeId);
+    const gateway = preferredGateway(serving, place, policy);
+    return addressAt(gateway?.endpoints.get(policy.listener) ?? policy.own, place, policy);
+  };
 }
 
 function isServing({ fenced, inControlledShutdown }: AdvertisedNode): boolean {
@@ -152,25 +178,25 @@ function isServing({ fenced, inControlledShutdown }: AdvertisedNode): boolean {
 
 /**
  * Assigns a node to a gateway by rendezvous hashing, separately for each share of the clients: when gateways come and
- * go, few addresses change.
+ * go, few addresses change. Gateways in the node's rack come first, so that the hop crosses no rack boundary.
  */
 function preferredGateway(
   gateways: readonly AdvertisedNode[],
-  nodeId: NodeId,
+  { nodeId, rack }: Place,
   { share = 0 }: GatewayPolicy,
 ): AdvertisedNode | undefined {
   const key = nodeId ^ Math.imul(share, 0x27d4eb2f);
   let chosen: { hash: number; gateway: AdvertisedNode } | undefined;
   for (const gateway of gateways) {
-    const hash = hashOf(key, gateway.nodeId);
+    const hash = hashOf(key, gateway.nodeId) + (rack !== null && gateway.rack === rack ? 2 ** 32 : 0);
     if (chosen === undefined || hash > chosen.hash) chosen = { hash, gateway };
   }
   return chosen?.gateway;
 }
 
 /** The address of a node at the gateway with this bootstrap address. */
-export function addressAt({ host, port }: Address, nodeId: NodeId, policy: ByPort | ByName): Address {
-  if (policy.kind === "ports") return { host, port: port + nodeId };
+export function addressAt({ host, port }: Address, { nodeId, portOffset }: Place, policy: ByPort | ByName): Address {
+  if (policy.kind === "ports") return { host, port: port + portOffset };
   return { host: policy.hostPattern.replace("{host}", host).replace("{id}", String(nodeId)), port };
 }
 
@@ -196,11 +222,6 @@ function hashOf(nodeId: NodeId, gatewayId: NodeId): number {
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
   hash = Math.imul(hash ^ (hash >>> 12), 0x297a2d39);
   return (hash ^ (hash >>> 15)) >>> 0;
-}
-
-/** The node that a port of this gateway stands for; undefined for the bootstrap port and under `self`. */
-export function nodeOfPort(bootstrapPort: number, localPort: number): NodeId | undefined {
-  return localPort > bootstrapPort ? localPort - bootstrapPort : undefined;
 }
 
 /** The node that a host name of this gateway stands for; undefined for any other name, or none, which is for bootstrapping. */

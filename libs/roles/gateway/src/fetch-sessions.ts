@@ -71,11 +71,14 @@ export interface FetchSessionRequest {
  * kafka.server.FetchSession.
  */
 export class FetchSessions {
+  /** The least recently used comes first. */
   private readonly sessions = new Map<number, Session>();
 
   constructor(
     private readonly limits: FetchSessionLimits,
     private readonly random: () => number,
+    /** The number of brokers that this cache stands in for. A consumer has a session with each. */
+    private readonly brokers: () => number = () => 1,
   ) {}
 
   get size(): number {
@@ -102,6 +105,8 @@ export class FetchSessions {
     if (session.usesTopicIds !== request.usesTopicIds) return { error: KafkaError.FETCH_SESSION_TOPIC_ID_ERROR };
     session.nextEpoch = nextEpoch(sessionEpoch);
     session.lastUsedMs = nowMs;
+    this.sessions.delete(sessionId);
+    this.sessions.set(sessionId, session);
     for (const item of request.forgotten) session.partitions.delete(keyOf(item, session.usesTopicIds));
     for (const wanted of request.wanted) {
       const key = keyOf(wanted, session.usesTopicIds);
@@ -145,11 +150,11 @@ export class FetchSessions {
 
   private makeRoom(nowMs: number): boolean {
     if (this.sessions.size < this.limits.slots) return true;
-    let oldest: Session | undefined;
-    for (const session of this.sessions.values()) {
-      if (!oldest || session.lastUsedMs < oldest.lastUsedMs) oldest = session;
+    const [oldest] = this.sessions.values();
+    // Only sessions in use make the cache grow, so abandoned ones do not fill the slots of all brokers.
+    if (!oldest || nowMs - oldest.lastUsedMs < this.limits.evictionMs) {
+      return this.sessions.size < this.limits.slots * this.brokers();
     }
-    if (!oldest || nowMs - oldest.lastUsedMs < this.limits.evictionMs) return false;
     this.sessions.delete(oldest.id);
     return true;
   }

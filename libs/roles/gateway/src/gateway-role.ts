@@ -10,12 +10,14 @@ import {
 } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
 import { type Connection, createKafkaServer, type ExchangeMemory, type KafkaServer } from "@moldau/net";
+import { QuotaShares } from "@moldau/quotas";
 import {
   addressAt,
   type AdvertisePolicy,
   CLIENT_SHARES,
   type GatewayPolicy,
   isAddressable,
+  placement,
   successorOf,
 } from "./advertise";
 import {
@@ -39,6 +41,8 @@ import { sharedListeners } from "./connections/listener-policies";
 import { type NodeAddresses, nodeAddresses, type OpenListener } from "./connections/node-addresses";
 import type { NodePorts } from "./connections/node-ports";
 import { startupGate, type StartupGate } from "./connections/startup-gate";
+import { checkProxiedListeners } from "./connections/trusted-proxies";
+import { ClusterQuotas } from "./quotas/cluster-quotas";
 import { RequestMetrics } from "./requests/request-metrics";
 import { handleApiVersions, pipelineOf } from "./requests/served-apis";
 
@@ -61,6 +65,7 @@ export function createGatewayRole(createServer: CreateServer): Role {
 /** Serves clients, and administrators at the listeners of controllers; a node that is only a controller has no others. */
 async function startListeners(context: RoleContext, createServer: CreateServer): Promise<RunningRole> {
   checkListenerNames(context.config.atStart, (message) => context.telemetry.log.warn(message));
+  checkProxiedListeners(context.config.atStart);
   const controllers = controllerListeners(context.config);
   if (controllers.length === 0) return startGateway(context, createServer);
   const forControllers = await startControllerGateway(context, controllers);
@@ -83,7 +88,8 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
   const [shared, ...further] = sharedListeners(config, (message) => telemetry.log.warn(message));
   const addresses = new Map<string, NodeAddresses>();
   const metrics = new RequestMetrics(telemetry.metrics);
-  const connections = new ConnectionQuotas(config, context.clock, () => observer.image);
+  const quotaShares = new QuotaShares();
+  const connections = new ConnectionQuotas(config, context.clock, () => observer.image, quotaShares);
   connections.register(telemetry.metrics);
   const limits = clientLimits(config, { isApart: shared !== undefined });
   const records = new ConnectionRecords(telemetry);
@@ -133,7 +139,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
     ? add({ bound, firstPort: config.number("moldau.gateway.bootstrap.port"), ...shared })
     : { kind: "self", listener: listener.name };
   // Clients may come to the first port while the others are opened.
-  const gateway = new Gateway(context, policy, () => context.random.next());
+  const gateway = new Gateway(context, policy, () => context.random.next(), quotaShares);
   const gate = startupGate(gateway);
   for (const each of further) {
     const open = { bound: await listeners.open(each.listener), firstPort: 0, ...each };
@@ -171,6 +177,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
   const registration = startNodeRegistration(context, "gateway", { endpoints: [...endpoints, ...forRoles] });
   registerGauges(context, gateway);
   gateway.pipeline.start();
+  const clusterQuotas = new ClusterQuotas(context, quotaShares);
   const times = stopTimes(config);
 
   return {
@@ -194,6 +201,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
       unsubscribe();
       moves?.stop();
       for (const each of ports) each.stop();
+      clusterQuotas.stop();
       stopLimits();
       stopListeners();
       stopChecks();
@@ -272,13 +280,14 @@ function connectionMoves(
       // Most changes of the metadata are about topics.
       if (nodes === gateway.image.brokers) return here;
       nodes = gateway.image.brokers;
+      const placeOf = placement([...nodes.values()]);
       const found = new Set<string>();
       for (const policy of policies) {
         for (let share = 0; share < CLIENT_SHARES; share++) {
           const endpoints = gateway.endpointsFor(policy.listener, share);
           // The clients of a broker that has stopped stay: their requests reach the new leaders from here.
           for (const { nodeId, host, port } of [...endpoints.all(), ...endpoints.fenced()]) {
-            const own = addressAt(policy.own, nodeId, policy);
+            const own = addressAt(policy.own, placeOf(nodeId), policy);
             if (host === own.host && port === own.port) found.add(addressOf(policy.listener, nodeId, share));
           }
         }
@@ -288,8 +297,10 @@ function connectionMoves(
   });
 }
 
-function addressableNodes(image: MetadataImage): NodeId[] {
-  return [...image.brokers.values()].filter(isAddressable).map(({ nodeId }) => nodeId);
+function addressableNodes(image: MetadataImage) {
+  const nodes = [...image.brokers.values()];
+  const placeOf = placement(nodes);
+  return nodes.filter(isAddressable).map(({ nodeId }) => placeOf(nodeId));
 }
 
 function registerGauges({ telemetry }: RoleContext, gateway: Gateway): void {

@@ -2,6 +2,7 @@ import type { Clock, NodeId } from "@moldau/base";
 import type { DynamicConfig } from "@moldau/config";
 import { type ProducerIds, type RoleContext, startProducerIds } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
+import type { QuotaShares } from "@moldau/quotas";
 import type { Access } from "@moldau/security";
 import { type Address, type AdvertisePolicy, advertise, type AdvertisedEndpoints } from "./advertise";
 import type { ResponseFrame, Call } from "./requests/call";
@@ -12,10 +13,12 @@ import { ClientQuotas } from "./quotas/client-quotas";
 import { FetchSessions } from "./fetch-sessions";
 import { CoordinatorResets } from "./handover/coordinator-resets";
 import { Redirects } from "./handover/redirects";
+import { countLiveNodes } from "./live-nodes";
 import { NodeDescriptions } from "./node-descriptions";
 import { PipelineMonitor } from "./pipeline/pipeline-monitor";
 import { CallAudit } from "./requests/call-audit";
 import { RequestBudgets } from "./requests/request-budgets";
+import { RackTraffic } from "./routing/rack-traffic";
 import { ShareSessions } from "./share/share-sessions";
 
 /** What every API handler works with. All of its state can be rebuilt. */
@@ -30,6 +33,7 @@ export class Gateway {
   readonly quotas: ClientQuotas;
   readonly budgets: RequestBudgets;
   readonly sentFromFiles: Cell;
+  readonly rackTraffic: RackTraffic;
   /** Undefined under `self`, where the broker's own shutdown moves the clients. */
   readonly redirects: Redirects | undefined;
   /** Undefined without an audit log. */
@@ -48,14 +52,17 @@ export class Gateway {
     readonly context: RoleContext,
     readonly policy: AdvertisePolicy,
     random: () => number,
+    quotaShares?: QuotaShares,
   ) {
     this.sessions = new FetchSessions(
       { slots: context.config.number("max.incremental.fetch.session.cache.slots"), evictionMs: 120_000 },
       random,
+      () => this.brokersServed(),
     );
     this.shareSessions = new ShareSessions(context);
     this.pipeline = new PipelineMonitor(context);
-    this.quotas = new ClientQuotas(context.config, context.clock);
+    this.quotas = new ClientQuotas(context.config, context.clock, quotaShares);
+    this.rackTraffic = new RackTraffic(context);
     this.budgets = new RequestBudgets(context.config);
     this.sentFromFiles = context.telemetry.metrics
       .counter("moldau_gateway_sent_from_files_bytes_total", "Bytes of records sent directly from log files")
@@ -104,6 +111,13 @@ export class Gateway {
     let ofShares = byListener.get(listener);
     if (ofShares === undefined) byListener.set(listener, (ofShares = []));
     return (ofShares[share] ??= advertise(nodes.values(), this.policyFor(listener, share)));
+  }
+
+  /** How many brokers' clients this gateway may have: twice its equal part, since clients spread unevenly and gateways fail. */
+  private brokersServed(): number {
+    if (this.policy.kind === "self") return 1;
+    const gateways = Math.max(2, countLiveNodes(this.image, "gateway"));
+    return Math.max(1, Math.ceil((2 * countLiveNodes(this.image, "broker")) / gateways));
   }
 
   private policyFor(listener: string, share: number): AdvertisePolicy {

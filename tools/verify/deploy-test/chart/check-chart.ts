@@ -21,6 +21,7 @@ const refused: Record<string, RegExp> = {
   "external.type=LoadBalancer": /external.host is not set/,
   "external.type=TLSRoute,external.host=a.example": /a Gateway in external.parentRefs/,
   "external.type=LoadBalancer,external.host=a.example,security.enabled=false": /without logins/,
+  "external.proxyProtocolFrom={10.0.0.1}": /set external.type/,
   "tieredStorage.url=s3://kafka/prod": /a restore would lack all users/,
   "tieredStorage.restore=true": /bucket in tieredStorage.url/,
   "gateway.preStopSeconds=60": /at least 5 more/,
@@ -55,6 +56,15 @@ export function checkChart(work: string, { update }: { update: boolean }): void 
     }
   });
   check("selectors, ports, policies and configuration fit", async () => renders.forEach(checkConsistency));
+  check("Services prefer the client's zone where Kubernetes can", async () => {
+    for (const [version, value] of Object.entries({ "1.31": "PreferClose", [supported[1]]: "PreferSameZone" })) {
+      const services = (await render("load-balancer", "--kube-version", version)).all("Service");
+      assert.equal(
+        services.filter(({ spec }) => "trafficDistribution" in spec && spec.trafficDistribution === value).length,
+        2,
+      );
+    }
+  });
   check("wrong values are refused", async () => {
     for (const [values, message] of Object.entries(refused)) {
       const said = await render("default", "--set", values).then(() => "accepted", String);

@@ -2,6 +2,7 @@ import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type 
 import { type MetadataImage, type MetadataRecord, type NodeRegistration, record } from "@moldau/metadata";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { partitionChangesAfterInSteps } from "../replicas/leadership";
+import { portOffsetConflict } from "./port-offsets";
 import type { NodeSessions } from "./sessions";
 import type { ControlSettings } from "../configuration/settings";
 
@@ -130,7 +131,8 @@ function problemOf(image: MetadataImage, request: RegistrationRequest): ApiError
   if (names.size !== request.endpoints.length) return invalid("Two endpoints have the same listener name.");
   if (request.endpoints.some(({ port }) => port < 0 || port > 65535)) return invalid("A port is out of range.");
   if (new Set(request.logDirs).size !== request.logDirs.length) return invalid("A log directory is listed twice.");
-  return undefined;
+  const conflict = portOffsetConflict(image, request, names);
+  return conflict === undefined ? undefined : invalid(conflict);
 }
 
 /** Two processes cannot listen at the same address, so the former one must have ended. */

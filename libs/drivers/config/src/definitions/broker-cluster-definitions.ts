@@ -26,7 +26,12 @@ export const brokerClusterRows: readonly ConfigDefinition[] = [
     ...high,
     allowed: ["controller", "broker", "coordinator", "gateway"],
   }),
-  define("string", "broker.rack", null, "The rack of this node; replicas of a partition are spread over racks."),
+  define(
+    "string",
+    "broker.rack",
+    null,
+    "The rack of this node. Replicas of a partition are spread over racks, and clients reach a broker through a gateway in its rack.",
+  ),
   define(
     "int",
     "initial.broker.registration.timeout.ms",

@@ -232,7 +232,7 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
     "int",
     "max.incremental.fetch.session.cache.slots",
     1000,
-    "Maximum number of fetch sessions that a node caches.",
+    "Maximum number of fetch sessions that a node caches. A standalone gateway has this many for each broker that it serves.",
     { min: 0 },
   ),
   define(

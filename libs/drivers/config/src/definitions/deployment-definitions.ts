@@ -79,4 +79,39 @@ export const deploymentRows: readonly ConfigDefinition[] = [
     "Host name of a node under moldau.advertise=sni: {id} is its id, {host} the listener's advertised host.",
     { check: hostPattern },
   ),
+  define(
+    "int",
+    "moldau.node.port.offset",
+    0,
+    "Under moldau.advertise=ports, clients reach this node at a gateway's bootstrap port plus this " +
+      "offset, which must be unique in the cluster; 0 uses the node id.",
+    { min: 0, max: 65_535 },
+  ),
+  define(
+    "list",
+    "moldau.proxy.protocol.addresses",
+    "",
+    "IP addresses and CIDR ranges of the load balancers that may name their clients " +
+      "with the PROXY protocol, version 1 or 2. Empty disables the protocol.",
+  ),
+  define(
+    "list",
+    "moldau.proxy.protocol.listeners",
+    "",
+    "The listeners that accept the PROXY protocol. Empty means all listeners for clients.",
+  ),
+  define(
+    "boolean",
+    "moldau.proxy.protocol.required",
+    true,
+    "Whether a connection from moldau.proxy.protocol.addresses is rejected without a PROXY protocol " +
+      "header. Disable this only while you enable the protocol on a load balancer.",
+  ),
+  define(
+    "string",
+    "moldau.quota.scope",
+    "gateway",
+    "Whether a client quota holds for each gateway separately, or for all gateways of the cluster together.",
+    { allowed: ["gateway", "cluster"], mode: "cluster-wide" },
+  ),
 ];

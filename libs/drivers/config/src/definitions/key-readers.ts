@@ -21,6 +21,7 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(remote\.log\.storage\.system\.enable$|moldau\.remote\.storage\.)/, { roles: ["controller", "broker"] }],
   [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],
   [/^transaction\.partition\.verification\./, { roles: ["broker", "coordinator"] }],
+  [/^moldau\.node\.port\./, { roles: ["broker", "coordinator"] }],
   [/^broker\.(rack|heartbeat\.)/, { roles: ["broker", "coordinator", "gateway"] }],
   [
     /^(num\.partitions|default\.replication\.factor)$/,
@@ -77,6 +78,8 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "moldau.connection.",
     "moldau.gateway.",
     "moldau.login.",
+    "moldau.proxy.",
+    "moldau.quota.",
     "moldau.request.",
     "moldau.tls.",
     "offsets.topic.replication.",

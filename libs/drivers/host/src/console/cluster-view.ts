@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Clock, formatAddress, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import { BROKERS_ONLY_MARKER, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
+import { isMarker, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
 import { type MetadataObserver, type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import { noContext, type Peers } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
@@ -147,7 +147,7 @@ export class ClusterView {
 
 function listenersOf({ endpoints }: NodeRegistration): KnownNode["listeners"] {
   return [...endpoints]
-    .filter(([name]) => name !== "RPC" && name !== BROKERS_ONLY_MARKER)
+    .filter(([name]) => name !== "RPC" && !isMarker(name))
     .map(([name, { host, port, securityProtocol }]) => ({
       name,
       address: formatAddress(host, port),

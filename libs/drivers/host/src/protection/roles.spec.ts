@@ -113,6 +113,7 @@ const senders: Record<string, object> = {
   "Controller.alterPartition": { brokerId: 7 },
   "Controller.assignReplicasToDirs": { brokerId: 7 },
   "Controller.allocateProducerIds": { nodeId: 7 },
+  "Controller.divideQuotas": { nodeId: 7 },
   "Controller.watchMetadata": { nodeId: 7 },
   "Quorum.step": { from: 7 },
 };

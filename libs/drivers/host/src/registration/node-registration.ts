@@ -1,7 +1,13 @@
 import { backoffMs, formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Endpoint } from "@moldau/contracts";
-import { clusterFeatures, BROKERS_ONLY_MARKER, SHARE_FEATURE } from "@moldau/metadata";
+import {
+  clusterFeatures,
+  BROKERS_ONLY_MARKER,
+  PLACEMENT_MARKER,
+  portOffsetMarker,
+  SHARE_FEATURE,
+} from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
 import { isEveryAddress, isForControllers, type Listener, parseListeners } from "../parse-listeners";
 import type { RoleContext } from "../role";
@@ -124,8 +130,11 @@ export function advertisedAddress(config: Pick<Config, "given">, listener: Liste
 }
 
 /** A marker repeats a real address, since consoles of earlier releases take it for a listener. */
-function markersOf(roles: readonly string[], [first]: readonly Endpoint[]): Endpoint[] {
-  return roles.includes("gateway") && first !== undefined ? [{ ...first, name: BROKERS_ONLY_MARKER }] : [];
+function markersOf(config: Pick<Config, "number">, roles: readonly string[], [first]: readonly Endpoint[]): Endpoint[] {
+  const names = roles.includes("gateway") ? [BROKERS_ONLY_MARKER, PLACEMENT_MARKER] : [];
+  const portOffset = config.number("moldau.node.port.offset");
+  if (portOffset > 0) names.push(portOffsetMarker(portOffset));
+  return first === undefined ? [] : names.map((name) => ({ ...first, name }));
 }
 
 class Registration implements NodeRegistration {
@@ -236,7 +245,7 @@ class Registration implements NodeRegistration {
         clusterId: this.#options.clusterId || observer.image.clusterId,
         incarnationId: this.#context.incarnationId,
         roles: [...this.#roles],
-        endpoints: [...endpoints, ...markersOf(this.#roles, endpoints)],
+        endpoints: [...endpoints, ...markersOf(config, this.#roles, endpoints)],
         rack: rack === "" ? undefined : rack,
         logDirs: [...(this.#options.logDirs ?? [])],
         previousNodeEpoch: this.#options.previousNodeEpoch ?? -1,

@@ -16,7 +16,7 @@ const noRoom = new Uint8Array(0);
 
 /**
  * Calls `arrived` with a connection's first bytes; a connection that ends before emits its usual events. Where it can, it leaves them in
- * the socket, which is then good only for a `SecureSocket`. Node sizes a TLS connection's input buffer by the first bytes that it gets: 64 KB
+ * the socket, which is then good only for a `SecureSocket` or `readInto`. Node sizes a TLS connection's input buffer by the first bytes that it gets: 64 KB
  * if it reads them itself, else 1 KB, and a batch of 64 KB would take seven reads instead of two. Source: NodeBIO::TryAllocateForWrite.
  */
 export function onFirstBytes(accepted: Socket, arrived: (first: FirstBytes) => void): void {

@@ -1,5 +1,7 @@
 // The number of different texts here is limited, since each is logged on its own.
 
+import { unexpectedProxyHeader } from "../proxy/proxy-header";
+
 /** What a client sent first on a port with TLS, if that is no TLS. */
 export function notTls(first: Uint8Array): string | undefined {
   // A TLS record with a handshake message.
@@ -10,7 +12,7 @@ export function notTls(first: Uint8Array): string | undefined {
   if (first[0] === 0) {
     return "a plaintext client on a TLS port: set its security.protocol to SSL, or to SASL_SSL if it uses SASL";
   }
-  return "neither TLS nor Kafka's protocol on a port with TLS";
+  return unexpectedProxyHeader(first) ?? "neither TLS nor Kafka's protocol on a port with TLS";
 }
 
 /** OpenSSL's reasons, as a part of the error's code, and what they mean to people. The first match counts. */

@@ -44,6 +44,7 @@ it("shows who may call what", () => {
     "Controller.alterPartition: broker",
     "Controller.assignReplicasToDirs: broker",
     "Controller.allocateProducerIds: coordinator gateway",
+    "Controller.divideQuotas: gateway",
     "Controller.handle: gateway controller",
     "Controller.watchMetadata: controller broker coordinator gateway",
     "Coordinator.handle: gateway broker coordinator",

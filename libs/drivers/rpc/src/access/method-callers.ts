@@ -41,6 +41,7 @@ const controller: Rules<typeof ControllerDefinition> = {
   alterPartition: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
   assignReplicasToDirs: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
   allocateProducerIds: { callers: ["coordinator", "gateway"], claims: ({ nodeId }) => ({ nodeId }) },
+  divideQuotas: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   // Client calls name a user, which only a gateway has seen log in.
   handle: {
     callers: ["gateway", "controller"],

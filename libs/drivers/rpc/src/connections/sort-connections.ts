@@ -5,6 +5,8 @@ import { protocolsOffered, TLS_RECORD } from "./client-hello";
 
 /** The first byte of HTTP/2's preface ("PRI"). A request of Kafka that begins with it would be longer than a gigabyte. */
 const PREFACE = 0x50;
+/** Version 1 of the PROXY protocol, with which a load balancer introduces a client, has the same first byte. */
+const PROXY = "PRO";
 /** A peer sends its preface at once; who says nothing for this long is a client. */
 const SILENCE_MS = 1_000;
 /** How long a connection may say nothing where there are no clients. */
@@ -38,7 +40,7 @@ export function sortConnection(socket: Socket, { peer, bulk, securePeer, client 
     pass(socket);
   };
   const receiver = (): ((socket: Socket) => void) | undefined => {
-    if (read?.[0] === PREFACE) return peer;
+    if (read?.[0] === PREFACE) return read.toString("latin1", 0, PROXY.length) === PROXY ? client : peer;
     if (read?.[0] === BULK_MARK && bulk !== undefined) return bulk;
     if (read?.[0] !== TLS_RECORD || securePeer === undefined) return client;
     if (client === undefined) return securePeer;
@@ -47,6 +49,7 @@ export function sortConnection(socket: Socket, { peer, bulk, securePeer, client 
   };
   const take = (bytes: Buffer): void => {
     read = read === undefined ? bytes : Buffer.concat([read, bytes]);
+    if (client !== undefined && read[0] === PREFACE && read.length < PROXY.length) return;
     const isUnclear = securePeer !== undefined && client !== undefined && read[0] === TLS_RECORD;
     if (isUnclear && protocolsOffered(read) === "more") return;
     decide();

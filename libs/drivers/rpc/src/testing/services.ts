@@ -30,6 +30,7 @@ export function controller(
     alterPartition: unused,
     assignReplicasToDirs: unused,
     allocateProducerIds: unused,
+    divideQuotas: unused,
     handle: unused,
 
     watchMetadata() {

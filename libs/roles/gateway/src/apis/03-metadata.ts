@@ -7,12 +7,12 @@
 import { KafkaError, topicNameProblem, ZERO_UUID } from "@moldau/base";
 import { GROUP_METADATA_TOPIC, isInternalTopic, type MetadataImage, type TopicImage } from "@moldau/metadata";
 import { type MetadataRequest, readMetadataRequest, writeMetadataResponse } from "@moldau/protocol";
-import { LoopTurn } from "@moldau/host";
+import { LoopTurn, mapInTurns } from "@moldau/host";
 import { AclOperation } from "@moldau/security";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import { mayUse, mayUseCluster, TOPIC, TOPIC_DENIED } from "../requests/authorization";
 import type { Gateway } from "../gateway";
-import { respondInSlices } from "../slices";
+import { encodedTopicsFor } from "../encoded-topics";
 import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import { createTopicOnce, ensureShardTopic } from "../internal-topics";
 import { offlineReplicas } from "../offline-replicas";
@@ -49,7 +49,11 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   const operationsOn = (name: string) =>
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
-  const describe = (topic: TopicImage) => describeTopic(image, endpoints, topic, operationsOn(topic.name));
+  const encoded = encodedTopicsFor(call, image);
+  const describe = (topic: TopicImage) => {
+    const operations = operationsOn(topic.name);
+    return encoded.of(topic, operations, () => describeTopic(image, endpoints, topic, operations));
+  };
   const brokers = listedBrokers(endpoints).map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
   const controllerId = controllerNodeId(gateway);
   const items: readonly (WantedTopic | TopicImage)[] = all ? await describable(call, gateway) : wanted;
@@ -59,40 +63,35 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     request.includeClusterAuthorizedOperations
       ? clusterOperations(call, gateway)
       : noOperations;
-  return respondInSlices(call, gateway.clock, writeMetadataResponse, {
-    items,
-    describe: (topic) => {
-      if ("partitions" in topic) return describe(topic);
-      const { name, topicId } = topic;
-      // Clients that give an id leave the name null or empty.
-      if (name === null || topicId !== ZERO_UUID) {
-        const found = image.topicsById.get(topicId);
-        if (found === undefined) return missing(KafkaError.UNKNOWN_TOPIC_ID, null, topicId);
-        return mayDescribe(found.name) ? describe(found) : missing(TOPIC_DENIED, null, topicId);
-      }
-      if (!mayDescribe(name)) return { ...missing(TOPIC_DENIED, name), isInternal: false };
-      const creation = created?.get(name);
-      if (creation === TOPIC_DENIED) return missing(creation, name);
-      // Kafka tells the rights on topics that do not exist as well.
-      const absent = (errorCode: number) => ({
-        ...missing(errorCode, name),
-        topicAuthorizedOperations: operationsOn(name),
-      });
-      if (creation !== undefined) return absent(creation);
-      const found = image.topicsByName.get(name);
-      if (found) return describe(found);
-      const isInvalid = topicNameProblem(name) !== undefined;
-      return absent(isInvalid ? KafkaError.INVALID_TOPIC_EXCEPTION : KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
-    },
-    messageWith: (topics) => ({
-      throttleTimeMs: 0,
-      brokers,
-      clusterId: image.clusterId,
-      controllerId,
-      topics,
-      clusterAuthorizedOperations: ofCluster,
-    }),
+  const describeOrReject = (topic: WantedTopic | TopicImage) => {
+    if ("partitions" in topic) return describe(topic);
+    const { name, topicId } = topic;
+    // Clients that give an id leave the name null or empty.
+    if (name === null || topicId !== ZERO_UUID) {
+      const found = image.topicsById.get(topicId);
+      if (found === undefined) return missing(KafkaError.UNKNOWN_TOPIC_ID, null, topicId);
+      return mayDescribe(found.name) ? describe(found) : missing(TOPIC_DENIED, null, topicId);
+    }
+    if (!mayDescribe(name)) return { ...missing(TOPIC_DENIED, name), isInternal: false };
+    const creation = created?.get(name);
+    if (creation === TOPIC_DENIED) return missing(creation, name);
+    // Kafka tells the rights on topics that do not exist as well.
+    const absent = (errorCode: number) => ({
+      ...missing(errorCode, name),
+      topicAuthorizedOperations: operationsOn(name),
+    });
+    if (creation !== undefined) return absent(creation);
+    const found = image.topicsByName.get(name);
+    if (found) return describe(found);
+    const isInvalid = topicNameProblem(name) !== undefined;
+    return absent(isInvalid ? KafkaError.INVALID_TOPIC_EXCEPTION : KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+  };
+  const topics = await mapInTurns(gateway.clock, items, (item) => {
+    const topic = describeOrReject(item);
+    return "errorCode" in topic ? encoded.encode(topic) : topic;
   });
+  const { clusterId } = image;
+  return encoded.response(call, { brokers, clusterId, controllerId, clusterAuthorizedOperations: ofCluster }, topics);
 }
 
 /**
@@ -127,10 +126,10 @@ function withoutDuplicates(asked: readonly WantedTopic[]): WantedTopic[] {
  * do; a broker is named, as in KRaft, where clients do not talk to controllers.
  */
 export function controllerNodeId(gateway: Gateway): number {
-  const brokers = gateway.endpoints
+  const broker = gateway.endpoints
     .all()
-    .filter(({ nodeId }) => gateway.image.brokers.get(nodeId)?.roles.includes("broker"));
-  return brokers[0]?.nodeId ?? -1;
+    .find(({ nodeId }) => gateway.image.brokers.get(nodeId)?.roles.includes("broker"));
+  return broker?.nodeId ?? -1;
 }
 
 function describeTopic(

@@ -36,7 +36,7 @@ export class ConnectionMoves {
     if (this.isStopped) return;
     const before = this.here;
     this.here = this.options.addressesHere();
-    if ([...before].every((address) => this.here.has(address))) return;
+    if (before === this.here || [...before].every((address) => this.here.has(address))) return;
     this.move((address) => before.has(address) && !this.here.has(address));
   }
 

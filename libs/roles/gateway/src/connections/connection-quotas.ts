@@ -4,7 +4,7 @@ import type { Clock } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Admission } from "@moldau/net";
-import { ConnectionRates, type QuotaEntry } from "@moldau/quotas";
+import { ConnectionRates, type QuotaEntry, type QuotaShares } from "@moldau/quotas";
 import type { Metrics } from "@moldau/telemetry";
 
 /**
@@ -21,10 +21,15 @@ export class ConnectionQuotas {
     config: Pick<Config, "number">,
     private readonly clock: Pick<Clock, "monotonicMs">,
     private readonly image: () => Pick<MetadataImage, "clientQuotas">,
+    shares?: QuotaShares,
   ) {
     const limit = () => config.number("max.connection.creation.rate");
     this.rates = new ConnectionRates(
-      { samples: config.number("quota.window.num"), sampleMs: config.number("quota.window.size.seconds") * 1000 },
+      {
+        samples: config.number("quota.window.num"),
+        sampleMs: config.number("quota.window.size.seconds") * 1000,
+        shares,
+      },
       { broker: limit, listener: limit },
     );
   }

@@ -43,8 +43,8 @@ export class ConnectionRecords {
 
   refused(client: string, port: number, reason: string, refusedFor: RejectionReason): void {
     this.refusedFor.cell(refusedFor).value++;
-    // Handshakes fail for a few reasons, each with a remedy of its own.
-    const kind = refusedFor === "tls_handshake" ? reason : refusedFor;
+    // Handshakes and headers fail for a few reasons, each with a remedy of its own.
+    const kind = refusedFor === "tls_handshake" || refusedFor === "proxy_protocol" ? reason : refusedFor;
     this.log.write("warn", `refused: ${kind}`, { client, port, reason }, "connection rejected");
   }
 

@@ -2,7 +2,7 @@ import type { NodeId } from "@moldau/base";
 import type { Endpoint } from "@moldau/contracts";
 import { advertisedEndpoints, type RoleContext } from "@moldau/host";
 import type { Connection, KafkaServer } from "@moldau/net";
-import { type GatewayPolicy, nodeOfName, nodeOfPort } from "../advertise";
+import { type GatewayPolicy, nodeOfName } from "../advertise";
 import type { ClientListeners } from "./client-listeners";
 import type { SharedListener } from "./listener-policies";
 import { NodePorts } from "./node-ports";
@@ -23,7 +23,7 @@ export interface NodeAddresses {
 export interface OpenListener extends SharedListener {
   /** The port at which it listens. */
   readonly bound: number;
-  /** Under `ports`, the port to which node ids are added; 0 for `bound`. */
+  /** Under `ports`, the port to which the nodes' offsets are added; 0 for `bound`. */
   readonly firstPort: number;
 }
 
@@ -42,15 +42,16 @@ export function nodeAddresses(
     const policy = { kind, listener: listener.name, own, hostPattern };
     return { policy, endpoint, ports: undefined, targetOf: ({ serverName }) => nodeOfName(policy, serverName) };
   }
+  const ports = new NodePorts(
+    first,
+    (port) => listeners.listen({ ...listener, port }),
+    (port) => server.unlisten(port, UNLISTEN_GRACE_MS),
+    context.telemetry.log,
+  );
   return {
     policy: { kind, listener: listener.name, own },
     endpoint,
-    ports: new NodePorts(
-      first,
-      (port) => listeners.listen({ ...listener, port }),
-      (port) => server.unlisten(port, UNLISTEN_GRACE_MS),
-      context.telemetry.log,
-    ),
-    targetOf: ({ localPort }) => (localPort === bound ? undefined : nodeOfPort(first, localPort)),
+    ports,
+    targetOf: ({ localPort }) => (localPort === bound ? undefined : ports.nodeAt(localPort)),
   };
 }

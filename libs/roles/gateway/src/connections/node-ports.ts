@@ -6,8 +6,9 @@ const AGAIN_MS = 1_000;
 
 /** The ports that stand for nodes under the `ports` policy. They open and close as nodes come and go. */
 export class NodePorts {
-  private readonly open = new Set<NodeId>();
-  private wanted = new Set<NodeId>();
+  /** Nodes by port. */
+  private readonly open = new Map<number, NodeId>();
+  private wanted = new Map<number, NodeId>();
   private work: Promise<void> = Promise.resolve();
   /** Nodes whose port is taken by somebody else. */
   private readonly taken = new Set<NodeId>();
@@ -20,44 +21,55 @@ export class NodePorts {
     private readonly log: RoleContext["telemetry"]["log"],
   ) {}
 
-  follow(nodeIds: readonly NodeId[]): void {
-    if (nodeIds.length === this.wanted.size && nodeIds.every((nodeId) => this.wanted.has(nodeId))) return;
-    this.wanted = new Set(nodeIds);
+  follow(nodes: readonly { nodeId: NodeId; portOffset: number }[]): void {
+    const wanted = new Map(nodes.map(({ nodeId, portOffset }) => [this.bootstrapPort + portOffset, nodeId]));
+    if (wanted.size === this.wanted.size && lacking(wanted, this.wanted).length === 0) return;
+    this.wanted = wanted;
     this.work = this.work.then(() => this.reconcile());
   }
 
   stop(): void {
-    this.wanted = new Set();
+    this.wanted = new Map();
     clearTimeout(this.again);
   }
 
+  nodeAt(port: number): NodeId | undefined {
+    return this.open.get(port) ?? this.wanted.get(port);
+  }
+
   missing(nodeIds: readonly NodeId[]): string[] {
-    return nodeIds
-      .filter((nodeId) => !this.open.has(nodeId))
-      .map((nodeId) => `port ${this.bootstrapPort + nodeId} of node ${nodeId} is not open`);
+    return lacking(this.wanted, this.open)
+      .filter(([, nodeId]) => nodeIds.includes(nodeId))
+      .map(([port, nodeId]) => `port ${port} of node ${nodeId} is not open`);
   }
 
   private async reconcile(): Promise<void> {
     clearTimeout(this.again);
-    for (const nodeId of [...this.open].filter((id) => !this.wanted.has(id))) {
-      this.open.delete(nodeId);
-      await this.unlisten(this.bootstrapPort + nodeId);
-    }
-    for (const nodeId of [...this.wanted].filter((id) => !this.open.has(id))) {
+    const gone = lacking(this.open, this.wanted).map(([port]) => port);
+    for (const port of gone) this.open.delete(port);
+    // Together, since each may take its grace period.
+    await Promise.all(gone.map((port) => this.unlisten(port)));
+    for (const [port, nodeId] of lacking(this.wanted, this.open)) {
       try {
-        await this.listen(this.bootstrapPort + nodeId);
-        this.open.add(nodeId);
+        await this.listen(port);
+        this.open.set(port, nodeId);
         this.taken.delete(nodeId);
       } catch (error) {
         // Clients cannot reach this node through this gateway until the port is free. All other ports still serve.
-        if (!this.taken.has(nodeId)) this.log.error({ node: nodeId, err: error }, (error as Error).message);
+        const message = `${(error as Error).message}; moldau.node.port.offset on node ${nodeId} gives it another port`;
+        if (!this.taken.has(nodeId)) this.log.error({ node: nodeId, err: error }, message);
         this.taken.add(nodeId);
       }
     }
-    if ([...this.wanted].every((id) => this.open.has(id))) return;
+    if (lacking(this.wanted, this.open).length === 0) return;
     this.again = setTimeout(() => {
       this.work = this.work.then(() => this.reconcile());
     }, timerMs(AGAIN_MS));
     this.again.unref();
   }
+}
+
+/** The entries of `all` that `some` does not have. */
+function lacking(all: ReadonlyMap<number, NodeId>, some: ReadonlyMap<number, NodeId>): [number, NodeId][] {
+  return [...all].filter(([port, nodeId]) => some.get(port) !== nodeId);
 }

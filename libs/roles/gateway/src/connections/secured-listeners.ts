@@ -6,9 +6,10 @@ import { distinguishedName } from "@moldau/tls";
 import type { Logins } from "../logins/logins";
 import { anonymousAt, type Identity, identityOf } from "./identity";
 import { ListenerCertificates } from "./listener-certificates";
+import { trustedProxies } from "./trusted-proxies";
 
 /** What the connections of a listener have in common. */
-export type ListenerTransport = Pick<ListenOptions, "tls" | "maxLoginBytes">;
+export type ListenerTransport = Pick<ListenOptions, "tls" | "maxLoginBytes" | "proxies">;
 
 type Context = Pick<RoleContext, "config" | "telemetry" | "clock">;
 type Peer = Pick<Connection, "label" | "remoteAddress" | "peerCertificate">;
@@ -47,13 +48,14 @@ export class SecuredListeners {
     const security = listenerSecurity(this.context.config, listener);
     const known = this.listeners.get(listener);
     if (known?.security.protocol === security.protocol) return known.transport;
+    const proxies = trustedProxies(this.context.config, listener);
     const maxLoginBytes = this.logins.prepare(listener);
     const certificates = security.isEncrypted
       ? await ListenerCertificates.open(this.context, listener, security)
       : undefined;
     const rules = security.isEncrypted ? rulesOf(security, listener) : [];
     known?.certificates?.close();
-    const transport: ListenerTransport = { maxLoginBytes, tls: certificates };
+    const transport: ListenerTransport = { maxLoginBytes, tls: certificates, proxies };
     this.listeners.set(listener, { security, transport, certificates, rules });
     return transport;
   }

@@ -2,7 +2,7 @@ import type { Clock, Piece } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { MetadataImage } from "@moldau/metadata";
 import { ApiKey } from "@moldau/protocol";
-import { type QuotaEntry, QuotaKey, RateQuotas, SampledSum } from "@moldau/quotas";
+import { type QuotaEntry, QuotaKey, type QuotaShares, RateQuotas, SampledSum } from "@moldau/quotas";
 import type { Metrics } from "@moldau/telemetry";
 import type { ResponseFrame, Call } from "../requests/call";
 import { throttleTimeIn, withThrottleTime } from "./throttle-time";
@@ -35,11 +35,13 @@ export class ClientQuotas {
   constructor(
     config: Pick<Config, "number">,
     private readonly clock: Pick<Clock, "monotonicMs">,
+    shares?: QuotaShares,
   ) {
     this.answerBytesMax = config.number("fetch.max.bytes");
     const window = {
       samples: config.number("quota.window.num"),
       sampleMs: config.number("quota.window.size.seconds") * 1000,
+      shares,
     };
     this.produce = new RateQuotas({ ...window, key: QuotaKey.PRODUCER_BYTE_RATE });
     this.fetch = new RateQuotas({ ...window, key: QuotaKey.CONSUMER_BYTE_RATE });
@@ -80,7 +82,9 @@ export class ClientQuotas {
 
   /** The most bytes that a fetch may return: fetch.max.bytes, and no more than would certainly be throttled. */
   fetchBytesMax(call: Call): number {
-    return this.fetch.enabled ? Math.min(this.answerBytesMax, this.fetch.windowMax(call)) : this.answerBytesMax;
+    const { fetch, answerBytesMax } = this;
+    if (!fetch.enabled) return answerBytesMax;
+    return Math.min(answerBytesMax, fetch.windowMax(call), fetch.shareMax(call, this.clock.monotonicMs()));
   }
 
   /**
@@ -91,7 +95,7 @@ export class ClientQuotas {
     const requestMs = this.countProcessing(call);
     if (!this.fetch.enabled) return requestMs;
     const nowMs = this.clock.monotonicMs();
-    const bandwidthMs = this.fetch.record(call, bytes, nowMs);
+    const bandwidthMs = this.fetch.recordWithholdable(call, bytes, nowMs);
     if (bandwidthMs === 0 && requestMs === 0) return 0;
     this.fetch.recordUnchecked(call, -bytes, nowMs);
     if (bandwidthMs > requestMs) mute(this.fetch, call, bandwidthMs, nowMs);

@@ -160,6 +160,8 @@ export class PartitionAppends {
       internal: false,
       metadataOffset: gateway.image.offset,
     };
+    const sent = gateway.rackTraffic.with(leaderId).produce;
+    for (const { append } of items) sent.value += append.records.length;
     const hop = openHop(call, gateway, "broker call", leaderId);
     const context = callContext(call, gateway, deadlineFor(timeoutMs), hop);
     return askLeader(call, gateway, leaderId, items, {

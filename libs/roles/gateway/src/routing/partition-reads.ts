@@ -193,7 +193,12 @@ function readFromNode(
   };
   return askLeader(call, gateway, leaderId, items, {
     hop,
-    ask: async (broker) => (await broker.read(request, context)).partitions,
+    ask: async (broker) => {
+      const { partitions } = await broker.read(request, context);
+      const received = gateway.rackTraffic.with(leaderId).fetch;
+      for (const result of partitions) received.value += bytesOf(result);
+      return partitions;
+    },
     missing: (item) => failed(item, KafkaError.UNKNOWN_SERVER_ERROR),
     failed: (item, unavailable) => {
       const code = unavailable ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.UNKNOWN_SERVER_ERROR;

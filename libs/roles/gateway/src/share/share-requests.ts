@@ -213,6 +213,8 @@ export async function askBroker(
       lend: (giveBack) => call.memory.lend(giveBack),
     });
     hop?.end();
+    const received = gateway.rackTraffic.with(brokerId).fetch;
+    for (const { records } of partitions) for (const { length } of records) received.value += length;
     session.hasExtensions = hasExtensions;
     const heldUntilMs = clock.monotonicMs() + lockDurationMs(gateway, session);
     items.forEach((item, i) => {

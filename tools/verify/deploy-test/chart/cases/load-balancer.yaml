@@ -4,6 +4,7 @@ external:
   type: LoadBalancer
   host: kafka.example
   sourceRanges: [192.0.2.0/24]
+  proxyProtocolFrom: [10.0.0.0/24, "2001:db8::/64"]
   annotations: { external-dns.alpha.kubernetes.io/hostname: kafka.example }
 broker:
   replicas: 4

@@ -151,6 +151,32 @@ export interface AllocateProducerIdsReply {
   leaderId: number;
 }
 
+export interface DivideQuotasRequest {
+  nodeId: number;
+  /** Replaces the gateway's earlier demands. */
+  demands: QuotaDemand[];
+}
+
+export interface QuotaDemand {
+  /** Identifies a quota key and a client, in the same way at all gateways. */
+  quota: string;
+  /** The part of the quota that the gateway wants, from 0 to 1. */
+  fraction: number;
+}
+
+export interface DivideQuotasReply {
+  errorCode: number;
+  leaderId: number;
+  /** In the order of the demands. Empty while a new active controller waits for the reports of all gateways. */
+  grants: QuotaGrant[];
+}
+
+export interface QuotaGrant {
+  fraction: number;
+  /** The number of gateways that divide the quota. */
+  gateways: number;
+}
+
 export interface WatchMetadataRequest {
   nodeId: number;
   /** First offset to send; 0 for a watcher without metadata. */
@@ -1608,6 +1634,245 @@ export const AllocateProducerIdsReply: MessageFns<AllocateProducerIdsReply> = {
   },
 };
 
+function createBaseDivideQuotasRequest(): DivideQuotasRequest {
+  return { nodeId: 0, demands: [] };
+}
+
+export const DivideQuotasRequest: MessageFns<DivideQuotasRequest> = {
+  encode(message: DivideQuotasRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nodeId !== 0) {
+      writer.uint32(8).int32(message.nodeId);
+    }
+    for (const v of message.demands) {
+      QuotaDemand.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DivideQuotasRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDivideQuotasRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.nodeId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.demands.push(QuotaDemand.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQuotaDemand(): QuotaDemand {
+  return { quota: "", fraction: 0 };
+}
+
+export const QuotaDemand: MessageFns<QuotaDemand> = {
+  encode(message: QuotaDemand, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.quota !== "") {
+      writer.uint32(10).string(message.quota);
+    }
+    if (message.fraction !== 0) {
+      writer.uint32(17).double(message.fraction);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QuotaDemand {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQuotaDemand();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.quota = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 17) {
+              break;
+            }
+
+            message.fraction = reader.double();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseDivideQuotasReply(): DivideQuotasReply {
+  return { errorCode: 0, leaderId: 0, grants: [] };
+}
+
+export const DivideQuotasReply: MessageFns<DivideQuotasReply> = {
+  encode(message: DivideQuotasReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(16).int32(message.leaderId);
+    }
+    for (const v of message.grants) {
+      QuotaGrant.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DivideQuotasReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDivideQuotasReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.grants.push(QuotaGrant.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseQuotaGrant(): QuotaGrant {
+  return { fraction: 0, gateways: 0 };
+}
+
+export const QuotaGrant: MessageFns<QuotaGrant> = {
+  encode(message: QuotaGrant, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.fraction !== 0) {
+      writer.uint32(9).double(message.fraction);
+    }
+    if (message.gateways !== 0) {
+      writer.uint32(16).int32(message.gateways);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): QuotaGrant {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseQuotaGrant();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 9) {
+              break;
+            }
+
+            message.fraction = reader.double();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.gateways = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseWatchMetadataRequest(): WatchMetadataRequest {
   return { nodeId: 0, fromOffset: 0, clusterId: "" };
 }
@@ -1872,6 +2137,15 @@ export const ControllerDefinition = {
       requestType: AllocateProducerIdsRequest as typeof AllocateProducerIdsRequest,
       requestStream: false,
       responseType: AllocateProducerIdsReply as typeof AllocateProducerIdsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Divides cluster-wide client quotas among the gateways. */
+    divideQuotas: {
+      name: "DivideQuotas",
+      requestType: DivideQuotasRequest as typeof DivideQuotasRequest,
+      requestStream: false,
+      responseType: DivideQuotasReply as typeof DivideQuotasReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,26 @@
+// Markers are extra endpoints in a node's registration that state a fact about the node. They are endpoints because controllers of
+// every release store those unchanged. Names of listeners are in upper case.
+import type { NodeId } from "@moldau/base";
+
+/** Of a gateway that does not list coordinators as brokers. */
+export const BROKERS_ONLY_MARKER = "brokers-only";
+
+/** Of a gateway that can derive addresses from racks and port offsets. */
+export const PLACEMENT_MARKER = "racks-and-offsets";
+
+const PORT_OFFSET = "port-offset-";
+
+/** Of a node that has `moldau.node.port.offset`. */
+export function portOffsetMarker(offset: number): string {
+  return PORT_OFFSET + String(offset);
+}
+
+/** The distance of a node's port from a gateway's bootstrap port. */
+export function portOffsetOf(nodeId: NodeId, endpointNames: Iterable<string>): number {
+  for (const name of endpointNames) if (name.startsWith(PORT_OFFSET)) return Number(name.slice(PORT_OFFSET.length));
+  return nodeId;
+}
+
+export function isMarker(name: string): boolean {
+  return name === BROKERS_ONLY_MARKER || name === PLACEMENT_MARKER || name.startsWith(PORT_OFFSET);
+}

@@ -1,0 +1,81 @@
+import type { Expiring } from "./expiring";
+import type { Grant } from "./share-ledger";
+import { THROTTLE_MS_MAX } from "./throttle-time";
+
+/** Unused quota is saved for this long, so that uneven traffic below the quota is not throttled between two reports. */
+const BURST_MS = 2_000;
+/** A client that uses less than this part of an equal share is not reported. All gateways together miss at most this part of its quota. */
+const NEGLIGIBLE = 0.05;
+
+/**
+ * One gateway's part of one client's cluster-wide quota: a balance that fills at the granted rate. Kafka's sampled rate does not suit
+ * a limit that changes every second, because it would apply the new limit to the traffic of the whole window. A balance also keeps
+ * debts, so whatever a client takes before the gateways agree is paid back.
+ */
+export class QuotaShare implements Expiring {
+  readonly limited = true;
+  lastUsedMs = 0;
+  /** Undefined until the controller has responded, and while the client is not reported. */
+  grant: Grant | undefined;
+  /** In the counted unit; negative for a debt. The first refill reduces it to the burst. */
+  private balance = Infinity;
+  private usedSinceReport = 0;
+  private wasThrottled = false;
+  /** The recent use, as a fraction of the quota. */
+  private usage = 0;
+
+  /** `limit` is the whole quota, in counted units per second. */
+  constructor(
+    public limit: number,
+    private readonly cluster: { readonly gateways: number },
+    private filledMs: number,
+  ) {}
+
+  /** The rate that the controller grants at least if the client needs it here. A new client may be at no other gateway. */
+  get assuredRate(): number {
+    const { grant, limit } = this;
+    return grant === undefined ? limit : limit * Math.max(grant.fraction, 1 / grant.gateways);
+  }
+
+  /** A negative value corrects an earlier one. */
+  spend(value: number, nowMs: number): void {
+    this.refill(nowMs);
+    this.balance -= value;
+    this.usedSinceReport += value;
+  }
+
+  /** Forgives what the whole quota would not repay in this time. */
+  limitDebt(ms: number): void {
+    this.balance = Math.max(this.balance, (-this.limit * ms) / 1000);
+  }
+
+  /** The time until the debt is repaid. It assumes the assured rate: a small share would mute a client long after it has grown. */
+  throttleMs(nowMs: number): number {
+    this.refill(nowMs);
+    if (this.balance >= 0) return 0;
+    this.wasThrottled = true;
+    return Math.min(THROTTLE_MS_MAX, Math.ceil((-this.balance * 1000) / this.assuredRate));
+  }
+
+  /** Ends a reporting interval. Returns the fraction of the quota that is wanted here, or undefined if it is negligible. */
+  demand({ nowMs, intervalMs }: { nowMs: number; intervalMs: number }): number | undefined {
+    this.refill(nowMs);
+    const used = (this.usedSinceReport * 1000) / (this.limit * intervalMs);
+    this.usage = (this.usage + (used > 0 ? Math.min(1, used) : 0)) / 2;
+    const wantsMore = this.wasThrottled || this.balance < 0;
+    this.usedSinceReport = 0;
+    this.wasThrottled = false;
+    if (wantsMore) return 1;
+    if (this.usage >= NEGLIGIBLE / this.cluster.gateways) return this.usage;
+    this.grant = undefined;
+    return undefined;
+  }
+
+  private refill(nowMs: number): void {
+    const equal = 1 / (this.grant ?? this.cluster).gateways;
+    const fraction = this.grant?.fraction ?? equal;
+    const earned = (this.limit * fraction * Math.max(0, nowMs - this.filledMs)) / 1000;
+    this.balance = Math.min(this.balance + earned, (this.limit * Math.max(equal, fraction) * BURST_MS) / 1000);
+    this.filledMs = Math.max(nowMs, this.filledMs);
+  }
+}
