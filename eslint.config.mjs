@@ -1,6 +1,7 @@
 import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
+import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
 import { nameOf, rooms } from "./tools/build/workspace/packages.mjs";
 import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
@@ -66,8 +67,10 @@ export default tseslint.config(
   },
   {
     files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
+    plugins: { tests: { rules: { "no-sleep": noSleep } } },
     rules: {
       "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support"]),
+      "tests/no-sleep": "error",
     },
   },
   {

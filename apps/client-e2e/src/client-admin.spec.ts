@@ -1,5 +1,6 @@
 import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { Kafka, logLevel } from "kafkajs";
+import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Our admin client's view of groups and transactions of other clients, against all roles in this process.
@@ -22,27 +23,17 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-async function until<T>(look: () => Promise<T>, good: (seen: T) => boolean): Promise<T> {
-  for (let i = 0; ; i++) {
-    const seen = await look();
-    if (good(seen) || i === 100) return seen;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
-
 describe("groups", () => {
   it("are described with their type and the reasons for their rebalances", async () => {
     await admin.createTopic({ name: "orders", partitions: 2 });
     const one = createConsumer({ bootstrap: cluster.bootstrap, groupId: "billing", clientId: "one" });
     await one.subscribe(["orders"]);
     // The first poll may end before the topic of the groups' offsets exists.
-    const listed = await until(
-      async () => {
-        await one.poll(100);
-        return admin.listGroups();
-      },
-      (groups) => groups.some(({ groupId, state }) => groupId === "billing" && state === "Stable"),
-    );
+    const listed = await until("the group is stable", async () => {
+      await one.poll(100);
+      const groups = await admin.listGroups();
+      return groups.some(({ groupId, state }) => groupId === "billing" && state === "Stable") && groups;
+    });
     expect(listed).toContainEqual(expect.objectContaining({ groupId: "billing", state: "Stable", type: "classic" }));
     expect(await admin.listGroups({ states: ["empty"] })).toEqual([]);
     const [group] = await admin.describeGroups(["billing"]);
@@ -50,11 +41,10 @@ describe("groups", () => {
     expect(group!.rebalances).toMatchObject([{ generation: 1, reason: expect.stringContaining("one-") as string }]);
     expect(group!.rebalances[0]!.members.map(({ memberId }) => memberId)).toEqual([group!.members[0]!.memberId]);
     await one.close();
-    const [left] = await until(
-      () => admin.describeGroups(["billing"]),
-      ([found]) => found!.state === "Empty",
+    const left = await until("the group is empty", async () =>
+      (await admin.describeGroups(["billing"])).find(({ state }) => state === "Empty"),
     );
-    expect(left!.rebalances.at(-1)!.reason).toContain("left:");
+    expect(left.rebalances.at(-1)!.reason).toContain("left:");
     expect(await admin.describeGroups(["nobody"])).toMatchObject([{ state: "Dead", rebalances: [] }]);
   });
 
@@ -99,11 +89,9 @@ describe("transactions", () => {
     expect(seen).toMatchObject({ producerId: listed!.producerId, transactionStartOffset: 0, ...partitions[0] });
 
     await transaction.commit();
-    const [after] = await until(
-      () => admin.describeProducers(partitions),
-      ([found]) => found!.transactionStartOffset === -1,
+    await eventually(async () =>
+      expect((await admin.describeProducers(partitions))[0]!.transactionStartOffset).toBe(-1),
     );
-    expect(after!.transactionStartOffset).toBe(-1);
     await producer.disconnect();
     await expect(admin.describeTransactions(["nobody"])).rejects.toMatchObject({ name: "KafkaClientError", code: 105 });
   });
@@ -120,8 +108,10 @@ describe("transactions", () => {
     // Admin requests do not wait for open transactions.
     expect(await admin.committedOffsets("chain")).toMatchObject([{ offset: 1 }]);
     const reader = createConsumer({ bootstrap: cluster.bootstrap, groupId: "chain", timeoutMs: 20_000 });
-    const began = reader.assign([{ topic: "input", partition: 0, offset: "committed" }]).then(() => reader.poll(5_000));
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    const began = reader
+      .assign([{ topic: "input", partition: 0, offset: "committed" }])
+      .then(() => reader.poll(60_000));
+    await quietPeriod(100);
     await transaction.commit();
     expect((await began)[0]!.offset).toBe(5);
     expect(await admin.committedOffsets("chain")).toMatchObject([{ offset: 5 }]);

@@ -1,6 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { type Admin, type Consumer, createAdmin, createConsumer, createProducer, type Producer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Our client as a member of KIP-848 groups, against a whole cluster.
@@ -146,7 +145,7 @@ function writing(topic: string, partitions: number): { stop(): Promise<string[]>
       const value = `${topic} ${i}`;
       await producer.send({ topic, partition: i % partitions, value });
       sent.push(value);
-      await delay(2);
+      await simulateDelay(2);
     }
   })();
   return {
@@ -265,7 +264,7 @@ it.each(["consumer", "classic"] as const)(
     const had = goes.holds;
     const since = stays.events.length;
     await goes.stop();
-    await delay(500);
+    await quietPeriod(500);
     expect(stays.holds).toHaveLength(2);
     const back = join("goes");
     await until("it has what it had", () => back.holds.join() === had.join());

@@ -1,5 +1,4 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { readGroupLag } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -40,7 +39,7 @@ const ways: Record<string, (consumer: Consumer, seen: (partition: number) => boo
   async each(consumer, seen) {
     const stop = new AbortController();
     const options = { concurrency: PARTITIONS, signal: stop.signal };
-    await consumer.each(({ partition }) => (seen(partition) ? stop.abort() : delay(1)), options);
+    await consumer.each(({ partition }) => (seen(partition) ? stop.abort() : simulateDelay(1)), options);
   },
 };
 

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import {
   type ConsumerOptions,
   createAdmin,
@@ -8,6 +7,7 @@ import {
   type IncomingRecord,
   retryTopics,
 } from "@moldau/client";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Records handled one by one, with commits that follow.
@@ -47,7 +47,7 @@ it("each handles several keys at a time, each key in order, and commits what was
   await consumer.each(
     async ({ key, value }) => {
       most = Math.max(most, ++running);
-      await delay(Math.random() * 3);
+      await simulateDelay(Number(String(value)) % 4);
       const list = seen.get(String(key)) ?? [];
       seen.set(String(key), [...list, Number(String(value))]);
       running--;
@@ -126,17 +126,17 @@ it.each(["classic", "consumer"] as const)(
     await fill(topic, 400, 4);
     const seen: string[] = [];
     const handle = async ({ value }: IncomingRecord): Promise<void> => {
-      await delay(2);
+      await simulateDelay(2);
       seen.push(String(value));
     };
     const first = await join(topic, { groupProtocol });
     const working = first.each(handle, { concurrency: 4 });
-    while (seen.length < 50) await delay(5);
+    await until("the first member works", () => seen.length >= 50);
     const second = await join(topic, { groupProtocol });
     const helping = second.each(handle, { concurrency: 4 });
-    while (second.assignment().length === 0) await delay(5);
+    await until("the second member has partitions", () => second.assignment().length > 0);
     await first.close();
-    for (const untilMs = Date.now() + 20_000; new Set(seen).size < 400 && Date.now() < untilMs;) await delay(20);
+    await until("all records are handled", () => new Set(seen).size >= 400);
     await second.close();
     await Promise.all([working, helping]);
     expect(new Set(seen).size).toBe(400);
@@ -215,20 +215,16 @@ it("a cooperative group moves only what has to move, and its members read the re
     ...options,
     onRevoked: (partitions) => void revoked.push(partitions.length),
   });
-  const until = async (isRight: () => boolean): Promise<void> => {
-    for (const untilMs = Date.now() + 20_000; !isRight() && Date.now() < untilMs;) {
-      await Promise.all([first.poll(50), second?.poll(50)]);
-    }
-    expect(isRight()).toBe(true);
+  const ownedBy = async (...members: (typeof first)[]): Promise<string> => {
+    await Promise.all(members.map((member) => member.poll(50)));
+    return members.map((member) => member.assignment().length).join();
   };
-  let second: Awaited<ReturnType<typeof join>> | undefined;
-  await until(() => first.assignment().length === 4);
-  second = await join("cooperative", options);
-  await until(() => first.assignment().length === 2 && second!.assignment().length === 2);
+  await until("the first member has all partitions", async () => (await ownedBy(first)) === "4");
+  const second = await join("cooperative", options);
+  await until("each member has two", async () => (await ownedBy(first, second)) === "2,2");
   expect(revoked).toEqual([2]);
   await second.close();
-  second = undefined;
-  await until(() => first.assignment().length === 4);
+  await until("the first member has all again", async () => (await ownedBy(first)) === "4");
   expect(revoked).toEqual([2]);
 });
 
@@ -243,9 +239,10 @@ it("a classic group follows a pattern, with topics that are created later", asyn
   await consumer.subscribe({ pattern: "like-.*" });
   const topics = new Set<string>();
   const read = async (count: number): Promise<void> => {
-    for (const untilMs = Date.now() + 20_000; topics.size < count && Date.now() < untilMs;) {
+    await until(`records of ${count} topics`, async () => {
       for (const { topic } of await consumer.poll(100)) topics.add(topic);
-    }
+      return topics.size >= count;
+    });
   };
   await read(1);
   await fill("like-2", 1);

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { once } from "node:events";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import {
   type Consumer,
   type ConsumerOptions,
@@ -80,7 +80,7 @@ it("commit in a loop, or in its onRevoked, commits what was handled", async () =
   });
   let other: Consumer | undefined;
   const handle = async (record: IncomingRecord): Promise<void> => {
-    if (numberOf(record) > 4) await delay(500);
+    if (numberOf(record) > 4) await simulateDelay(500);
     if (numberOf(record) !== 4) return;
     await consumer.commit();
     expect(await committed("careful")).toBe(4);
@@ -108,7 +108,7 @@ it("a loop goes where seek says, and leaves a paused partition alone", async () 
     }
     if (record.partition === 0 && numberOf(record) === 5) {
       await until(() => seen.includes("1-1"));
-      await delay(300);
+      await quietPeriod(300);
       seen.push("resumed");
       consumer.resume([at]);
     }
@@ -166,7 +166,7 @@ it("a member that takes long to give up its partitions keeps its place in the gr
     ...session,
     onLost: lost,
     onRevoked: async (partitions) => {
-      await delay(1.5 * session.sessionTimeoutMs);
+      await simulateDelay(1.5 * session.sessionTimeoutMs);
       // Refused if the member was expelled.
       await first.commit();
       revoked.push(partitions.length);
@@ -174,9 +174,10 @@ it("a member that takes long to give up its partitions keeps its place in the gr
   });
   while ((await first.poll(100)).length === 0) continue;
   await using second = await join("slow", session);
-  for (const untilMs = Date.now() + 20_000; second.assignment().length !== 1 && Date.now() < untilMs;) {
+  await until("the second member has a partition", async () => {
     await Promise.all([first.poll(50), second.poll(50)]);
-  }
+    return second.assignment().length === 1;
+  });
   expect([revoked, first.assignment().length, lost.mock.calls]).toEqual([[2], 1, []]);
 });
 
@@ -189,12 +190,13 @@ it("a cooperative member gives up nothing while the program works on its records
   await using first = await join("busy", { ...options, onRevoked });
   while ((await first.poll(100)).length === 0) continue;
   await using second = await join("busy", options);
-  for (const untilMs = Date.now() + 20_000; second.assignment().length === 0 && Date.now() < untilMs;) {
+  await until("the second member has a partition", async () => {
     await Promise.all([first.poll(20), second.poll(20)]);
     isWorking = true;
-    await delay(400);
+    await simulateDelay(400);
     isWorking = false;
-  }
+    return second.assignment().length > 0;
+  });
   expect(events).toEqual(["revoked"]);
 });
 
@@ -214,7 +216,7 @@ it("a record that waits for its next attempt does not hold up those that are due
   const working = consumer.each(retries.whenDue(({ value }) => void seen.push(String(value))));
   for (const value of ["a", "b"]) {
     await retries.onFailure(record(value, 0), new Error("second"));
-    for (const untilMs = Date.now() + 20_000; !seen.includes(value) && Date.now() < untilMs;) await delay(10);
+    await until(`${value} is handled`, () => seen.includes(value));
   }
   await consumer.close();
   await working;
@@ -289,7 +291,7 @@ it("close tells a handler that waits for its signal, and its record is delivered
   let isWaiting = false;
   const loop = consumer.each(async ({ offset }, { signal }) => {
     isWaiting = offset === 1;
-    if (isWaiting) await delay(3_600_000, undefined, { signal });
+    if (isWaiting) await once(new EventTarget(), "never", { signal });
   });
   await until(() => isWaiting);
   await Promise.all([consumer.close(), loop]);

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from "node:timers/promises";
 import {
   type Admin,
   createAdmin,
@@ -14,7 +13,7 @@ import {
   text,
   type WorkerOptions,
 } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { deadLetterOrigin, readQueue, redrive } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -68,7 +67,7 @@ it.concurrent("two workers share the jobs of several brokers, and run each job o
     let running = 0;
     return worker.run(async ({ value }) => {
       most[index] = Math.max(most[index]!, ++running);
-      await delay(2);
+      await simulateDelay(2);
       running--;
       seen.push(value);
     });
@@ -135,7 +134,7 @@ it.concurrent("a job keeps its lock for longer than the lock duration, also duri
   let isAborted: boolean | undefined;
   await worker.run(async (_job, { signal }) => {
     void worker.close();
-    await delay(1.2 * LOCK_MS);
+    await simulateDelay(1.2 * LOCK_MS);
     isAborted = signal.aborted;
   });
   expect({ isAborted, warnings }).toEqual({ isAborted: false, warnings: [] });
@@ -273,7 +272,7 @@ it.concurrent("a delay header works in a compressed batch, and a timeout ends a 
 
 it.concurrent("a slow deserializer does not use up the time limit of the handler", async () => {
   await queue("patient", 1);
-  const value = { serialize: () => null, deserialize: () => delay(100, 7) };
+  const value = { serialize: () => null, deserialize: () => simulateDelay(100, 7) };
   const failures: unknown[] = [];
   const worker = workerOf("patient", { value, jobTimeoutMs: 10, onFailure: (_, error) => failures.push(error) });
   await worker.run(() => void worker.close());

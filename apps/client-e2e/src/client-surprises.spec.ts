@@ -1,5 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // What a program, or the world around it, does to the client unexpectedly.
@@ -21,9 +21,10 @@ async function write(topic: string, values: readonly string[], partition = 0): P
 
 async function read(consumer: Consumer, count: number): Promise<string[]> {
   const values: string[] = [];
-  for (const untilMs = Date.now() + 20_000; values.length < count && Date.now() < untilMs;) {
+  await until(`${count} records`, async () => {
     for (const { value } of await consumer.poll(250)) values.push(String(value));
-  }
+    return values.length >= count;
+  });
   return values;
 }
 
@@ -46,10 +47,11 @@ describe.each(["classic", "consumer"] as const)("a member of a %s group", (group
     const consumer = await join(topic, { onAssigned, offsetReset: "earliest" });
     const told: string[] = [];
     const values: string[] = [];
-    for (const untilMs = Date.now() + 20_000; values.length + told.length < 2 && Date.now() < untilMs;) {
+    await until("the error and the record", async () => {
       const records = await consumer.poll(250).catch((error: Error) => void told.push(error.message));
       for (const { value } of records ?? []) values.push(String(value));
-    }
+      return values.length + told.length >= 2;
+    });
     expect([values, told, onAssigned.mock.calls.length]).toEqual([["a"], ["a mistake"], 1]);
     await consumer.close();
   });
@@ -138,11 +140,11 @@ it("a producer that keeps sending uses partitions that are added", async () => {
   await using producer = createProducer({ bootstrap: cluster.bootstrap });
   await producer.send({ topic, key: "first", value: "" });
   await withAdmin((admin) => admin.createPartitions(topic, 2));
-  let partition = 0;
-  for (let key = 0, untilMs = Date.now() + 20_000; partition === 0 && Date.now() < untilMs; key++) {
-    ({ partition } = await producer.send({ topic, key: String(key), value: "" }));
-    await delay(20);
-  }
+  let key = 0;
+  const partition = await until("a record goes to another partition", async () => {
+    const sent = await producer.send({ topic, key: String(key++), value: "" });
+    return sent.partition > 0 && sent.partition;
+  });
   expect(partition).toBe(1);
 });
 

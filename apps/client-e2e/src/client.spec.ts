@@ -9,6 +9,7 @@ import {
   KafkaClientError,
 } from "@moldau/client";
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // The project's own client against all roles in this process.
@@ -25,10 +26,12 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-async function collect(consumer: Consumer, count: number, waitMs = 20_000): Promise<IncomingRecord[]> {
+async function collect(consumer: Consumer, count: number): Promise<IncomingRecord[]> {
   const records: IncomingRecord[] = [];
-  const deadline = performance.now() + waitMs;
-  while (records.length < count && performance.now() < deadline) records.push(...(await consumer.poll(250)));
+  await until(`${count} records`, async () => {
+    records.push(...(await consumer.poll(250)));
+    return records.length >= count;
+  });
   return records;
 }
 
@@ -212,10 +215,10 @@ describe("a group", () => {
 
     const two = member("two");
     await two.subscribe([topic]);
-    const deadline = performance.now() + 20_000;
-    while (!(events.includes("two gets 2") && events.includes("one gets 2")) && performance.now() < deadline) {
+    await until("each member has two partitions", async () => {
       await Promise.all([one.poll(100), two.poll(100)]);
-    }
+      return events.includes("two gets 2") && events.includes("one gets 2");
+    });
     expect(events).toEqual(expect.arrayContaining(["one gets 4", "one gives 4", "one gets 2", "two gets 2"]));
     expect(generations.get("one")).toBe(generations.get("two"));
     expect(generations.get("one")).toBeGreaterThan(1);
@@ -236,8 +239,10 @@ describe("a group", () => {
     expect((await admin.listGroups()).map(({ groupId }) => groupId)).toContain("pair");
 
     await two.close({ commit: true });
-    const left = performance.now() + 20_000;
-    while (one.assignment().length < 4 && performance.now() < left) await one.poll(100);
+    await until("the remaining member has all partitions", async () => {
+      await one.poll(100);
+      return one.assignment().length >= 4;
+    });
     expect(one.assignment()).toHaveLength(4);
     await one.commit();
     await one.close();

@@ -10,6 +10,7 @@ import {
   type OutgoingRecord,
   type ProducerOptions,
 } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 let cluster: TestCluster;
@@ -81,8 +82,10 @@ it("a transaction takes offset -1 for a partition that was not read", async () =
   await producer.sendOffsetsToTransaction(offsets, { groupId: "copy" });
   await producer.commitTransaction();
   await producer.close();
-  let committed: { offset: number }[] = [];
-  while (committed.length === 0) committed = await admin.committedOffsets("copy");
+  const committed = await until("the offsets are committed", async () => {
+    const offsets = await admin.committedOffsets("copy");
+    return offsets.length > 0 && offsets;
+  });
   expect(committed.filter(({ offset }) => offset >= 0)).toMatchObject([{ partition: 0, offset: 5 }]);
 });
 

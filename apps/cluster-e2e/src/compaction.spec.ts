@@ -6,6 +6,7 @@ import {
   KafkaClientError,
   type Producer,
 } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // A compacted topic as a client sees it: old values disappear, the newest of each key stays, also after a restart of the broker.
@@ -37,8 +38,7 @@ async function readAll(
   await consumer.assign(partitions.map((one) => ({ ...one, offset: "earliest" as const })));
   const records: Awaited<ReturnType<typeof readAll>> = [];
   const missing = new Map([...ends].filter(([, offset]) => offset > 0));
-  const deadline = performance.now() + 60_000;
-  while (missing.size > 0 && performance.now() < deadline) {
+  await until("all partitions are read to their ends", async () => {
     for (const { partition, offset, key, value } of await consumer.poll(250)) {
       records.push({
         partition,
@@ -49,7 +49,8 @@ async function readAll(
       const name = `${topic}-${partition}`;
       if (offset + 1 >= (missing.get(name) ?? 0)) missing.delete(name);
     }
-  }
+    return missing.size === 0;
+  });
   await consumer.close();
   return records;
 }
@@ -78,14 +79,11 @@ it("keeps the newest value of each key, at its offset", async () => {
     expect(new Set(places).size).toBe(places.length);
   };
   for (let round = 0; round < 5; round++) await write(round);
-  const deadline = performance.now() + 60_000;
-  for (;;) {
+  await until("the log is compacted", async () => {
     await check();
     // Active segments are not compacted.
-    if ((await readAll("accounts")).length < 150 || performance.now() > deadline) break;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  expect((await readAll("accounts")).length).toBeLessThan(150);
+    return (await readAll("accounts")).length < 150;
+  });
   expect(await cluster.metrics()).toMatch(/kafka_log_logcleanermanager_uncleanable_partitions_count\{[^}]*\} 0/);
   await cluster.restart();
   await check();

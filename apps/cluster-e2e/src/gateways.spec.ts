@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { Kafka, logLevel, Partitioners } from "kafkajs";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
@@ -80,7 +79,7 @@ it("a broker that stops costs the clients of a gateway no connection", async () 
   hosts.delete(broker.host);
   await broker.host.stop();
   // Longer than a gateway takes to move a connection.
-  await delay(500);
+  await quietPeriod(500);
   expect((await producer.send({ topic: "orders", value: "after" })).offset).toBe(1);
   expect(events).not.toContain("disconnected");
   await producer.close();
@@ -140,20 +139,20 @@ it("a gateway that joins takes clients over, and gives them back when it stops, 
       while (running) {
         const value = `m${sent++}`;
         await producer.send({ topic: "orders", partition: sent % 8, value });
-        await delay(2);
+        await simulateDelay(2);
       }
     },
     async () => {
       while (running) {
         await other.send({ topic: "orders", messages: [{ value: `k${sent++}` }] });
-        await delay(2);
+        await simulateDelay(2);
       }
     },
     async () => {
-      // The last records may take a busy machine some polls.
-      for (let late = 0; running || (seen.size < sent && late < 100); late += running ? 0 : 1) {
+      await until("all records are read", async () => {
         for (const { value } of await consumer.poll(100)) seen.add(String(value));
-      }
+        return !running && seen.size >= sent;
+      });
     },
   ].map((each) => each().catch((error: unknown) => errors.push(error)));
 

@@ -1,5 +1,5 @@
-import { until } from "@moldau/e2e-support";
-import { Kafka, type KafkaMessage, logLevel } from "kafkajs";
+import { quietPeriod, until } from "@moldau/e2e-support";
+import { Kafka, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Transactions of kafkajs (transactions v1) against all roles in this process.
@@ -37,18 +37,15 @@ async function read(topic: string, count: number, readUncommitted = false): Prom
   const values: string[] = [];
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
-  await new Promise<void>((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`only ${values.join()} came`)), 20_000);
-    const eachMessage = ({ message }: { message: KafkaMessage }): Promise<void> => {
-      values.push(message.value!.toString());
-      if (values.length === count) {
-        clearTimeout(timer);
-        resolve();
-      }
-      return Promise.resolve();
-    };
-    consumer.run({ eachMessage }).catch(reject);
-  }).finally(() => consumer.disconnect());
+  try {
+    await consumer.run({ eachMessage: async ({ message }) => void values.push(message.value!.toString()) });
+    await until(
+      () => `${count} records arrive, not only ${values.join()}`,
+      () => values.length >= count,
+    );
+  } finally {
+    await consumer.disconnect();
+  }
   return values.sort();
 }
 
@@ -83,7 +80,7 @@ it("hides the records of an open transaction, and all later ones, from read_comm
   const admin = kafka.admin();
   await admin.connect();
   const reading = read("open", 2);
-  const early = await Promise.race([reading, new Promise((resolve) => setTimeout(resolve, 500, "nothing yet"))]);
+  const early = await Promise.race([reading, quietPeriod(500).then(() => "nothing yet")]);
   expect(early).toBe("nothing yet");
   await transaction.commit();
   expect(await reading).toEqual(["behind", "inside"]);

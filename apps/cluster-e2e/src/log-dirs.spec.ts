@@ -53,13 +53,10 @@ it("move while they are written and read, with their transactions, and are found
       await (aborts ? transaction.abort() : transaction.commit());
     }
   })();
-  const settled = async (target: string): Promise<void> => {
-    for (;;) {
-      const all = await replicas();
-      if (all.every((replica) => replica.path === target && !replica.isFuture)) return;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  };
+  const settled = (target: string) =>
+    until(`all replicas are in ${target}`, async () =>
+      (await replicas()).every((replica) => replica.path === target && !replica.isFuture),
+    );
   const sentMore = async (count: number): Promise<void> => {
     const before = sent;
     await until(() => sent >= before + count);

@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import {
   type ApiDescriptor,
   apis,
@@ -32,8 +32,8 @@ class Raw {
   readonly answers: Buffer[] = [];
   closed = false;
   private rest = Buffer.alloc(0);
-  private correlationId = 0;
-  private changed: () => void = () => undefined;
+  /** The APIs of the requests, by correlation id. */
+  private readonly sent: string[] = [];
 
   constructor(bootstrap: string) {
     const [host, port] = bootstrap.split(":") as [string, string];
@@ -45,20 +45,17 @@ class Raw {
         this.answers.push(this.rest.subarray(4, end));
         this.rest = this.rest.subarray(end);
       }
-      this.changed();
     });
     this.socket.on("error", () => undefined);
-    this.socket.on("close", () => {
-      this.closed = true;
-      this.changed();
-    });
+    this.socket.on("close", () => (this.closed = true));
   }
 
   /** Sends all requests in one write. */
   send(requests: readonly Asked[]): void {
     const frames = requests.map(({ api, version, message }) => {
       const writer = new Writer();
-      const header = { apiKey: api.key, apiVersion: version, correlationId: this.correlationId++, clientId: "raw" };
+      const header = { apiKey: api.key, apiVersion: version, correlationId: this.sent.length, clientId: "raw" };
+      this.sent.push(api.name);
       writeRequestHeader(writer, header);
       api.writeRequest(writer, message, version);
       const body = writer.toBytes();
@@ -69,16 +66,13 @@ class Raw {
     this.socket.write(Buffer.concat(frames));
   }
 
-  async until(count: number, ms = 10_000): Promise<void> {
-    let late = false;
-    const timer = setTimeout(() => {
-      late = true;
-      this.changed();
-    }, ms);
-    while (this.answers.length < count && !this.closed && !late) {
-      await new Promise<void>((resolve) => (this.changed = resolve));
-    }
-    clearTimeout(timer);
+  /** Waits for this many responses, or for the end of the connection. */
+  async received(count: number): Promise<void> {
+    const { sent, answers } = this;
+    await until(
+      () => `${sent[answers.length]} after ${sent[answers.length - 1]} gets its response`,
+      () => answers.length >= count || this.closed,
+    );
   }
 }
 
@@ -96,7 +90,7 @@ it("answers any two requests in order, or closes the connection", async () => {
   const asker = new Raw(cluster.bootstrap[0]!);
   const apiVersions = named("ApiVersions");
   asker.send([{ api: apiVersions, version: 3, message: messages["ApiVersions"]! }]);
-  await asker.until(1);
+  await asker.received(1);
   asker.socket.destroy();
   const reader = new Reader(asker.answers[0]!);
   readResponseHeader(reader, ApiKey.ApiVersions, 3);
@@ -107,7 +101,6 @@ it("answers any two requests in order, or closes the connection", async () => {
   });
   expect(served.length).toBeGreaterThan(50);
 
-  const hanging: string[] = [];
   const closing = new Set<string>();
   for (const first of served) {
     // first, a, first, b, first, c: covers each pair in both orders.
@@ -115,17 +108,15 @@ it("answers any two requests in order, or closes the connection", async () => {
     while (left.length > 0) {
       const client = new Raw(cluster.bootstrap[0]!);
       client.send(left);
-      await client.until(left.length);
+      await client.received(left.length);
       client.answers.forEach((answer, i) => expect(answer.readInt32BE(0)).toBe(i));
       const at = client.answers.length;
       const unanswered = left[at];
-      if (unanswered && !client.closed) hanging.push(`${unanswered.api.name} behind ${left[at - 1]?.api.name}`);
-      else if (unanswered) closing.add(unanswered.api.name);
+      if (unanswered) closing.add(unanswered.api.name);
       client.socket.destroy();
       left = left.slice(at + 1);
     }
   }
-  expect(hanging).toEqual([]);
   expect([...closing]).toEqual([]);
 });
 
@@ -151,23 +142,20 @@ it("answers a member that sends two JoinGroup requests at once, and its later re
   const client = new Raw(cluster.bootstrap[0]!);
   const ask = async (asked: Asked) => {
     client.send([asked]);
-    await client.until(client.answers.length + 1);
+    await client.received(client.answers.length + 1);
     return joined(client.answers.at(-1)!);
   };
   // The first FindCoordinator creates the groups' topic, whose partitions then take a moment to load.
   client.send([{ api: named("FindCoordinator"), version: 3, message: { key: "joins-twice" } }]);
-  await client.until(1);
-  let answer = await ask(join(""));
-  for (let i = 0; i < 100 && answer.errorCode !== KafkaError.MEMBER_ID_REQUIRED; i++) {
-    await delay(50);
-    answer = await ask(join(""));
-  }
-  expect(answer.errorCode).toBe(KafkaError.MEMBER_ID_REQUIRED);
-  const { memberId } = answer;
+  await client.received(1);
+  const { memberId } = await until("the coordinator assigns a member id", async () => {
+    const answer = await ask(join(""));
+    return answer.errorCode === KafkaError.MEMBER_ID_REQUIRED && answer;
+  });
   const before = client.answers.length;
   const heartbeat = { groupId: "joins-twice", generationId: 1, memberId };
   client.send([join(memberId), join(memberId), { api: named("Heartbeat"), version: 3, message: heartbeat }]);
-  await client.until(before + 3);
+  await client.received(before + 3);
   const [first, second] = client.answers.slice(before).map((each, i) => (i < 2 ? joined(each) : undefined));
   expect([first?.errorCode, second?.errorCode, client.answers.length]).toEqual([0, 0, before + 3]);
   client.socket.destroy();

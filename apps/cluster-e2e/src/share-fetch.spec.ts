@@ -1,8 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, splitAddress } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
 import { batchesOf, crc32c, Layout, readRecords } from "@moldau/record-batch";
 import { startCluster, type TestCluster, type TopicToCreate } from "@moldau/testkit";
 import { ACCEPT, RawShareMember, REJECT, RELEASE, RENEW } from "./testing/raw-share-member";
@@ -107,7 +106,8 @@ it.concurrent("a slow record does not stop the partition, and its lock expires",
   expect(await describeQueue("slow")).toMatchObject({ startOffset: 0, lag: 1, running: 1, waiting: 0 });
   await admin.alterConfigs({ type: "group", name: "slow" }, { "share.record.lock.duration.ms": "1000" });
   const expired = fast.take(1);
-  await delay(200);
+  // Both brokers have the new setting once they have replicated a record of a later topic.
+  await queue("after-slow", jobs(1));
   expect(await slow.acknowledge([0, 0, RENEW])).toBe(KafkaError.NONE);
   expect(await expired).toBe("0-0#2");
 });
@@ -221,8 +221,8 @@ it("a gateway that stops keeps its addresses and waits for the jobs of its clien
   expect(await working.take(1)).toBe("0-0#1");
   const stopped = cluster.stopNode(stopping.nodeId);
   let last = 0;
-  while ((await working.fetch(1, { maxWaitMs: 100 })).ranges !== "") await delay(20, last++);
-  await delay(200);
+  while ((await working.fetch(1, { maxWaitMs: 100 })).ranges !== "") await simulateDelay(20, last++);
+  await quietPeriod(200);
   using late = await member();
   expect(late.port).toBe(working.port);
   expect(await working.acknowledge([0, last, ACCEPT])).toBe(KafkaError.NONE);
@@ -246,7 +246,7 @@ it("a connection that is rotated stays open until its records are acknowledged",
   using member = await RawShareMember.connect(own.bootstrap[0]!, "rotated");
   expect(await member.take(1)).toBe("0-0#1");
   let last = 0;
-  while ((await member.fetch(1, { maxWaitMs: 100 })).ranges !== "") await delay(20, last++);
+  while ((await member.fetch(1, { maxWaitMs: 100 })).ranges !== "") await simulateDelay(20, last++);
   expect(last).toBeLessThan(999);
   expect(await member.acknowledge([0, last, ACCEPT])).toBe(KafkaError.NONE);
   await member.whenClosed();

@@ -1,7 +1,7 @@
 // Share fetches of several partitions, and in unusual conditions, at a single broker.
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError, splitAddress } from "@moldau/base";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
+import { simulateDelay, until } from "@moldau/e2e-support";
 import { ApiKey, type MetadataResponse, type ShareFetchResponse } from "@moldau/protocol";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { RawConnection } from "./testing/raw-connection";
@@ -81,7 +81,7 @@ it.each([
   await queue(topic, 20);
   using session = await openSession(topic);
   const served: (number | undefined)[] = [];
-  for (let job: Job | undefined; served.length < 7; await delay(jobMs)) {
+  for (let job: Job | undefined; served.length < 7; await simulateDelay(jobMs)) {
     if (job !== undefined && !acceptsInFetch) await session.accept(job);
     job = await session.take(acceptsInFetch ? job : undefined);
     served.push(job?.partitionIndex);
@@ -93,8 +93,10 @@ it("the fetch of a closed connection stops acquiring, although its session conti
   await queue("reopened", 0);
   using old = await openSession("reopened");
   await old.fetch(0);
+  const fetches = await cluster.delayRequests({ api: "ShareFetch", delayMs: 0, count: 1 });
   const waiting = old.fetch(50_000).catch(() => undefined);
-  await delay(200);
+  await until("the fetch arrives", () => fetches.hits() > 0);
+  await fetches.clear();
   using session = await openSession("reopened");
   await session.fetch(0);
   old.socket.destroy();

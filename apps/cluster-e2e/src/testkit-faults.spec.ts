@@ -1,5 +1,4 @@
-import { setTimeout as delay } from "node:timers/promises";
-import { until } from "@moldau/e2e-support";
+import { quietPeriod, until } from "@moldau/e2e-support";
 import { splitAddress } from "@moldau/base";
 import {
   createAdmin,
@@ -102,7 +101,7 @@ it("delays a request until the fault is cleared, and keeps the order of a connec
   const sent = [producer.send({ topic: "a", value: "1" })];
   await until(() => fault.hits() > 0);
   sent.push(producer.send({ topic: "a", value: "2" }));
-  await delay(50);
+  await quietPeriod(50);
   expect(await valuesOf("a", 1)).toEqual(["0"]);
   await fault.clear();
   await Promise.all(sent);

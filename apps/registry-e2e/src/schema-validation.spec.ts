@@ -1,5 +1,4 @@
 // Serializers, the registry and the brokers' validation together.
-import { setTimeout as delay } from "node:timers/promises";
 import {
   createAdmin,
   createConsumer,
@@ -10,6 +9,7 @@ import {
   typedProducer,
 } from "@moldau/client";
 import { KafkaError } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import { createRegistryClient, readRecord, type Schema, schemaSerde, writerFor } from "@moldau/serdes";
 import { CompressionTypes, Kafka, logLevel } from "kafkajs";
 import { startCluster } from "@moldau/testkit";
@@ -105,10 +105,13 @@ it("Confluent's keys check the subject of their strategy, and not the payload", 
   await writerFor(on.registry, { schema: avro(), strategy: "topic-record" }, { topic, isKey: true });
   await send();
   await on.registry.delete("keys-shop.Order");
-  const untilRefused = async () => {
-    for (;;) await send().then(() => delay(100));
-  };
-  await expect(untilRefused()).rejects.toMatchObject(refusal("was deleted from the subject"));
+  const error = await until("a record is rejected", () =>
+    send().then(
+      () => undefined,
+      (error: Error) => error,
+    ),
+  );
+  expect(error).toMatchObject(refusal("was deleted from the subject"));
 });
 
 it("ids and references count in the topic's context", async () => {

@@ -1,4 +1,5 @@
 import { type Admin, type ClientOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import { createAuthority, issueCertificate } from "@moldau/tls";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -80,15 +81,20 @@ describe.each(["self", "ports"] as const)("advertised addresses: %s", (advertise
     const consumer = createConsumer({ ...secured, sasl });
     const metric = (name: string) => producer.metrics().find((each) => each.name === name)!.value;
     await consumer.assign([{ topic: "orders", partition: 0, offset: "latest" }]);
+    const renewals = async () =>
+      Number(/successful_reauthentication_total\S* (\d+)/.exec(await cluster.metrics())?.[1] ?? 0);
     const startMs = performance.now();
     // Several sessions long. Each request is answered, on the connections that the first ones have opened.
-    for (let i = 0; performance.now() - startMs < 5_000; i++) {
-      const { offset } = await producer.send({ topic: "orders", partition: 0, value: String(i) });
-      while ((await consumer.poll(1_000)).every((record) => record.offset !== offset)) continue;
-    }
+    await until(
+      "several sessions are renewed",
+      async () => {
+        const { offset } = await producer.send({ topic: "orders", partition: 0, value: "v" });
+        while ((await consumer.poll(1_000)).every((record) => record.offset !== offset)) continue;
+        return performance.now() - startMs >= 5_000 && (await renewals()) > 3;
+      },
+      { intervalMs: 0 },
+    );
     expect(metric("connection-close-total")).toBe(0);
-    const renewed = /successful_reauthentication_total\S* (\d+)/.exec(await cluster.metrics())?.[1];
-    expect(Number(renewed)).toBeGreaterThan(3);
     await producer.close();
     await consumer.close();
   });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { freePorts } from "@moldau/e2e-support";
+import { freePorts, until } from "@moldau/e2e-support";
 import { Kafka, type KafkaConfig, logLevel } from "kafkajs";
 import { issueInto, nodeRequest, serverRequest } from "./cert/issue";
 
@@ -42,12 +42,13 @@ async function start(name: string, text: string): Promise<void> {
   started.push(child);
   let said = "";
   child.stderr.on("data", (chunk) => (said += String(chunk)));
-  for (const deadline = Date.now() + 30_000; ;) {
-    const answer = await fetch(`http://127.0.0.1:${admin}/readyz`).catch(() => undefined);
-    if (answer?.ok) return;
-    if (child.exitCode !== null || Date.now() > deadline) throw new Error(`${name} is not ready: ${said}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  await until(
+    () => `${name} is ready: ${said}`,
+    async () => {
+      if (child.exitCode !== null) throw new Error(`${name} exited: ${said}`);
+      return (await fetch(`http://127.0.0.1:${admin}/readyz`).catch(() => undefined))?.ok;
+    },
+  );
 }
 
 /** Writes with one client, and reads as a group with another. */

@@ -3,9 +3,9 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import * as client from "@moldau/client";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
+import { simulateDelay } from "@moldau/e2e-support";
 import { type KafkaStreams, StreamsBuilder, StreamsRuntime, TimeWindows, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text, wordCount } from "./testing/fixture";
 
@@ -165,7 +165,7 @@ describe("exactly once", () => {
       const builder = new StreamsBuilder();
       builder
         .stream("async.in", text)
-        .mapValuesAsync((value) => delay(10, value), { concurrency: 4 })
+        .mapValuesAsync((value) => simulateDelay(10, value), { concurrency: 4 })
         .to("async.out", text);
       return builder.build();
     };

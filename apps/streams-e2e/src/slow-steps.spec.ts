@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { simulateDelay } from "@moldau/e2e-support";
 import { StreamsBuilder, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text } from "./testing/fixture";
 
@@ -17,7 +17,7 @@ test("calls for one key that together exceed the transaction timeout are spread 
   await fixture.createTopics(1, "hot.in", "hot.out");
   const values = Array.from({ length: 40 }, (_, i) => String(i));
   await fixture.producer.send(values.map((value) => ({ topic: "hot.in", key: "one", value })));
-  const topology = calling("hot", (value) => delay(25, value));
+  const topology = calling("hot", (value) => simulateDelay(25, value));
   await fixture.start("hot", topology, { transactionTimeoutMs: 600 });
   const records = await fixture.follow("hot.out");
   await eventually(async () => (await records()).map(({ value }) => String(value)), values);
@@ -39,7 +39,7 @@ test("an instance stays in the group while a rebalance waits for a call that out
   await eventually(() => calls, 1);
   const joining = fixture.start("slow", topology, { sessionTimeoutMs, instance: "b" });
   await eventually(async () => (await fixture.admin.describeGroups(["slow"]))[0]!.members.length, 2);
-  await delay(1.5 * sessionTimeoutMs);
+  await simulateDelay(1.5 * sessionTimeoutMs);
   finish();
   await joining;
   await eventually(await fixture.table("slow.out"), { 0: "x" });

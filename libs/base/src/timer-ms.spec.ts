@@ -8,6 +8,7 @@ it("keeps valid delays, and shortens those that would fire at once", () => {
 it("matches the limit of this Node's timers", async () => {
   let early = false;
   const longest = setTimeout(() => (early = true), timerMs(Infinity));
+  // eslint-disable-next-line tests/no-sleep -- The timer itself is under test.
   await new Promise((resolve) => setTimeout(resolve, TIMER_MS_MAX + 1)); // Node warns of it on standard error
   clearTimeout(longest);
   expect(early).toBe(false);

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { setTimeout as delay } from "node:timers/promises";
 import { splitAddress } from "@moldau/base";
+import { until } from "@moldau/e2e-support";
 import {
   ApiKey,
   type MetadataResponse,
@@ -35,13 +35,15 @@ export class RawShareMember {
     first.socket.destroy();
     const leader = brokers.find(({ nodeId }) => nodeId === topics[0]!.partitions[0]!.leaderId)!;
     const member = new RawShareMember(new RawConnection(leader.host, leader.port), groupId, topics[0]!.topicId);
-    const deadlineMs = Date.now() + 30_000;
-    for (let memberEpoch = 0; ; await delay(20)) {
-      const response = await member.#heartbeat({ memberEpoch, subscribedTopicNames: [topic] });
-      if (response.assignment?.topicPartitions.length) break;
-      if (Date.now() > deadlineMs) throw new Error(`no assignment: ${JSON.stringify(response)}`);
-      memberEpoch = response.errorCode === 0 ? response.memberEpoch : 0;
-    }
+    let response: ShareGroupHeartbeatResponse | undefined;
+    await until(
+      () => `the member has an assignment: ${JSON.stringify(response)}`,
+      async () => {
+        const memberEpoch = response?.errorCode === 0 ? response.memberEpoch : 0;
+        response = await member.#heartbeat({ memberEpoch, subscribedTopicNames: [topic] });
+        return response.assignment?.topicPartitions.length;
+      },
+    );
     await member.#heartbeat({ memberEpoch: -1 });
     return member;
   }

@@ -1,6 +1,6 @@
 // A task runtime without threads. It records which tasks run, for the tests of the worker group.
-import { setTimeout as delay } from "node:timers/promises";
 import type { PluginInfo, RunningTask, RuntimeOptions, TaskOptions, TaskRuntime } from "@moldau/connect-tasks";
+import { simulateDelay } from "@moldau/e2e-support";
 
 /** What the workers of this process did: `start c-0`, `stop c-0`, `restart c-0`, `fence c 2`. */
 export const events: string[] = [];
@@ -39,7 +39,7 @@ function startTask({ connectorName, taskId, isPaused, onStatus }: TaskOptions): 
     forgetTopics: () => undefined,
     statistics: () => ({ ...zeros, records: 10, lagSeconds: taskId }),
     async stop() {
-      await delay(STOP_MS);
+      await simulateDelay(STOP_MS);
       running.delete(id);
       events.push(`stop ${id}`);
     },

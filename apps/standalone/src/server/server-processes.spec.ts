@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "@moldau/e2e-support";
+import { freePort, until } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 
 // Real processes of one machine from one file.
@@ -48,14 +48,16 @@ moldau.admin.listener=127.0.0.1:${port + 2_000}
   machine = child;
   let said = "";
   child.stderr.on("data", (chunk) => (said += String(chunk)));
-  for (const deadline = Date.now() + 40_000; ;) {
-    const ready = await Promise.all(
-      ids.map((_, i) => fetch(`http://127.0.0.1:${port + 2_000 + 100 * i}/readyz`).catch(() => undefined)),
-    );
-    if (ready.every((answer) => answer?.ok)) return said;
-    if (child.exitCode !== null || Date.now() > deadline) return said;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  await until(
+    () => `the server is ready or exits: ${said}`,
+    async () => {
+      const ready = await Promise.all(
+        ids.map((_, i) => fetch(`http://127.0.0.1:${port + 2_000 + 100 * i}/readyz`).catch(() => undefined)),
+      );
+      return ready.every((answer) => answer?.ok) || child.exitCode !== null;
+    },
+  );
+  return said;
 }
 
 it("runs several nodes from one file, and finds them again", async () => {

@@ -32,12 +32,14 @@ async function start(...args: string[]): Promise<string[]> {
   });
   let said = "";
   for (const stream of [up.stdout!, up.stderr!]) stream.on("data", (text) => (said += String(text)));
-  for (const deadline = Date.now() + 30_000; ;) {
-    const ready = /^moldau ready: bootstrap=(\S+)/m.exec(said);
-    if (ready) return ready[1]!.split(",");
-    if (up.exitCode !== null || Date.now() > deadline) throw new Error(`not ready: ${said}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+  const child = up;
+  return until(
+    () => `the cluster is ready: ${said}`,
+    () => {
+      if (child.exitCode !== null) throw new Error(`not ready: ${said}`);
+      return /^moldau ready: bootstrap=(\S+)/m.exec(said)?.[1]!.split(",");
+    },
+  );
 }
 
 function logs(except = ""): string {

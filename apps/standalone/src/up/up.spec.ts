@@ -5,6 +5,7 @@ import type { AddressInfo, Server } from "node:net";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { Kafka, logLevel } from "kafkajs";
+import { until } from "@moldau/e2e-support";
 
 // `moldau up` as users run it, with real processes.
 
@@ -39,14 +40,14 @@ class Up {
   }
 
   async ready(): Promise<{ bootstrap: string[]; admin: string }> {
-    const deadline = Date.now() + 25_000;
-    for (;;) {
-      const line = /^moldau ready: bootstrap=(\S+) admin=(\S+)$/m.exec(this.stdout);
-      if (line) return { bootstrap: line[1]!.split(","), admin: line[2]! };
-      if (this.child.exitCode !== null || Date.now() > deadline)
-        throw new Error(`not ready: ${this.stdout}${this.stderr}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    return until(
+      () => `the cluster is ready: ${this.stdout}${this.stderr}`,
+      () => {
+        const line = /^moldau ready: bootstrap=(\S+) admin=(\S+)$/m.exec(this.stdout);
+        if (!line && this.child.exitCode !== null) throw new Error(`not ready: ${this.stdout}${this.stderr}`);
+        return line !== null && { bootstrap: line[1]!.split(","), admin: line[2]! };
+      },
+    );
   }
 
   signal(name: NodeJS.Signals): void {
@@ -128,11 +129,10 @@ it("runs each role in its own process, restarts a killed one, and loses no data"
   for (const name of ["broker-1", "broker-2"]) {
     const before = pidOf(name);
     process.kill(before, "SIGKILL");
-    const deadline = Date.now() + 20_000;
-    while (!existsSync(join(run, `${name}.pid`)) || pidOf(name) === before || !(await fetch(`${admin}/readyz`)).ok) {
-      if (Date.now() > deadline) throw new Error(`${name} did not come back: ${up.stderr}`);
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
+    await until(
+      () => `${name} is back: ${up.stderr}`,
+      async () => existsSync(join(run, `${name}.pid`)) && pidOf(name) !== before && (await fetch(`${admin}/readyz`)).ok,
+    );
   }
   await roundTrip(bootstrap, "split", "two");
   expect(await offsets(bootstrap, "split")).toBe(2);

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { callerOf, eventually } from "@moldau/e2e-support";
+import { callerOf, eventually, until } from "@moldau/e2e-support";
 import { Kafka, type KafkaConfig, logLevel } from "kafkajs";
 
 // `moldau up --secure` as users run it, with real processes, and the client files that it writes.
@@ -33,10 +33,10 @@ async function start(...args: string[]): Promise<string> {
   let said = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (said += String(text)));
   const ended = new Promise((resolve) => child.once("close", resolve));
-  for (const deadline = Date.now() + 40_000; !/^moldau ready:/m.test(said) && child.exitCode === null;) {
-    if (Date.now() > deadline) throw new Error(`not ready: ${said}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+  await until(
+    () => `the cluster is ready or exits: ${said}`,
+    () => /^moldau ready:/m.test(said) || child.exitCode !== null,
+  );
   if (child.exitCode !== null) await ended;
   return said;
 }
