@@ -27,6 +27,8 @@ export * from "./nearest-name";
 export * from "./on-abort";
 export * from "./pipeline";
 export * from "./safe-integer";
+export * from "./secrets/config-secrets";
+export { isSecretKey } from "./secrets/secret-names";
 export * from "./seeded-random";
 export * from "./steps";
 export * from "./timer-ms";

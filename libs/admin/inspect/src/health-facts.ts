@@ -6,9 +6,9 @@ import {
   type HealthFinding,
   KafkaError,
   type PipelineDescription,
-  timerMs,
 } from "@moldau/base";
 import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
+import { withinOrThrow } from "@moldau/timers";
 import { findingsFor } from "./health-checks";
 import { findStuckDeadLetters, type StuckDeadLetters } from "./stuck-dead-letters";
 
@@ -71,7 +71,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
   const brokers = cluster.nodes.filter(({ state, roles }) => state === "up" && roles.includes("broker"));
   const logDirs = await Promise.all(
     brokers.map(({ nodeId }) =>
-      within(BROKER_WAIT_MS, admin.describeLogDirs([nodeId])).catch(
+      responseWithin(BROKER_WAIT_MS, admin.describeLogDirs([nodeId])).catch(
         noteGap(["disks", "bucket"], `the disks of broker ${nodeId} cannot be examined`),
       ),
     ),
@@ -82,7 +82,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
     reassigning,
     minInSync: new Map([...values].map(([name, value]) => [name, Number(value)])),
     logDirs: logDirs.flatMap((each) => each ?? []),
-    stuckDeadLetters: await within(DETAILS_WAIT_MS, findStuckDeadLetters(admin, topics)).catch(() => []),
+    stuckDeadLetters: await responseWithin(DETAILS_WAIT_MS, findStuckDeadLetters(admin, topics)).catch(() => []),
     pipeline,
     gaps,
   };
@@ -90,12 +90,9 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
 
 /** Empty if the broker does not respond, or this user may not describe the cluster. */
 export function logDirsOf(admin: Admin, brokerId: number): Promise<BrokerLogDirs[]> {
-  return within(DETAILS_WAIT_MS, admin.describeLogDirs([brokerId])).catch(() => []);
+  return responseWithin(DETAILS_WAIT_MS, admin.describeLogDirs([brokerId])).catch(() => []);
 }
 
-function within<T>(ms: number, response: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`no response within ${ms / 1000} s`)), timerMs(ms));
-    response.finally(() => clearTimeout(timer)).then(resolve, reject);
-  });
+function responseWithin<T>(ms: number, response: Promise<T>): Promise<T> {
+  return withinOrThrow(ms, response, () => new Error(`no response within ${ms / 1000} s`));
 }

@@ -1,14 +1,11 @@
 // Finds the secrets of a configuration, and removes them from what leaves a thread.
+import { embeddedSecrets, isSecretKey } from "@moldau/base";
 import type { Properties } from "@moldau/connect";
 import type { PluginInfo } from "./api";
 import type { Catalog } from "./catalog";
 
 export const HIDDEN = "[hidden]";
 
-/** For keys that no definition describes, because they belong to a client, are misspelled, or their plug-in is unknown. */
-const SECRET_NAME =
-  /pass(?:word|wd|phrase)|secret|token$|credentials?$|jaas\.config$|user\.info$|keystore\.key$|key\.pem$|(?:api|private)[._]?key$|authorization$/i;
-const EMBEDDED_SECRETS = [/:\/\/[^\s/:@]*:([^\s/]+)@/g, /(?:password|secret)\s*=\s*(?:"([^"]*)"|([^\s&;"]+))/gi];
 /** A shorter secret can be part of an ordinary word, so it is removed only where it stands alone. */
 const DISTINCTIVE_LENGTH = 9;
 
@@ -21,7 +18,8 @@ export function secretKeysOf(properties: Properties, catalog: Catalog<PluginInfo
       for (const each of [own, ...aliases]) isPassword.set(prefix + each, type === "password");
     }
   }
-  return new Set(Object.keys(properties).filter((key) => isPassword.get(key) ?? SECRET_NAME.test(key)));
+  // A key has no definition if it belongs to a client, is misspelled, or its plug-in is unknown.
+  return new Set(Object.keys(properties).filter((key) => isPassword.get(key) ?? isSecretKey(key)));
 }
 
 /** The prefix of the keys of the plug-in that this key selects. */
@@ -31,13 +29,10 @@ function sectionOf(key: string): string | undefined {
   return /^((?:transforms|predicates)\..+\.)type$/.exec(key)?.[1];
 }
 
-/** The values of secret keys, and passwords within URLs and JAAS configurations. */
+/** The values of secret keys, and the secrets within other values. */
 export function secretsOf(properties: Properties, catalog: Catalog<PluginInfo>): string[] {
   const whole = [...secretKeysOf(properties, catalog)].map((key) => properties[key]!.trim());
-  const embedded = Object.values(properties).flatMap((value) =>
-    EMBEDDED_SECRETS.flatMap((pattern) => [...value.matchAll(pattern)].map((match) => match[1] ?? match[2]!)),
-  );
-  return [...whole, ...embedded];
+  return [...whole, ...embeddedSecrets(properties)];
 }
 
 export type Redact = (text: string) => string;

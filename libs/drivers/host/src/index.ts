@@ -63,5 +63,5 @@ export { type NodeIdentity, identityOf, identityUri, alternativeNames, roleNames
 export { markProtected } from "./protection/earlier-data";
 export { nodeCertificateFiles } from "./protection/node-certificate";
 export { mergeMetrics } from "./process/merge-metrics";
-export { within } from "./within";
+export { within } from "@moldau/timers";
 export { reportWaiting } from "./process/report-waiting";

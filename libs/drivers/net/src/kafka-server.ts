@@ -1,5 +1,6 @@
 import { BufferPool, formatAddress, timerMs } from "@moldau/base";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { within } from "@moldau/timers";
 import { type Admission, PendingConnections, type RejectionReason } from "./pending-connections";
 import { ClientConnection } from "./client-connection";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
@@ -370,9 +371,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   ): Promise<void> {
     const leaving = [...this.connections].filter(which);
     const ended = Promise.all(leaving.map((connection) => connection.end(reason)));
-    let timer: NodeJS.Timeout | undefined;
-    await Promise.race([ended, new Promise((resolve) => (timer = setTimeout(resolve, timerMs(graceMs))))]);
-    clearTimeout(timer);
+    await within(graceMs, ended, undefined);
     for (const connection of leaving)
       connection.close(`${reason}; it did not finish within ${graceMs} ms`, "port_closed");
   }

@@ -7,9 +7,10 @@ import type {
   ServiceDefinition as GrpcService,
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { formatAddress, type NodeId, timerMs } from "@moldau/base";
+import { formatAddress, type NodeId } from "@moldau/base";
 import { BrokerDefinition, type Outgoing } from "@moldau/contracts";
 import { createServer, type AddressInfo, type Socket } from "node:net";
+import { within } from "@moldau/timers";
 import { CallGuard, CallRefused, REFUSED } from "./access/call-guard";
 import type { ClusterTls, Refusal } from "./access/cluster-tls";
 import { BULK_PROTOCOL } from "./access/greeting";
@@ -190,9 +191,9 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
       stopped ??= (async () => {
         clearInterval(ticking);
         const closed = new Promise<void>((resolve) => listener.close(() => resolve()));
-        await within(graceMs, Promise.all([...pipes].map((pipe) => pipe.drain())));
+        await within(graceMs, Promise.all([...pipes].map((pipe) => pipe.drain())), undefined);
         // A pipe closes after its last reply; a peer that does not read is cut off.
-        await within(END_MS, Promise.all([...pipes].map((pipe) => pipe.end())));
+        await within(END_MS, Promise.all([...pipes].map((pipe) => pipe.end())), undefined);
         server.forceShutdown();
         injector.destroy();
         lanes.close();
@@ -430,10 +431,3 @@ function nodeIdOf(metadata: Metadata): number {
 }
 
 const same = (bytes: Buffer): Buffer => bytes;
-
-/** Waits for `work`, for at most `ms`. */
-async function within(ms: number, work: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  await Promise.race([work, new Promise((resolve) => (timer = setTimeout(resolve, timerMs(ms))))]);
-  clearTimeout(timer);
-}

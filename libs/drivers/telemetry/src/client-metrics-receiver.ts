@@ -1,7 +1,8 @@
 import { createRequire } from "node:module";
+import { within } from "@moldau/timers";
 import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type { Logger } from "pino";
-import { Delivery, within } from "./collector";
+import { Delivery } from "./collector";
 import { exportMetricsRequest } from "./otlp-metrics";
 import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
 import type { ClientMetricsReceiver, Metrics } from "./telemetry";
@@ -68,7 +69,7 @@ export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions
     },
     async shutdown() {
       stopped = true;
-      await within(SHUTDOWN_MS, Promise.all(underWay));
+      await within(SHUTDOWN_MS, Promise.allSettled(underWay), undefined);
       transport.close();
     },
   };

@@ -1,4 +1,3 @@
-import { timerMs } from "@moldau/base";
 import type { Logger } from "pino";
 import type { PartialSuccess } from "./otlp-transport";
 import { rateLimited } from "./rate-limited";
@@ -74,17 +73,4 @@ function reasonOf(error: (Error & { code?: unknown }) | undefined): string {
   if (typeof error.code === "number") return `HTTP ${error.code} ${error.message}`.trim();
   // A failed attempt at several addresses of a name has no message.
   return error.message || String(error.code ?? error.name);
-}
-
-/** Waits for a promise for a limited time; returns whether it settled. */
-export async function within(ms: number, promise: Promise<unknown>): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<false>((resolve) => (timer = setTimeout(() => resolve(false), timerMs(ms))));
-  const done = promise.then(
-    () => true,
-    () => true,
-  );
-  const inTime = await Promise.race([done, late]);
-  clearTimeout(timer);
-  return inTime;
 }

@@ -1,9 +1,10 @@
 import { createRequire } from "node:module";
+import { within } from "@moldau/timers";
 import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type * as Resources from "@opentelemetry/resources";
 import type * as Sdk from "@opentelemetry/sdk-trace-node";
 import type { Logger } from "pino";
-import { Delivery, within } from "./collector";
+import { Delivery } from "./collector";
 import { ExportedSpan, spanLimitsOf } from "./exported-span";
 import { OtelVariables } from "./otel-variables";
 import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
@@ -55,7 +56,7 @@ export function startSpanExport(options: SpanExportOptions): SpanExport {
   return {
     add: (span) => processor.onEnd(new ExportedSpan(resourceOf(span), limits, span)),
     async shutdown() {
-      await within(SHUTDOWN_MS, processor.shutdown());
+      await within(SHUTDOWN_MS, processor.shutdown(), undefined).catch(() => undefined);
       processor.abandon?.();
     },
   };

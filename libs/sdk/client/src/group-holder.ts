@@ -1,12 +1,12 @@
 // Keeps one static member (KIP-345) in each of many classic groups, with one connection to each coordinator.
 import { KafkaError, timerMs } from "@moldau/base";
+import { within } from "@moldau/timers";
 import type { ClientOptions, GroupHolder, GroupHolderOptions } from "./api";
 import { calls } from "./calls";
 import { check } from "./client-error";
 import { ANSWER_SLACK_MS, Cluster } from "./cluster";
 import { consumerProtocol } from "./consumer/consumer-protocol";
 import { readOptions } from "./options";
-import { timedOut, within } from "./retry";
 
 /** A join of an empty group blocks its connection for `group.initial.rebalance.delay.ms`, so each has its own. */
 const JOINS_MAX = 32;
@@ -73,9 +73,7 @@ class Holder implements GroupHolder {
     await Promise.all(holds.flatMap(([, { joining }]) => joining?.cluster.close() ?? []));
     // The member id keeps a holder from removing its successor.
     const left = holds.map(([groupId, { member }]) => this.leave(groupId, member?.memberId ?? ""));
-    await within(performance.now() + LEAVE_MS, Promise.allSettled(left), () => timedOut("leave")).catch(
-      () => undefined,
-    );
+    await within(LEAVE_MS, Promise.allSettled(left), undefined);
     await this.cluster.close();
   }
 

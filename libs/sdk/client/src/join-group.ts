@@ -1,5 +1,6 @@
 // A member of a classic group with a protocol of its own: join → sync → heartbeats → join …. Needs Kafka 2.4 or later.
 import { KafkaError } from "@moldau/base";
+import { within } from "@moldau/timers";
 import type { ConsumerGroupMetadata, GroupMember, GroupProtocol, JoinGroup, OffsetToCommit } from "./api";
 import { type Call, calls } from "./calls";
 import { check, isClientError } from "./client-error";
@@ -8,7 +9,7 @@ import { commitOffsets } from "./consumer/commit-offsets";
 import { Waker } from "./consumer/waker";
 import { readOptions } from "./options";
 import { readOffsets } from "./read-offsets";
-import { pause, timedOut, within } from "./retry";
+import { pause } from "./retry";
 
 const LEAVE_MS = 3_000;
 const SESSIONS_PER_REBALANCE = 6;
@@ -75,7 +76,7 @@ class Member implements GroupMember {
       (ask) => ask(calls.leaveGroup, { groupId, members: [member] }, { lane: "main" }),
       { deadlineMs: performance.now() },
     );
-    await within(deadlineMs, farewell, () => timedOut("leave")).catch(() => undefined);
+    await within(deadlineMs - performance.now(), farewell, undefined).catch(() => undefined);
     await this.cluster.close();
   }
 

@@ -58,19 +58,6 @@ export async function pause(ms: number, signal?: AbortSignal): Promise<void> {
   await delay(timerMs(ms), undefined, { signal }).catch(() => undefined);
 }
 
-/** The outcome of `work`, or the rejection with `late` when `deadlineMs` comes first. `work` goes on, and its outcome is ignored. */
-export async function within<T>(deadlineMs: number, work: Promise<T>, late: () => Error): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const limit = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(late()), timerMs(Math.max(0, deadlineMs - performance.now())));
-  });
-  try {
-    return await Promise.race([work, limit]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
 export function timedOut(what: string): KafkaClientError {
   return new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT);
 }

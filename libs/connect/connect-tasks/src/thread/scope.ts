@@ -4,6 +4,7 @@ import { timerMs } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type { Access, Log } from "@moldau/connect";
 import type { FinishedSpan } from "@moldau/telemetry";
+import { within } from "@moldau/timers";
 import type { Catalog } from "../catalog";
 import type { JobEvent, ThreadData } from "../messages";
 import type { Redact } from "../secrets";
@@ -129,8 +130,5 @@ const CLEANUP_MS = 3_000;
 
 /** Waits for a cleanup, but for no more than a few seconds. */
 export async function briefly(cleanup: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  await Promise.race([cleanup, new Promise((resolve) => (timer = setTimeout(resolve, CLEANUP_MS)))]).finally(() =>
-    clearTimeout(timer),
-  );
+  await within(CLEANUP_MS, cleanup, undefined);
 }

@@ -3,13 +3,12 @@
 //
 // A caller who may alter the cluster can grant themselves any ACL, so using the worker's credentials gains them nothing.
 // The connectors of all other callers must bring their own credentials, and the cluster then applies its ACLs to them.
-import { topicNameProblem } from "@moldau/base";
+import { topicNameProblem, PROVIDER_REFERENCE } from "@moldau/base";
 import type { AclOperation } from "@moldau/client";
 import type { Properties } from "@moldau/connect";
 import type { PluginInfo } from "@moldau/connect-tasks";
 import { type Caller, CLUSTER, HttpError, type PermissionCache } from "@moldau/services-kit";
 import { CREDENTIAL_KEYS, loginOf } from "./connector-credentials";
-import { REFERENCE } from "./secrets";
 
 export type ConnectorOperation = "describe" | "alter";
 
@@ -68,7 +67,7 @@ export class Permissions {
   ): Promise<void> {
     if (await this.isAdministrator()) return;
     const { principal, client } = this.of!.caller;
-    const reference = Object.keys(config).find((key) => config[key]!.search(REFERENCE) >= 0);
+    const reference = Object.keys(config).find((key) => config[key]!.search(PROVIDER_REFERENCE) >= 0);
     if (reference !== undefined) {
       throw this.forbidden(`needs the alter permission on the cluster to use a config provider in ${reference}`);
     }

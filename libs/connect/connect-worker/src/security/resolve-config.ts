@@ -2,11 +2,10 @@
 // A connector's configuration comes from a caller of the REST API, so here they read nothing unless it is allowed.
 import { readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { type ProviderSources, provideSettings } from "@moldau/base";
+import { type ProviderSources, provideSettings, embeddedSecrets, PROVIDER_REFERENCE } from "@moldau/base";
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig } from "@moldau/connect-tasks";
 import { ownLoginOf } from "./connector-credentials";
-import { REFERENCE, embeddedSecrets } from "./secrets";
 
 export interface ResolveOptions {
   /** The worker's `config.providers` and the keys below it. */
@@ -29,7 +28,7 @@ export function resolveConfig(
   const problems: ConfigProblem[] = [];
   const secrets = new Set<string>();
   const resolveValue = (key: string, value: string): string =>
-    value.replace(REFERENCE, (reference) => {
+    value.replace(PROVIDER_REFERENCE, (reference) => {
       try {
         const provided = provide(reference, options);
         if (provided !== reference && provided !== "") secrets.add(provided);

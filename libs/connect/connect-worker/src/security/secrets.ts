@@ -1,43 +1,16 @@
 // Hides the secrets of a configuration in responses, and restores them when such a configuration comes back.
+import { isProviderReference, replaceSecrets } from "@moldau/base";
 import type { Properties } from "@moldau/connect";
-import { replaceEmbedded } from "./embedded-secrets";
 
 /** As Kafka prints a password. */
 export const HIDDEN = "[hidden]";
-
-/** A reference to a config provider. */
-export const REFERENCE = /\$\{[^}:]+:[^}]*\}/g;
-
-/** A variable of a connector's template, such as `${offset}`. */
-const VARIABLE = /^\$\{\w+\}$/;
 
 /** Keys that decide where a secret is sent, or how it is protected on the way. */
 const DESTINATION =
   /(?:^|[._])(?:host(?:name)?s?|port|ur[il]s?|endpoint|servers|address(?:es)?|proxy|credentials\.source|region|ssl\w*|tls|security|mechanism|class|converter$)(?:$|[._])/i;
 
-const isReference = (text: string): boolean => text.replace(REFERENCE, "").trim() === "";
-
-/** The passwords and tokens in URLs and request bodies. */
-export function embeddedSecrets(config: Properties): string[] {
-  const secrets: string[] = [];
-  for (const [key, value] of Object.entries(config))
-    replaceSecrets({ key, value }, (secret) => (secrets.push(secret), secret));
-  return secrets;
-}
-
-function replaceSecrets({ key, value }: { key: string; value: string }, replace: (secret: string) => string): string {
-  // A reference contains the characters that delimit the parts of a URL, and is no secret.
-  const references: string[] = [];
-  const restore = (text: string): string =>
-    text.replace(/\uE000(\d+)\uE001/g, (all, i: string) => references[Number(i)] ?? all);
-  const each = (secret: string): string =>
-    isReference(restore(secret)) || VARIABLE.test(secret) ? secret : replace(restore(secret));
-  const plain = value.replace(REFERENCE, (reference) => `\uE000${references.push(reference) - 1}\uE001`);
-  return restore(replaceEmbedded({ key, value: plain }, each));
-}
-
 export function maskValue(value: string, isSecret: boolean, key = ""): string {
-  if (isReference(value)) return value;
+  if (isProviderReference(value)) return value;
   return isSecret ? HIDDEN : replaceSecrets({ key, value }, () => HIDDEN);
 }
 

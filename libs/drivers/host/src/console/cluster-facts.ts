@@ -128,7 +128,7 @@ export class ClusterFacts implements FactExchange {
     const { peers, image } = this.around;
     if (image()?.brokers.get(nodeId)?.endpoints.has("RPC") === false) return "no listener";
     try {
-      const { report } = await peers.node(nodeId).report({ part: "pipeline" }, within(RESPONSE_MS));
+      const { report } = await peers.node(nodeId).report({ part: "pipeline" }, withDeadline(RESPONSE_MS));
       return (JSON.parse(report) as { pipeline?: ProcessPart[] }).pipeline ?? "earlier release";
     } catch {
       return (await this.isOfFirstRelease(nodeId)) ? "earlier release" : "no response";
@@ -138,7 +138,7 @@ export class ClusterFacts implements FactExchange {
   /** That release has no reports at all, and lists no features. */
   private async isOfFirstRelease(nodeId: NodeId): Promise<boolean> {
     try {
-      return (await this.around.peers.node(nodeId).describe({}, within(PROBE_MS))).features.length === 0;
+      return (await this.around.peers.node(nodeId).describe({}, withDeadline(PROBE_MS))).features.length === 0;
     } catch {
       return false;
     }
@@ -161,11 +161,11 @@ export class ClusterFacts implements FactExchange {
     }
     const deposit = JSON.stringify({ id, ...part } satisfies Deposit);
     await Promise.all(
-      keepers.map(async ({ nodeId }) => peers.node(nodeId).report({ part: "", deposit }, within(RESPONSE_MS))),
+      keepers.map(async ({ nodeId }) => peers.node(nodeId).report({ part: "", deposit }, withDeadline(RESPONSE_MS))),
     );
   }
 }
 
-function within(deadlineMs: number) {
+function withDeadline(deadlineMs: number) {
   return Object.assign({}, noContext, { deadlineMs });
 }

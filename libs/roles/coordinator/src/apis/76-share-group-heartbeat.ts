@@ -3,7 +3,7 @@
  * waits briefly for that, whereas in Kafka the member gets the partition one heartbeat interval later.
  */
 import { KafkaError } from "@moldau/base";
-import { sortInTurns } from "@moldau/host";
+import { sortInTurns, within } from "@moldau/host";
 import { readShareGroupHeartbeatRequest, writeShareGroupHeartbeatResponse } from "@moldau/protocol";
 import {
   type ApiHandler,
@@ -35,9 +35,7 @@ export const shareGroupHeartbeat: ApiHandler = async (call, context, signal) => 
     shards.ask(groupId, "shareHeartbeat", { caller: callerOf(call), body, mayInitialize }, signal);
   let answer = await ask(true);
   if ("reply" in answer && answer.reply === "needsState") {
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise((resolve) => (timer = setTimeout(resolve, INITIALIZE_WAIT_MS)));
-    await Promise.race([share.groups.initialize(groupId), late]).finally(() => clearTimeout(timer));
+    await within(INITIALIZE_WAIT_MS, share.groups.initialize(groupId), undefined);
     answer = await ask(false);
   }
   if ("refused" in answer) return reject(answer.refused);

@@ -1,4 +1,5 @@
 import type { MatchedTopics } from "@moldau/groups";
+import { within } from "@moldau/host";
 import type { MatchChange, Matcher } from "./matcher";
 
 export interface TopicExpressionsOptions {
@@ -68,10 +69,7 @@ export class TopicExpressions {
   async known(expression: string): Promise<void> {
     const resolved = this.follow(expression);
     if (resolved === undefined || resolved.names !== undefined || resolved.refused !== undefined) return;
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<void>((resolve) => (timer = setTimeout(resolve, RESOLVE_TIMEOUT_MS)));
-    await Promise.race([resolved.done, timeout]);
-    clearTimeout(timer);
+    await within(RESOLVE_TIMEOUT_MS, resolved.done, undefined);
   }
 
   /** Call when topics are created or deleted. */

@@ -1,5 +1,6 @@
-import { NO_NODE, timerMs } from "@moldau/base";
+import { NO_NODE } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
+import { within } from "@moldau/host";
 import { shardMoves } from "@moldau/metadata";
 
 /**
@@ -21,8 +22,5 @@ export async function prepareSuccessors(
     }
   };
   // Calls within a process have no deadline.
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise((resolve) => (timer = setTimeout(resolve, timerMs(withinMs))));
-  await Promise.race([Promise.all([...successors].map(ask)), late]);
-  clearTimeout(timer);
+  await within(withinMs, Promise.all([...successors].map(ask)), undefined);
 }

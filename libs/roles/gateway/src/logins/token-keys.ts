@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { backoffMs, type Clock, timerMs } from "@moldau/base";
 import { ConfigError } from "@moldau/config";
+import { within } from "@moldau/host";
 import { checkSignature, readKeySet, type SignedToken, type VerificationKey } from "@moldau/sasl";
 import type { RateLimitedLog } from "@moldau/telemetry";
 import { HashingOverloaded } from "./password-hashing";
@@ -98,12 +99,7 @@ export class TokenKeys {
   }
 
   private async waitFor(work: Promise<void>): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<void>(
-      (resolve) => (timer = setTimeout(resolve, timerMs(this.options.loginWaitMs ?? 2_000))),
-    );
-    await Promise.race([work, timeout]);
-    clearTimeout(timer);
+    await within(this.options.loginWaitMs ?? 2_000, work, undefined);
   }
 }
 

@@ -4,10 +4,10 @@
 // its partitions.
 import { randomUUID } from "node:crypto";
 import { KafkaError, type Uuid, timerMs } from "@moldau/base";
+import { within } from "@moldau/timers";
 import { calls } from "../calls";
 import { isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
-import { timedOut, within } from "../retry";
 import type { TopicPartition } from "../topic-partition";
 import { ConsumerMember, type ConsumerMemberOptions, type GroupSubscription, type MemberStep } from "./consumer-member";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
@@ -87,7 +87,7 @@ export class ConsumerMembership implements GroupMembership {
       (ask) => ask(calls.consumerGroupHeartbeat, farewell, { timeoutMs: LEAVE_MS }),
       { deadlineMs: performance.now() },
     );
-    await within(performance.now() + LEAVE_MS, told, () => timedOut("leave")).catch(() => undefined);
+    await within(LEAVE_MS, told, undefined).catch(() => undefined);
   }
 
   /** Sends a heartbeat unless one is in flight. */

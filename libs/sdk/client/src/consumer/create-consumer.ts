@@ -1,4 +1,5 @@
 import { fieldsOf, KafkaError } from "@moldau/base";
+import { withinOrThrow } from "@moldau/timers";
 import type {
   ClientMetric,
   Consumer,
@@ -17,7 +18,7 @@ import { closedError, Cluster } from "../cluster";
 import { checkMayCommitAutomatically, readOptions } from "../options";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { readOffsets, readPartition } from "../read-offsets";
-import { timedOut, within } from "../retry";
+import { timedOut } from "../retry";
 import { tracePoll } from "../spans";
 import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
 import { checkPartitions } from "./check-partitions";
@@ -317,9 +318,7 @@ class PollingConsumer implements Consumer {
         if (delivery !== undefined) {
           // Its failure is told by `each`, or by the loop.
           const ended = delivery.end().catch(() => undefined);
-          await within(performance.now() + this.cluster.timeoutMs, ended, () =>
-            timedOut("the last handler has not finished"),
-          );
+          await withinOrThrow(this.cluster.timeoutMs, ended, () => timedOut("the last handler has not finished"));
         } else if (commit) await this.commitPositions();
       } finally {
         this.isClosed = true;

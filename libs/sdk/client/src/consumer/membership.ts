@@ -5,11 +5,11 @@
 // records; heartbeats go on meanwhile, since that may take long.
 import { KafkaError, timerMs } from "@moldau/base";
 import type { JoinGroupResponse } from "@moldau/protocol";
+import { within } from "@moldau/timers";
 import type { MemberAssignment, PartitionAssignor } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
-import { timedOut, within } from "../retry";
 import type { TopicPartition } from "../topic-partition";
 import { partitionName } from "../topic-partition";
 import { consumerProtocol } from "./consumer-protocol";
@@ -141,7 +141,7 @@ export class Membership implements GroupMembership {
         ),
       { deadlineMs: performance.now() },
     );
-    await within(performance.now() + LEAVE_MS, farewell, () => timedOut("leave")).catch(() => undefined);
+    await within(LEAVE_MS, farewell, undefined).catch(() => undefined);
     this.memberId = "";
     this.holding = false;
   }

@@ -1,5 +1,6 @@
 import { KafkaError, partitionOfKey, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
+import { withinOrThrow } from "@moldau/timers";
 import type {
   ClientMetric,
   DeliveryListener,
@@ -12,7 +13,7 @@ import type {
 import { activeTraceparent } from "../opentelemetry";
 import { KafkaClientError, refused } from "../client-error";
 import { closedError, type Cluster } from "../cluster";
-import { timedOut, within } from "../retry";
+import { timedOut } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator, packedOf } from "./accumulator";
@@ -401,6 +402,8 @@ export class BufferedProducer implements Producer, ProducerQueue {
       again: (error, number) =>
         error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),
     });
-    return within(deadlineMs, found, () => timedOut(`produce to ${topic}: the cluster reported no leader`));
+    return withinOrThrow(deadlineMs - performance.now(), found, () =>
+      timedOut(`produce to ${topic}: the cluster reported no leader`),
+    );
   }
 }

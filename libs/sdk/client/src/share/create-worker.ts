@@ -1,10 +1,11 @@
 // A job worker on a share group. This file decides which jobs are fetched, started and given back.
 // States: new → running → stopping → stopped. While it stops or is paused, it fetches nothing.
 import { JobInterruptions } from "@moldau/base";
+import { withinOrThrow } from "@moldau/timers";
 import type { JobHandler, Worker, WorkerOptions } from "../api";
 import { Waker } from "../consumer/waker";
 import { isTracingEnabled } from "../opentelemetry";
-import { timedOut, within } from "../retry";
+import { timedOut } from "../retry";
 import { JobRunner } from "./job-runner";
 import type { Lease } from "./lease";
 import { LoopWatch, TICK_MS } from "./loop-watch";
@@ -269,7 +270,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
 
   /** Following a change of leader takes several requests, which must not each wait for a blocking handler. */
   private async secureLocks(untilMs: number): Promise<void> {
-    await within(untilMs, this.member.settle(), () => timedOut("acknowledge"));
+    await withinOrThrow(untilMs - performance.now(), this.member.settle(), () => timedOut("acknowledge"));
     while (this.lostJobs.awaitsReclaim && performance.now() < untilMs) {
       await new Promise((resolve) => setTimeout(resolve, STALL_MS));
     }

@@ -1,12 +1,12 @@
 // A member of a share group: its membership, a session for each leader, and the acquired records in order of arrival.
 // The share consumer and the worker differ in how many records they want, and in what they do with them.
 import { KafkaError } from "@moldau/base";
+import { within } from "@moldau/timers";
 import type { ShareConsumerOptions, ShareRecord } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
 import { newMemberId } from "../consumer/consumer-membership";
 import { LeaderRefresh } from "../leader-refresh";
-import { timedOut, within } from "../retry";
 import { isAuthenticationError } from "../security/authentication-error";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { warnOnce } from "../warn-once";
@@ -323,7 +323,7 @@ export class ShareMember implements SessionHost {
   private async leave(): Promise<void> {
     this.returnUnread();
     const closed = Promise.all([...this.sessions.values()].map((session) => session.close()));
-    await within(performance.now() + this.cluster.timeoutMs, closed, () => timedOut("close")).catch(() => undefined);
+    await within(this.cluster.timeoutMs, closed, undefined).catch(() => undefined);
     await this.membership.leave();
     await this.cluster.close();
     await closed;

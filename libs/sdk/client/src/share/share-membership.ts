@@ -1,10 +1,11 @@
 // The heartbeats of a share group's member. The coordinator sends the assignment, and a member never confirms or
 // revokes it, since several members may read the same partition. Source: KIP-932.
 import { KafkaError, type Uuid } from "@moldau/base";
+import { within } from "@moldau/timers";
 import { isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
 import { Waker } from "../consumer/waker";
-import { retryPauseMs, timedOut, within } from "../retry";
+import { retryPauseMs } from "../retry";
 import { shareCalls } from "./share-calls";
 import type { ShareIdentity } from "./share-channel";
 
@@ -68,7 +69,7 @@ export class ShareMembership {
         if (errorCode !== 0) throw refused(`leave share group ${groupId}`, errorCode);
       });
     };
-    await within(performance.now() + LEAVE_MS, send(), () => timedOut("leave")).catch(() => undefined);
+    await within(LEAVE_MS, send(), undefined).catch(() => undefined);
   }
 
   private async run(): Promise<void> {

@@ -1,11 +1,9 @@
 // The properties of CREATE CONNECTOR go to Connect, and nowhere else. Only a connector knows which of them are secret.
+import { possibleSecrets } from "@moldau/base";
 import { createsConnector, quoteName, quoteString, type StatementOf, type Statement } from "@moldau/sql";
 
 const HIDDEN = "[hidden]";
 const PUBLIC_KEYS = new Set(["name", "connector.class", "tasks.max", "topics", "topics.regex"]);
-const SECRET_KEY = /passw|pwd|secret|token|credential|jaas|auth|(?:^|\.)key(?:\.id)?$|user\.info/i;
-/** The user information and the parameters of a URL. */
-const URL_SECRET = /(?<=:\/\/[^/@\s:]{0,200}:)[^/@\s]+(?=@)|(?<=(?:passw(?:or)?d|pwd|secret|token|key)=)[^&;]+/gi;
 
 type Config = Readonly<Record<string, string>>;
 
@@ -15,10 +13,7 @@ export function maskConfig(config: Config): Config {
 
 /** Apache Kafka's Connect quotes invalid values in its errors. */
 export function maskMessage(message: string, config: Config): string {
-  const secrets = Object.entries(config).flatMap(([key, value]) =>
-    SECRET_KEY.test(key) ? [value] : (value.match(URL_SECRET) ?? []),
-  );
-  return secrets.filter(Boolean).reduce((text, secret) => text.replaceAll(secret, HIDDEN), message);
+  return possibleSecrets(config).reduce((text, secret) => text.replaceAll(secret, HIDDEN), message);
 }
 
 /** The text of a statement for a response. Without `statement`, the text could not be parsed. */

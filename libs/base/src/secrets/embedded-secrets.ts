@@ -1,7 +1,6 @@
 // Finds the secrets that are a part of a value: in a URL, a query string or a request body.
+import { isSecretField } from "./secret-names";
 
-const SECRET_NAME =
-  /(?:pass(?:word|wd|phrase)?|pwd|secrets?|tokens?|key|signature|sig|credentials?|auth|authorization)$/i;
 /** The password in `scheme://user:password@host`, or a token in place of both. */
 const USER_INFO = /(:\/\/(?:[^/?#@:\s]*:)?)([^/?#\s]+)(?=@)/g;
 /** A parameter of a URL, a form or a JDBC connection string. */
@@ -28,7 +27,7 @@ export function replaceEmbedded(
 ): string {
   const field = (all: string, before: string, name: string, text: string): string => {
     // Azure Functions take their key as `code`, which is a short identifier in other APIs.
-    const isSecret = SECRET_NAME.test(name) || (name === "code" && text.length >= 16) || isToken(text);
+    const isSecret = isSecretField(name) || (name === "code" && text.length >= 16) || isToken(text);
     return isSecret ? before + replace(text) : all;
   };
   const path = (_: string, origin: string, host: string, text: string): string => {
@@ -53,7 +52,7 @@ function replaceInJson(json: string, replace: (secret: string) => string): strin
   return json.replace(JSON_TOKEN, (token, text: string | undefined, end: string) => {
     if (token === "{" || token === "[") around.push(isSecret);
     else if (text === undefined) isSecret = around.pop() ?? false;
-    else if (end.endsWith(":")) isSecret = around.at(-1) === true || SECRET_NAME.test(text);
+    else if (end.endsWith(":")) isSecret = around.at(-1) === true || isSecretField(text);
     else if (text !== "" && (isSecret || isToken(text))) return `"${replace(text)}${end}`;
     return token;
   });

@@ -1,0 +1,1 @@
+export { within, withinOrThrow } from "./within";
