@@ -101,9 +101,10 @@ export class FakeCluster {
     this.#diskCalls.set(id, calls);
     return new Proxy(this.settings.diskOf?.(id) ?? nodeDisk, {
       get: (disk, name: keyof Disk) => {
-        if (name === "rules") return disk.rules;
+        const member = disk[name];
+        if (typeof member !== "function") return member;
         return (...args: unknown[]) => {
-          const result: unknown = Reflect.apply(disk[name], disk, args);
+          const result: unknown = Reflect.apply(member, disk, args);
           calls.add(result);
           // The delay covers the gap between the steps of one write.
           void Promise.allSettled([result]).then(() => setImmediate(() => calls.delete(result)));
