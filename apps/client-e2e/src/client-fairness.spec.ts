@@ -1,4 +1,4 @@
-import { simulateDelay, until } from "@moldau/e2e-support";
+import { isApacheKafka, simulateDelay, until } from "@moldau/e2e-support";
 import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { readGroupLag } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -13,7 +13,9 @@ let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await startCluster({ config: { "moldau.group.lag.interval.ms": "50" } });
   await using admin = createAdmin({ bootstrap: cluster.bootstrap });
-  await admin.createTopic({ name: "clicks", partitions: PARTITIONS });
+  // With several leaders, the shares would depend on which one responds first.
+  const [leader] = (await admin.describeCluster()).nodes;
+  await admin.createTopic({ name: "clicks", assignments: all.map(() => [leader!.nodeId]) });
   await using producer = createProducer({ bootstrap: cluster.bootstrap, batchBytesMax: 4000 });
   const value = "x".repeat(100);
   await producer.send(
@@ -104,6 +106,7 @@ it.each(["classic", "consumer"] as const)(
     expect(group!.partitions.map(({ lag }) => lag)).toEqual(lags);
     expect(group!.lag).toBe(PARTITIONS * BACKLOG - 100);
 
+    if (isApacheKafka) return;
     const series = async (name: string) =>
       [...(await cluster.metrics()).matchAll(new RegExp(`^${name}\\{group="${groupId}".* (\\S+)$`, "gm"))].map(
         ([, value]) => Number(value),

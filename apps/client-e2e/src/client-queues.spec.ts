@@ -13,7 +13,7 @@ import {
   text,
   type WorkerOptions,
 } from "@moldau/client";
-import { simulateDelay, until } from "@moldau/e2e-support";
+import { isApacheKafka, simulateDelay, until } from "@moldau/e2e-support";
 import { deadLetterOrigin, readQueue, redrive } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -98,7 +98,7 @@ it.concurrent("a job that throws is retried, a rejected one becomes a dead lette
   const [letter] = (await admin.readRecords({ topic, partition: 0, offset: 0 }, { bytesMax: 1 })).records;
   const [source] = await admin.describeTopics(["failing"]);
   const header = letter!.headers.find(({ name }) => name === "__dlq.errors.topic.id");
-  expect(Buffer.from(header!.value!).toString()).toBe(source!.topicId);
+  if (!isApacheKafka) expect(Buffer.from(header!.value!).toString()).toBe(source!.topicId);
 
   expect(await redrive({ admin, producer }, { topic, groupId: "failing" })).toMatchObject({ sent: 1, skipped: 0 });
   await until(() => attempts.length === 6);
@@ -128,9 +128,9 @@ it.concurrent("a queue's summary reports a dead-letter topic that would not work
 });
 
 it.concurrent("a job keeps its lock for longer than the lock duration, also during a graceful stop", async () => {
-  await queue("slow", 1, { settings: { "share.record.lock.duration.ms": `${LOCK_MS}` } });
+  await queue("long-job", 1, { settings: { "share.record.lock.duration.ms": `${LOCK_MS}` } });
   const warnings: string[] = [];
-  const worker = workerOf("slow", { onWarning: (message) => warnings.push(message) });
+  const worker = workerOf("long-job", { onWarning: (message) => warnings.push(message) });
   let isAborted: boolean | undefined;
   await worker.run(async (_job, { signal }) => {
     void worker.close();
@@ -138,7 +138,7 @@ it.concurrent("a job keeps its lock for longer than the lock duration, also duri
     isAborted = signal.aborted;
   });
   expect({ isAborted, warnings }).toEqual({ isAborted: false, warnings: [] });
-  expect(await lagOf("slow")).toBe(0);
+  expect(await lagOf("long-job")).toBe(0);
 });
 
 it.concurrent(
@@ -157,7 +157,8 @@ it.concurrent(
     await using consumer = createShareConsumer(memberOf("stuck"));
     await consumer.subscribe(["stuck"]);
     expect(deliveries(await receive(consumer, 3)).sort()).toEqual([
-      [0, 1],
+      // Apache Kafka counts a released delivery as an attempt.
+      [0, isApacheKafka ? 2 : 1],
       [1, 1],
       [2, 1],
     ]);
@@ -189,6 +190,7 @@ it.concurrent("a share consumer acknowledges single records, and reports a lock 
   consumer.acknowledge(late!);
   await expect(consumer.commit()).rejects.toMatchObject({ code: KafkaError.INVALID_RECORD_STATE });
   expect(await lagOf("manual")).toBe(0);
+  if (isApacheKafka) return;
   expect(await cluster.metrics()).toMatch(/^moldau_share_group_dropped_records_total\{.*group="manual".*\} 1$/m);
 });
 
@@ -271,10 +273,10 @@ it.concurrent("a delay header works in a compressed batch, and a timeout ends a 
 });
 
 it.concurrent("a slow deserializer does not use up the time limit of the handler", async () => {
-  await queue("patient", 1);
+  await queue("slow-decoding", 1);
   const value = { serialize: () => null, deserialize: () => simulateDelay(100, 7) };
   const failures: unknown[] = [];
-  const worker = workerOf("patient", { value, jobTimeoutMs: 10, onFailure: (_, error) => failures.push(error) });
+  const worker = workerOf("slow-decoding", { value, jobTimeoutMs: 10, onFailure: (_, error) => failures.push(error) });
   await worker.run(() => void worker.close());
-  expect([failures, await lagOf("patient")]).toEqual([[], 0]);
+  expect([failures, await lagOf("slow-decoding")]).toEqual([[], 0]);
 });

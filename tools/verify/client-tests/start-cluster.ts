@@ -27,7 +27,10 @@ async function ask<T>(what: string, body: unknown): Promise<T> {
 }
 
 export async function startCluster({ brokers = 1, config = {} }: ClusterOptions = {}): Promise<TestCluster> {
-  const { id, bootstrap } = await ask<{ id: number; bootstrap: string[] }>("start", { brokers, config });
+  // JSON would omit inherited keys.
+  const own: Record<string, string> = {};
+  for (const key in config) own[key] = config[key]!;
+  const { id, bootstrap } = await ask<{ id: number; bootstrap: string[] }>("start", { brokers, config: own });
   await empty(bootstrap);
   return {
     bootstrap,

@@ -67,6 +67,7 @@ export const partitionMutants: readonly Mutant[] = [
     replace: 'if (state.role !== "leader") return;',
     also: [{ find: "if (acks === -1 && this.isUnderMinIsr) {", replace: "if (false) {" }],
     breaks: ["lost-write", "inconsistent-offsets"],
+    direct: "nothing is committed below min.insync.replicas",
     why: "eligible replicas (ELR) can be elected only because nothing was committed without them (KIP-966)",
   },
   {

@@ -61,6 +61,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     }
   },
 
+  "nothing is committed below min.insync.replicas": () => {
+    const leader = replica();
+    append(leader);
+    leader.assign({ ...assignment, partitionEpoch: 6, isr: [1] }, NOW);
+    expect(leader.highWatermark === 0, "the high watermark stays when the ISR shrinks to the leader");
+    expect(append(leader).kind !== "write", "a write with acks=all is rejected");
+  },
+
   "a joining replica counts before the controller confirms it": () => {
     const leader = replica({ isr: [1, 2] });
     append(leader);
