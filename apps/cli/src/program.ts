@@ -30,6 +30,8 @@ import { quotaCommands } from "./commands/quota";
 import { groupRedrive, topicRedrive } from "./commands/redrive";
 import { registry } from "./commands/registry";
 import { rest } from "./commands/rest";
+import { balancerCommands } from "./commands/balancer";
+import { brokerCommands } from "./commands/broker";
 import { rebalanceCommands } from "./commands/rebalance";
 import { restoreCommand } from "./commands/restore";
 import { schemaCommands } from "./commands/schema";
@@ -127,6 +129,8 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   aclCommands(acl, session);
   const rebalance = program.command("rebalance").description("balance replicas, leaders and bytes between brokers");
   rebalanceCommands(rebalance, session);
+  balancerCommands(program, session);
+  brokerCommands(program, session);
   backupCommands(program, session);
   restoreCommand(program, session);
   doctor(program, session);

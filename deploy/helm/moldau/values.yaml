@@ -16,6 +16,9 @@ openShift: auto
 
 # Configuration keys for all roles (docs/reference/configuration.md). Quote numbers with more than 15 digits.
 # The placeholders ${env:NAME} and ${dir:FOLDER:FILE} read values from `pods.env` and `pods.volumes`.
+# For production, let the cluster repair and balance itself (docs/operations/balancer.md):
+#   config:
+#     moldau.balancer.mode: full
 config: {}
 
 security:

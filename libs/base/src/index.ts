@@ -1,6 +1,7 @@
 export * from "./address";
 export * from "./assert";
 export * from "./backoff";
+export * from "./balancer-status";
 export * from "./bounded-map";
 export * from "./buffer-pool";
 export * from "./failure-domains";

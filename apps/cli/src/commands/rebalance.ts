@@ -1,12 +1,15 @@
+import { planRebalance, type PlannedMove, type RebalancePlan } from "@moldau/balancer";
 import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";
 import {
+  brokerLocations,
   CliError,
   describeError,
   examples,
   parseBrokers,
   plural,
+  saveThrottles,
   type Session,
   table,
   throttleCopies,
@@ -18,8 +21,7 @@ import {
 } from "@moldau/admin-kit";
 import { warnOfPlacement } from "../cluster/warn-of-placement";
 import { bytes, startProgress } from "../terminal/progress";
-import { readClusterLoad } from "../rebalance/cluster-load";
-import { planRebalance, type PlannedMove, type RebalancePlan } from "../rebalance/rebalance-plan";
+import { drainingBrokers, readClusterLoad } from "../rebalance/cluster-load";
 
 interface PlanOptions {
   brokers?: string;
@@ -84,6 +86,7 @@ async function planOf(session: Session, admin: Admin, options: PlanOptions): Pro
   const { partitions, brokers } = await readClusterLoad(admin);
   const live = brokers.map(({ nodeId }) => nodeId);
   const removed = options.remove === undefined ? [] : parseBrokers(options.remove);
+  if (options.brokers === undefined) removed.push(...(await drainingBrokers(admin)));
   const wanted = (options.brokers === undefined ? live : parseBrokers(options.brokers)).filter(
     (id) => !removed.includes(id),
   );
@@ -139,6 +142,7 @@ async function apply(session: Session, options: ApplyOptions): Promise<void> {
     const plan = await planOf(session, admin, options);
     if (options.dryRun || plan.moves.length === 0) return show(session, plan);
     const { terminal } = session;
+    const running = (await brokerLocations(admin)).map(({ nodeId }) => nodeId);
     const interrupted = terminal.interrupted();
     const progress = await startProgress(terminal.notes, {
       what: "rebalance",
@@ -149,11 +153,13 @@ async function apply(session: Session, options: ApplyOptions): Promise<void> {
     try {
       while (moved.length < plan.moves.length && !interrupted.aborted) {
         const batch = plan.moves.slice(moved.length, moved.length + options.batch);
-        if (options.throttle !== undefined) await throttleCopies(admin, copiesOf(batch), options.throttle);
+        const copies = copiesOf(batch, running);
+        const restore = options.throttle === undefined ? undefined : await saveThrottles(admin, copies);
+        if (options.throttle !== undefined) await throttleCopies(admin, copies, options.throttle);
         await begin(admin, batch);
         const done = sizeOf(moved);
         if (!(await arrived(session, admin, batch, interrupted, (size) => progress.update(done + size)))) break;
-        if (options.throttle !== undefined) await unthrottle(admin, copiesOf(batch));
+        await restore?.();
         moved = plan.moves.slice(0, moved.length + batch.length);
       }
     } finally {
@@ -177,17 +183,11 @@ async function apply(session: Session, options: ApplyOptions): Promise<void> {
 }
 
 /** The moves that copy data; a mere change of the preferred leader does not. */
-function copiesOf(moves: readonly PlannedMove[]): ThrottledCopy[] {
+function copiesOf(moves: readonly PlannedMove[], running: readonly number[]): ThrottledCopy[] {
   return moves.flatMap(({ topic, partition, from, to }) => {
     const destinations = to.filter((id) => !from.includes(id));
-    return destinations.length === 0 ? [] : [{ topic, partition, sources: from, destinations }];
+    return destinations.length === 0 ? [] : [{ topic, partition, sources: from.filter((id) => running.includes(id)), destinations }];
   });
-}
-
-async function unthrottle(admin: Admin, copies: readonly ThrottledCopy[]): Promise<void> {
-  const brokers = copies.flatMap(({ sources, destinations }) => [...sources, ...destinations]);
-  await unthrottleBrokers(admin, new Set(brokers));
-  await unthrottleTopics(admin, new Set(copies.map(({ topic }) => topic)));
 }
 
 const sizeOf = (moves: readonly PlannedMove[]): number => moves.reduce((sum, { bytes: size }) => sum + size, 0);

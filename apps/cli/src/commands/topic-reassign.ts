@@ -18,7 +18,8 @@ import {
 import { warnOfPlacement } from "../cluster/warn-of-placement";
 import { withTopic } from "../nearest";
 import { startProgress } from "../terminal/progress";
-import { planReassignment, type PlanPartition } from "../cluster/reassign-plan";
+import { planReassignment, type PlanPartition } from "@moldau/balancer";
+import { drainingBrokers } from "../rebalance/cluster-load";
 
 interface Options {
   brokers?: string;
@@ -141,7 +142,7 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
   function spread(): number[][] {
     // A broker without replicas may have been drained on purpose.
     const holders = new Set(all.flatMap((topic) => topic.partitions.flatMap(({ replicas }) => replicas)));
-    const ids = options.brokers === undefined ? [...holders] : parseBrokers(options.brokers);
+    const ids = options.brokers === undefined ? [...holders].filter((id) => !draining.includes(id)) : parseBrokers(options.brokers);
     const brokers = running.filter(({ nodeId }) => ids.includes(nodeId));
     const absent = ids.filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
     if (options.brokers !== undefined && absent.length > 0) {

@@ -1,7 +1,7 @@
 import { brokerLocations } from "@moldau/admin-kit";
 import type { BrokerLocation } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import type { SizedPartition } from "./rebalance-plan";
+import type { SizedPartition } from "@moldau/balancer";
 
 export interface ClusterLoad {
   partitions: SizedPartition[];
@@ -41,4 +41,10 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
     ),
     brokers: brokers.filter(({ nodeId }) => stores.has(nodeId)),
   };
+}
+
+/** The brokers that are being decommissioned. The controller rejects new replicas on them. */
+export async function drainingBrokers(admin: Admin): Promise<number[]> {
+  const { brokers = [] } = (await admin.describeBalancer()) ?? {};
+  return brokers.flatMap(({ nodeId, decommission }) => (decommission === null ? [] : nodeId));
 }

@@ -206,6 +206,8 @@ export class FakeCluster {
         ]);
         return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
+      describeBalancer: async () => undefined,
+      decommissionBroker: () => Promise.reject(new Error("this cluster has no balancer")),
       describePipeline: async () => ({
         findings: this.findings,
         counts: {},

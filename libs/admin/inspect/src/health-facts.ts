@@ -1,5 +1,6 @@
 // The requests behind the health checks. A request that fails becomes a finding, so that it never looks like a passed check.
 import {
+  type BalancerStatus,
   hasCode,
   HEALTH_CHECKS,
   type HealthCheckName,
@@ -29,6 +30,7 @@ export interface HealthFacts {
   minInSync: ReadonlyMap<string, number>;
   logDirs?: readonly BrokerLogDirs[];
   stuckDeadLetters?: readonly StuckDeadLetters[];
+  balancer?: BalancerStatus | undefined;
   /** What the cluster has found itself. */
   pipeline?: Pick<PipelineDescription, "findings" | "counts" | "hiddenPartitions"> | undefined;
   /** The checks whose requests have failed, or are not supported. */
@@ -83,6 +85,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
     minInSync: new Map([...values].map(([name, value]) => [name, Number(value)])),
     logDirs: logDirs.flatMap((each) => each ?? []),
     stuckDeadLetters: await responseWithin(DETAILS_WAIT_MS, findStuckDeadLetters(admin, topics)).catch(() => []),
+    balancer: await responseWithin(DETAILS_WAIT_MS, admin.describeBalancer()).catch(() => undefined),
     pipeline,
     gaps,
   };

@@ -1,5 +1,6 @@
 import { HEALTH_CHECKS, type HealthCheck, type HealthFinding, SERVICE_TITLES, type ServiceKind } from "@moldau/base";
 import type { Admin } from "@moldau/client";
+import { balancerFindings } from "./balancer-findings";
 import { type ClusterFigures, figuresOf } from "./cluster-figures";
 import { diskFindings, hiddenTopicFindings, outages, weaknesses } from "./cluster-findings";
 import { type CheckCounts, checksOf, findingsFor, worstFirst } from "./health-checks";
@@ -48,7 +49,7 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...unmetExpectations(facts, figures, options),
     ...(facts.gaps ?? []),
   ];
-  const others = [...diskFindings(facts), ...(facts.pipeline?.findings ?? [])];
+  const others = [...diskFindings(facts), ...balancerFindings(facts.balancer), ...(facts.pipeline?.findings ?? [])];
   const isInScope = ({ check }: HealthFinding) =>
     options.scope !== "cluster" || options.services?.includes(check as ServiceKind);
   const decisive = worstFirst([...ofCluster, ...others.filter(isInScope)]).filter(({ level }) => level in VERDICTS);

@@ -38,6 +38,30 @@ export async function throttleCopies(admin: Admin, copies: readonly ThrottledCop
   }
 }
 
+/** `ConfigEntry.source` of a value that is set for the resource itself. */
+const OWN_SOURCE = { topic: 1, broker: 2 } as const;
+
+/** Reads the values that `throttleCopies` would replace. The returned function puts them back. */
+export async function saveThrottles(admin: Admin, copies: readonly ThrottledCopy[]): Promise<() => Promise<void>> {
+  const brokers = new Set(copies.flatMap(({ sources, destinations }) => [...sources, ...destinations]));
+  const save = async (type: "topic" | "broker", name: string, keys: readonly string[]) => {
+    const own = (await admin.describeConfigs({ type, name })).filter(({ source }) => source === OWN_SOURCE[type]);
+    const values = Object.fromEntries(keys.map((key) => [key, own.find((each) => each.name === key)?.value ?? null]));
+    return { resource: { type, name }, values };
+  };
+  const saved = await Promise.all([
+    ...[...brokers].map((id) => save("broker", String(id), RATES)),
+    ...[...new Set(copies.map(({ topic }) => topic))].map((name) => save("topic", name, [SOURCES, TARGETS])),
+  ]);
+  return async () => {
+    for (const { resource, values } of saved) {
+      await admin.alterConfigs(resource, values).catch((error: unknown) => {
+        if (!hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
+      });
+    }
+  };
+}
+
 /** Removes the throttles of brokers. `otherRates`: further keys to remove. */
 export async function unthrottleBrokers(
   admin: Admin,

@@ -26,3 +26,8 @@ export * from "./nodes/registration";
 export * from "./nodes/sessions";
 export * from "./nodes/shard-owners";
 export { expireDeletedTopics, retainDeletedTopics } from "./topics/deleted-topics";
+export * from "./balancing/balancer-memory";
+export * from "./balancing/cluster-load";
+export * from "./balancing/decommission";
+export * from "./balancing/execute-plan";
+export * from "./balancing/move-progress";

@@ -1,4 +1,5 @@
 export * from "./accounts";
+export * from "./balancer-intent";
 export * from "./bucket-claim";
 export * from "./bucket-lineage";
 export { applyRecords, ImageBuilder, imageOf, type ImagePosition, partitionAfter } from "./builder";

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import { type StatsFs, statfs } from "node:fs";
+import { stat } from "node:fs/promises";
 import type { DiskSpace } from "./disk";
 import { kernel } from "./kernel";
 
@@ -9,7 +10,8 @@ export async function spaceOf(path: string): Promise<DiskSpace> {
     statfs(path, (error, value) => (error ? reject(error) : resolve(value)));
   });
   const blockBytes = await blockBytesOf(path, stats);
-  return { totalBytes: stats.blocks * blockBytes, usableBytes: stats.bavail * blockBytes };
+  const { dev: device } = await stat(path);
+  return { totalBytes: stats.blocks * blockBytes, usableBytes: stats.bavail * blockBytes, device };
 }
 
 /**

@@ -17,6 +17,8 @@ export interface DirectoryEntry {
 export interface DiskSpace {
   totalBytes: number;
   usableBytes: number;
+  /** Identifies the file system on this machine; absent if unknown. */
+  device?: number;
 }
 
 export interface HeldLock {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { Command } from "commander";
 import {
   applyRecords,
+  BALANCER_RESOURCE_TYPE,
   BUCKET_RESOURCE_TYPE,
   emptyImage,
   imageOf,
@@ -33,7 +34,7 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 }
 
 function isOwn(record: MetadataRecord): boolean {
-  if (record.name === "ConfigRecord") return record.value.resourceType === BUCKET_RESOURCE_TYPE;
+  if (record.name === "ConfigRecord") return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE].includes(record.value.resourceType);
   return OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && isOwnFeature(record.value.name));
 }
 

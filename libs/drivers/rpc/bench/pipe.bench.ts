@@ -37,6 +37,7 @@ function implementation(): Broker {
     appendDeadLetters: refuse,
     share: refuse,
     describeSharePartitions: refuse,
+    reportLoad: refuse,
   };
 }
 

@@ -6,6 +6,7 @@ import type { LogStore } from "@moldau/segment-store";
 import type { Tracing } from "@moldau/telemetry";
 import type { ResponseMemory } from "./requests/response-memory";
 import type { BrokerMetrics } from "./broker-metrics";
+import type { LoadReporter } from "./load-report";
 import type { Partitions } from "./partitions/partitions";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
 import type { SchemaValidation } from "./schemas/schema-validation";
@@ -30,6 +31,7 @@ export interface BrokerCore {
   /** Announced to followers; undefined if this broker accepts no replication streams. */
   readonly streamVersion: number | undefined;
   readonly throttles: ReplicationThrottles;
+  readonly load: LoadReporter;
   readonly config: RoleContext["config"];
   readonly tiering: Tiering;
   readonly responseMemory: ResponseMemory;

@@ -32,6 +32,7 @@ import { IsrGate } from "./replication/isr-gate";
 import { createListOffsets } from "./requests/list-offsets";
 import { type DirectoryFacts, inspectDirectories, logDirectories, openStore } from "./directories/log-directories";
 import { createDescribeLogDirs } from "./requests/describe-log-dirs";
+import { LoadReporter } from "./load-report";
 import { LogCleaner } from "./cleaner/log-cleaner";
 import { partitionGauges } from "./partition-gauges";
 import { Partitions } from "./partitions/partitions";
@@ -270,6 +271,7 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     throttles,
     config,
     tiering: parts.tiering,
+    load: new LoadReporter(context, partitions, store),
     responseMemory: new ResponseMemory(),
     verification: new TransactionVerification(context, timers),
     schemas: new SchemaValidation(context),
@@ -345,6 +347,7 @@ function brokerService(
     writeMarkers: createWriteMarkers(core),
     share: (request, call) => shares.share(request, call),
     describeSharePartitions: (request) => shares.describe(request),
+    reportLoad: (request) => core.load.report(request),
   };
 }
 

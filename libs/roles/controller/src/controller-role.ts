@@ -8,6 +8,7 @@ import { createAccess, type Role, type RoleContext, type RunningRole } from "@mo
 import { bucketClaimOf, isRestoring, type MetadataImage, type MetadataRecord } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
+import { type Balancer, startBalancer } from "./balancer/start-balancer";
 import { startAutoJoin } from "./nodes/auto-join";
 import { metadataDisk } from "./metadata-disk";
 import { ClusterIdentity, DataDirectoryError } from "./cluster-id";
@@ -94,6 +95,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
   followLeadership(context, parts, bucket);
   followVoters(context, parts);
   const elections = startElections(context, parts);
+  const balancer = startBalancer(context, parts);
   const tokenExpiry = startTokenExpiry({
     queue,
     image: () => metadata.image,
@@ -112,7 +114,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
       ? startAutoJoin({ quorum, peers: context.peers, self: dynamic.self, log: telemetry.log })
       : undefined;
   const stopping = new AbortController();
-  services.offer(ControllerDefinition, controllerService(context, parts, { mutations, stopping: stopping.signal }));
+  services.offer(ControllerDefinition, controllerService(context, parts, { balancer, mutations, stopping: stopping.signal }));
 
   return {
     notReady() {
@@ -132,6 +134,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
       probes.stop();
       parts.fencing.stop();
       elections.stop();
+      balancer.stop();
       tokenExpiry.stop();
       topicExpiry?.stop();
       joining?.stop();
@@ -303,7 +306,7 @@ function startElections({ config, telemetry }: RoleContext, parts: ControllerPar
 function controllerService(
   context: RoleContext,
   parts: ControllerParts,
-  { mutations, stopping }: { mutations: Mutations; stopping: AbortSignal },
+  { balancer, mutations, stopping }: { balancer: Balancer; mutations: Mutations; stopping: AbortSignal },
 ): Service<typeof ControllerDefinition> {
   const { config, clock, random, telemetry } = context;
   const { identity, metadata, queue, quorum, sessions, settings } = parts;
@@ -323,6 +326,7 @@ function controllerService(
     clock,
     random,
     newUuid: () => randomUuid(random),
+    balancer,
     mutations,
     olderReleases: (wanted) =>
       olderReleases(

@@ -12,6 +12,7 @@ import { connectorReads } from "./connect/status";
 import { clusterReads } from "./pages/cluster";
 import { consumerReads } from "./pages/consumers";
 import { groupReads, groupWrites } from "./pages/groups";
+import { balancerReads } from "./pages/balancer";
 import { healthReads } from "./pages/health";
 import type { Readers, Writers } from "./pages/page";
 import { settingReads, settingWrites } from "./pages/settings";
@@ -33,6 +34,7 @@ import { Scripts } from "./sql/scripts";
 const reads: Readers = {
   ...clusterReads,
   ...healthReads,
+  ...balancerReads,
   ...pipelineReads,
   ...topicReads,
   ...skewReads,

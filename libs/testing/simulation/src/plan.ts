@@ -290,6 +290,7 @@ function sharedConfig(random: SeededRandom, controllers: readonly NodeId[], fsyn
     ["replica.fetch.wait.max.ms", String(random.pick([50, 300]))],
     ["metadata.log.max.record.bytes.between.snapshots", String(random.pick([2_000, 20_000, 1_000_000]))],
     ["unclean.leader.election.enable", "false"],
+    ["moldau.balancer.mode", "off"],
     ["log.segment.bytes", String(random.pick([16_384, 1_048_576]))],
     ["group.initial.rebalance.delay.ms", "0"],
     ["group.min.session.timeout.ms", "1000"],

@@ -1,4 +1,5 @@
 export * from "./acl-words";
+export type * from "./balancer";
 export type * from "./connect";
 export type * from "./pipeline";
 export * from "./process";

@@ -1,4 +1,5 @@
 // The routes below /console/api/.
+import type { Balancer, BalancerMoveRow } from "./balancer";
 import type * as Connect from "./connect";
 import type { Pipeline, PipelineQuery } from "./pipeline";
 import type { LoadSample } from "./process";
@@ -34,6 +35,9 @@ export interface Reads {
   /** Null for a cluster without tiered storage. */
   "object-store": Route<object, View.ObjectStore | null>;
   nodes: Route<PageQuery, Page<View.NodeRow>>;
+  /** Null if the active controller has no balancer. */
+  balancer: Route<object, Balancer | null>;
+  "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;
   topics: Route<PageQuery & { sort?: string; internal?: boolean }, Page<View.TopicRow>>;
   topic: Route<{ topic: string }, View.Topic>;
   partitions: Route<PageQuery & { topic: string }, Page<View.PartitionRow>>;

@@ -23,3 +23,4 @@ export * from "./trace-tag";
 export type { KeyedRecordCodec, MetadataRecordCodec } from "./record-codecs";
 export * from "./writer";
 export * from "./data-loss-tag";
+export * from "./balancer-tags";

@@ -1,12 +1,13 @@
 import { KafkaError, type NodeId } from "@moldau/base";
-import { hasRole, type MetadataImage } from "@moldau/metadata";
+import { hasRole, isCordoned, type MetadataImage } from "@moldau/metadata";
 import { type ApiError, apiError } from "../decision";
 
-/** The error in a manual replica assignment; undefined if it is valid. */
+/** The error in a manual replica assignment; undefined if it is valid. `present`: the replicas that exist already. */
 export function checkAssignment(
   image: MetadataImage,
   replicas: readonly NodeId[],
   replicationFactor: number | undefined,
+  present: readonly NodeId[] = [],
 ): ApiError | undefined {
   const invalid = (message: string) => apiError(KafkaError.INVALID_REPLICA_ASSIGNMENT, message);
   if (replicas.length === 0) return invalid("The manual partition assignment includes an empty replica list.");
@@ -17,6 +18,9 @@ export function checkAssignment(
     }
     if (!hasRole(node, "broker")) {
       return invalid(`The manual partition assignment includes node ${nodeId}, which stores no partitions.`);
+    }
+    if (!present.includes(nodeId) && isCordoned(image, nodeId)) {
+      return invalid(`The manual partition assignment includes broker ${nodeId}, which is being decommissioned.`);
     }
     if (replicas.indexOf(nodeId) !== index) {
       return invalid(`The manual partition assignment includes the broker ${nodeId} more than once.`);

@@ -1,5 +1,5 @@
 import { FailureDomains, KafkaError, type NodeId, type Random } from "@moldau/base";
-import { hasRole, isActive, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
+import { cordonedBrokers, hasRole, isActive, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
 import { type ApiError, apiError } from "../decision";
 
 export interface PlacementRequest {
@@ -19,7 +19,8 @@ export function placeReplicas(
   request: PlacementRequest,
   random: Random,
 ): { assignments: NodeId[][] } | { error: ApiError } {
-  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker"));
+  const cordoned = cordonedBrokers(image);
+  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker") && !cordoned.includes(node.nodeId));
   const domains = new FailureDomains(
     brokers.map(({ nodeId, rack, endpoints }) => ({ nodeId, rack, machine: endpoints.get("RPC")?.host })),
   );
@@ -27,8 +28,9 @@ export function placeReplicas(
   const { replicationFactor } = request;
   const refuse = (message: string) => ({ error: apiError(KafkaError.INVALID_REPLICATION_FACTOR, message) });
   if (racks.total < replicationFactor) {
+    const others = cordoned.length === 0 ? "" : `, apart from those being decommissioned (${cordoned.join(", ")})`;
     return refuse(
-      `Unable to replicate the partition ${replicationFactor} time(s): The target replication factor of ${replicationFactor} cannot be reached because only ${racks.total} broker(s) are registered.`,
+      `Unable to replicate the partition ${replicationFactor} time(s): The target replication factor of ${replicationFactor} cannot be reached because only ${racks.total} broker(s) are registered${others}.`,
     );
   }
   if (racks.active === 0) {

@@ -3,7 +3,10 @@ import {
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
+  ownMoveRecord,
+  ownMovesOf,
   type PartitionImage,
+  partitionKey,
   type TopicImage,
 } from "@moldau/metadata";
 import type { AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest } from "@moldau/protocol";
@@ -79,16 +82,11 @@ export function* alterPartitionReassignmentsInSteps(
         ? cancelled(image, settings, topic, partition)
         : reassigned(image, partition, replicas, request.allowReplicationFactorChange);
     if ("errorCode" in requested) return answer(requested);
-    const change = changePartition({
-      topicId: topic.id,
-      partition,
-      isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
-      minIsr: configuredMinIsr(image, settings, name),
-      elrEnabled: elrEnabled(image),
-      directoryOf: (nodeId) => onlyDirectory(image, nodeId),
-      ...requested,
-    });
+    const change = reassignmentRecord(image, settings, topic, { partition, ...requested });
     if (change !== undefined) records.push(change);
+    // From now on, the move is the operator's: the balancer neither throttles nor cancels it.
+    const moveKey = partitionKey({ topicId: topic.id, partition: partitionIndex });
+    if (ownMovesOf(image).has(moveKey)) records.push(ownMoveRecord(moveKey, null));
     return answer(noError);
   }
 }
@@ -101,21 +99,43 @@ export function alterPartitionReassignments(
 
 type RequestedChange = Partial<PartitionChange>;
 
+/** The record for a change of a partition's replicas; undefined if nothing changes. */
+export function reassignmentRecord(
+  image: MetadataImage,
+  settings: ReassignmentSettings,
+  topic: TopicImage,
+  requested: RequestedChange & Pick<PartitionChange, "partition">,
+): MetadataRecord | undefined {
+  return changePartition({
+    topicId: topic.id,
+    isAcceptableLeader: (nodeId) => mayLead(image, requested.partition, nodeId),
+    minIsr: configuredMinIsr(image, settings, topic.name),
+    elrEnabled: elrEnabled(image),
+    directoryOf: (nodeId) => onlyDirectory(image, nodeId),
+    ...requested,
+  });
+}
+
 function reassigned(
   image: MetadataImage,
   partition: PartitionImage,
   targets: readonly NodeId[],
   allowReplicationFactorChange: boolean,
 ): RequestedChange | ApiError {
-  const invalid = checkAssignment(image, targets, undefined);
+  const invalid = checkAssignment(image, targets, undefined, partition.replicas);
   if (invalid !== undefined) return invalid;
-  const { replicas, adding, removing } = partition;
+  const { replicas, removing } = partition;
   // During a reassignment, this is the replication factor after it.
   const factor = replicas.length - removing.length;
   if (!allowReplicationFactorChange && targets.length !== factor) {
     const message = `The replication factor is changed from ${factor} to ${targets.length}`;
     return apiError(KafkaError.INVALID_REPLICATION_FACTOR, message);
   }
+  return reassignmentTo(partition, targets);
+}
+
+/** The change that starts or replaces a reassignment. */
+export function reassignmentTo({ replicas, adding }: PartitionImage, targets: readonly NodeId[]): RequestedChange {
   const targetRemoving = replicas.filter((each) => !targets.includes(each)).sort(byId);
   const added = targets.filter((each) => !replicas.includes(each));
   return {
@@ -129,6 +149,14 @@ function byId(a: NodeId, b: NodeId): number {
   return a - b;
 }
 
+/** The change that removes the replicas that a reassignment has added. */
+export function cancellationOf(partition: PartitionImage): RequestedChange & { targetReplicas: NodeId[]; targetIsr: NodeId[] } {
+  const stays = (nodeId: NodeId) => !partition.adding.includes(nodeId) ;
+  const targetReplicas = partition.replicas.filter(stays);
+  const targetIsr = partition.isr.filter(stays);
+  return { targetReplicas, targetIsr, targetAdding: [], targetRemoving: [] };
+}
+
 function cancelled(
   image: MetadataImage,
   settings: ReassignmentSettings,
@@ -138,18 +166,11 @@ function cancelled(
   if (!isReassigning(partition)) {
     return apiError(KafkaError.NO_REASSIGNMENT_IN_PROGRESS, "No partition reassignment is in progress.");
   }
-  const stays = (nodeId: NodeId) => !partition.adding.includes(nodeId);
-  const targetReplicas = partition.replicas.filter(stays);
-  const targetIsr = partition.isr.filter(stays);
-  const requested: RequestedChange = {
-    targetReplicas,
-    targetAdding: [],
-    targetRemoving: [],
-    election: electionByConfig(image, settings, topic.name),
-  };
+  const requested = { election: electionByConfig(image, settings, topic.name), ...cancellationOf(partition) };
+  const { targetReplicas, targetIsr } = requested;
   const [first] = targetReplicas;
   // If the ISR was empty before, the cancellation removes nothing from it, and the ELR tells which replicas may lead.
-  if (targetIsr.length > 0 || partition.isr.length === 0 || first === undefined) return { ...requested, targetIsr };
+  if (targetIsr.length > 0 || partition.isr.length === 0 || first === undefined) return requested;
   if (!uncleanElectionEnabled(image, settings, topic.name)) {
     const message = `Unable to revert partition assignment for ${topic.name}:${partition.partition} because it would require an unclean leader election.`;
     return apiError(KafkaError.INVALID_REPLICA_ASSIGNMENT, message);

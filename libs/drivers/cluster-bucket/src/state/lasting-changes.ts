@@ -1,9 +1,9 @@
-import type { MetadataDelta, TopicDelta } from "@moldau/metadata";
+import { BALANCER_RESOURCE_TYPE, type MetadataDelta, type TopicDelta } from "@moldau/metadata";
 
 /** Whether a restore would miss this change. Leaders, in-sync replicas, nodes and blocks of producer ids are not restored. */
 export function isLasting(delta: MetadataDelta): boolean {
   return (
-    delta.configs.length > 0 ||
+    delta.configs.some(({ type }) => type !== BALANCER_RESOURCE_TYPE) ||
     delta.featuresChanged ||
     delta.clientQuotasChanged ||
     delta.aclsChanged ||

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { isSecretKey } from "@moldau/config";
 import {
+  BALANCER_RESOURCE_TYPE,
   BUCKET_RESOURCE_TYPE,
   type BucketClaim,
   bucketTermOf,
@@ -190,6 +191,8 @@ async function decodeRecords(name: string, entry: Uint8Array): Promise<MetadataR
 
 /** Nodes register again, and a restored cluster has its own claim. It does inherit the deleted topics. */
 function isState({ name, value }: MetadataRecord): boolean {
+  // A restore resumes no moves, and its brokers are new.
+  if (name === "ConfigRecord" && value.resourceType === BALANCER_RESOURCE_TYPE) return false;
   if (name === "ConfigRecord") return value.resourceType !== BUCKET_RESOURCE_TYPE || value.resourceName !== "";
   return name !== "RegisterBrokerRecord" && name !== "NodeRolesRecord";
 }

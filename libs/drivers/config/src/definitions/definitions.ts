@@ -1,5 +1,6 @@
 import { accessRows } from "./access-definitions";
 import { absentBrokerRows, absentGroupRows } from "./absent-feature-definitions";
+import { balancerRows } from "./balancer-definitions";
 import { brokerClusterRows } from "./broker-cluster-definitions";
 import { brokerGroupRows } from "./broker-group-definitions";
 import { brokerLogRows } from "./broker-log-definitions";
@@ -44,6 +45,7 @@ export const topicConfigDefinitions: ConfigDefinitions = table(
 export const brokerConfigDefinitions: ConfigDefinitions = table(
   absentBrokerRows,
   accessRows,
+  balancerRows,
   brokerClusterRows,
   brokerGroupRows,
   brokerLogRows,

@@ -47,6 +47,7 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^errors\.deadletterqueue\.auto\./, { roles: ["gateway"] }],
   [/^errors\.deadletterqueue\./, { roles: ["broker", "gateway"] }],
   [/^share\.coordinator\./, { roles: ["coordinator"] }],
+  [/^moldau\.balancer\.throttle\./, { roles: ["broker"] }],
   ...only(
     "controller",
     "auto.leader.",
@@ -62,6 +63,7 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "group.consumer.min.",
     "leader.imbalance.",
     "metadata.log.",
+    "moldau.balancer.",
     "moldau.controller.",
     "unclean.",
   ),

@@ -79,13 +79,14 @@ const broker: Rules<typeof BrokerDefinition> = {
     claims: ({ internal }) => ({ roles: [internal ? "coordinator" : "gateway"] }),
   },
   describeLogDirs: { callers: ["gateway"] },
-  alterReplicaLogDirs: { callers: ["gateway"] },
+  alterReplicaLogDirs: { callers: ["gateway", "controller"] },
   describeProducers: { callers: ["gateway"] },
   claim: { callers: ["coordinator"], claims: ({ ownerId }) => ({ nodeId: ownerId }) },
   writeMarkers: { callers: ["coordinator", "gateway"] },
   appendDeadLetters: { callers: ["broker"] },
   share: { callers: ["gateway"] },
   describeSharePartitions: { callers: ["coordinator"] },
+  reportLoad: { callers: ["controller"] },
 };
 
 /** The APIs of share state, which the leaders of share-partitions and the coordinators of share groups call. */

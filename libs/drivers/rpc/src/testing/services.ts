@@ -17,6 +17,7 @@ export function broker(methods: Partial<Service<typeof BrokerDefinition>>): Serv
     appendDeadLetters: unused,
     share: unused,
     describeSharePartitions: unused,
+    reportLoad: unused,
     ...methods,
   };
 }

@@ -2,11 +2,13 @@ import { resolve } from "node:path";
 import { BoundedMap, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { Semaphore } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
+import { ownMovesOf, partitionKey } from "@moldau/metadata";
 import { ReplicationThrottle } from "@moldau/partition";
 import { futureDirectory, rewindCopy, StorageError, type LogStore } from "@moldau/segment-store";
 import type { DirectoryAssignments } from "./directory-assignments";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
+import { BALANCER_RATE } from "../replication/replication-throttles";
 import { ReplicaMove, type ReplicaMoveOptions } from "./replica-move";
 
 const RATE = "replica.alter.log.dirs.io.max.bytes.per.second";
@@ -24,6 +26,7 @@ export class DirectoryMoves {
   readonly #partitions: Partitions;
   readonly #options: ReplicaMoveOptions;
   readonly #throttle: ReplicationThrottle;
+  readonly #balancerThrottle: ReplicationThrottle;
   readonly #moves = new Map<HostedPartition, ReplicaMove>();
   /** By `topic-partition`: the directory for a replica that this broker does not have yet. */
   readonly #preferred = new BoundedMap<string, string>(PREFERRED_MAX);
@@ -36,12 +39,16 @@ export class DirectoryMoves {
     this.#context = context;
     this.#store = store;
     this.#partitions = partitions;
-    this.#throttle = new ReplicationThrottle({
+    const window = {
       samples: config.number("alter.log.dirs.replication.quota.window.num"),
       sampleMs: config.number("alter.log.dirs.replication.quota.window.size.seconds") * 1000,
-    });
+    };
+    this.#throttle = new ReplicationThrottle(window);
+    this.#balancerThrottle = new ReplicationThrottle(window);
+    const throttleOf = (hosted: HostedPartition) =>
+      ownMovesOf(context.observer.image).get(partitionKey(hosted))?.local ? this.#balancerThrottle : this.#throttle;
     const turns = new Semaphore(store.directories().length);
-    this.#options = { context, store, assignments, throttle: this.#throttle, turns };
+    this.#options = { context, store, assignments, throttleOf, turns };
     this.configure();
   }
 
@@ -49,6 +56,7 @@ export class DirectoryMoves {
   configure(): void {
     const rate = this.#context.config.number(RATE);
     this.#throttle.limit = rate <= Number.MAX_SAFE_INTEGER ? rate : Infinity;
+    this.#balancerThrottle.limit = Math.min(this.#throttle.limit, this.#context.config.number(BALANCER_RATE));
   }
 
   /** The replica's move, if it has one. */

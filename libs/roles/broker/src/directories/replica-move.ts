@@ -17,7 +17,7 @@ export interface ReplicaMoveOptions {
   context: RoleContext;
   store: LogStore;
   assignments: DirectoryAssignments;
-  throttle: ReplicationThrottle;
+  throttleOf(this: void, hosted: HostedPartition): ReplicationThrottle;
   /** Limits the copies under way to the number of directories. */
   turns: Semaphore;
 }
@@ -96,7 +96,8 @@ export class ReplicaMove {
 
   async #step(): Promise<void> {
     const { clock } = this.#options.context;
-    const { throttle, turns } = this.#options;
+    const { throttleOf, turns } = this.#options;
+    const throttle = throttleOf(this.hosted);
     if (this.hosted.isBusy) await this.hosted.whenIdle();
     if (throttle.isExceeded(clock.monotonicMs()) || !this.copy.hasSpaceFor("client")) return this.#sleep(PAUSE_MS);
     const { copiedBytes, caughtUp } = await turns.run(() => copyStep(this.hosted.log, this.copy, STEP_BYTES));

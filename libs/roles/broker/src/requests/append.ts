@@ -434,6 +434,7 @@ export function appendBatch(
     hosted.snapshots.afterAppend();
     cells.messagesIn.value += header.recordCount;
     cells.bytesIn.value += bytes.length;
+    core.load.noteProduced(hosted, bytes.length);
     const pushed = replica.replicas.length > 1 ? new PushedBatch(bytes, baseOffset, lastOffset + 1) : undefined;
     if (pushed !== undefined) complete = (outcome) => pushed.whenFree(() => finish(outcome));
     const onWritten = (): void => {

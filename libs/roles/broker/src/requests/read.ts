@@ -321,7 +321,7 @@ async function readRecords(one: PartitionRead): Promise<LocalReadResult> {
     core.responseMemory.lend(pass.call, read);
     pass.bytes += read.sizeBytes;
     if (request.replicaId >= 0) {
-      core.throttles.noteSent(hosted, read.sizeBytes);
+      core.throttles.noteSent(hosted, read.sizeBytes, request.replicaId);
       if (hosted.traced) result.traceparent = hosted.traced.contextFor(request.replicaId, fetchOffset, read.nextOffset);
     }
     if (read.fromOlderSegment) pass.urgent = true;
@@ -348,13 +348,16 @@ function closestReplica(core: BrokerCore, { replica }: HostedPartition, rackId: 
 
 function count(core: BrokerCore, request: ReadRequest, pass: ReadPass): void {
   for (const result of pass.results) {
-    const cells = core.partitions.get(result.topicId, result.partition)?.cells;
-    if (!cells) continue;
+    const hosted = core.partitions.get(result.topicId, result.partition);
+    if (!hosted) continue;
+    const { cells } = hosted;
     cells.fetchRequests.value++;
     if (result.errorCode !== KafkaError.NONE) cells.failedFetchRequests.value++;
     const out = request.replicaId >= 0 ? cells.replicationBytesOut : cells.bytesOut;
     if (request.replicaId === COORDINATOR) continue;
-    for (const chunk of result.records) out.value += chunk.length;
-    out.value += result.recordsInFile?.length ?? 0;
+    let bytes = result.recordsInFile?.length ?? 0;
+    for (const chunk of result.records) bytes += chunk.length;
+    out.value += bytes;
+    if (request.replicaId < 0) core.load.noteConsumed(hosted, bytes);
   }
 }

@@ -341,7 +341,9 @@ export class LedSharePartition implements RecordSource {
       if (!fetch.accepts(part)) return;
       const request = fetch.wanted(part, { fromOffset, readableOffset: readable });
       const acquisition = records.acquire(request, page, nowOf(this.host));
-      this.hosted.cells.bytesOut.value += fetch.add(part, acquisition);
+      const bytes = fetch.add(part, acquisition);
+      this.hosted.cells.bytesOut.value += bytes;
+      this.host.core.load.noteConsumed(this.hosted, bytes);
     }
   }
 

@@ -4,6 +4,7 @@ import { auditedNames, type AuditLog } from "@moldau/host";
 import { ConfigResourceType, type DelegationTokenImage } from "@moldau/metadata";
 import {
   type AlterClientQuotasResponse,
+  type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsResponse,
   type AlterUserScramCredentialsResponse,
   ApiKey,
@@ -17,6 +18,7 @@ import {
   type Draft,
   type ElectLeadersResponse,
   type IncrementalAlterConfigsResponse,
+  readDecommissionTag,
   type UnregisterBrokerRequest,
   type UnregisterControllerRequest,
   type UpdateFeaturesRequest,
@@ -90,7 +92,11 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   ],
   [
     ApiKey.AlterPartitionReassignments,
-    ({ responses }: Draft<AlterPartitionReassignmentsResponse>) => (responses ?? []).map(({ name }) => name!),
+    ({ responses }: Draft<AlterPartitionReassignmentsResponse>, { unknownTags }: AlterPartitionReassignmentsRequest) => {
+      const decommission = readDecommissionTag(unknownTags);
+      if (decommission) return [`${decommission.action} the decommission of broker ${decommission.brokerId}`];
+      return (responses ?? []).map(({ name }) => name!);
+    },
   ],
   [
     ApiKey.AlterClientQuotas,

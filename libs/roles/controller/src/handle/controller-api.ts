@@ -14,6 +14,7 @@ import {
   type Requester,
 } from "@moldau/security";
 import { type Draft, ProtocolError, Reader, Writer } from "@moldau/protocol";
+import type { Balancer } from "../balancer/start-balancer";
 import type { DelegationTokens } from "../delegation-tokens";
 import type { ControllerQueue } from "../metadata/controller-queue";
 import type { Quorum, VoterChanges } from "../quorum";
@@ -39,6 +40,7 @@ export interface ControllerContext {
   readonly random: Random;
   readonly newUuid: NewUuid;
   readonly mutations: Mutations;
+  readonly balancer: Pick<Balancer, "active">;
   /** Why some node cannot work with these feature levels; undefined if all can. */
   olderReleases(wanted: readonly WantedLevel[]): Promise<string | undefined>;
   /** Whether a name is an IP address or can be resolved. */

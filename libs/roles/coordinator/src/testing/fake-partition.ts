@@ -79,6 +79,7 @@ export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Se
     appendDeadLetters: unused,
     share: unused,
     describeSharePartitions: unused,
+    reportLoad: unused,
     deleteRecords({ partitions: asked, internal }) {
       expect(internal).toBe(true);
       const { topicId, partition, offset } = asked[0]!;

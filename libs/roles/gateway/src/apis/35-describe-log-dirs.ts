@@ -1,11 +1,11 @@
 /**
  * DescribeLogDirs, versions 0–5. The body does not name a node: a client asks each one at its own address, so the port (or, under
- * `self`, this process) determines the broker that answers. No directory is cordoned (v5). KIPs: 113, 827, 1066.
+ * `self`, this process) determines the broker that answers. A decommission cordons its directories (v5). KIPs: 113, 827, 1066.
  * Moldau's tagged field `uploadId` makes the leaders upload to tiered storage, and needs Alter on the cluster.
  */
 import { KafkaError } from "@moldau/base";
 import type { LogDirReplica } from "@moldau/contracts";
-import type { MetadataImage } from "@moldau/metadata";
+import { isCordoned, type MetadataImage } from "@moldau/metadata";
 import {
   type DescribeLogDirsRequest,
   type DescribeLogDirsResponseDescribeLogDirsTopic,
@@ -51,6 +51,7 @@ export async function describeLogDirs(call: Call, gateway: Gateway): Promise<Res
         topics: byTopic(wanted ? replicas.filter((each) => wanted.get(each.topicId)?.has(each.partition)) : replicas),
         totalBytes,
         usableBytes,
+        isCordoned: isCordoned(image, nodeId),
         tieredGrowthBytesPerSecond,
       })),
     });

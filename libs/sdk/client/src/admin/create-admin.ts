@@ -17,6 +17,7 @@ import { deleteOffsets } from "./delete-offsets";
 import { deleteRecords } from "./delete-records";
 import { describeNodes } from "./describe-nodes";
 import { describeTopicPartitions } from "./describe-topic-partitions";
+import { decommissionBroker, describeBalancer } from "./balancer";
 import { electLeaders } from "./elect-leaders";
 import { apiVersions, describeEndpoints, unregisterBroker, unregisterController } from "./endpoints";
 import { describeFeatures, updateFeatures } from "./features";
@@ -65,6 +66,8 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     describeTopicPartitions: (names, partitionsMax) => describeTopicPartitions(cluster, names, partitionsMax),
     reassignPartitions: (changes) => reassignPartitions(cluster, changes),
     listReassignments: () => listReassignments(cluster),
+    describeBalancer: () => describeBalancer(cluster),
+    decommissionBroker: (brokerId, { action = "start" } = {}) => decommissionBroker(cluster, { brokerId, action }),
     describeConfigs: (resource) => describeConfigs(cluster, resource),
     topicConfigValues: (topics, key) => topicConfigValues(cluster, topics, key),
     alterConfigs: (resource, changes, options) => alterConfigs(cluster, resource, changes, options),

@@ -1,5 +1,5 @@
 // Public types for administration.
-import type { PipelineDescription, ServiceReport } from "@moldau/base";
+import type { BalancerStatus, DecommissionResult, PipelineDescription, ServiceReport } from "@moldau/base";
 import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
 import type { IncomingRecord } from "./records";
@@ -284,6 +284,13 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
    * a partition, Moldau rejects the request with `POLICY_VIOLATION`, unless `acceptDataLoss` is set.
    */
   unregisterBroker(brokerId: number, options?: { acceptDataLoss?: boolean }): Promise<void>;
+  /** The balancer's moves and obstacles, with their reasons. Undefined for Apache Kafka and for earlier releases. */
+  describeBalancer(): Promise<BalancerStatus | undefined>;
+  /**
+   * Has the controller move all replicas off a broker, and unregister it after it has stopped. Resolves when that has begun;
+   * `describeBalancer` shows the progress. Rejects with POLICY_VIOLATION if the other brokers cannot take the replicas.
+   */
+  decommissionBroker(brokerId: number, options?: { action?: "start" | "check" | "cancel" }): Promise<DecommissionResult>;
   /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
   unregisterController(controllerId: number): Promise<void>;
   /**

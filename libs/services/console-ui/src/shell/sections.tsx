@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { AccessPage } from "../pages/access";
+import { BalancerPage } from "../pages/balancer";
 import { ConfigurationPage } from "../pages/configs";
 import { ConnectorsSection } from "../pages/connect/connectors";
 import { GroupPage, GroupsPage } from "../pages/groups";
@@ -73,6 +74,9 @@ export const sections: readonly Section[] = [
     icon: "M3 3.5h14v5H3zM3 11.5h14v5H3zM6 6h.1M6 14h.1",
     page: (name) => (name ? <NodePage id={name} /> : <NodesPage />),
   },
+  {
+    path: "balancer",
+ title: "Balancer", key: "b", icon: "M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3", page: () => <BalancerPage /> },
   {
     path: "traces",
     title: "Traces",

@@ -276,6 +276,48 @@ export interface AlterReplicaLogDirsReply {
   errorCodes: number[];
 }
 
+export interface LoadRequest {
+  /** The id of the last report that the caller has received. Unless that is the broker's last one, all sizes are reported. */
+  previousId: string;
+}
+
+export interface LoadReply {
+  id: string;
+  /** The period in which the traffic was counted; 0 if it was not counted. */
+  elapsedMs: number;
+  directories: DirectoryLoad[];
+  /** Partitions that the broker leads. Those that have never had a record are omitted. */
+  partitions: PartitionLoad[];
+  copies: ReplicaCopy[];
+}
+
+export interface DirectoryLoad {
+  id: string;
+  path: string;
+  /** Identifies the file system, which other directories and brokers may share. */
+  volume: string;
+  totalBytes: number;
+  usableBytes: number;
+}
+
+export interface PartitionLoad {
+  topicId: string;
+  partition: number;
+  /** Without the segments that are only in remote storage. */
+  sizeBytes: number;
+  producedBytes: number;
+  consumedBytes: number;
+}
+
+/** A replica that the balancer is adding to this broker, or one that is moving to another of its log directories. */
+export interface ReplicaCopy {
+  topicId: string;
+  partition: number;
+  sizeBytes: number;
+  /** The target of a move between log directories. */
+  path?: string | undefined;
+}
+
 export interface DescribeProducersRequest {
   partitions: TopicPartitionRef[];
 }
@@ -2842,6 +2884,401 @@ export const AlterReplicaLogDirsReply: MessageFns<AlterReplicaLogDirsReply> = {
   },
 };
 
+function createBaseLoadRequest(): LoadRequest {
+  return { previousId: "" };
+}
+
+export const LoadRequest: MessageFns<LoadRequest> = {
+  encode(message: LoadRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.previousId !== "") {
+      writer.uint32(10).string(message.previousId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LoadRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLoadRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.previousId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLoadReply(): LoadReply {
+  return { id: "", elapsedMs: 0, directories: [], partitions: [], copies: [] };
+}
+
+export const LoadReply: MessageFns<LoadReply> = {
+  encode(message: LoadReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.elapsedMs !== 0) {
+      writer.uint32(16).int64(message.elapsedMs);
+    }
+    for (const v of message.directories) {
+      DirectoryLoad.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.partitions) {
+      PartitionLoad.encode(v!, writer.uint32(34).fork()).join();
+    }
+    for (const v of message.copies) {
+      ReplicaCopy.encode(v!, writer.uint32(42).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LoadReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLoadReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.elapsedMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.directories.push(DirectoryLoad.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.partitions.push(PartitionLoad.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.copies.push(ReplicaCopy.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseDirectoryLoad(): DirectoryLoad {
+  return { id: "", path: "", volume: "", totalBytes: 0, usableBytes: 0 };
+}
+
+export const DirectoryLoad: MessageFns<DirectoryLoad> = {
+  encode(message: DirectoryLoad, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== "") {
+      writer.uint32(10).string(message.id);
+    }
+    if (message.path !== "") {
+      writer.uint32(18).string(message.path);
+    }
+    if (message.volume !== "") {
+      writer.uint32(26).string(message.volume);
+    }
+    if (message.totalBytes !== 0) {
+      writer.uint32(32).int64(message.totalBytes);
+    }
+    if (message.usableBytes !== 0) {
+      writer.uint32(40).int64(message.usableBytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DirectoryLoad {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDirectoryLoad();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.id = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.volume = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.totalBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.usableBytes = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePartitionLoad(): PartitionLoad {
+  return { topicId: "", partition: 0, sizeBytes: 0, producedBytes: 0, consumedBytes: 0 };
+}
+
+export const PartitionLoad: MessageFns<PartitionLoad> = {
+  encode(message: PartitionLoad, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(24).int64(message.sizeBytes);
+    }
+    if (message.producedBytes !== 0) {
+      writer.uint32(32).int64(message.producedBytes);
+    }
+    if (message.consumedBytes !== 0) {
+      writer.uint32(40).int64(message.consumedBytes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PartitionLoad {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePartitionLoad();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.producedBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.consumedBytes = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReplicaCopy(): ReplicaCopy {
+  return { topicId: "", partition: 0, sizeBytes: 0, path: undefined };
+}
+
+export const ReplicaCopy: MessageFns<ReplicaCopy> = {
+  encode(message: ReplicaCopy, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(24).int64(message.sizeBytes);
+    }
+    if (message.path !== undefined) {
+      writer.uint32(34).string(message.path);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplicaCopy {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplicaCopy();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseDescribeProducersRequest(): DescribeProducersRequest {
   return { partitions: [] };
 }
@@ -3410,6 +3847,15 @@ export const BrokerDefinition = {
       requestType: DescribeSharePartitionsRequest as typeof DescribeSharePartitionsRequest,
       requestStream: false,
       responseType: DescribeSharePartitionsReply as typeof DescribeSharePartitionsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** The disks, and the sizes and traffic that have changed since the previous report, for the controller's balancer. */
+    reportLoad: {
+      name: "ReportLoad",
+      requestType: LoadRequest as typeof LoadRequest,
+      requestStream: false,
+      responseType: LoadReply as typeof LoadReply,
       responseStream: false,
       options: {},
     },

@@ -1,6 +1,5 @@
 import type { BrokerLocation } from "@moldau/base";
-import { planReassignment, type PlanPartition } from "../cluster/reassign-plan";
-import { evenBytes } from "./even-bytes";
+import { planReassignment, type PlanPartition } from "./reassign-plan";
 
 /** A partition with its current replicas. */
 export interface SizedPartition extends PlanPartition {
@@ -43,13 +42,7 @@ export function planRebalance(
   partitions: readonly SizedPartition[],
   brokers: readonly BrokerLocation[],
 ): RebalancePlan {
-  const placed = partitions.map((partition, index) => ({ ...partition, index }));
-  const slots = planReassignment(placed, brokers).map((replicas, index) => ({ replicas, bytes: placed[index]!.bytes }));
-  evenBytes(slots, brokers);
-  evenLeaders(
-    slots,
-    brokers.map(({ nodeId }) => nodeId),
-  );
+  const slots = planReassignment(partitions, brokers).map((replicas, index) => ({ replicas, bytes: partitions[index]!.bytes }));
   const moves = partitions.flatMap(({ topic, partition, replicas: from, bytes }, index): PlannedMove[] => {
     const to = slots[index]!.replicas;
     if (from.join() === to.join()) return [];
@@ -72,25 +65,6 @@ export function planRebalance(
         after: after.get(nodeId) ?? none,
       })),
   };
-}
-
-/** Swapped replicas may have been preferred leaders: balances the leaders again. */
-function evenLeaders(slots: readonly { replicas: number[] }[], ids: readonly number[]): void {
-  const leads = new Map(ids.map((id) => [id, 0]));
-  for (const { replicas } of slots) leads.set(replicas[0]!, leads.get(replicas[0]!)! + 1);
-  for (let changed = true; changed;) {
-    changed = false;
-    for (const { replicas } of slots) {
-      const leader = replicas[0]!;
-      const least = replicas.reduce((best, id) => (leads.get(id)! < leads.get(best)! ? id : best));
-      if (leads.get(leader)! - leads.get(least)! < 2) continue;
-      const at = replicas.indexOf(least);
-      [replicas[0], replicas[at]] = [least, leader];
-      leads.set(leader, leads.get(leader)! - 1);
-      leads.set(least, leads.get(least)! + 1);
-      changed = true;
-    }
-  }
 }
 
 function sharesOf(partitions: readonly { replicas: readonly number[]; bytes: number }[]): Map<number, Share> {

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { planReassignment } from "../cluster/reassign-plan";
+import { planReassignment } from "./reassign-plan";
 import { planRebalance } from "./rebalance-plan";
 
 const clusters = fc

@@ -1,0 +1,107 @@
+// Repairs and drains: both replace the replicas that cannot stay where they are.
+import type { BalancerGoal, NodeId, Steps } from "@moldau/base";
+import { best, DEFERRED_MAX } from "../choose";
+import { percent, USAGE_MAX, USAGE_TARGET } from "../disks";
+import { type Broker, isReassigning, isRunning, type Layout, type Slot } from "../layout";
+
+/** Whether the replica's broker or log directory has been down for too long. */
+export function isLost(layout: Layout, { state }: Slot, nodeId: NodeId): boolean {
+  const broker = layout.broker(nodeId).state;
+  return broker.state === "lost" || (broker.areFailuresFinal === true && state.failed.includes(nodeId));
+}
+
+/** Replaces replicas, beginning with the partitions that have the fewest in sync. */
+export function* replaceReplicas(layout: Layout, goals: { repair: boolean; drain: boolean }): Steps<void> {
+  const byInSync: { slot: Slot; leaving: NodeId[] }[][] = [];
+  for (const slot of layout.slots) {
+    yield;
+    const leaves = (id: NodeId) => (layout.broker(id).isDraining ? goals.drain : goals.repair && isLost(layout, slot, id));
+    if (slot.isTaken || !slot.replicas.some(leaves)) continue;
+    (byInSync[slot.state.isr.length] ??= []).push({ slot, leaving: slot.replicas.filter(leaves) });
+  }
+  let deferred = 0;
+  for (const group of Object.values(byInSync)) {
+    for (const { slot, leaving } of group) {
+      yield;
+      const goal = leaving.every((id) => layout.broker(id).isDraining) ? "drain" : "repair";
+      if (!mayStart(layout, slot, goal, leaving) || layout.isFull(goal) || deferred > DEFERRED_MAX) continue;
+      if ((yield* replace(layout, slot, goal, leaving)) === "deferred") deferred++;
+    }
+  }
+}
+
+function mayStart(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: readonly NodeId[]): boolean {
+  const { state } = slot;
+  if (state.leader < 0) {
+    layout.block(goal, "no replica is available to copy from; start a broker that has one", slot);
+    return false;
+  }
+  if (isReassigning(state) && state.ownGoal === undefined) {
+    const message = "an operator's reassignment keeps a replica that has to be replaced";
+    if (leaving.some((id) => isLost(layout, slot, id))) layout.block(goal, `${message}; change or cancel it`, slot);
+    else layout.wait(goal, `${message}, and has to finish first`, slot);
+    return false;
+  }
+  // A reassignment ends only when all remaining replicas are in sync. A missing replica is worth adding anyway.
+  const absent = slot.replicas.find((id) => !leaving.includes(id) && !isRunning(layout.broker(id).state));
+  if (absent === undefined || leaving.some((id) => !state.isr.includes(id))) return true;
+  const message = `broker ${absent} has another replica and is down`;
+  if (isLost(layout, slot, absent)) layout.block(goal, `${message}; start it, or decommission it too`, slot);
+  else layout.wait(goal, message, slot);
+  return false;
+}
+
+function* replace(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: readonly NodeId[]): Steps<"deferred" | "done"> {
+  const { isr } = slot.state;
+  const replicas = [...slot.replicas];
+  const reasons: string[] = [];
+  // If targets are scarce, they go to the replicas that are missing now.
+  for (const id of leaving.toSorted((a, b) => Number(isr.includes(a)) - Number(isr.includes(b)))) {
+    const kept = replicas.filter((each) => !leaving.includes(each));
+    const target = yield* targetFor(layout, slot, { kept, isMissing: !isr.includes(id) });
+    if (target === undefined) {
+      const message = layout.targets.every((each) => replicas.includes(each.id))
+        ? `every usable broker has a replica already, so none can replace broker ${id}; add a broker`
+        : `no broker can replace broker ${id} without filling its disk above ${percent(USAGE_MAX)}; add a broker or disk space`;
+      layout.block(goal, message, slot);
+    } else if (!isRunning(target.state)) {
+      layout.wait(goal, `broker ${target.id} is the safest place for the new replica and is down`, slot);
+    } else if (layout.isBusy(target, goal)) {
+      return "deferred";
+    } else {
+      replicas[replicas.indexOf(id)] = target.id;
+      reasons.push(reasonFor(layout.broker(id)));
+    }
+  }
+  if (reasons.length > 0) layout.move(slot, layout.withLeader(slot, replicas), { goal, reason: reasons.join(", and ") });
+  return "done";
+}
+
+/**
+ * The broker for one more replica beside `kept`: the safest one with space, and among those the one with the fewest replicas.
+ * Unless the replica is missing now, the result can be a broker that is worth waiting for, because it is busy or restarting.
+ */
+export function targetFor(
+  layout: Layout,
+  slot: Slot,
+  { kept, isMissing }: { kept: readonly NodeId[]; isMissing: boolean },
+): Steps<Broker | undefined> {
+  return best(isMissing ? layout.targets : layout.brokers.values(), (broker) => {
+    const { id, state, isDraining } = broker;
+    if (isDraining || state.state === "lost" || kept.includes(id) || slot.state.failed.includes(id)) return undefined;
+    const usage = layout.usageWith(slot, broker);
+    if (usage > USAGE_MAX) return undefined;
+    return [
+      layout.domains.overlap(id, kept),
+      Number(!isRunning(state)),
+      Number(usage > USAGE_TARGET),
+      Number(isMissing && layout.isBusy(broker, "repair")),
+      broker.slots.size,
+    ];
+  });
+}
+
+function reasonFor({ id, state, isDraining }: Broker): string {
+  if (isDraining) return `broker ${id} is being decommissioned`;
+  return state.state === "lost" ? `broker ${id} is lost` : `a log directory of broker ${id} has failed`;
+}

@@ -1,0 +1,126 @@
+import { type BalancerBroker, durationText, type NodeId, type Steps } from "@moldau/base";
+import type { ClusterState, Plan, PlanSettings } from "./cluster";
+import { usageOf } from "./disks";
+import { evenLoad } from "./goals/even-load";
+import { meanOf } from "./goals/level";
+import { relieveDisks } from "./goals/relieve-disks";
+import { isLost, replaceReplicas } from "./goals/replace";
+import { spreadReplicas } from "./goals/spread";
+import { type Broker, isRunning, Layout, leaderRateOf } from "./layout";
+import { reviewRunningMoves } from "./running-moves";
+
+/**
+ * The next few moves of a running cluster, in the order of their goals. The goals that the mode allows come first, and the
+ * others continue from their result as advice. Deterministic.
+ */
+export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): Steps<Plan> {
+  const { mode } = settings;
+  const layout = yield* Layout.of(cluster, settings);
+  layout.hasTraffic = meanOf(layout, ({ leaderRate }) => leaderRate) > settings.idleRate;
+  const brokers = yield* describeBrokers(layout);
+  // A broker that is gone, and either empty or written off, says nothing about the state of the cluster.
+  const members = brokers
+    .filter(({ state, replicas, decommission }) => decommission === null && (state !== "lost" || replicas > 0))
+    .map(({ nodeId }) => layout.broker(nodeId));
+  const isOutage = isThirdDown(members);
+  const mayRepair = !isOutage && !cluster.isRecovering;
+  const cancellations = yield* reviewRunningMoves(layout, mode);
+  const result = () => ({ moves: [...layout.moves], departures: new Map(layout.disks.departures) });
+
+  yield* replaceReplicas(layout, { drain: true, repair: mayRepair && (mode === "repair" || mode === "full") });
+  let allowed = result();
+  let uneven: Plan["uneven"] = new Set();
+  if (mode !== "off" && !mayRepair) noteOutage(layout, members, isOutage);
+  if (mode !== "off" && mayRepair) {
+    if (mode === "advise") yield* replaceReplicas(layout, { drain: false, repair: true });
+    yield* notePendingRepairs(layout, settings);
+    const restarting = members.filter(({ state }) => state.state === "down" || state.state === "starting");
+    if (restarting.length === 0) yield* spreadReplicas(layout);
+    yield* relieveDisks(layout);
+    if (mode === "repair") allowed = result();
+    const delay = reasonToDelayBalancing(layout, restarting);
+    if (layout.targets.length > 1 && delay !== undefined) layout.wait("replicas", `balancing waits ${delay}`);
+    else if (layout.targets.length > 1) uneven = yield* evenLoad(layout, cluster.evening ?? new Set());
+    if (mode === "full") allowed = result();
+  }
+  const advised = layout.moves.slice(allowed.moves.length);
+  return { advised, cancellations, obstacles: [...layout.obstacles.values()], brokers, isOutage, uneven, ...allowed };
+}
+
+/** A machine with several brokers counts as down by their share. */
+function isThirdDown(members: readonly Broker[]): boolean {
+  const machines = new Map<string | NodeId, { all: number; down: number }>();
+  for (const { id, state } of members) {
+    const { all, down } = machines.get(state.machine || id) ?? { all: 0, down: 0 };
+    machines.set(state.machine || id, { all: all + 1, down: down + Number(!isRunning(state)) });
+  }
+  const machinesDown = [...machines.values()].reduce((sum, { all, down }) => sum + down / all, 0);
+  // The margin covers the rounding of the shares.
+  return machinesDown > 0 && 3 * machinesDown >= machines.size - 1e-9;
+}
+
+function noteOutage(layout: Layout, members: readonly Broker[], isOutage: boolean): void {
+  const down = members.filter(({ state }) => !isRunning(state));
+  const message = `a third of the machines or more are down (${named(down)}), so nothing is moved`;
+  if (!isOutage) layout.wait("repair", "an outage has just ended, so moves wait until the cluster has settled");
+  else if (down.every(({ state }) => state.state === "down")) layout.wait("repair", message);
+  else layout.block("repair", `${message}; start them, add brokers, or decommission those that will not return`);
+}
+
+function* notePendingRepairs(layout: Layout, { repairAfterMs }: PlanSettings): Steps<void> {
+  const delay = `its replicas count as lost after ${durationText(repairAfterMs)}`;
+  for (const slot of layout.slots) {
+    yield;
+    for (const id of slot.replicas) {
+      const { state, isDraining } = layout.broker(id);
+      if (isDraining || isLost(layout, slot, id)) continue;
+      if (state.state === "down") layout.wait("repair", `broker ${id} is down; ${delay}`, slot);
+      else if (slot.state.failed.includes(id)) layout.wait("repair", `a log directory of broker ${id} is offline; ${delay}`, slot);
+    }
+  }
+}
+
+function reasonToDelayBalancing(layout: Layout, restarting: readonly Broker[]): string | undefined {
+  if (restarting.length > 0) return `until ${named(restarting)} and the controller have been up for a while`;
+  const silent = layout.targets.filter(({ state }) => state.directories === undefined);
+  if (silent.length > 0) return `for the load of ${named(silent)}; earlier releases do not report it`;
+  const goals = new Set(layout.reassigning.map(({ state }) => state.ownGoal));
+  if (goals.has(undefined)) return "for an operator's reassignments";
+  for (const { goal } of layout.moves) goals.add(goal);
+  return goals.has("repair") || goals.has("drain") || goals.has("spread") ? "for more urgent moves" : undefined;
+}
+
+function named(brokers: readonly Broker[]): string {
+  return `${brokers.length === 1 ? "broker" : "brokers"} ${brokers.map(({ id }) => id).join(", ")}`;
+}
+
+/** Unlike the layout, this counts the replicas and leaders that brokers have now. */
+function* describeBrokers(layout: Layout): Steps<BalancerBroker[]> {
+  const rows = new Map<NodeId, BalancerBroker>();
+  for (const { id: nodeId, state, isDraining } of layout.brokers.values()) {
+    rows.set(nodeId, {
+      nodeId,
+      rack: state.rack,
+      state: state.state,
+      decommission: isDraining ? "drained" : null,
+      replicas: 0,
+      leaders: 0,
+      bytes: 0,
+      trafficBytesPerSecond: 0,
+      diskUsage: state.directories?.length ? Math.max(...state.directories.map(usageOf)) : null,
+    });
+  }
+  for (const slot of layout.slots) {
+    yield;
+    for (const id of slot.state.replicas) {
+      const row = rows.get(id)!;
+      row.replicas++;
+      row.bytes += slot.bytes;
+      row.decommission &&= "draining";
+      if (id !== slot.state.leader) continue;
+      row.leaders++;
+      row.trafficBytesPerSecond += Math.round(leaderRateOf(slot));
+    }
+  }
+  return [...rows.values()].sort((a, b) => a.nodeId - b.nodeId);
+}

@@ -1,0 +1,63 @@
+import type { BalancerGoal, BalancerMode, NodeId, Steps } from "@moldau/base";
+import type { Cancellation } from "./cluster";
+import { isLost } from "./goals/replace";
+import { isRunning, type Layout, type Slot } from "./layout";
+
+/** A drain is an operator's command, so it runs in every mode. */
+const GOALS_OF_MODE: Record<BalancerMode, readonly BalancerGoal[]> = {
+  off: ["drain"],
+  advise: ["drain"],
+  repair: ["repair", "drain", "spread", "disk"],
+  full: ["repair", "drain", "spread", "disk", "leaders", "replicas", "traffic"],
+};
+
+export const BALANCER_GOALS = GOALS_OF_MODE.full;
+
+/** Cancels the balancer's moves that have lost their purpose or cannot finish, and notes what the others wait for. */
+export function* reviewRunningMoves(layout: Layout, mode: BalancerMode): Steps<Cancellation[]> {
+  const cancellations: Cancellation[] = [];
+  for (const slot of layout.reassigning) {
+    yield;
+    const { topic, partition, ownGoal, leader, removing, failed } = slot.state;
+    if (ownGoal === undefined) {
+      const drains = removing.some((id) => layout.broker(id).isDraining);
+      if (drains) layout.wait("drain", "an operator's reassignment is moving the replica", slot);
+      continue;
+    }
+    const reason = GOALS_OF_MODE[mode].includes(ownGoal) ? reasonToCancel(layout, slot) : `the mode is now ${mode}`;
+    const absent = slot.replicas.find((id) => !isRunning(layout.broker(id).state) || failed.includes(id));
+    if (reason !== undefined && isSafeToCancel(slot)) {
+      slot.isTaken = true;
+      cancellations.push({ topic, partition, reason });
+    } else if (leader < 0) {
+      layout.block(ownGoal, "a running move has no replica to copy from; start a broker that has one", slot);
+    } else if (absent !== undefined) {
+      layout.wait(ownGoal, `a running move cannot finish while the replica on broker ${absent} is offline`, slot);
+    }
+  }
+  return cancellations;
+}
+
+function reasonToCancel(layout: Layout, slot: Slot): string | undefined {
+  const { ownGoal, adding, removing, isr, failed } = slot.state;
+  const isDraining = (id: NodeId) => layout.broker(id).isDraining;
+  for (const id of adding) {
+    if (removing.includes(id)) continue;
+    if (isLost(layout, slot, id) || failed.includes(id)) return `the new replica on broker ${id} is lost`;
+    if (isDraining(id)) return `broker ${id} is being decommissioned`;
+  }
+  const replaced = removing.filter((id) => !adding.includes(id));
+  if (replaced.some(isDraining)) return undefined;
+  if (ownGoal === "drain") return "the decommission was cancelled";
+  if (ownGoal === "repair") {
+    return replaced.every((id) => isr.includes(id)) ? `broker ${replaced.join(" and ")} is in sync again` : undefined;
+  }
+  const lost = slot.replicas.find((id) => isLost(layout, slot, id));
+  return lost === undefined ? undefined : `the replica on broker ${lost} is lost, and its repair comes first`;
+}
+
+/** A cancellation deletes the new replicas. One that is in sync must stay while an original replica is not. */
+function isSafeToCancel({ state: { replicas, adding, isr, leader } }: Slot): boolean {
+  if (leader < 0) return false;
+  return !adding.some((id) => isr.includes(id)) || replicas.every((id) => adding.includes(id) || isr.includes(id));
+}

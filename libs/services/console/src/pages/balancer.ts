@@ -1,0 +1,30 @@
+// The status of `moldau balancer status`, for the visitor.
+import { type BalancerMove, obstacleText } from "@moldau/base";
+import type { BalancerMoveRow } from "@moldau/console-api";
+import type { UserContext } from "../access/user-context";
+import { pageOf, type Readers } from "./page";
+
+const statusOf = ({ cache, admin }: UserContext) => cache.get("balancer", () => admin.describeBalancer());
+
+export const balancerReads: Readers<"balancer" | "balancer-moves"> = {
+  async balancer(_, ctx) {
+    const status = await statusOf(ctx);
+    if (status === undefined) return null;
+    const obstacles = status.obstacles.map((each) => ({ goal: each.goal, text: obstacleText(each), needsOperator: each.needsOperator }));
+    return { mode: status.mode, brokers: status.brokers, obstacles };
+  },
+
+  async "balancer-moves"(input, ctx) {
+    const { running = [], planned = [], advised = [], recent = [] } = (await statusOf(ctx)) ?? {};
+    const row = (state: BalancerMoveRow["state"], move: BalancerMove): BalancerMoveRow => ({ state, ...move });
+    const rows = [
+      ...running.map((move) => row("running", move)),
+      ...planned.map((move) => row("next", move)),
+      ...advised.map((move) => row("advised", move)),
+      ...recent.map(({ outcome, ...move }) =>
+        outcome === "finished" ? row(outcome, move) : row("cancelled", { ...move, reason: `${move.reason}; ${outcome}` }),
+      ),
+    ];
+    return pageOf(input, rows, (each) => `${each.topic}-${each.partition} ${each.state} ${each.goal} ${each.reason}`);
+  },
+};
