@@ -1,11 +1,11 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { describeFaults, minimise, profiles, QUEUE_PROFILE, RECOVERY_PROFILE, reproduction } from "@moldau/simulation";
+import { BALANCER_PROFILE, describeFaults, minimise, profiles, QUEUE_PROFILE, RECOVERY_PROFILE, reproduction } from "@moldau/simulation";
 import { Summary } from "./summary";
 import type { Done, Job } from "./worker";
 import { bundleSimulation, Worker } from "./workers";
 
-const PROFILES = [...Object.keys(profiles), QUEUE_PROFILE, RECOVERY_PROFILE];
+const PROFILES = [...Object.keys(profiles), BALANCER_PROFILE, QUEUE_PROFILE, RECOVERY_PROFILE];
 const HELP = `Runs clusters of real roles in virtual time, over a network and disks that fail, under seeds.
 
   npm run simulate -- --seeds 1000 --from 1        seeds 1 to 1000, on all cores

@@ -50,9 +50,22 @@ export async function balancerStatusOf(admin: Admin): Promise<BalancerStatus> {
 
 async function statusText(status: BalancerStatus, rowsMax: number): Promise<string> {
   const { mode, brokers, running, planned, advised, obstacles, recent } = status;
-  const moves = async <M extends BalancerMove>(title: string, list: readonly M[], column: string, cell: (move: M) => string) => {
+  const moves = async <M extends BalancerMove>(
+    title: string,
+    list: readonly M[],
+    column: string,
+    cell: (move: M) => string,
+  ) => {
     if (list.length === 0) return [];
-    const rows = list.slice(0, rowsMax).map((move) => [partitionName(move), move.goal, `${move.from.join()} -> ${move.to.join()}`, cell(move), move.reason]);
+    const rows = list
+      .slice(0, rowsMax)
+      .map((move) => [
+        partitionName(move),
+        move.goal,
+        `${move.from.join()} -> ${move.to.join()}`,
+        cell(move),
+        move.reason,
+      ]);
     const more = list.length > rowsMax ? `\nand ${list.length - rowsMax} more (--all lists them)` : "";
     return [`${await table([title, "GOAL", "REPLICAS", column, "REASON"], rows)}${more}`];
   };

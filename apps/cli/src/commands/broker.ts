@@ -33,14 +33,17 @@ export function brokerCommands(program: Command, session: Session): void {
         ["moldau broker decommission 4 --cancel", "keep the broker"],
       ]),
     )
-    .action((brokerId: number, options: Options) => session.withAdmin((admin) => run(session, admin, brokerId, options)));
+    .action((brokerId: number, options: Options) =>
+      session.withAdmin((admin) => run(session, admin, brokerId, options)),
+    );
 }
 
 async function run(session: Session, admin: Admin, brokerId: number, options: Options): Promise<void> {
   const { notes } = session.terminal;
   const action = options.cancel ? "cancel" : options.dryRun ? "check" : "start";
   const result = await admin.decommissionBroker(brokerId, { action });
-  const print = (state: string, text: string) => session.print({ data: { brokerId, state, ...result }, text: () => text });
+  const print = (state: string, text: string) =>
+    session.print({ data: { brokerId, state, ...result }, text: () => text });
   if (action === "cancel") {
     return print("cancelled", `broker ${brokerId} accepts replicas again; those that have moved stay where they are`);
   }
@@ -65,7 +68,11 @@ async function run(session: Session, admin: Admin, brokerId: number, options: Op
 }
 
 /** `draining` if the user has interrupted the wait. */
-async function follow({ terminal }: Session, admin: Admin, brokerId: number): Promise<"draining" | "drained" | "removed"> {
+async function follow(
+  { terminal }: Session,
+  admin: Admin,
+  brokerId: number,
+): Promise<"draining" | "drained" | "removed"> {
   const interrupted = terminal.interrupted();
   let [reported, reportedMs] = [[] as string[], -Infinity];
   while (!interrupted.aborted) {

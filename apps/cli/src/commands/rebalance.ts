@@ -186,7 +186,9 @@ async function apply(session: Session, options: ApplyOptions): Promise<void> {
 function copiesOf(moves: readonly PlannedMove[], running: readonly number[]): ThrottledCopy[] {
   return moves.flatMap(({ topic, partition, from, to }) => {
     const destinations = to.filter((id) => !from.includes(id));
-    return destinations.length === 0 ? [] : [{ topic, partition, sources: from.filter((id) => running.includes(id)), destinations }];
+    return destinations.length === 0
+      ? []
+      : [{ topic, partition, sources: from.filter((id) => running.includes(id)), destinations }];
   });
 }
 

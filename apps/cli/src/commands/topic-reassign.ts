@@ -126,6 +126,7 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
         return { topic: name, partition, replicas: replicas.filter((id) => !leaving.includes(id)) };
       });
   });
+  const draining = await drainingBrokers(admin);
   const targets = options.assign === undefined ? spread() : parseAssignments(options.assign);
   if (targets.length !== present.length) {
     throw new CliError(
@@ -142,7 +143,10 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
   function spread(): number[][] {
     // A broker without replicas may have been drained on purpose.
     const holders = new Set(all.flatMap((topic) => topic.partitions.flatMap(({ replicas }) => replicas)));
-    const ids = options.brokers === undefined ? [...holders].filter((id) => !draining.includes(id)) : parseBrokers(options.brokers);
+    const ids =
+      options.brokers === undefined
+        ? [...holders].filter((id) => !draining.includes(id))
+        : parseBrokers(options.brokers);
     const brokers = running.filter(({ nodeId }) => ids.includes(nodeId));
     const absent = ids.filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
     if (options.brokers !== undefined && absent.length > 0) {

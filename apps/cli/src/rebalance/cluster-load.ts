@@ -43,8 +43,8 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
   };
 }
 
-/** The brokers that are being decommissioned. The controller rejects new replicas on them. */
+/** The brokers that are being decommissioned. None if that is unknown: the controller still rejects new replicas on them. */
 export async function drainingBrokers(admin: Admin): Promise<number[]> {
-  const { brokers = [] } = (await admin.describeBalancer()) ?? {};
+  const { brokers = [] } = (await admin.describeBalancer().catch(() => undefined)) ?? {};
   return brokers.flatMap(({ nodeId, decommission }) => (decommission === null ? [] : nodeId));
 }

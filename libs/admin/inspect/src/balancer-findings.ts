@@ -16,7 +16,8 @@ export function* balancerFindings(status: BalancerStatus | undefined): Generator
   }
   for (const goal of ["repair", "spread", "disk"] as const) {
     const moves = running.filter((move) => move.goal === goal);
-    if (moves[0]) yield warning(goal, `the balancer is moving ${countText(moves.length, "partition")}: ${moves[0].reason}`);
+    if (moves[0])
+      yield warning(goal, `the balancer is moving ${countText(moves.length, "partition")}: ${moves[0].reason}`);
     const advice = advised.find((move) => move.goal === goal);
     if (advice) yield warning(goal, `${advice.reason}; moldau balancer mode repair would move the replicas`);
   }

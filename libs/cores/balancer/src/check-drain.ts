@@ -21,7 +21,9 @@ export function* checkDrain(cluster: ClusterState, nodeId: NodeId): Steps<Decomm
     if (overlapOf(slot.replicas) > overlapOf(replicas)) weakened.push(nameOf(slot));
   }
   if (weakened.length > 0) {
-    warnings.push(`${countText(weakened.length, "partition")} will span fewer racks or machines, such as ${weakened[0]}`);
+    warnings.push(
+      `${countText(weakened.length, "partition")} will span fewer racks or machines, such as ${weakened[0]}`,
+    );
   }
   return { replicas: before.length, bytes, warnings, problems };
 }

@@ -1,5 +1,13 @@
 import { type BalancerGoal, type BalancerObstacle, FailureDomains, type NodeId, type Steps } from "@moldau/base";
-import type { BrokerState, ClusterState, DirectoryState, Move, MoveLimits, PartitionState, ReplicaPlace } from "./cluster";
+import type {
+  BrokerState,
+  ClusterState,
+  DirectoryState,
+  Move,
+  MoveLimits,
+  PartitionState,
+  ReplicaPlace,
+} from "./cluster";
 import { Disks, USAGE_MAX, USAGE_TARGET } from "./disks";
 
 /** A partition in a plan. */
@@ -126,7 +134,9 @@ export class Layout {
 
   /** Whether the move keeps the partition as safe as it is, and the target's disk below its limit. */
   allows(slot: Slot, route: Route): boolean {
-    return this.domains.allowsMove(slot.replicas, { from: route.from.id, to: route.to.id }) && this.hasRoom(slot, route);
+    return (
+      this.domains.allowsMove(slot.replicas, { from: route.from.id, to: route.to.id }) && this.hasRoom(slot, route)
+    );
   }
 
   hasRoom(slot: Slot, { from, to }: Route): boolean {
@@ -173,7 +183,10 @@ export class Layout {
     if (replicas[0] === slot.replicas[0]) return replicas;
     const byRate = this.hasTraffic && leaderRateOf(slot) > 0;
     const loadOf = (id: NodeId) => (byRate ? this.broker(id).leaderRate : this.broker(id).leaders);
-    return ledBy(replicas, replicas.reduce((best, id) => (loadOf(id) < loadOf(best) ? id : best)));
+    return ledBy(
+      replicas,
+      replicas.reduce((best, id) => (loadOf(id) < loadOf(best) ? id : best)),
+    );
   }
 
   move(slot: Slot, to: readonly NodeId[], purpose: Purpose): void {

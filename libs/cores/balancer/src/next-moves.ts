@@ -75,7 +75,8 @@ function* notePendingRepairs(layout: Layout, { repairAfterMs }: PlanSettings): S
       const { state, isDraining } = layout.broker(id);
       if (isDraining || isLost(layout, slot, id)) continue;
       if (state.state === "down") layout.wait("repair", `broker ${id} is down; ${delay}`, slot);
-      else if (slot.state.failed.includes(id)) layout.wait("repair", `a log directory of broker ${id} is offline; ${delay}`, slot);
+      else if (slot.state.failed.includes(id))
+        layout.wait("repair", `a log directory of broker ${id} is offline; ${delay}`, slot);
     }
   }
 }

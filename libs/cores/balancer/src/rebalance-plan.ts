@@ -42,7 +42,10 @@ export function planRebalance(
   partitions: readonly SizedPartition[],
   brokers: readonly BrokerLocation[],
 ): RebalancePlan {
-  const slots = planReassignment(partitions, brokers).map((replicas, index) => ({ replicas, bytes: partitions[index]!.bytes }));
+  const slots = planReassignment(partitions, brokers).map((replicas, index) => ({
+    replicas,
+    bytes: partitions[index]!.bytes,
+  }));
   const moves = partitions.flatMap(({ topic, partition, replicas: from, bytes }, index): PlannedMove[] => {
     const to = slots[index]!.replicas;
     if (from.join() === to.join()) return [];

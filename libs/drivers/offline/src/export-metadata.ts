@@ -34,7 +34,8 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 }
 
 function isOwn(record: MetadataRecord): boolean {
-  if (record.name === "ConfigRecord") return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE].includes(record.value.resourceType);
+  if (record.name === "ConfigRecord")
+    return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE].includes(record.value.resourceType);
   return OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && isOwnFeature(record.value.name));
 }
 

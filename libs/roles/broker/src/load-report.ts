@@ -30,7 +30,11 @@ export class LoadReporter {
   #reports = 0;
   #reportedMs = 0;
 
-  constructor(context: RoleContext, partitions: Pick<Partitions, "all" | "get">, store: Pick<LogStore, "directories" | "futureLogs">) {
+  constructor(
+    context: RoleContext,
+    partitions: Pick<Partitions, "all" | "get">,
+    store: Pick<LogStore, "directories" | "futureLogs">,
+  ) {
     this.#context = context;
     this.#partitions = partitions;
     this.#store = store;
@@ -65,7 +69,8 @@ export class LoadReporter {
       if (hosted.isRemoved || (counted === undefined && !hosted.replica.isLeader)) continue;
       const { sizeBytes } = hosted.log;
       const known = this.#sizes.get(hosted);
-      const isKnown = known === undefined ? sizeBytes === 0 && hosted.replica.logEndOffset === 0 : isContinued && known === sizeBytes;
+      const isKnown =
+        known === undefined ? sizeBytes === 0 && hosted.replica.logEndOffset === 0 : isContinued && known === sizeBytes;
       if (counted === undefined && isKnown) continue;
       this.#sizes.set(hosted, sizeBytes);
       const { topicId, partition } = hosted;

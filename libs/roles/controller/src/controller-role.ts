@@ -114,7 +114,10 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
       ? startAutoJoin({ quorum, peers: context.peers, self: dynamic.self, log: telemetry.log })
       : undefined;
   const stopping = new AbortController();
-  services.offer(ControllerDefinition, controllerService(context, parts, { balancer, mutations, stopping: stopping.signal }));
+  services.offer(
+    ControllerDefinition,
+    controllerService(context, parts, { balancer, mutations, stopping: stopping.signal }),
+  );
 
   return {
     notReady() {

@@ -1,3 +1,5 @@
+export { BALANCER_PROFILE } from "./balancer/balancer-plan";
+export type { BalancerInvariant } from "./balancer/move-checks";
 export { ClientCluster } from "./client-cluster";
 export { minimise } from "./minimise";
 export { drawPlan, profiles, type Plan } from "./plan";

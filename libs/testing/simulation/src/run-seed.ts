@@ -2,6 +2,8 @@ import { SeededRandom } from "@moldau/base";
 import { violationsOf } from "@moldau/history";
 import { recordsOf } from "@moldau/metadata";
 import { Faults } from "./apply-faults";
+import { BALANCER_PROFILE, drawBalancerPlan } from "./balancer/balancer-plan";
+import { BalancerScenario } from "./balancer/balancer-scenario";
 import { nameOf } from "./clients/client";
 import type { Consumer } from "./clients/consumer";
 import { KafkaProducer } from "./clients/kafka-producer";
@@ -94,6 +96,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
 /** The faults of a seed, as `RunOptions.only` numbers them. */
 export function describeFaults(seed: number, profile: string): string[] {
   if (profile === RECOVERY_PROFILE) return drawEvents(seed).map(describeEvent);
+  if (profile === BALANCER_PROFILE) return drawBalancerPlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
   if (profile !== QUEUE_PROFILE) return drawPlan(seed, profile).schedule.map(describeFault);
   return drawQueuePlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
 }
@@ -114,11 +117,31 @@ async function runQueue(seed: number, time: VirtualTime, options: RunOptions): P
   return { world: queue.world, faults: events, acked: jobs.length, ackedMs: [], polled };
 }
 
-async function runCluster(seed: number, time: VirtualTime, options: RunOptions): Promise<Ended> {
+/** What happens to the cluster while the clients run. */
+interface Scenario {
+  begin(startMs: number): void;
+  heal(): void;
+  /** Runs after the clients have stopped, and before the final reads. */
+  settle?(): Promise<void>;
+}
+
+function prepare(seed: number, time: VirtualTime, options: RunOptions): Pick<Ended, "world" | "faults"> & { scenario: Scenario } {
+  if (options.profile === BALANCER_PROFILE) {
+    const plan = drawBalancerPlan(seed);
+    const events = chosen(plan.events, options);
+    const world = new World(plan, time, { keepLines: options.verbose === true });
+    return { world, faults: events, scenario: new BalancerScenario(world, { ...plan, events }) };
+  }
   const plan = drawPlan(seed, options.profile ?? "all");
   const faults = chosen(options.schedule ?? plan.schedule, options);
   const world = new World(plan, time, { keepLines: options.verbose === true });
-  await run(world, faults);
+  const trouble = new Faults(world);
+  return { world, faults, scenario: { begin: (startMs) => trouble.plan(faults, startMs), heal: () => trouble.heal() } };
+}
+
+async function runCluster(seed: number, time: VirtualTime, options: RunOptions): Promise<Ended> {
+  const { world, faults, scenario } = prepare(seed, time, options);
+  await run(world, scenario);
   for (const { invariant, message } of violationsOf(world.history)) world.violations.push({ invariant, message });
   const ackedMs: number[] = [];
   let polled = 0;
@@ -129,7 +152,7 @@ async function runCluster(seed: number, time: VirtualTime, options: RunOptions):
   return { world, faults, acked: ackedMs.length, ackedMs, polled };
 }
 
-async function run(world: World, faults: readonly Fault[]): Promise<void> {
+async function run(world: World, scenario: Scenario): Promise<void> {
   const { time, plan } = world;
   world.startNodes();
   await time.run(START_MS, () => world.isReady);
@@ -140,12 +163,11 @@ async function run(world: World, faults: readonly Fault[]): Promise<void> {
   if (!created) return world.violation("no-start", "topics could not be created");
 
   world.startClients();
-  const trouble = new Faults(world);
   world.chaosFromMs = time.nowMs + 300;
-  trouble.plan(faults, world.chaosFromMs);
+  scenario.begin(world.chaosFromMs);
   await time.run(time.nowMs + 300 + plan.chaosMs);
 
-  trouble.heal();
+  scenario.heal();
   world.note("healed");
   await time.run(time.nowMs + REST_MS);
   const transactors = [...world.transactors, ...world.zombies];
@@ -154,6 +176,7 @@ async function run(world: World, faults: readonly Fault[]): Promise<void> {
   world.accounts.stopped = true;
   const busy = [...world.producers, ...transactors, ...members];
   await time.run(time.nowMs + 30_000, () => busy.every(({ isIdle }) => isIdle));
+  if (scenario.settle) await scenario.settle();
   await finalReads(world);
   await world.share?.drain();
   checkImpliedAcks(world);

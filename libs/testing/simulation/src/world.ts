@@ -1,5 +1,6 @@
 import { type NodeId, SeededRandom } from "@moldau/base";
 import type { HistoryEvent } from "@moldau/history";
+import type { MetadataImage } from "@moldau/metadata";
 import { AccountMaker } from "./clients/account-maker";
 import { Admin } from "./clients/admin";
 import type { ClientOptions, TopicPartition } from "./clients/client";
@@ -63,6 +64,7 @@ export class World {
   readonly formerMembers: (Member | ConsumerMember)[] = [];
   #memberOffset = 0;
   readonly logLines: string[] = [];
+  onControllerImage: ((image: MetadataImage) => void) | undefined;
   /** Start of the schedule. */
   chaosFromMs = 0;
   /** Random numbers used by faults while they happen. */
@@ -94,6 +96,7 @@ export class World {
         random: nodeRandom,
         roleOf: (of) => this.bucket?.roleOf(of),
         onLog: (of, line) => this.#onLog(of, line),
+        onControllerImage: (image) => this.onControllerImage?.(image),
         onFatal: (of, error) => this.#onFatal(of, error),
       });
       this.nodes.set(spec.nodeId, node);

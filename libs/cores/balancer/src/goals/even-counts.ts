@@ -52,7 +52,12 @@ export function* evenTotals(layout: Layout): Steps<void> {
   }
 }
 
-function* moveOne(layout: Layout, route: Route, slotsOf: (broker: Broker) => ReadonlySet<Slot>, scope: string): Steps<boolean> {
+function* moveOne(
+  layout: Layout,
+  route: Route,
+  slotsOf: (broker: Broker) => ReadonlySet<Slot>,
+  scope: string,
+): Steps<boolean> {
   const { from, to } = route;
   const candidates: { slot: Slot; surplus: number }[] = [];
   for (const slot of slotsOf(from)) {

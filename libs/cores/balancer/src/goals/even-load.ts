@@ -42,9 +42,12 @@ export function* evenLoad(layout: Layout, evening: ReadonlySet<TrafficGoal>): St
   const before = layout.moves.length;
   yield* evenTopics(layout);
   yield* evenTotals(layout);
-  const evensCounts = layout.moves.length > before || layout.reassigning.some(({ state }) => state.ownGoal === "replicas");
+  const evensCounts =
+    layout.moves.length > before || layout.reassigning.some(({ state }) => state.ownGoal === "replicas");
   yield* even(replicaTraffic, !evensCounts);
   for (const measure of [clientTraffic, replicaTraffic]) {
+    // Moves shift traffic, so balancing does not stop before they have ended.
+    if (layout.hasTraffic && isMoving()) uneven.add(measure.goal);
     if (!uneven.has(measure.goal) || !evening.has(measure.goal) || isMoving()) continue;
     if (deviationOf(layout, measure) <= DEVIATION_MAX) uneven.delete(measure.goal);
     else yield* explain(layout, measure);

@@ -56,7 +56,8 @@ export function evenWeights(layout: Layout, measure: Measure): Steps<boolean> {
           ? layout.move(slot, ledBy(slot.replicas, route.to.id), { goal, reason })
           : layout.replace(slot, route, { goal, reason });
       shift(exchange.heavy, { from, to }, reason);
-      if (exchange.light) shift(exchange.light, { from: to, to: from }, `in exchange for a busier partition: ${reason}`);
+      if (exchange.light)
+        shift(exchange.light, { from: to, to: from }, `in exchange for a busier partition: ${reason}`);
       return true;
     },
   });
@@ -76,7 +77,9 @@ function* bestExchange(layout: Layout, measure: Measure, route: Route, gap: numb
     const cost = OVERHEAD_BYTES + (copies ? heavy.bytes + (light?.bytes ?? 0) : 0);
     return [(-shifted * (gap - shifted)) / cost];
   };
-  const heavy = yield* candidatesFor(layout, goal, route, (slot) => (weightOf(slot) < least ? undefined : -weightOf(slot)));
+  const heavy = yield* candidatesFor(layout, goal, route, (slot) =>
+    weightOf(slot) < least ? undefined : -weightOf(slot),
+  );
   if (heavy.length === 0) return undefined;
   if (!copies || keepsTotalsEven(layout, route)) {
     const singles = heavy.flatMap(({ slot, isFree }) => (isFree ? { heavy: slot } : []));

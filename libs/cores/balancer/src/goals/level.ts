@@ -62,16 +62,16 @@ export function* level(layout: Layout, leveling: Leveling): Steps<boolean> {
   }
 }
 
-  /** Racks of different sizes stay uneven for good. This saves trying each of their brokers. */
-  function* isRackClosed({ domains }: Layout, slots: Iterable<Slot>, { from, to }: Route): Steps<boolean> {
-    const [source, target] = [domains.rackOf(from.id), domains.rackOf(to.id)];
-    if (source === target) return false;
-    for (const { replicas } of slots) {
-      yield;
-      const countIn = (rack: string | undefined) => replicas.filter((id) => domains.rackOf(id) === rack).length;
-      if (countIn(target) < countIn(source)) return false;
-    }
-    return true;
+/** Racks of different sizes stay uneven for good. This saves trying each of their brokers. */
+function* isRackClosed({ domains }: Layout, slots: Iterable<Slot>, { from, to }: Route): Steps<boolean> {
+  const [source, target] = [domains.rackOf(from.id), domains.rackOf(to.id)];
+  if (source === target) return false;
+  for (const { replicas } of slots) {
+    yield;
+    const countIn = (rack: string | undefined) => replicas.filter((id) => domains.rackOf(id) === rack).length;
+    if (countIn(target) < countIn(source)) return false;
+  }
+  return true;
 }
 
 export function meanOf({ targets }: Layout, loadOf: (broker: Broker) => number): number {

@@ -27,7 +27,11 @@ function* relieve(layout: Layout, from: Broker, directory: DirectoryState): Step
     const local = disks.emptiest(others, slot.bytes);
     if (local !== undefined && disks.peakUsage(local, slot.bytes) <= USAGE_TARGET) {
       if (layout.isBusy(from, "disk")) return;
-      layout.moveLocally(slot, { nodeId: from.id, path: local.path }, { goal: "disk", reason: `${reason}, and ${local.path} has space` });
+      layout.moveLocally(
+        slot,
+        { nodeId: from.id, path: local.path },
+        { goal: "disk", reason: `${reason}, and ${local.path} has space` },
+      );
       continue;
     }
     const to = yield* best(layout.targets, (to) => {

@@ -15,7 +15,8 @@ export function* replaceReplicas(layout: Layout, goals: { repair: boolean; drain
   const byInSync: { slot: Slot; leaving: NodeId[] }[][] = [];
   for (const slot of layout.slots) {
     yield;
-    const leaves = (id: NodeId) => (layout.broker(id).isDraining ? goals.drain : goals.repair && isLost(layout, slot, id));
+    const leaves = (id: NodeId) =>
+      layout.broker(id).isDraining ? goals.drain : goals.repair && isLost(layout, slot, id);
     if (slot.isTaken || !slot.replicas.some(leaves)) continue;
     (byInSync[slot.state.isr.length] ??= []).push({ slot, leaving: slot.replicas.filter(leaves) });
   }
@@ -51,7 +52,12 @@ function mayStart(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: reado
   return false;
 }
 
-function* replace(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: readonly NodeId[]): Steps<"deferred" | "done"> {
+function* replace(
+  layout: Layout,
+  slot: Slot,
+  goal: BalancerGoal,
+  leaving: readonly NodeId[],
+): Steps<"deferred" | "done"> {
   const { isr } = slot.state;
   const replicas = [...slot.replicas];
   const reasons: string[] = [];
@@ -73,7 +79,8 @@ function* replace(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: reado
       reasons.push(reasonFor(layout.broker(id)));
     }
   }
-  if (reasons.length > 0) layout.move(slot, layout.withLeader(slot, replicas), { goal, reason: reasons.join(", and ") });
+  if (reasons.length > 0)
+    layout.move(slot, layout.withLeader(slot, replicas), { goal, reason: reasons.join(", and ") });
   return "done";
 }
 

@@ -1,4 +1,12 @@
-import type { BrokerState, ClusterState, Departure, PartitionState, Plan, PlanSettings, TrafficGoal } from "@moldau/balancer";
+import type {
+  BrokerState,
+  ClusterState,
+  Departure,
+  PartitionState,
+  Plan,
+  PlanSettings,
+  TrafficGoal,
+} from "@moldau/balancer";
 import type { NodeId } from "@moldau/base";
 import {
   cordonedBrokers,
@@ -71,7 +79,12 @@ export class BalancerMemory {
       const known = this.brokers.get(node.nodeId);
       const [isUp, dirs] = [isActive(node), node.logDirs.toSorted().join()];
       const sinceMs = known?.isUp === isUp ? known.sinceMs : nowMs;
-      this.brokers.set(node.nodeId, { isUp, sinceMs, dirs, dirsSinceMs: known?.dirs === dirs ? known.dirsSinceMs : nowMs });
+      this.brokers.set(node.nodeId, {
+        isUp,
+        sinceMs,
+        dirs,
+        dirsSinceMs: known?.dirs === dirs ? known.dirsSinceMs : nowMs,
+      });
     }
   }
 
@@ -103,7 +116,9 @@ export class BalancerMemory {
     const { settleMs, repairAfterMs, restMs } = settings;
     const brokers = this.brokerStates(image, settings, nowMs);
     const draining = cordonedBrokers(image);
-    const members = brokers.flatMap(({ nodeId, state }) => (state === "lost" || draining.includes(nodeId) ? [] : nodeId));
+    const members = brokers.flatMap(({ nodeId, state }) =>
+      state === "lost" || draining.includes(nodeId) ? [] : nodeId,
+    );
     if (members.join() !== this.members) {
       // Resting prevents moves back and forth between the same brokers. It must not keep a new broker empty.
       this.members = members.join();
@@ -130,7 +145,11 @@ export class BalancerMemory {
     };
   }
 
-  private brokerStates(image: MetadataImage, { settleMs, repairAfterMs }: BalancerSettings, nowMs: number): BrokerState[] {
+  private brokerStates(
+    image: MetadataImage,
+    { settleMs, repairAfterMs }: BalancerSettings,
+    nowMs: number,
+  ): BrokerState[] {
     return [...image.brokers.values()]
       .filter((node) => hasRole(node, "broker"))
       .map((node) => {
@@ -153,7 +172,8 @@ export class BalancerMemory {
   private *partitionStates(image: MetadataImage): Generator<PartitionState> {
     const ownMoves = ownMovesOf(image);
     const { copies } = this.load;
-    const needsKeys = ownMoves.size + copies.size > 0 || Object.values(this.moved).some(({ entries }) => entries.size > 0);
+    const needsKeys =
+      ownMoves.size + copies.size > 0 || Object.values(this.moved).some(({ entries }) => entries.size > 0);
     for (const { id: topicId, name: topic, partitions } of image.topicsById.values()) {
       for (const each of partitions) {
         const { partition, replicas, adding, removing, isr, leader, directories } = each;

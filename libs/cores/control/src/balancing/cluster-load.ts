@@ -109,7 +109,8 @@ export class ClusterLoad {
     };
     for (const [nodeId, directories] of this.directories) {
       note(`traffic ${nodeId}`, mean > idleRate ? (rates.get(nodeId) ?? 0) : 0, RATE_DRIFT * mean);
-      for (const { id, usableBytes, totalBytes } of directories) note(`disk ${id}`, usableBytes / totalBytes, USAGE_DRIFT);
+      for (const { id, usableBytes, totalBytes } of directories)
+        note(`disk ${id}`, usableBytes / totalBytes, USAGE_DRIFT);
     }
     for (const [key, { local }] of this.copies) if (local !== undefined) note(`copy ${key}`, 0, 0);
     if (!hasDrifted && figures.size === this.baseline.size) return;

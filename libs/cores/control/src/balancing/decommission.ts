@@ -7,14 +7,7 @@
  */
 import { checkDrain, type ClusterState } from "@moldau/balancer";
 import { type DecommissionRequest, type DecommissionResult, KafkaError, type NodeId, type Steps } from "@moldau/base";
-import {
-  cordonRecord,
-  decommissionedRecord,
-  hasRole,
-  isCordoned,
-  type MetadataImage,
-  record,
-} from "@moldau/metadata";
+import { cordonRecord, decommissionedRecord, hasRole, isCordoned, type MetadataImage, record } from "@moldau/metadata";
 import { type ApiError, apiError, type Decision } from "../decision";
 import { partitionsOf } from "../replicas/leadership";
 
@@ -35,7 +28,10 @@ export function* decommissionBroker(
   if (isRunning) return { records: [], reply };
   if (reply.replicas === 0 && !(node && hasRole(node, "broker"))) {
     const known = cluster.brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b);
-    return reject(KafkaError.BROKER_ID_NOT_REGISTERED, `There is no broker ${brokerId}. The brokers are ${known.join(", ")}.`);
+    return reject(
+      KafkaError.BROKER_ID_NOT_REGISTERED,
+      `There is no broker ${brokerId}. The brokers are ${known.join(", ")}.`,
+    );
   }
   if (problems.length > 0) {
     return reject(KafkaError.POLICY_VIOLATION, `Broker ${brokerId} cannot be drained: ${problems.join("; ")}.`);

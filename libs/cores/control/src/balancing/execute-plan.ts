@@ -43,7 +43,8 @@ export function* executePlan(
 ): Steps<Decision<MoveEvent[]>> {
   const records: MetadataRecord[] = [];
   const reply: MoveEvent[] = [];
-  if (image.brokers !== basis.brokers || cordonedBrokers(image).join() !== cordonedBrokers(basis).join()) return { records, reply };
+  if (image.brokers !== basis.brokers || cordonedBrokers(image).join() !== cordonedBrokers(basis).join())
+    return { records, reply };
   const unchanged = ({ topic, partition }: { topic: string; partition: number }) => {
     const topicId = basis.topicsByName.get(topic)!.id;
     const key = partitionKey({ topicId, partition });
@@ -80,7 +81,11 @@ export function* executePlan(
 }
 
 /** Forgets the moves that have ended. If a move has chosen another preferred leader, that replica is elected now. */
-export function* concludeMoves(image: MetadataImage, settings: Settings, load: ClusterLoad): Steps<Decision<MoveEvent[]>> {
+export function* concludeMoves(
+  image: MetadataImage,
+  settings: Settings,
+  load: ClusterLoad,
+): Steps<Decision<MoveEvent[]>> {
   const records: MetadataRecord[] = [];
   const reply: MoveEvent[] = [];
   for (const [key, move] of ownMovesOf(image)) {
@@ -90,7 +95,11 @@ export function* concludeMoves(image: MetadataImage, settings: Settings, load: C
     if (state === "running") continue;
     records.push(ownMoveRecord(key, null));
     if (state === "abandoned") {
-      reply.push({ move, event: "cancelled", cause: partition ? "the replica has not arrived" : "the topic was deleted" });
+      reply.push({
+        move,
+        event: "cancelled",
+        cause: partition ? "the replica has not arrived" : "the topic was deleted",
+      });
       continue;
     }
     reply.push({ move, event: "finished" });
@@ -120,8 +129,16 @@ function stateOf(
   return directories.some((each) => each.id === present && each.path === path) ? "finished" : "abandoned";
 }
 
-function changed(image: MetadataImage, settings: Settings, move: OwnMove, change: Partial<PartitionChange>): MetadataRecord[] {
+function changed(
+  image: MetadataImage,
+  settings: Settings,
+  move: OwnMove,
+  change: Partial<PartitionChange>,
+): MetadataRecord[] {
   const topic = image.topicsById.get(move.topicId)!;
-  const result = reassignmentRecord(image, settings, topic, { partition: topic.partitions[move.partition]!, ...change });
+  const result = reassignmentRecord(image, settings, topic, {
+    partition: topic.partitions[move.partition]!,
+    ...change,
+  });
   return result === undefined ? [] : [result];
 }

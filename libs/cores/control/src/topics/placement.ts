@@ -20,7 +20,9 @@ export function placeReplicas(
   random: Random,
 ): { assignments: NodeId[][] } | { error: ApiError } {
   const cordoned = cordonedBrokers(image);
-  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker") && !cordoned.includes(node.nodeId));
+  const brokers = [...image.brokers.values()].filter(
+    (node) => hasRole(node, "broker") && !cordoned.includes(node.nodeId),
+  );
   const domains = new FailureDomains(
     brokers.map(({ nodeId, rack, endpoints }) => ({ nodeId, rack, machine: endpoints.get("RPC")?.host })),
   );

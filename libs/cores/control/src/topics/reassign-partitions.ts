@@ -150,8 +150,10 @@ function byId(a: NodeId, b: NodeId): number {
 }
 
 /** The change that removes the replicas that a reassignment has added. */
-export function cancellationOf(partition: PartitionImage): RequestedChange & { targetReplicas: NodeId[]; targetIsr: NodeId[] } {
-  const stays = (nodeId: NodeId) => !partition.adding.includes(nodeId) ;
+export function cancellationOf(
+  partition: PartitionImage,
+): RequestedChange & { targetReplicas: NodeId[]; targetIsr: NodeId[] } {
+  const stays = (nodeId: NodeId) => !partition.adding.includes(nodeId);
   const targetReplicas = partition.replicas.filter(stays);
   const targetIsr = partition.isr.filter(stays);
   return { targetReplicas, targetIsr, targetAdding: [], targetRemoving: [] };

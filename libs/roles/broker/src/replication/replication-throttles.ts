@@ -58,7 +58,8 @@ export class ReplicationThrottles {
   holdsBackFetch(hosted: HostedPartition, inSync: boolean): boolean {
     if (inSync) return false;
     const { settings, partition } = hosted;
-    if (this.#isBalancerCopy(hosted, this.#context.nodeId) && this.#balancer.follower.isExceeded(this.#nowMs())) return true;
+    if (this.#isBalancerCopy(hosted, this.#context.nodeId) && this.#balancer.follower.isExceeded(this.#nowMs()))
+      return true;
     if (!this.#isThrottled(settings.followerThrottled, partition)) return false;
     return this.#throttles.follower.isExceeded(this.#nowMs());
   }
@@ -76,7 +77,8 @@ export class ReplicationThrottles {
 
   noteReceived(hosted: HostedPartition, bytes: number): void {
     const { settings, partition } = hosted;
-    if (bytes > 0 && this.#isBalancerCopy(hosted, this.#context.nodeId)) this.#balancer.follower.record(bytes, this.#nowMs());
+    if (bytes > 0 && this.#isBalancerCopy(hosted, this.#context.nodeId))
+      this.#balancer.follower.record(bytes, this.#nowMs());
     if (bytes > 0 && this.#isThrottled(settings.followerThrottled, partition)) {
       this.#throttles.follower.record(bytes, this.#nowMs());
     }

@@ -23,7 +23,14 @@ import {
   removeDrainedBroker,
 } from "@moldau/control";
 import type { RoleContext } from "@moldau/host";
-import { ConfigResourceType, cordonedBrokers, type MetadataDelta, type MetadataImage, ownMovesOf, partitionKey } from "@moldau/metadata";
+import {
+  ConfigResourceType,
+  cordonedBrokers,
+  type MetadataDelta,
+  type MetadataImage,
+  ownMovesOf,
+  partitionKey,
+} from "@moldau/metadata";
 import { rateLimited } from "@moldau/telemetry";
 import { type ControllerQueue, type Decided, isTemporaryFailure, NotActiveError } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";

@@ -33,12 +33,20 @@ export class BrokerCalls {
   }
 
   /** Moves a replica to a log directory, or chooses the directory of a replica that the broker is about to get (KIP-113). */
-  async place({ topic, partition }: { topic: string; partition: number }, { nodeId, path }: ReplicaPlace): Promise<void> {
+  async place(
+    { topic, partition }: { topic: string; partition: number },
+    { nodeId, path }: ReplicaPlace,
+  ): Promise<void> {
     const { peers, telemetry } = this.context;
     try {
-      await peers.broker(nodeId).alterReplicaLogDirs({ replicas: [{ path, topicName: topic, partition }] }, this.call());
+      await peers
+        .broker(nodeId)
+        .alterReplicaLogDirs({ replicas: [{ path, topicName: topic, partition }] }, this.call());
     } catch (error) {
-      telemetry.log.warn({ err: error, nodeId, topic, partition, path }, "cannot choose the log directory of a replica");
+      telemetry.log.warn(
+        { err: error, nodeId, topic, partition, path },
+        "cannot choose the log directory of a replica",
+      );
     }
   }
 

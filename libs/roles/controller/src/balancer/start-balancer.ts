@@ -12,7 +12,10 @@ export interface Balancer {
 }
 
 /** Runs a new balancer whenever this controller becomes active. */
-export function startBalancer(context: RoleContext, parts: BalancerParts & { quorum: Pick<Quorum, "onLeadership"> }): Balancer {
+export function startBalancer(
+  context: RoleContext,
+  parts: BalancerParts & { quorum: Pick<Quorum, "onLeadership"> },
+): Balancer {
   let current: ActiveBalancer | undefined;
   let isStopped = false;
   const counters = registerBalancerMetrics(context.telemetry.metrics, () => current?.lastStatus());

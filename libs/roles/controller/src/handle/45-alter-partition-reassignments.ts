@@ -5,7 +5,13 @@
 import { KafkaError } from "@moldau/base";
 import { alterPartitionReassignmentsInSteps as decideReassignments, apiError, noError } from "@moldau/control";
 import { partitionKey } from "@moldau/metadata";
-import { DECOMMISSION_TAG, jsonTag, readDecommissionTag, readAlterPartitionReassignmentsRequest, writeAlterPartitionReassignmentsResponse } from "@moldau/protocol";
+import {
+  DECOMMISSION_TAG,
+  jsonTag,
+  readDecommissionTag,
+  readAlterPartitionReassignmentsRequest,
+  writeAlterPartitionReassignmentsResponse,
+} from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import { controllerApi } from "./controller-api";
 
@@ -22,7 +28,10 @@ export const alterPartitionReassignments = controllerApi({
     }
     if (decommission !== undefined) {
       const { reply, offset } = await active.decommission(decommission);
-      return { response: "errorCode" in reply ? reply : { unknownTags: [jsonTag(DECOMMISSION_TAG, reply)], ...noError }, offset };
+      return {
+        response: "errorCode" in reply ? reply : { unknownTags: [jsonTag(DECOMMISSION_TAG, reply)], ...noError },
+        offset,
+      };
     }
     const { reply, offset } = await queue.decide(function* (image) {
       const decision = yield* decideReassignments(image, settings, request);

@@ -2,7 +2,13 @@
  * ListPartitionReassignments, version 0: the current reassignments (KIP-455). With Moldau's tag, the status of the balancer.
  */
 import { listPartitionReassignmentsInSteps as ongoingReassignments, noError } from "@moldau/control";
-import { BALANCER_STATUS_TAG, jsonTag, readJsonTag, readListPartitionReassignmentsRequest, writeListPartitionReassignmentsResponse } from "@moldau/protocol";
+import {
+  BALANCER_STATUS_TAG,
+  jsonTag,
+  readJsonTag,
+  readListPartitionReassignmentsRequest,
+  writeListPartitionReassignmentsResponse,
+} from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import { controllerApi } from "./controller-api";
 

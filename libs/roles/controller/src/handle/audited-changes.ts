@@ -92,7 +92,10 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   ],
   [
     ApiKey.AlterPartitionReassignments,
-    ({ responses }: Draft<AlterPartitionReassignmentsResponse>, { unknownTags }: AlterPartitionReassignmentsRequest) => {
+    (
+      { responses }: Draft<AlterPartitionReassignmentsResponse>,
+      { unknownTags }: AlterPartitionReassignmentsRequest,
+    ) => {
       const decommission = readDecommissionTag(unknownTags);
       if (decommission) return [`${decommission.action} the decommission of broker ${decommission.brokerId}`];
       return (responses ?? []).map(({ name }) => name!);

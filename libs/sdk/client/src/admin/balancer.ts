@@ -9,7 +9,11 @@ export async function describeBalancer(cluster: Cluster): Promise<BalancerStatus
   let status: unknown;
   await onController(cluster, async (ask) => {
     const unknownTags = [jsonTag(BALANCER_STATUS_TAG, true)];
-    const response = await ask(calls.listPartitionReassignments, { timeoutMs: cluster.timeoutMs, topics: [], unknownTags });
+    const response = await ask(calls.listPartitionReassignments, {
+      timeoutMs: cluster.timeoutMs,
+      topics: [],
+      unknownTags,
+    });
     check("the balancer", response.errorCode, response.errorMessage);
     status = readJsonTag(response.unknownTags, BALANCER_STATUS_TAG);
   });
@@ -21,11 +25,19 @@ export async function decommissionBroker(cluster: Cluster, request: Decommission
   let result: unknown;
   await onController(cluster, async (ask) => {
     const unknownTags = [jsonTag(DECOMMISSION_TAG, request)];
-    const response = await ask(calls.alterPartitionReassignments, { timeoutMs: cluster.timeoutMs, topics: [], unknownTags });
+    const response = await ask(calls.alterPartitionReassignments, {
+      timeoutMs: cluster.timeoutMs,
+      topics: [],
+      unknownTags,
+    });
     check(what, response.errorCode, response.errorMessage);
     result = readJsonTag(response.unknownTags, DECOMMISSION_TAG);
   });
   if (result) return result as DecommissionResult;
   const remedy = `move the replicas with moldau rebalance apply --remove ${request.brokerId}`;
-  throw refused(what, KafkaError.UNSUPPORTED_VERSION, `the controller is Apache Kafka or an earlier release; ${remedy}`);
+  throw refused(
+    what,
+    KafkaError.UNSUPPORTED_VERSION,
+    `the controller is Apache Kafka or an earlier release; ${remedy}`,
+  );
 }

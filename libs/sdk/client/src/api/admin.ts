@@ -290,7 +290,10 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
    * Has the controller move all replicas off a broker, and unregister it after it has stopped. Resolves when that has begun;
    * `describeBalancer` shows the progress. Rejects with POLICY_VIOLATION if the other brokers cannot take the replicas.
    */
-  decommissionBroker(brokerId: number, options?: { action?: "start" | "check" | "cancel" }): Promise<DecommissionResult>;
+  decommissionBroker(
+    brokerId: number,
+    options?: { action?: "start" | "check" | "cancel" },
+  ): Promise<DecommissionResult>;
   /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
   unregisterController(controllerId: number): Promise<void>;
   /**

@@ -11,11 +11,23 @@ const notes: Record<Balancer["mode"], string> = {
   repair: "The controller replaces lost replicas, spreads replicas over racks, and relieves full disks.",
   full: "The controller repairs the cluster, and evens out replicas and traffic.",
 };
-const brokerTones: Record<BalancerBrokerRow["state"], Tone> = { up: "good", starting: "good", down: "warn", lost: "bad" };
-const moveTones: Partial<Record<BalancerMoveRow["state"], Tone>> = { running: "accent", finished: "good", cancelled: "warn" };
+const brokerTones: Record<BalancerBrokerRow["state"], Tone> = {
+  up: "good",
+  starting: "good",
+  down: "warn",
+  lost: "bad",
+};
+const moveTones: Partial<Record<BalancerMoveRow["state"], Tone>> = {
+  running: "accent",
+  finished: "good",
+  cancelled: "warn",
+};
 
 const obstacleColumns: Column<Balancer["obstacles"][number]>[] = [
-  { title: "State", cell: ({ needsOperator }) => (needsOperator ? <Badge tone="bad">blocked</Badge> : <Badge>waiting</Badge>) },
+  {
+    title: "State",
+    cell: ({ needsOperator }) => (needsOperator ? <Badge tone="bad">blocked</Badge> : <Badge>waiting</Badge>),
+  },
   { title: "Goal", look: "minor", cell: ({ goal }) => goal },
   { title: "Obstacle", look: "long", cell: ({ text }) => text },
 ];
@@ -26,7 +38,8 @@ const brokerColumns: Column<BalancerBrokerRow>[] = [
     title: "State",
     cell: ({ state, decommission, rack }) => (
       <>
-        <Badge tone={brokerTones[state]}>{state}</Badge> {decommission && <Badge tone="warn">{decommission}</Badge>} {rack && <Badge>{rack}</Badge>}
+        <Badge tone={brokerTones[state]}>{state}</Badge> {decommission && <Badge tone="warn">{decommission}</Badge>}{" "}
+        {rack && <Badge>{rack}</Badge>}
       </>
     ),
   },
@@ -38,7 +51,10 @@ const brokerColumns: Column<BalancerBrokerRow>[] = [
 ];
 
 const moveColumns: Column<BalancerMoveRow>[] = [
-  { title: "Partition", cell: ({ topic, partition }) => <a href={href(["topics", topic, "partitions"])}>{`${topic}-${partition}`}</a> },
+  {
+    title: "Partition",
+    cell: ({ topic, partition }) => <a href={href(["topics", topic, "partitions"])}>{`${topic}-${partition}`}</a>,
+  },
   { title: "State", cell: ({ state }) => <Badge tone={moveTones[state]}>{state}</Badge> },
   { title: "Replicas", look: "minor mono", cell: ({ from, to }) => `${from.join()} → ${to.join()}` },
   { title: "Reason", look: "long", cell: ({ reason }) => reason },
@@ -58,7 +74,13 @@ export function BalancerPage() {
         {mode && <Badge tone="accent">mode: {mode}</Badge>}
       </Heading>
       <Await loaded={loaded}>
-        {(found) => (found === null ? <p class="notice">The active controller runs a release without a balancer.</p> : <Status {...found} />)}
+        {(found) =>
+          found === null ? (
+            <p class="notice">The active controller runs a release without a balancer.</p>
+          ) : (
+            <Status {...found} />
+          )
+        }
       </Await>
     </>
   );
@@ -75,7 +97,13 @@ function Status({ brokers, obstacles }: Balancer) {
       <section class="card" aria-label="Brokers">
         <Table columns={brokerColumns} rows={brokers} keyOf={({ nodeId }) => nodeId} />
       </section>
-      <List name="balancer-moves" noun="moves" params={{}} columns={moveColumns} empty="No moves are running or advised." />
+      <List
+        name="balancer-moves"
+        noun="moves"
+        params={{}}
+        columns={moveColumns}
+        empty="No moves are running or advised."
+      />
     </>
   );
 }

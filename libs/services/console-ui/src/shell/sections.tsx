@@ -76,7 +76,11 @@ export const sections: readonly Section[] = [
   },
   {
     path: "balancer",
- title: "Balancer", key: "b", icon: "M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3", page: () => <BalancerPage /> },
+    title: "Balancer",
+    key: "b",
+    icon: "M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3",
+    page: () => <BalancerPage />,
+  },
   {
     path: "traces",
     title: "Traces",

@@ -10,7 +10,11 @@ export const balancerReads: Readers<"balancer" | "balancer-moves"> = {
   async balancer(_, ctx) {
     const status = await statusOf(ctx);
     if (status === undefined) return null;
-    const obstacles = status.obstacles.map((each) => ({ goal: each.goal, text: obstacleText(each), needsOperator: each.needsOperator }));
+    const obstacles = status.obstacles.map((each) => ({
+      goal: each.goal,
+      text: obstacleText(each),
+      needsOperator: each.needsOperator,
+    }));
     return { mode: status.mode, brokers: status.brokers, obstacles };
   },
 
@@ -22,7 +26,9 @@ export const balancerReads: Readers<"balancer" | "balancer-moves"> = {
       ...planned.map((move) => row("next", move)),
       ...advised.map((move) => row("advised", move)),
       ...recent.map(({ outcome, ...move }) =>
-        outcome === "finished" ? row(outcome, move) : row("cancelled", { ...move, reason: `${move.reason}; ${outcome}` }),
+        outcome === "finished"
+          ? row(outcome, move)
+          : row("cancelled", { ...move, reason: `${move.reason}; ${outcome}` }),
       ),
     ];
     return pageOf(input, rows, (each) => `${each.topic}-${each.partition} ${each.state} ${each.goal} ${each.reason}`);

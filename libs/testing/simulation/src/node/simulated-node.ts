@@ -36,6 +36,8 @@ export interface NodeEnvironment {
   /** Replaces the node's role by one that uses the simulated object store. */
   roleOf(node: SimulatedNode): Role | undefined;
   onLog(node: SimulatedNode, line: LogLine): void;
+  /** The active controller has committed metadata. */
+  onControllerImage?(this: void, image: MetadataImage): void;
   /** A role gave up, or failed to start. */
   onFatal(node: SimulatedNode, error: Error): void;
 }
@@ -158,6 +160,7 @@ export class SimulatedNode {
       services: process.services,
       observer,
       access: openAccess,
+      onControllerImage: (image) => this.around.onControllerImage?.(image),
       fatal,
     };
     try {

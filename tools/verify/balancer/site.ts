@@ -1,0 +1,84 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePorts, launcher, Program, until } from "../../support/cluster";
+
+export const CONTROLLER = 100;
+export const PATIENCE = { timeoutMs: 300_000, intervalMs: 500 };
+
+interface Node {
+  readonly host: string;
+  readonly clientPort: number;
+  readonly adminUrl: string;
+  readonly file: string;
+  program?: Program;
+}
+
+/** A controller and brokers in separate processes. On Linux, each has its own loopback address, which makes it a machine. */
+export class Site {
+  private readonly directory = mkdtempSync(join(tmpdir(), "moldau-balancer-"));
+  private readonly nodes = new Map<number, Node>();
+  private voters = "";
+
+  constructor(private readonly config: Readonly<Record<string, string | number>>) {}
+
+  get bootstrap(): string[] {
+    return [...this.nodes].flatMap(([id, { host, clientPort, program }]) => (id !== CONTROLLER && program ? `${host}:${clientPort}` : []));
+  }
+
+  /** The controller must be first. */
+  async start(nodeId: number): Promise<void> {
+    const node = this.nodes.get(nodeId) ?? (await this.configure(nodeId));
+    const program = (node.program = Program.node([launcher, "server", "--shared-config", "--config", node.file]));
+    await until(() => `node ${nodeId} is ready:\n${program.output}`, async () => {
+      if (program.exit !== undefined) throw new Error(`node ${nodeId} has ended:\n${program.output}`);
+      return (await fetch(`${node.adminUrl}/readyz`).catch(() => undefined))?.ok;
+    }, PATIENCE);
+  }
+
+  async stop(nodeId: number, signal: NodeJS.Signals): Promise<void> {
+    const node = this.nodes.get(nodeId)!;
+    await node.program?.stop(signal);
+    delete node.program;
+  }
+
+  /** The sum of a node's series that match. */
+  async metric(nodeId: number, series: RegExp): Promise<number> {
+    const text = await (await fetch(`${this.nodes.get(nodeId)!.adminUrl}/metrics`)).text();
+    const lines = text.split("\n").filter((line) => !line.startsWith("#") && series.test(line));
+    return lines.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+  }
+
+  /** Runs a command, and returns its output with a last line such as `status 0`. */
+  async moldau(command: string): Promise<string> {
+    const program = Program.node([launcher, ...command.split(" "), "--bootstrap", this.bootstrap.join()]);
+    await program.ended;
+    return `${program.output}${program.exit}`;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.nodes.keys()].map((id) => this.stop(id, "SIGKILL")));
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+
+  private async configure(nodeId: number): Promise<Node> {
+    const [clientPort, rpcPort, adminPort] = (await freePorts(3)) as [number, number, number];
+    const host = process.platform === "linux" ? `127.0.0.${nodeId}` : "127.0.0.1";
+    const isController = nodeId === CONTROLLER;
+    if (isController) this.voters = `${nodeId}@${host}:${rpcPort}`;
+    const keys = {
+      "node.id": nodeId,
+      "process.roles": isController ? "controller" : "broker,coordinator,gateway",
+      listeners: `${isController ? "" : `PLAINTEXT://${host}:${clientPort},`}RPC://${host}:${rpcPort}`,
+      "controller.quorum.voters": this.voters,
+      "log.dirs": join(this.directory, `data-${nodeId}`).replaceAll("\\", "/"),
+      "moldau.admin.listener": `127.0.0.1:${adminPort}`,
+      ...this.config,
+    };
+    const file = join(this.directory, `${nodeId}.properties`);
+    writeFileSync(file, Object.entries(keys).map(([key, value]) => `${key}=${value}\n`).join(""));
+    const node = { host, clientPort, adminUrl: `http://127.0.0.1:${adminPort}`, file };
+    this.nodes.set(nodeId, node);
+    return node;
+  }
+}
