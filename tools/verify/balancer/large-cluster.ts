@@ -4,13 +4,16 @@ import { ModelCluster } from "../../../libs/cores/balancer/src/testing/model-clu
 
 /** The planner's properties with 100 brokers and 100,000 partitions. Returns a line with the CPU time of its slices. */
 export function checkLargeCluster(): string {
-  const cluster = new ModelCluster({ brokers: 99, partitions: 100_000, topics: 200, racks: 3, brokersPerMachine: 1, misplaced: 0.01 }, 1);
+  const cluster = new ModelCluster(
+    { brokers: 99, partitions: 100_000, topics: 200, racks: 3, brokersPerMachine: 1, misplaced: 0.01 },
+    1,
+  );
   // Larger rounds than the controller's keep the run short. The size of a slice does not depend on them.
   cluster.settings = { ...cluster.settings, movesPerBroker: 1_000, movesMax: 3_000 };
   const slicesMs: number[] = [];
   let plans = 0;
   cluster.run = (steps) => {
-    for (plans++; ; ) {
+    for (plans++; ;) {
       const beforeMs = cpuMs();
       const done = stepsOfATurn(steps);
       slicesMs.push(cpuMs() - beforeMs);

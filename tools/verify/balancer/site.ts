@@ -23,17 +23,23 @@ export class Site {
   constructor(private readonly config: Readonly<Record<string, string | number>>) {}
 
   get bootstrap(): string[] {
-    return [...this.nodes].flatMap(([id, { host, clientPort, program }]) => (id !== CONTROLLER && program ? `${host}:${clientPort}` : []));
+    return [...this.nodes].flatMap(([id, { host, clientPort, program }]) =>
+      id !== CONTROLLER && program ? `${host}:${clientPort}` : [],
+    );
   }
 
   /** The controller must be first. */
   async start(nodeId: number): Promise<void> {
     const node = this.nodes.get(nodeId) ?? (await this.configure(nodeId));
     const program = (node.program = Program.node([launcher, "server", "--shared-config", "--config", node.file]));
-    await until(() => `node ${nodeId} is ready:\n${program.output}`, async () => {
-      if (program.exit !== undefined) throw new Error(`node ${nodeId} has ended:\n${program.output}`);
-      return (await fetch(`${node.adminUrl}/readyz`).catch(() => undefined))?.ok;
-    }, PATIENCE);
+    await until(
+      () => `node ${nodeId} is ready:\n${program.output}`,
+      async () => {
+        if (program.exit !== undefined) throw new Error(`node ${nodeId} has ended:\n${program.output}`);
+        return (await fetch(`${node.adminUrl}/readyz`).catch(() => undefined))?.ok;
+      },
+      PATIENCE,
+    );
   }
 
   async stop(nodeId: number, signal: NodeJS.Signals): Promise<void> {
@@ -76,7 +82,12 @@ export class Site {
       ...this.config,
     };
     const file = join(this.directory, `${nodeId}.properties`);
-    writeFileSync(file, Object.entries(keys).map(([key, value]) => `${key}=${value}\n`).join(""));
+    writeFileSync(
+      file,
+      Object.entries(keys)
+        .map(([key, value]) => `${key}=${value}\n`)
+        .join(""),
+    );
     const node = { host, clientPort, adminUrl: `http://127.0.0.1:${adminPort}`, file };
     this.nodes.set(nodeId, node);
     return node;

@@ -16,7 +16,11 @@ describe("processes", () => {
   let workload: Workload;
 
   beforeAll(async () => {
-    site = new Site({ "moldau.balancer.mode": "full", "moldau.balancer.repair.after.ms": 5_000, "min.insync.replicas": 2 });
+    site = new Site({
+      "moldau.balancer.mode": "full",
+      "moldau.balancer.repair.after.ms": 5_000,
+      "min.insync.replicas": 2,
+    });
     await site.start(CONTROLLER);
     await Promise.all([1, 2, 3, 4].map((id) => site.start(id)));
     admin = createAdmin({ bootstrap: site.bootstrap });
@@ -37,7 +41,9 @@ describe("processes", () => {
   /** Every partition has three replicas on these brokers, and all are in sync. */
   async function assertWhole(brokers: readonly number[]): Promise<void> {
     const partitions = (await admin.describeTopics()).flatMap((topic) => topic.partitions);
-    const wrong = partitions.filter(({ replicas, isr }) => replicas.length !== 3 || isr.filter((id) => brokers.includes(id)).length !== 3);
+    const wrong = partitions.filter(
+      ({ replicas, isr }) => replicas.length !== 3 || isr.filter((id) => brokers.includes(id)).length !== 3,
+    );
     assert.deepEqual(wrong, []);
   }
 
@@ -59,7 +65,10 @@ describe("processes", () => {
       await rounds(MEASURED_ROUNDS);
       const bytes = (await counted()).map((after, index) => after - before[index]!);
       const percents = bytes.map((each) => (100 * each * bytes.length) / bytes.reduce((sum, one) => sum + one));
-      assert(percents.every((each) => Math.abs(each - 100) <= 20), `traffic in percent of the mean: ${percents.join(", ")}`);
+      assert(
+        percents.every((each) => Math.abs(each - 100) <= 20),
+        `traffic in percent of the mean: ${percents.join(", ")}`,
+      );
       await assertWhole(brokers);
       return percents.map(Math.round);
     }, PATIENCE);
@@ -74,7 +83,11 @@ describe("processes", () => {
     await until("moves have started", async () => (await admin.listReassignments()).length > 0, PATIENCE);
     await site.stop(CONTROLLER, "SIGKILL");
     await site.start(CONTROLLER);
-    await until("the copies have stalled", () => site.metric(CONTROLLER, /^moldau_balancer_obstacles.*drain/), PATIENCE);
+    await until(
+      "the copies have stalled",
+      () => site.metric(CONTROLLER, /^moldau_balancer_obstacles.*drain/),
+      PATIENCE,
+    );
     assert.match(await site.moldau("cluster health"), /broker 3 is being decommissioned.*not catching up/s);
     assert.match(await site.moldau("broker decommission 3 --cancel"), /accepts replicas again/);
     await eventually(() => assertWhole([1, 3, 4, 5]), PATIENCE);
@@ -89,7 +102,11 @@ describe("processes", () => {
     assert.match(await site.moldau("broker decommission 2"), /broker 2 is empty and unregistered\nstatus 0$/);
     assert.match(await site.moldau("broker decommission 3"), /broker 3 is empty; stop it.*\nstatus 0$/);
     await site.stop(3, "SIGTERM");
-    await until("broker 3 is unregistered", async () => (await admin.describeNodes()).nodes.every(({ nodeId }) => nodeId !== 3), PATIENCE);
+    await until(
+      "broker 3 is unregistered",
+      async () => (await admin.describeNodes()).nodes.every(({ nodeId }) => nodeId !== 3),
+      PATIENCE,
+    );
     await eventually(() => assertWhole([1, 4, 5]), PATIENCE);
   });
 
@@ -98,7 +115,10 @@ describe("processes", () => {
     await workload.verify(admin);
     const resources = [{ type: "topic", name: TOPIC } as const, { type: "broker", name: "1" } as const];
     const entries = (await Promise.all(resources.map((each) => admin.describeConfigs(each)))).flat();
-    assert.deepEqual(entries.filter(({ name, isDefault }) => name.includes("throttle") && !isDefault), []);
+    assert.deepEqual(
+      entries.filter(({ name, isDefault }) => name.includes("throttle") && !isDefault),
+      [],
+    );
     console.log(`${workload.rounds * PARTITIONS} acknowledged records were read once each, in order`);
   });
 });

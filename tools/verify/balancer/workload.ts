@@ -26,13 +26,16 @@ export class Workload {
   async verify(admin: Admin): Promise<void> {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const values: string[] = [];
-      for (let offset = 0, before = -1; offset > before; ) {
+      for (let offset = 0, before = -1; offset > before;) {
         const read = await admin.readRecords({ topic: TOPIC, partition, offset }, { bytesMax: 1 << 20 });
         for (const { value } of read.records) values.push(Buffer.from(value!).toString());
         [before, offset] = [offset, read.nextOffset];
       }
       assert.equal(values.length, this.rounds, `records in partition ${partition}`);
-      assert.equal(values.findIndex((value, round) => value !== valueOf(partition, round)), -1);
+      assert.equal(
+        values.findIndex((value, round) => value !== valueOf(partition, round)),
+        -1,
+      );
     }
   }
 
@@ -40,7 +43,8 @@ export class Workload {
     const producer = createProducer({ bootstrap });
     try {
       for (; !this.isStopped; this.rounds++) {
-        const send = (_: unknown, partition: number) => producer.send({ topic: TOPIC, partition, value: valueOf(partition, this.rounds) });
+        const send = (_: unknown, partition: number) =>
+          producer.send({ topic: TOPIC, partition, value: valueOf(partition, this.rounds) });
         await Promise.all([simulateDelay(PAUSE_MS), ...Array.from({ length: PARTITIONS }, send)]);
       }
     } finally {

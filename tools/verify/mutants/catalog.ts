@@ -1,3 +1,4 @@
+import { balancerMutants } from "./catalog/balancer";
 import { brokerMutants } from "./catalog/brokers";
 import { controllerMutants } from "./catalog/controllers";
 import { coordinatorMutants } from "./catalog/coordinators";
@@ -29,6 +30,7 @@ export const mutants: readonly Mutant[] = [
   ...queueMutants,
   ...tieringMutants,
   ...recoveryMutants,
+  ...balancerMutants,
 ];
 
 /** @throws Error with the known names. */

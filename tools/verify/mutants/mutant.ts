@@ -1,5 +1,5 @@
 import type { Invariant } from "@moldau/history";
-import type { BucketInvariant, QueueInvariant, RecoveryInvariant } from "@moldau/simulation";
+import type { BalancerInvariant, BucketInvariant, QueueInvariant, RecoveryInvariant } from "@moldau/simulation";
 
 /** The simulation that looks for a mutant: raft's own, that of the whole cluster, or the model test of Streams. */
 export type Arena = "raft" | "cluster" | "streams";
@@ -24,6 +24,7 @@ export interface Mutant extends Edit {
   /** The violated invariants; which one is reported first depends on the seed. Producers report sequence gaps themselves. */
   breaks: readonly (
     | Invariant
+    | BalancerInvariant
     | BucketInvariant
     | RecoveryInvariant
     | QueueInvariant

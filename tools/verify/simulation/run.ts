@@ -1,6 +1,14 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { BALANCER_PROFILE, describeFaults, minimise, profiles, QUEUE_PROFILE, RECOVERY_PROFILE, reproduction } from "@moldau/simulation";
+import {
+  BALANCER_PROFILE,
+  describeFaults,
+  minimise,
+  profiles,
+  QUEUE_PROFILE,
+  RECOVERY_PROFILE,
+  reproduction,
+} from "@moldau/simulation";
 import { Summary } from "./summary";
 import type { Done, Job } from "./worker";
 import { bundleSimulation, Worker } from "./workers";

@@ -4,12 +4,28 @@ import type { BrokerState, ClusterState, DirectoryState, PartitionState, Plan, P
 import { planNextMoves } from "./next-moves";
 
 const GB = 1e9;
-const disk = (id: string, usedGb: number, volume = id): DirectoryState => ({ id, path: `/${id}`, volume, totalBytes: 100 * GB, usableBytes: (100 - usedGb) * GB });
+const disk = (id: string, usedGb: number, volume = id): DirectoryState => ({
+  id,
+  path: `/${id}`,
+  volume,
+  totalBytes: 100 * GB,
+  usableBytes: (100 - usedGb) * GB,
+});
 type Partition = Partial<PartitionState> & { replicas: number[] };
 
 /** Brokers count from 1. Replicas on running brokers are in sync, unless they are being added. */
-function clusterOf(states: Partial<BrokerState>[], partitions: Partition[], rest: Partial<ClusterState> = {}): ClusterState {
-  const brokers = states.map((each, i): BrokerState => ({ nodeId: i + 1, rack: null, state: "up", directories: [disk(`d${i + 1}`, 10)], ...each }));
+function clusterOf(
+  states: Partial<BrokerState>[],
+  partitions: Partition[],
+  rest: Partial<ClusterState> = {},
+): ClusterState {
+  const brokers = states.map((each, i): BrokerState => ({
+    nodeId: i + 1,
+    rack: null,
+    state: "up",
+    directories: [disk(`d${i + 1}`, 10)],
+    ...each,
+  }));
   const isUp = (id: number) => ["up", "starting"].includes(brokers[id - 1]?.state ?? "");
   const complete = (each: Partition, partition: number): PartitionState => {
     const isr = each.replicas.filter((id) => isUp(id) && !each.adding?.includes(id) && !each.failed?.includes(id));
@@ -20,8 +36,15 @@ function clusterOf(states: Partial<BrokerState>[], partitions: Partition[], rest
   return { brokers, partitions: partitions.map(complete), ...rest };
 }
 
-const defaults: PlanSettings = { mode: "repair", repairAfterMs: 900_000, idleRate: 100, movesPerBroker: 4, movesMax: 200 };
-const plan = (cluster: ClusterState, settings: Partial<PlanSettings> = {}) => atOnce(planNextMoves(cluster, { ...defaults, ...settings }));
+const defaults: PlanSettings = {
+  mode: "repair",
+  repairAfterMs: 900_000,
+  idleRate: 100,
+  movesPerBroker: 4,
+  movesMax: 200,
+};
+const plan = (cluster: ClusterState, settings: Partial<PlanSettings> = {}) =>
+  atOnce(planNextMoves(cluster, { ...defaults, ...settings }));
 const brief = (moves: Plan["moves"]) => moves.map(({ goal, partition, to }) => `${goal} ${partition}: ${to.join()}`);
 const obstaclesOf = ({ obstacles }: Plan) => obstacles.map(({ message }) => message).join("\n");
 const times = (count: number, partition: Partition) => Array<Partition>(count).fill(partition);
@@ -38,12 +61,16 @@ describe("repair", () => {
 
   it("needs no load reports, and begins with the fewest in-sync replicas", () => {
     const brokers = [up, up, lost, up].map((each) => ({ directories: undefined, ...each }));
-    const cluster = clusterOf(brokers, [on123, { isr: [1], ...on123 }].map((each) => ({ bytes: undefined, ...each })));
+    const cluster = clusterOf(
+      brokers,
+      [on123, { isr: [1], ...on123 }].map((each) => ({ bytes: undefined, ...each })),
+    );
     expect(brief(plan(cluster, { movesPerBroker: 1 }).moves)).toEqual(["repair 1: 1,2,4"]);
   });
 
   it("replaces a replica whose directory has been offline for long enough", () => {
-    const planWith = (areFailuresFinal: boolean) => plan(clusterOf([up, up, { areFailuresFinal }, up], [{ failed: [3], ...on123 }, on123]));
+    const planWith = (areFailuresFinal: boolean) =>
+      plan(clusterOf([up, up, { areFailuresFinal }, up], [{ failed: [3], ...on123 }, on123]));
     expect(planWith(false).moves).toEqual([]);
     expect(brief(planWith(true).moves)).toEqual(["repair 0: 1,2,4"]);
   });
@@ -88,7 +115,10 @@ describe("a full disk", () => {
 
   it("is relieved within its broker first, and only as far as needed", () => {
     const { moves } = plan(clusterOf([{ directories: [disk("d1", 82), disk("spare", 70)] }, up], replicas));
-    expect(moves).toMatchObject([{ to: [1], places: [{ nodeId: 1, path: "/spare" }] }, { to: [2], places: [] }]);
+    expect(moves).toMatchObject([
+      { to: [1], places: [{ nodeId: 1, path: "/spare" }] },
+      { to: [2], places: [] },
+    ]);
   });
 
   it("gets no further moves while the moved replicas await their deletion", () => {
@@ -118,9 +148,10 @@ describe("balancing", () => {
   });
 
   it("moves leaders once the imbalance has lasted, unless the cluster is idle", () => {
-    const planWith = (writeRate: number, rest = {}) => plan(clusterOf([up, up, up], times(3, { writeRate, ...on123 }), rest), full);
+    const planWith = (writeRate: number, rest = {}) =>
+      plan(clusterOf([up, up, up], times(3, { writeRate, ...on123 }), rest), full);
     expect(planWith(1_000)).toMatchObject({ moves: [], uneven: evening });
-    expect(brief(planWith(1_000, { evening }).moves)).toEqual(["leaders 0: 3,1,2", "leaders 1: 2,1,3"]);
+    expect(brief(planWith(1_000, { evening }).moves)).toEqual(["leaders 2: 3,1,2", "leaders 1: 2,1,3"]);
     expect(planWith(10, { evening }).moves).toEqual([]);
   });
 
@@ -133,6 +164,11 @@ describe("balancing", () => {
 it("a drain is checked against the space that all its replicas need, and warns of a lost rack", () => {
   const brokers = ["a", "b", "c", "a"].map((rack) => ({ rack }));
   const check = (count: number) => atOnce(checkDrain(clusterOf(brokers, times(count, on123)), 3));
-  expect(check(2)).toEqual({ replicas: 2, bytes: 2 * GB, problems: [], warnings: [expect.stringContaining("fewer racks")] });
+  expect(check(2)).toEqual({
+    replicas: 2,
+    bytes: 2 * GB,
+    problems: [],
+    warnings: [expect.stringContaining("fewer racks")],
+  });
   expect(check(90).problems).toEqual([expect.stringContaining("(5 partitions, such as")]);
 });

@@ -28,7 +28,11 @@ it("converges to a repaired, drained and spread cluster, and no move makes a par
       const [racks, machines] = cluster.spanOf(usable.filter((id) => id !== 2 || !events.includes("fill")));
       const wrong = [...cluster.partitions.values()].filter(({ replicas }) => {
         const span = cluster.spanOf(replicas);
-        return !replicas.every((id) => usable.includes(id)) || span[0] < Math.min(3, racks) || span[1] < Math.min(3, machines);
+        return (
+          !replicas.every((id) => usable.includes(id)) ||
+          span[0] < Math.min(3, racks) ||
+          span[1] < Math.min(3, machines)
+        );
       });
       expect(wrong).toEqual([]);
       const isReported = cluster.plan().obstacles.some(({ goal }) => goal === "disk");

@@ -125,7 +125,11 @@ interface Scenario {
   settle?(): Promise<void>;
 }
 
-function prepare(seed: number, time: VirtualTime, options: RunOptions): Pick<Ended, "world" | "faults"> & { scenario: Scenario } {
+function prepare(
+  seed: number,
+  time: VirtualTime,
+  options: RunOptions,
+): Pick<Ended, "world" | "faults"> & { scenario: Scenario } {
   if (options.profile === BALANCER_PROFILE) {
     const plan = drawBalancerPlan(seed);
     const events = chosen(plan.events, options);

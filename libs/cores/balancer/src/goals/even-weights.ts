@@ -114,7 +114,7 @@ function* candidatesFor(
     if (rank === undefined || rank >= (found[CANDIDATES_MAX - 1]?.rank ?? Infinity)) continue;
     if (!(goal === "leaders" ? mayHandOver : mayBalance)(layout, slot, route)) continue;
     const isFree = goal === "leaders" || layout.isFinal || (yield* keepsTopicEven(layout, slot, route));
-    found.splice(found.findLastIndex((each) => each.rank <= rank) + 1, 0, { slot, isFree, rank });
+    found.splice(found.findLastIndex((each) => each.rank < rank) + 1, 0, { slot, isFree, rank });
     if (found.length > CANDIDATES_MAX) found.pop();
   }
   return found;

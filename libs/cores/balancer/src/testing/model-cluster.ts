@@ -48,7 +48,10 @@ export class ModelCluster {
     for (let index = 0; index < shape.partitions; index++) {
       const ids = new Set<number>();
       const isMisplaced = random.chance(shape.misplaced) || shape.brokers < 3 * shape.brokersPerMachine;
-      while (ids.size < 3) ids.add(isMisplaced ? random.below(shape.brokers) : (index + ids.size * shape.brokersPerMachine) % shape.brokers);
+      while (ids.size < 3)
+        ids.add(
+          isMisplaced ? random.below(shape.brokers) : (index + ids.size * shape.brokersPerMachine) % shape.brokers,
+        );
       const replicas = [...ids];
       const topic = `t${Math.floor((index * shape.topics) / shape.partitions)}`;
       const bytes = MB * random.below(200);
@@ -77,7 +80,14 @@ export class ModelCluster {
     const nodeId = this.brokers.length;
     const machine = Math.floor(nodeId / brokersPerMachine);
     const rack = racks === 0 ? null : `r${machine % racks}`;
-    this.brokers.push({ nodeId, rack, machine: `m${machine}`, state: "up", totalBytes: 400 * MB * partitions, usedBytes: 0 });
+    this.brokers.push({
+      nodeId,
+      rack,
+      machine: `m${machine}`,
+      state: "up",
+      totalBytes: 400 * MB * partitions,
+      usedBytes: 0,
+    });
   }
 
   stop(nodeId: number, state: "down" | "lost"): void {
@@ -98,7 +108,10 @@ export class ModelCluster {
     const cluster: ClusterState = {
       brokers: this.brokers.map(({ totalBytes, usedBytes, ...broker }) => {
         const id = String(broker.nodeId);
-        return { directories: [{ id, path: "/data", volume: id, totalBytes, usableBytes: totalBytes - usedBytes }], ...broker };
+        return {
+          directories: [{ id, path: "/data", volume: id, totalBytes, usableBytes: totalBytes - usedBytes }],
+          ...broker,
+        };
       }),
       partitions: noise === 0 ? this.partitions.values() : [...this.partitions.values()].map(blurred),
       draining: this.draining,
@@ -132,13 +145,17 @@ export class ModelCluster {
   /** The number of racks, and of machines, that these brokers span. */
   spanOf(ids: readonly number[]): [racks: number, machines: number] {
     const brokers = ids.map((id) => this.brokers[id]!);
-    return [new Set(brokers.map(({ rack, machine }) => rack ?? machine)).size, new Set(brokers.map(({ machine }) => machine)).size];
+    return [
+      new Set(brokers.map(({ rack, machine }) => rack ?? machine)).size,
+      new Set(brokers.map(({ machine }) => machine)).size,
+    ];
   }
 
   /** The largest distance of a broker's client traffic from the mean, as a share of it. */
   get trafficDeviation(): number {
     const rates = new Map(this.usable.map((id) => [id, 0]));
-    for (const { leader, writeRate, readRate } of this.partitions.values()) rates.set(leader, rates.get(leader)! + writeRate + readRate);
+    for (const { leader, writeRate, readRate } of this.partitions.values())
+      rates.set(leader, rates.get(leader)! + writeRate + readRate);
     const mean = [...rates.values()].reduce((sum, rate) => sum + rate) / rates.size;
     return Math.max(...[...rates.values()].map((rate) => Math.abs(rate / mean - 1)));
   }
@@ -152,7 +169,10 @@ export class ModelCluster {
     check(new Set(to).size === 3 && to.length === 3, "the replication factor changes");
     const adding = to.filter((id) => !from.includes(id));
     const removing = from.filter((id) => !to.includes(id));
-    check(adding.every((id) => this.usable.includes(id)), "the target is not usable");
+    check(
+      adding.every((id) => this.usable.includes(id)),
+      "the target is not usable",
+    );
     if (goal !== "repair" && goal !== "drain") {
       const [before, after] = [this.spanOf(from), this.spanOf(to)];
       check(after[0] >= before[0] && after[1] >= before[1], "the partition loses a rack or a machine");
@@ -176,7 +196,13 @@ export class ModelCluster {
     for (const id of removing) this.brokers[id]!.usedBytes -= bytes;
     const replicas = partition.replicas.filter((id) => !removing.includes(id));
     const ended = { adding: NONE, removing: NONE, ownGoal: undefined };
-    Object.assign(partition, { replicas, isr: replicas, leader: replicas[0], directories: replicas.map(String), ...ended });
+    Object.assign(partition, {
+      replicas,
+      isr: replicas,
+      leader: replicas[0],
+      directories: replicas.map(String),
+      ...ended,
+    });
     this.running.delete(partition);
   }
 }

@@ -3,7 +3,21 @@ import { drawPlan, type Plan, rackOf } from "../plan";
 
 export const BALANCER_PROFILE = "balancer";
 
-const KINDS = ["lose", "lose", "lose-target", "flap", "flap", "isolate", "rack-outage", "add", "add", "failover", "decommission", "reassign", "create-topic"] as const;
+const KINDS = [
+  "lose",
+  "lose",
+  "lose-target",
+  "flap",
+  "flap",
+  "isolate",
+  "rack-outage",
+  "add",
+  "add",
+  "failover",
+  "decommission",
+  "reassign",
+  "create-topic",
+] as const;
 
 export interface BalancerEvent {
   readonly atMs: number;
@@ -53,7 +67,12 @@ export function drawBalancerPlan(seed: number): BalancerPlan {
     return { ...template, nodeId, config };
   });
   const nodes = [...base.nodes.filter(({ role }) => role !== "broker"), ...brokers];
-  const event = (kind: BalancerEvent["kind"], atMs: number) => ({ kind, atMs, pick: random.below(1_000), forMs: 200 + random.below(2_500) });
+  const event = (kind: BalancerEvent["kind"], atMs: number) => ({
+    kind,
+    atMs,
+    pick: random.below(1_000),
+    forMs: 200 + random.below(2_500),
+  });
   const events = isRolling
     ? [event("rolling-restart", 0), event("failover", random.below(chaosMs))]
     : Array.from({ length: 3 + random.below(4) }, () => event(random.pick([...KINDS]), random.below(chaosMs - 500)));

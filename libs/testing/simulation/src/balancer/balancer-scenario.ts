@@ -191,7 +191,11 @@ export class BalancerScenario {
     if (!this.mayLeave(brokerId)) return;
     const send = (action: DecommissionRequest["action"]) => {
       const writer = new Writer();
-      writeAlterPartitionReassignmentsRequest(writer, { topics: [], unknownTags: [jsonTag(DECOMMISSION_TAG, { brokerId, action })] }, 0);
+      writeAlterPartitionReassignmentsRequest(
+        writer,
+        { topics: [], unknownTags: [jsonTag(DECOMMISSION_TAG, { brokerId, action })] },
+        0,
+      );
       this.operate(() => this.world.admin.ask(kafkaCall(ApiKey.AlterPartitionReassignments, 0, writer.toBytes())));
     };
     send("start");

@@ -1,6 +1,16 @@
 // The balancer's safety rules, checked against each entry of the metadata log. It shares no code with the planner.
 import type { NodeId } from "@moldau/base";
-import { emptyImage, hasRole, isActive, isCordoned, type MetadataImage, type OwnMove, ownMovesOf, type PartitionImage, partitionKey } from "@moldau/metadata";
+import {
+  emptyImage,
+  hasRole,
+  isActive,
+  isCordoned,
+  type MetadataImage,
+  type OwnMove,
+  ownMovesOf,
+  type PartitionImage,
+  partitionKey,
+} from "@moldau/metadata";
 import type { World } from "../world";
 
 export type BalancerInvariant =
@@ -20,7 +30,9 @@ export function targetsOf({ replicas, removing }: PartitionImage): NodeId[] {
   return replicas.filter((id) => !removing.includes(id));
 }
 
-export function partitionsOf(image: MetadataImage): { topic: string; topicId: string; state: PartitionImage; key: string }[] {
+export function partitionsOf(
+  image: MetadataImage,
+): { topic: string; topicId: string; state: PartitionImage; key: string }[] {
   return [...image.topicsById.values()].flatMap(({ name: topic, id: topicId, partitions }) =>
     partitions.map((state) => ({ topic, topicId, state, key: partitionKey({ topicId, partition: state.partition }) })),
   );
@@ -76,7 +88,8 @@ export class MoveChecks {
       if (was === undefined) continue;
       const move = ownMovesOf(after).get(key);
       const losesCopy = was.isr.some((id) => !is.replicas.includes(id)) && is.isr.length < REPLICAS;
-      if (targetsOf(is).length !== REPLICAS || (losesCopy && !this.operated.has(key))) this.fail("replica-removed-early", change);
+      if (targetsOf(is).length !== REPLICAS || (losesCopy && !this.operated.has(key)))
+        this.fail("replica-removed-early", change);
       if (was.adding.length > 0 && !ownMovesOf(before).has(key) && move) this.fail("operator-move-changed", change);
       if (move !== undefined && added.length > 0) this.checkStart(before, move, was);
     }
@@ -90,7 +103,9 @@ export class MoveChecks {
     const isSteady = (id: NodeId) => this.world.time.nowMs - this.changedMs.get(id)! >= this.repairAfterMs;
     const replaced = targetsOf(was).filter((id) => !move.to.includes(id) && !isCordoned(image, id));
     if (replaced.length === 0) return;
-    const brokers = [...image.brokers.values()].flatMap((node) => (hasRole(node, "broker") && !isCordoned(image, node.nodeId) ? node.nodeId : []));
+    const brokers = [...image.brokers.values()].flatMap((node) =>
+      hasRole(node, "broker") && !isCordoned(image, node.nodeId) ? node.nodeId : [],
+    );
     const holders = new Set(partitionsOf(image).flatMap(({ state }) => state.replicas));
     const down = brokers.filter((id) => !isUp(id) && holders.has(id));
     if (2 * down.length >= brokers.filter(isUp).length) this.fail("move-during-outage", `${down.join()} down: ${text}`);
