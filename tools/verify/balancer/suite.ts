@@ -61,6 +61,8 @@ describe("processes", () => {
     // The brokers' own counters are independent of the balancer's figures.
     const counted = () => Promise.all(brokers.map((id) => site.metric(id, /_bytesin_total\{.*"orders"/)));
     const shares = await eventually(async () => {
+      const moves = () => site.metric(CONTROLLER, /^moldau_balancer_moves_total/);
+      const movesBefore = await moves();
       const before = await counted();
       await rounds(MEASURED_ROUNDS);
       const bytes = (await counted()).map((after, index) => after - before[index]!);
@@ -69,6 +71,7 @@ describe("processes", () => {
         percents.every((each) => Math.abs(each - 100) <= 20),
         `traffic in percent of the mean: ${percents.join(", ")}`,
       );
+      assert.equal(await moves(), movesBefore, "the balancer has not come to rest");
       await assertWhole(brokers);
       return percents.map(Math.round);
     }, PATIENCE);

@@ -1,15 +1,16 @@
 import { countText, obstacleText, type DecommissionResult, type NodeId, type Steps } from "@moldau/base";
 import type { ClusterState } from "./cluster";
 import { replaceReplicas } from "./goals/replace";
-import { Layout, nameOf } from "./layout";
+import { isRunning, Layout, nameOf } from "./layout";
 
 /** Plans the whole drain of a broker, together with the drains that are running. It is feasible if there are no problems. */
 export function* checkDrain(cluster: ClusterState, nodeId: NodeId): Steps<DecommissionResult & { problems: string[] }> {
   const layout = yield* Layout.of({ ...cluster, draining: new Set(cluster.draining).add(nodeId) });
-  const { bytes, slots } = layout.broker(nodeId);
+  const { bytes, slots, state } = layout.broker(nodeId);
   const before = [...slots].map((slot) => ({ slot, replicas: slot.replicas }));
   yield* replaceReplicas(layout, { drain: true, repair: false });
-  const obstacles = slots.size === 0 ? [] : [...layout.obstacles.values()];
+  // Even an empty broker can be needed by another drain, unless it is down.
+  const obstacles = before.length === 0 && !isRunning(state) ? [] : [...layout.obstacles.values()];
   const problems = obstacles.filter(({ needsOperator }) => needsOperator).map(obstacleText);
   const warnings = obstacles.filter(({ needsOperator }) => !needsOperator).map(obstacleText);
   if (layout.targets.length === 0) problems.unshift("no other broker is running and accepts replicas");

@@ -51,6 +51,8 @@ export interface PartitionState {
   readonly copiedBytes?: number | undefined;
   /** A running move between the directories of a broker. */
   readonly localMove?: ReplicaPlace | undefined;
+  /** A recent move between directories has failed, so another one would probably fail too. */
+  readonly hasFailedLocally?: boolean;
   /** What has changed too recently to change again for the sake of balance. */
   readonly resting?: { readonly replicas: boolean; readonly leader: boolean } | undefined;
 }

@@ -112,7 +112,7 @@ export class Layout {
   }
 
   /** The partitions of a topic, by broker. Later moves keep the result up to date. */
-  *sharesOf(topic: readonly Slot[]): Steps<ReadonlyMap<NodeId, ReadonlySet<Slot>>> {
+  *sharesOf(topic: readonly Slot[]): Steps<ReadonlyMap<NodeId, Set<Slot>>> {
     let shares = this.topicShares.get(topic);
     if (shares !== undefined) return shares;
     this.topicShares.set(topic, (shares = new Map()));

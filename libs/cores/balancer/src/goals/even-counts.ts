@@ -8,7 +8,7 @@ import { type Band, CANDIDATES_MAX, level, mayBalance, meanOf } from "./level";
 const TOLERANCE = 0.1;
 /** A new topic's replicas are striped, so its counts can differ from their mean by this much. That is no reason to move it. */
 const TOPIC_SLACK = 2;
-const NONE: ReadonlySet<Slot> = new Set();
+const NONE = new Set<Slot>();
 
 const countOf = ({ slots }: Broker): number => slots.size;
 
@@ -52,16 +52,17 @@ export function* evenTotals(layout: Layout): Steps<void> {
   }
 }
 
-function* moveOne(
-  layout: Layout,
-  route: Route,
-  slotsOf: (broker: Broker) => ReadonlySet<Slot>,
-  scope: string,
-): Steps<boolean> {
+function* moveOne(layout: Layout, route: Route, slotsOf: (broker: Broker) => Set<Slot>, scope: string): Steps<boolean> {
   const { from, to } = route;
   const candidates: { slot: Slot; surplus: number }[] = [];
-  for (const slot of slotsOf(from)) {
+  const slots = slotsOf(from);
+  let left = slots.size;
+  for (const slot of slots) {
+    if (left-- === 0) break;
     yield;
+    // The next search continues where this one ends, instead of passing the same unsuitable partitions again.
+    slots.delete(slot);
+    slots.add(slot);
     if (!mayBalance(layout, slot, route)) continue;
     const counts = yield* topicCounts(layout, slot, route);
     if (!layout.isFinal && !keepsBand(counts, topicBand(layout, slot.siblings))) continue;

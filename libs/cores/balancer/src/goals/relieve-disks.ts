@@ -24,7 +24,7 @@ function* relieve(layout: Layout, from: Broker, directory: DirectoryState): Step
   for (const slot of yield* candidatesOn(layout, from, directory)) {
     yield;
     if (disks.finalUsage(directory) <= USAGE_TARGET || layout.isFull("disk")) return;
-    const local = disks.emptiest(others, slot.bytes);
+    const local = slot.state.hasFailedLocally ? undefined : disks.emptiest(others, slot.bytes);
     if (local !== undefined && disks.peakUsage(local, slot.bytes) <= USAGE_TARGET) {
       if (layout.isBusy(from, "disk")) return;
       layout.moveLocally(

@@ -34,7 +34,7 @@ export function* replaceReplicas(layout: Layout, goals: { repair: boolean; drain
 function mayStart(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: readonly NodeId[]): boolean {
   const { state } = slot;
   if (state.leader < 0) {
-    layout.block(goal, "no replica is available to copy from; start a broker that has one", slot);
+    layout.block(goal, "no replica is available to copy from; start a broker that has one, or delete the topic", slot);
     return false;
   }
   if (isReassigning(state) && state.ownGoal === undefined) {

@@ -58,7 +58,12 @@ class Recent<V> {
 export class BalancerMemory {
   readonly load = new ClusterLoad();
   private readonly brokers = new Map<NodeId, { isUp: boolean; sinceMs: number; dirs: string; dirsSinceMs: number }>();
-  private readonly moved = { replicas: new Recent<void>(), leader: new Recent<void>(), byOperator: new Recent<void>() };
+  private readonly moved = {
+    replicas: new Recent<void>(),
+    leader: new Recent<void>(),
+    byOperator: new Recent<void>(),
+    inVain: new Recent<void>(),
+  };
   private readonly departures = new Recent<Departure>();
   private readonly unevenSinceMs = new Map<TrafficGoal, number>();
   private outageEndMs = -Infinity;
@@ -90,6 +95,10 @@ export class BalancerMemory {
 
   noteOperatorMove(key: string, nowMs: number): void {
     this.moved.byOperator.set(key, undefined, nowMs);
+  }
+
+  noteCancelled(move: OwnMove, nowMs: number): void {
+    if (move.local !== undefined) this.moved.inVain.set(partitionKey(move), undefined, nowMs);
   }
 
   /** Only balancing makes a partition rest. After a repair, the replacement of the broker needs the same partitions. */
@@ -197,6 +206,7 @@ export class BalancerMemory {
           ownGoal: own && isOwnReassignment(own, each) ? own.goal : undefined,
           copiedBytes: copy?.bytes,
           localMove: copy?.local ?? own?.local,
+          hasFailedLocally: this.moved.inVain.entries.has(key),
           resting: this.restOf(key),
         };
       }

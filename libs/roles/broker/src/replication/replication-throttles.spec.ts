@@ -1,5 +1,5 @@
 import { eventually, quietPeriod } from "@moldau/e2e-support";
-import { record } from "@moldau/metadata";
+import { ownMoveRecord, partitionKey, record } from "@moldau/metadata";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 
@@ -21,12 +21,13 @@ afterEach(() => cluster.stop());
 const configure = (resourceType: number, resourceName: string, name: string, value: string | null) =>
   cluster.apply([record("ConfigRecord", { resourceType, resourceName, name, value })]);
 
-async function behind(configs: Record<string, string>): Promise<void> {
+async function behind(configs: Record<string, string>, beforeFetches = () => {}): Promise<void> {
   cluster.acceptsIsrChanges = false;
   topic = cluster.createTopic("orders", 1, [1, 2], configs);
   cluster.apply([record("PartitionChangeRecord", { topicId: topic, partitionId: 0, isr: [1] })]);
   const leader = cluster.nodes.get(1)!;
   leader.reachable = false;
+  beforeFetches();
   for (let i = 0; i < BATCHES; i++) {
     const records = buildBatch({ records: [{ value: new Uint8Array(BATCH_BYTES), timestamp: Date.now() }] });
     await leader.service.append(appendOf(topic, records, { acks: 1 }), noContext);
@@ -65,6 +66,22 @@ for (const side of ["leader", "follower"] as const) {
     expect(await turns).toBeGreaterThan(10);
     expect(await bytesOf(2)).toBeLessThan(BATCHES * BATCH_BYTES);
     configure(BROKER, broker, rate, null);
+    await everything();
+  });
+
+  it(`throttles a replica that the balancer adds, on the ${side}'s side, until the move is no longer its own`, async () => {
+    configure(BROKER, broker, "moldau.balancer.throttle.bytes.per.second", "1");
+    const key = () => partitionKey({ topicId: topic, partition: 0 });
+    await behind({}, () => {
+      const move = { topicId: topic, topic: "orders", partition: 0, reason: "", from: [1], to: [2], bytes: 0 };
+      cluster.apply([
+        record("PartitionChangeRecord", { topicId: topic, partitionId: 0, addingReplicas: [2] }),
+        ownMoveRecord(key(), { goal: "drain", ...move }),
+      ]);
+    });
+    await someReads();
+    expect(await bytesOf(2)).toBeLessThan(BATCHES * BATCH_BYTES);
+    cluster.apply([ownMoveRecord(key(), null)]);
     await everything();
   });
 

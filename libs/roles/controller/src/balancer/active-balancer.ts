@@ -55,6 +55,8 @@ interface Planned {
 
 /** The pause between rounds while moves are running, and after a command. */
 const BUSY_MS = 500;
+/** Reports for each interval in those rounds. Only the end of a move between directories needs one in every round. */
+const BUSY_REPORTS = 5;
 /** The time constant of the moving averages, in intervals. */
 const AVERAGED_INTERVALS = 6;
 /** Longer than the throttle's window, in which a copy can pause. */
@@ -199,7 +201,9 @@ export class ActiveBalancer {
     }
     // A collection that a client has caused may have begun before the last moves.
     await this.collecting;
-    await this.collect();
+    const ageMs = this.nowMs - (this.collectedMs ?? -Infinity);
+    const movesLocally = [...ownMovesOf(metadata.image).values()].some(({ local }) => local !== undefined);
+    if (movesLocally || ageMs >= this.settings.intervalMs / BUSY_REPORTS) await this.collect();
     if (ownMovesOf(metadata.image).size > 0) {
       this.note((await this.decide((image) => concludeMoves(image, settings, this.memory.load))).reply);
     }
@@ -268,6 +272,7 @@ export class ActiveBalancer {
       telemetry.log[event === "finished" ? "debug" : "info"]({ cause, ...shown(move) }, `balancer move ${event}`);
       if (event === "started") continue;
       if (event === "finished") this.memory.noteFinished(move, this.nowMs);
+      else this.memory.noteCancelled(move, this.nowMs);
       this.recent.unshift({ endedMs: clock.nowMs(), outcome: cause ? `${event}: ${cause}` : event, ...shown(move) });
     }
     this.recent.splice(RECENT_MAX);
