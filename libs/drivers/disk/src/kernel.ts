@@ -18,6 +18,8 @@ export interface Kernel {
   lockFolder(descriptor: number): LockOutcome;
   /** The unit in which a file system counts its blocks. Source: statvfs(3), f_frsize. */
   blockBytes(path: string): Promise<number>;
+  /** Writes all changes in the file system of this file, and reports no errors. Source: syncfs(2). */
+  writeBack(descriptor: number): Promise<void>;
 }
 
 let known: Kernel | null | undefined;
@@ -55,6 +57,7 @@ function load(): Kernel | undefined {
     const fcntl = libc.func("int fcntl(int file, int command, ...)");
     const flock = libc.func("int flock(int file, int operation)");
     const statvfs = libc.func("int statvfs(const char *path, void *out)");
+    const syncfs = libc.func("int syncfs(int file)");
     const { EACCES, EAGAIN, EINTR } = koffi.os.errno;
     const outcomeOf = (attempt: () => number): LockOutcome => {
       for (;;) {
@@ -72,6 +75,7 @@ function load(): Kernel | undefined {
         if (fcntl(file, F_OFD_GETLK, "void *", lock) !== 0 || lock.readInt16LE(0) === F_UNLCK) return undefined;
         return Math.max(0, lock.readInt32LE(FLOCK_PID));
       },
+      writeBack: (file) => new Promise((resolve) => syncfs.async(file, () => resolve())),
       blockBytes(path) {
         // f_bsize, f_frsize, and more room than the rest needs.
         const out = new BigUint64Array(32);

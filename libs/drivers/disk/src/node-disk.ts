@@ -8,6 +8,8 @@ import { FILE_SYSTEM_RULES } from "./file-system-rules";
 import { InlineReadPolicy } from "./scheduling/inline-read-policy";
 import { fileThreads } from "./scheduling/file-threads";
 import { readDirtyPages, InlineWritePolicy } from "./scheduling/inline-write-policy";
+import { kernel } from "./kernel";
+import { SyncGroups } from "./scheduling/sync-groups";
 import { idleFilesOf } from "./open-files";
 import { Semaphore } from "./scheduling/semaphore";
 
@@ -68,13 +70,21 @@ const inlineReads = new InlineReadPolicy();
 let semaphores: { names: Semaphore; syncs: Semaphore } | undefined;
 
 function semaphoreOf(kind: "names" | "syncs"): Semaphore {
-  const atOnce = Math.max(1, Math.floor((fileThreads() * 3) / 8));
-  semaphores ??= { names: new Semaphore(atOnce), syncs: new Semaphore(atOnce) };
+  if (semaphores === undefined) {
+    const atOnce = Math.max(1, Math.floor((fileThreads() * 3) / 8));
+    semaphores = { names: new Semaphore(atOnce), syncs: new Semaphore(atOnce) };
+  }
   return semaphores[kind];
 }
 
 const nameChange = (start: (done: (error?: NodeJS.ErrnoException | null) => void) => void): Promise<void> =>
   semaphoreOf("names").run(() => callVoid(start));
+
+const syncGroups = new SyncGroups({
+  dirtyPages: async () =>
+    readDirtyPages(await call<string>((done) => fs.readFile("/proc/vmstat", "utf8", done)))?.dirty,
+  writeBack: async (descriptor) => kernel()?.writeBack(descriptor),
+});
 
 /** The page cache changes no faster than a disk writes. */
 const OBSERVE_MS = 500;
@@ -176,15 +186,23 @@ export const nodeDisk: Disk = {
     await callVoid((done) => fs.ftruncate(descriptor, sizeBytes, done));
   },
 
-  sync: (descriptor) => semaphoreOf("syncs").run(() => callVoid((done) => fs.fdatasync(descriptor, done))),
+  sync(descriptor) {
+    const ticket = syncGroups.enter();
+    return semaphoreOf("syncs").run(async () => {
+      await syncGroups.prepare(ticket, descriptor);
+      await callVoid((done) => fs.fdatasync(descriptor, done));
+    });
+  },
 
   async syncDirectory(path) {
     // Windows cannot open directories; its file systems write names in order.
     if (!rules.syncsDirectories) return;
+    const ticket = syncGroups.enter();
     // The directory is opened in its turn, so that waiting calls hold no descriptors.
     await semaphoreOf("syncs").run(async () => {
       const descriptor = await call<number>((done) => fs.open(path, fs.constants.O_RDONLY, done));
       try {
+        await syncGroups.prepare(ticket, descriptor);
         await callVoid((done) => fs.fsync(descriptor, done));
       } catch (error) {
         if (!NO_SYNC.has(errnoOf(error) ?? "")) throw error;

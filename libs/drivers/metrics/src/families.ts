@@ -55,7 +55,7 @@ export class CounterFamily implements Family {
   }
 
   forget(label: number, value: string): void {
-    drop(this.series, label, value);
+    drop(this, this.series, label, value);
   }
 }
 
@@ -144,7 +144,7 @@ export class HistogramFamily implements Family {
   }
 
   forget(label: number, value: string): void {
-    drop(this.series, label, value);
+    drop(this, this.series, label, value);
   }
 }
 
@@ -191,6 +191,8 @@ function seriesMax(labels: readonly string[]): number {
   return labels.some((label) => CHOSEN_BY_CLIENTS.has(label)) ? CHOSEN_SERIES_MAX : Infinity;
 }
 
-function drop<T>(series: Map<string, Series<T>>, label: number, value: string): void {
-  for (const [key, { labels }] of series) if (labels[label] === value) series.delete(key);
+function drop<T>(family: Family, series: Map<string, Series<T>>, label: number, value: string): void {
+  // Thousands of topics may be deleted at once, and the value of a single label is the key.
+  if (family.labels.length === 1) series.delete(value);
+  else for (const [key, { labels }] of series) if (labels[label] === value) series.delete(key);
 }

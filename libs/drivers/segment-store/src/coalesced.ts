@@ -17,8 +17,10 @@ export class Coalesced {
 
   /** Resolves when a run that began after this call is over; rejects with its error. */
   run(): Promise<void> {
+    // The next run begins a few microtasks after the end of the last one.
+    if (this.#next) return this.#next;
     if (!this.#running) return this.#start();
-    this.#next ??= this.#running
+    this.#next = this.#running
       .catch(() => undefined)
       .then(() => {
         this.#next = undefined;
@@ -29,7 +31,7 @@ export class Coalesced {
 
   /** Resolves when nothing runs or waits, even if a run failed. */
   async idle(): Promise<void> {
-    while (this.#running) await (this.#next ?? this.#running).catch(() => undefined);
+    while (this.#next ?? this.#running) await (this.#next ?? this.#running)!.catch(() => undefined);
   }
 
   #start(): Promise<void> {

@@ -2,7 +2,7 @@ import type { BufferPool, Clock, Random } from "@moldau/base";
 import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-batch";
 import type { ByteLru } from "./caches/byte-lru";
 import type { DescriptorCache } from "./caches/descriptor-cache";
-import type { Disk, DiskReserve, ResilientDisk } from "@moldau/disk";
+import type { Disk, DiskReserve, ResilientDisk, Semaphore } from "@moldau/disk";
 import type { IndexCache } from "./caches/index-cache";
 import type { RetentionReason } from "./segment/retention";
 import type { RollReason } from "./segment/roll";
@@ -73,6 +73,8 @@ export interface Environment {
   transactions: ByteLru<object, TransactionIndex>;
   buffers: BufferPool;
   tails: TailCache;
+  /** Limits the large segments that are checked at a time, which needs the processor. */
+  recoveries: Semaphore;
   clock: Clock;
   random: Random;
   batches: BatchCodecs;

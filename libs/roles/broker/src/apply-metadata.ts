@@ -236,6 +236,9 @@ export class MetadataApplier {
     const isNew = store.log(topicId, partition) === undefined;
     const log = await this.#createLog({ topic, topicId, partition, config: settings.log });
     log.config = settings.log;
+    // After a kill, the end of the log may be only in the page cache, and this replica is about to confirm it.
+    if (log.recoveryPoint < log.logEndOffset && context.config.string("moldau.durability") === "fsync")
+      await log.flush();
     const cells = metrics.ofTopic(topic);
     const hosted = await HostedPartition.open(this.#host, { topicId, topic, partition, log, settings, cells, isNew });
     if (!isNew && context.config.boolean("remote.log.storage.system.enable"))

@@ -262,7 +262,7 @@ export const brokerLogRows: readonly ConfigDefinition[] = [
     "int",
     "num.recovery.threads.per.data.dir",
     2,
-    "Number of logs per directory that are processed concurrently at startup and shutdown.",
+    "Number of large segments per directory that are checked concurrently after an unclean shutdown.",
     { ...dynamic, ...high, min: 1 },
   ),
   define(

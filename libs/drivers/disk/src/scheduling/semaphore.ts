@@ -1,7 +1,9 @@
 /** Limits how many pieces of work run at a time; the others wait in their order. */
 export class Semaphore {
   #free: number;
-  readonly #waiting: (() => void)[] = [];
+  /** A queue of two stacks, because `shift` copies an array with tens of thousands of entries. */
+  #arrived: (() => void)[] = [];
+  #next: (() => void)[] = [];
 
   constructor(atOnce: number) {
     this.#free = atOnce;
@@ -10,14 +12,28 @@ export class Semaphore {
   /** Runs `work` when it is its turn, and lets the next one begin when it ends, successfully or not. */
   async run<T>(work: () => Promise<T>): Promise<T> {
     if (this.#free > 0) this.#free--;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    else await new Promise<void>((resolve) => this.#arrived.push(resolve));
     try {
       return await work();
     } finally {
       // The slot passes directly to the next one, so that no newer call can take it.
-      const next = this.#waiting.shift();
+      if (this.#next.length === 0) [this.#next, this.#arrived] = [this.#arrived.reverse(), this.#next];
+      const next = this.#next.pop();
       if (next === undefined) this.#free++;
       else next();
     }
   }
+}
+
+/** Runs `work` for each item, at most `atOnce` at a time. Unlike with a semaphore, waiting items take no memory. */
+export async function eachInParallel<T>(
+  items: readonly T[],
+  atOnce: number,
+  work: (item: T) => Promise<unknown>,
+): Promise<void> {
+  let next = 0;
+  const worker = async (): Promise<void> => {
+    while (next < items.length) await work(items[next++]!);
+  };
+  await Promise.all(Array.from({ length: Math.min(atOnce, items.length) }, worker));
 }

@@ -69,6 +69,7 @@ export class LogAppends {
   /** Begins a new segment at the end of the log. */
   roll(baseOffset: number, reason: RollReason | "retention" | "forced"): Segment {
     const { environment, path, segments, flusher, io, isBlocked } = this.#log;
+    this.#log.isUntouched = false;
     const closing = segments.active;
     const next = Segment.fresh(path, baseOffset, createdNow(environment, this.#owner.config));
     if (closing.sizeBytes === 0) {

@@ -22,7 +22,7 @@ export class LogFlusher {
   recoveryPoint: number;
   lastFlushMs: number;
   /** Files were created since the last flush. */
-  directoryDirty = false;
+  directoryDirty: boolean;
   /** The log's directory is new, and its name not synced yet. */
   #isNew: boolean;
   readonly #environment: Environment;
@@ -36,7 +36,7 @@ export class LogFlusher {
     home: LogHome,
     io: LogIo,
     log: FlushedLog,
-    start: { recoveryPoint: number; isNew: boolean },
+    start: { recoveryPoint: number; isNew: boolean; wasRecovered: boolean },
   ) {
     this.#environment = environment;
     this.#home = home;
@@ -44,6 +44,7 @@ export class LogFlusher {
     this.#log = log;
     this.recoveryPoint = start.recoveryPoint;
     this.#isNew = start.isNew;
+    this.directoryDirty = start.wasRecovered;
     this.lastFlushMs = environment.clock.nowMs();
     this.#flush = new Coalesced(() => this.#flushWritten());
   }
@@ -77,6 +78,7 @@ export class LogFlusher {
   /** Syncs the name of a new log's directory. */
   async syncName(): Promise<void> {
     if (!this.#isNew) return;
+    this.directoryDirty = false;
     await this.#environment.disk.syncDirectory(this.#log.path);
     await this.#home.syncNames();
     this.#isNew = false;
@@ -90,7 +92,7 @@ export class LogFlusher {
       await this.#log.epochFile.saveIfDue(this.#log.bounds.logEndOffset);
       if (this.#home.offline) throw this.#home.offline;
       for (const segment of this.#log.segments.all) await this.#syncSegment(segment);
-      if (this.directoryDirty) {
+      if (this.directoryDirty && !this.#isNew) {
         this.directoryDirty = false;
         await disk.syncDirectory(this.#log.path);
       }

@@ -6,7 +6,8 @@ import { errnoOf, isMissing, StorageError } from "../storage-error";
 export class LogIo {
   readonly #home: LogHome;
   readonly #path: string;
-  #gone: StorageError | undefined;
+  /** How the log ended. The error is created on demand, since its stack trace is costly for thousands of logs. */
+  #ending: string | undefined;
 
   constructor(home: LogHome, path: string) {
     this.#home = home;
@@ -15,11 +16,16 @@ export class LogIo {
 
   /** The log was closed or deleted: all later calls fail. */
   end(what: string): void {
-    this.#gone = new StorageError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, this.#path, `the log ${this.#path} ${what}`);
+    this.#ending = what;
+  }
+
+  get #gone(): StorageError | undefined {
+    if (this.#ending === undefined) return undefined;
+    return new StorageError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, this.#path, `the log ${this.#path} ${this.#ending}`);
   }
 
   get isGone(): boolean {
-    return this.#gone !== undefined;
+    return this.#ending !== undefined;
   }
 
   refusal(): StorageError | undefined {

@@ -11,6 +11,7 @@ export async function truncateLog(log: OpenLog, offset: number): Promise<void> {
     if (epochs.truncateFromEnd(bounds.logEndOffset)) await epochFile.save();
     return;
   }
+  log.isUntouched = false;
   const { all, first } = segments;
   if (offset < first.baseOffset) return restartLog(log, offset);
   const kept = all.filter((segment) => segment === first || segment.baseOffset <= offset);
@@ -36,6 +37,8 @@ export async function restartLog(
   // The snapshot is written first, so that no crash leaves the log without it.
   if (producers.length > 0) await log.snapshots.write(offset, producers);
   await segments.first.createFiles(environment);
+  // A removed segment with this base offset has left its indexes.
+  await segments.first.writeIndexes(environment, { sync: false });
   await endAt(log, offset);
 }
 

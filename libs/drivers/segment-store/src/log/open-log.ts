@@ -33,6 +33,8 @@ export interface LoadedLog {
   cleanOffset: number | undefined;
   /** The directory was created just now. */
   isNew: boolean;
+  /** Its end was recovered, so its indexes may be unwritten and the names of its files unsynced. */
+  wasRecovered: boolean;
 }
 
 /** What the owner of an open log decides. */
@@ -60,7 +62,7 @@ export interface OpenLog extends LogOwner {
   readonly reads: LogReads;
   /** Created on first use, to save memory: most logs are never compacted. */
   compaction: LogCompaction | undefined;
-  /** The log is empty, begins at 0 and has no files yet, so that closing it has nothing to write. */
+  /** The log never had a batch, or has not changed since a clean stop, so that closing it has nothing to write. */
   isUntouched: boolean;
 }
 
@@ -115,6 +117,6 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
     flusher,
     reads,
     compaction: undefined,
-    isUntouched: loaded.segments[0]!.isNew && logEndOffset === 0,
+    isUntouched: loaded.segments[0]!.isNew ? logEndOffset === 0 : !loaded.wasRecovered,
   };
 }

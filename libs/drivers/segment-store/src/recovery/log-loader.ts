@@ -11,7 +11,7 @@ import {
   type SegmentFileKind,
   type SegmentFileName,
 } from "../files/file-names";
-import { readText, replaceFile } from "@moldau/disk";
+import { type DirectoryEntry, readText, replaceFile } from "@moldau/disk";
 import { loadIndexes } from "../caches/index-cache";
 import { LeaderEpochs } from "../files/leader-epochs";
 import type { LogConfig } from "../log/log-config";
@@ -24,6 +24,9 @@ import { SnapshotFiles } from "../files/snapshot-files";
 import { isMissing } from "../storage-error";
 import { TIME_INDEX_ENTRY_BYTES } from "../files/time-index";
 import { loadTransactions } from "./transaction-recovery";
+
+/** The recovery of a smaller segment mostly waits for system calls. */
+const SMALL_SEGMENT_BYTES = 64 * 1024;
 
 export interface LoadRequest {
   topic: string;
@@ -48,11 +51,14 @@ interface FoundFile extends SegmentFileName {
 /** Loads the log in a directory: completes or undoes interrupted operations, recovers segments, and finds the end. Source: LogLoader. */
 export async function loadLog(environment: Environment, home: LogHome, request: LoadRequest): Promise<LoadedLog> {
   const { disk } = environment;
-  const files = await completeInterrupted(environment, home, request.path);
+  const entries = await disk.list(request.path);
+  const files = await completeInterrupted(environment, home, request.path, segmentFilesOf(entries));
   const segments = await openSegments(environment, request, files);
-  const epochs = await loadEpochs(environment, request.path);
+  const epochs = await loadEpochs(environment, request.path, entries);
+  const savedEpochCount = epochs.found.entries.length;
   const recovered = await recover(environment, home, request, segments, epochs.found);
 
+  const hasAllEpochs = epochs.wasReadable || segments.every((segment) => recovered.read.has(segment));
   let { logEndOffset } = recovered;
   if (segments.length > 0 && logEndOffset < request.logStartOffset) {
     await dropSegments(environment, home, request.path, segments.splice(0), "belowLogStart");
@@ -65,6 +71,11 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   if (segments.length === 0) {
     segments.push(Segment.fresh(request.path, logEndOffset, createdNow(environment, request.config)));
   } else {
+    for (const segment of recovered.read.keys()) {
+      // The active segment keeps its indexes in memory, and is read again after each crash.
+      const mayWait = segment === segments.at(-1) && !(await hasWrongIndexEntries(environment, segment, files));
+      if (!mayWait) await segment.writeIndexes(environment, { sync: true });
+    }
     const indexed = new Set(basesOf("txnIndex"));
     await loadTransactions(environment, { segments, logEndOffset, read: recovered.read, indexed, snapshots });
     for (const closed of segments.slice(0, -1)) {
@@ -72,15 +83,18 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
       closed.indexes = undefined;
     }
     await activate(environment, segments.at(-1)!);
-    if (!epochs.wasReadable) await epochsFromBatches(environment, segments, epochs.found);
+    if (!hasAllEpochs) await epochsFromBatches(environment, segments, epochs.found);
   }
   const logStartOffset = Math.max(request.logStartOffset, segments[0]!.baseOffset);
   epochs.found.truncateFromEnd(logEndOffset);
   epochs.found.truncateFromStart(logStartOffset);
   const text = writeEpochs(epochs.found.entries);
   const isUnsaved = text !== epochs.text && (epochs.text !== undefined || epochs.found.entries.length > 0);
-  // Only epochs without batches were removed. Writing that for a thousand logs at each start would take too long.
-  const epochsUnsaved = isUnsaved && request.cleanStop && epochs.wasReadable;
+  // After a clean stop, only epochs without batches were removed. Otherwise the file may lack only epochs that the next recovery would
+  // find again. Writing either change for a thousand logs at each start would take too long.
+  const onlyLacksEpochs =
+    epochs.text === undefined || epochs.text === writeEpochs(epochs.found.entries.slice(0, savedEpochCount));
+  const epochsUnsaved = isUnsaved && (request.cleanStop ? epochs.wasReadable : hasAllEpochs && onlyLacksEpochs);
   if (isUnsaved && !epochsUnsaved) {
     await replaceFile(disk, join(request.path, LEADER_EPOCH_FILE), text);
   }
@@ -100,6 +114,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
     highWatermark: Math.max(logStartOffset, Math.min(request.highWatermark, logEndOffset)),
     cleanOffset: request.cleanOffset,
     isNew: false,
+    wasRecovered: !request.cleanStop || recovered.read.size > 0,
   };
 }
 
@@ -123,6 +138,7 @@ export function emptyLog(
     highWatermark: 0,
     cleanOffset: undefined,
     isNew: true,
+    wasRecovered: false,
   };
 }
 
@@ -130,14 +146,13 @@ export function emptyLog(
  * Completes or undoes interrupted operations: deletes `.deleted` files, and `.cleaned` files of an unfinished compaction together with the
  * `.swap` files that may belong to it. Complete `.swap` files replace the segments that they were made from. Returns the remaining files.
  */
-async function completeInterrupted(environment: Environment, home: LogHome, path: string): Promise<FoundFile[]> {
+async function completeInterrupted(
+  environment: Environment,
+  home: LogHome,
+  path: string,
+  files: FoundFile[],
+): Promise<FoundFile[]> {
   const { disk } = environment;
-  const list = async (): Promise<FoundFile[]> =>
-    (await disk.list(path)).flatMap(({ name, isDirectory }) => {
-      const parsed = isDirectory ? undefined : parseSegmentFileName(name);
-      return parsed ? [{ ...parsed, name }] : [];
-    });
-  const files = await list();
   const marked = files.filter((file) => file.temporary !== undefined);
   if (marked.length === 0) return files;
 
@@ -171,7 +186,29 @@ async function completeInterrupted(environment: Environment, home: LogHome, path
   const deleted = files.filter((file) => file.temporary === "deleted").map((file) => join(path, file.name));
   if (deleted.length > 0) home.deleteLater(deleted, 0);
   await disk.syncDirectory(path);
-  return (await list()).filter((file) => file.temporary === undefined);
+  return segmentFilesOf(await disk.list(path)).filter((file) => file.temporary === undefined);
+}
+
+function segmentFilesOf(entries: readonly DirectoryEntry[]): FoundFile[] {
+  return entries.flatMap(({ name, isDirectory }) => {
+    const parsed = isDirectory ? undefined : parseSegmentFileName(name);
+    return parsed ? [{ name, ...parsed }] : [];
+  });
+}
+
+/** Whether an index file of a recovered segment has anything but the first entries of the rebuilt index. */
+async function hasWrongIndexEntries(
+  { disk }: Environment,
+  segment: Segment,
+  files: readonly FoundFile[],
+): Promise<boolean> {
+  for (const { baseOffset, kind, name } of files) {
+    if (baseOffset !== segment.baseOffset || (kind !== "index" && kind !== "timeIndex")) continue;
+    const stored = await disk.readFile(join(segment.directory, name));
+    const rebuilt = segment.indexes![kind === "index" ? "offset" : "time"].bytes();
+    if (Buffer.compare(stored, rebuilt.subarray(0, stored.length)) !== 0) return true;
+  }
+  return false;
 }
 
 /** The segments by their `.log` files, in order. Deletes index files without a `.log` file. */
@@ -201,11 +238,10 @@ async function openSegments(environment: Environment, request: LoadRequest, file
 async function loadEpochs(
   environment: Environment,
   path: string,
+  files: readonly DirectoryEntry[],
 ): Promise<{ found: LeaderEpochs; text: string | undefined; wasReadable: boolean }> {
-  const text = await readText(environment.disk, join(path, LEADER_EPOCH_FILE)).catch((error: unknown) => {
-    if (isMissing(error)) return undefined;
-    throw error;
-  });
+  const exists = files.some(({ name }) => name === LEADER_EPOCH_FILE);
+  const text = exists ? await readText(environment.disk, join(path, LEADER_EPOCH_FILE)) : undefined;
   const entries = text === undefined ? undefined : readEpochs(text);
   return { found: new LeaderEpochs(entries), text, wasReadable: entries !== undefined };
 }
@@ -267,7 +303,7 @@ async function recover(
   return { logEndOffset, read };
 }
 
-/** Checks a segment, truncates it at the first invalid batch, and rebuilds its indexes. */
+/** Checks a segment, truncates it at the first invalid batch, and rebuilds its indexes in memory. */
 async function recoverTail(
   environment: Environment,
   request: LoadRequest,
@@ -276,7 +312,8 @@ async function recoverTail(
 ): Promise<{ nextOffset: number; truncated: boolean; found: RecoveredSegment }> {
   const { baseOffset, sizeBytes } = segment;
   const { indexIntervalBytes } = request.config;
-  const found = await recoverSegment(environment, segment.logPath, { baseOffset, sizeBytes, indexIntervalBytes });
+  const scan = () => recoverSegment(environment, segment.logPath, { baseOffset, sizeBytes, indexIntervalBytes });
+  const found = await (sizeBytes > SMALL_SEGMENT_BYTES ? environment.recoveries.run(scan) : scan());
   const truncatedBytes = sizeBytes - found.validBytes;
   if (truncatedBytes > 0) {
     const file = await environment.files.acquire(segment.logPath);
@@ -293,7 +330,7 @@ async function recoverTail(
   segment.largest = found.largest;
   segment.firstBatchTimestamp = found.firstBatchTimestamp;
   segment.indexes = found.indexes;
-  await segment.writeIndexes(environment, { sync: true });
+  segment.forgetWrittenIndexes();
   for (const { epoch, startOffset } of found.epochs) {
     if (epoch > (epochs.latest()?.epoch ?? -1)) epochs.assign(epoch, startOffset);
   }

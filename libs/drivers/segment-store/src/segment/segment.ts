@@ -5,7 +5,6 @@ import { allDone } from "../coalesced";
 import type { OpenFile } from "../caches/descriptor-cache";
 import type { Environment } from "../environment";
 import { segmentFileName } from "../files/file-names";
-import { writeFile } from "@moldau/disk";
 import type { SegmentIndexes } from "../caches/index-cache";
 import { fitsRelativeOffset, OffsetIndex } from "../files/offset-index";
 import type { RollState } from "./roll";
@@ -216,7 +215,7 @@ export class Segment {
     if (this.indexes) this.#indexWritten = { offset: this.indexes.offset.count, time: this.indexes.time.count };
   }
 
-  /** Creates all three files, as Kafka's tools expect them. */
+  /** Creates the `.log` file. The indexes get their files when the segment or the log is closed. */
   async createFiles(environment: Environment): Promise<void> {
     const file = await environment.files.acquire(this.logPath, { create: true });
     try {
@@ -224,11 +223,6 @@ export class Segment {
     } finally {
       environment.files.release(file);
     }
-    const empty = new Uint8Array(0);
-    await allDone([
-      writeFile(environment.disk, join(this.directory, segmentFileName(this.baseOffset, "index")), empty, false),
-      writeFile(environment.disk, join(this.directory, segmentFileName(this.baseOffset, "timeIndex")), empty, false),
-    ]);
     this.isNew = false;
   }
 

@@ -52,7 +52,10 @@ export class DeletionQueue {
     const entries = await this.#disk.list(path).catch(() => undefined);
     if (!entries) return this.#removeFile(path, mayTruncate);
     let bytes = 0;
-    for (const entry of entries) bytes += await this.#remove(join(path, entry.name), mayTruncate);
+    for (const entry of entries) {
+      const inner = join(path, entry.name);
+      bytes += await (entry.isDirectory ? this.#remove(inner, mayTruncate) : this.#removeFile(inner, mayTruncate));
+    }
     await this.#disk.removeDirectory(path);
     return bytes;
   }

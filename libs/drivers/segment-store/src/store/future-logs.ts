@@ -98,7 +98,7 @@ export async function setAsideAs(
   const marked = join(dirname(log.path), markedDirectory(topic, log.partition, uniqueDigits(environment), state));
   await directory.guard("Deleting a log", log.path, async () => {
     await environment.disk.rename(log.path, marked);
-    await environment.disk.syncDirectory(directory.path);
+    await directory.syncNames();
     if (state === "delete") directory.deleteLater([marked], delayMs);
   });
 }

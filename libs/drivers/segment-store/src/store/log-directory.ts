@@ -26,13 +26,16 @@ import {
 import {
   DirectoryInUseError,
   type DiskReserve,
+  FILES_AT_ONCE,
   type HeldLock,
   makeDurableDirectory,
   readText,
   replaceFile,
+  Semaphore,
   writeFile,
 } from "@moldau/disk";
 import type { PartitionLog } from "../log/partition-log";
+import { OffsetCheckpoint } from "./offset-checkpoint";
 import { errnoOf, isMissing, StorageError, storageFailure } from "../storage-error";
 
 /** The cluster and node that the store belongs to. */
@@ -60,6 +63,9 @@ export class LogDirectory implements LogHome {
   readonly path: string;
   readonly reserve: DiskReserve;
   readonly logs = new Set<PartitionLog>();
+  /** Limits the logs that are created at a time, so that the first ones are usable early. */
+  readonly creations = new Semaphore(FILES_AT_ONCE);
+  readonly #checkpoints: readonly OffsetCheckpoint[];
   #directoryId: Uuid | undefined;
   readonly #environment: StoreEnvironment;
   readonly #deletions: DeletionQueue;
@@ -76,6 +82,10 @@ export class LogDirectory implements LogHome {
     this.reserve = environment.disk.reserveOf(path)!;
     this.#environment = environment;
     this.#deletions = deletions;
+    this.#checkpoints = [
+      new OffsetCheckpoint(join(path, RECOVERY_POINT_FILE), (log) => log.recoveryPoint),
+      new OffsetCheckpoint(join(path, HIGH_WATERMARK_FILE), (log) => log.highWatermark),
+    ];
     this.#saveCheckpoints = new Coalesced(() => this.#writeCheckpoints());
     this.#saveCleanOffsets = new Coalesced(() => this.#writeCleanOffsets());
     this.#saveNames = new Coalesced(() => this.#environment.disk.syncDirectory(this.path));
@@ -248,27 +258,18 @@ export class LogDirectory implements LogHome {
   }
 
   async #writeCheckpoints(): Promise<void> {
-    const recovery: PartitionOffset[] = [];
-    const watermarks: PartitionOffset[] = [];
-    const starts: PartitionOffset[] = [];
-    for (const log of this.logs) {
-      const { topic, partition } = log;
-      recovery.push({ topic, partition, offset: log.recoveryPoint });
-      watermarks.push({ topic, partition, offset: log.highWatermark });
-      if (log.logStartOffset > log.firstSegmentOffset) starts.push({ topic, partition, offset: log.logStartOffset });
-    }
+    const logs = [...this.logs];
+    const writes = this.#checkpoints.map((checkpoint) => checkpoint.capture(logs));
+    const starts = logs
+      .filter((log) => log.logStartOffset > log.firstSegmentOffset)
+      .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }));
     const { disk } = this.#environment;
     try {
       // One after another: a busy file system may take half a second to create a file, and in parallel three threads of the pool would
       // wait for it.
-      for (const [file, offsets] of [
-        [RECOVERY_POINT_FILE, recovery],
-        [HIGH_WATERMARK_FILE, watermarks],
-        [LOG_START_FILE, starts],
-      ] as const) {
-        await replaceFile(disk, join(this.path, file), writeOffsets(offsets), { syncDirectory: false });
-      }
-      await disk.syncDirectory(this.path);
+      for (const write of writes) await write(disk);
+      // This file has few entries and is always written, so that an idle broker notices a failed disk.
+      await replaceFile(disk, join(this.path, LOG_START_FILE), writeOffsets(starts));
     } catch (error) {
       throw this.fail("Writing checkpoints", this.path, error);
     }

@@ -16,8 +16,8 @@ export interface LogStoreOptions extends DirectoryIdentity {
   batches?: BatchCodecs;
   onEvent?: (event: StoreEvent) => void;
   /**
-   * How many logs are loaded in parallel after an unclean stop: num.recovery.threads.per.data.dir times the number of directories. Default:
-   * 16, which is also the minimum after a clean stop.
+   * How many large segments are checked in parallel after an unclean stop: num.recovery.threads.per.data.dir times the number of directories. Default:
+   * 16.
    */
   parallelLoads?: number;
   /** How many idle files stay open. Default: `Disk.idleFilesMax`, else 512. With fewer files than busy partitions, each write opens one. */

@@ -13,7 +13,7 @@ import {
   type PartitionDirectoryName,
 } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
-import { foldCase, isWithin, replaceFile } from "@moldau/disk";
+import { eachInParallel, FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "@moldau/disk";
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogDirectory, type Checkpoints } from "./log-directory";
 import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
@@ -44,7 +44,7 @@ export interface NewLog {
   directory?: string;
 }
 
-const PARALLEL_LOADS = 16;
+const PARALLEL_LOADS = 64;
 
 /** All logs of one broker, over one or several directories. */
 export class LogStore {
@@ -203,9 +203,9 @@ export class LogStore {
 
   /** Flushes the logs whose flush.ms has passed. */
   async runFlushes(nowMs: number): Promise<void> {
-    for (const log of [...this.#byName.values()]) {
-      if (log.isFlushDue(nowMs)) await this.#ignoringFailures(() => log.flush());
-    }
+    const due: PartitionLog[] = [];
+    for (const log of this.#byName.values()) if (log.isFlushDue(nowMs)) due.push(log);
+    await eachInParallel(due, FILES_AT_ONCE, (log) => this.#ignoringFailures(() => log.flush()));
   }
 
   /** Writes the recovery points, high watermarks and log start offsets of all directories. */
@@ -258,7 +258,7 @@ export class LogStore {
     await Promise.all([...this.#pending.values()].map((pending) => pending.catch(() => undefined)));
     const logs = [...this.#byName.values(), ...this.#futures.all()];
     const failures = new Map<LogDirectory, unknown>();
-    await eachOf(logs, 16, async (log) => {
+    await eachInParallel(logs, FILES_AT_ONCE, async (log) => {
       const directory = this.#directoryOf(log);
       if (directory.offline) return;
       await log.close().catch((error: unknown) => failures.set(directory, error));
@@ -294,11 +294,9 @@ export class LogStore {
     const startedMs = this.#environment.clock.monotonicMs();
     const jobs: { directory: LogDirectory; load: () => Promise<void>; path: string }[] = [];
     let loaded = 0;
-    let isAnyUnclean = false;
     for (const directory of this.#directories) {
       await directory.guard("Reading the directory", directory.path, async () => {
         const cleanStop = await directory.hadCleanStop();
-        isAnyUnclean ||= !cleanStop;
         const checkpoints = await directory.readCheckpoints();
         for (const { name, isDirectory } of await this.#environment.disk.list(directory.path)) {
           if (!isDirectory || name === CLUSTER_METADATA_DIRECTORY) continue;
@@ -318,10 +316,8 @@ export class LogStore {
       });
     }
     this.#environment.emit({ type: "logsFound", total: jobs.length });
-    const { parallelLoads = PARALLEL_LOADS } = options;
-    // Recovery needs the processor. After a clean stop each log only needs a few small reads.
-    const atOnce = isAnyUnclean ? parallelLoads : Math.max(parallelLoads, PARALLEL_LOADS);
-    await eachOf(jobs, atOnce, async ({ directory, load, path }) => {
+    const atOnce = Math.max(options.parallelLoads ?? 0, PARALLEL_LOADS);
+    await eachInParallel(jobs, atOnce, async ({ directory, load, path }) => {
       await directory.guard("Loading a log", path, load);
       loaded += 1;
       const elapsedMs = this.#environment.clock.monotonicMs() - startedMs;
@@ -385,9 +381,11 @@ export class LogStore {
     const { disk } = this.#environment;
     let path = join(directory.path, name);
     try {
-      path = existing?.path ?? (await createLogDirectory(disk, directory.path, log));
-      await replaceFile(disk, join(path, PARTITION_METADATA_FILE), writePartitionMetadata(log.topicId), {
-        syncDirectory: false,
+      await directory.creations.run(async () => {
+        path = existing?.path ?? (await createLogDirectory(disk, directory.path, log));
+        await replaceFile(disk, join(path, PARTITION_METADATA_FILE), writePartitionMetadata(log.topicId), {
+          syncDirectory: false,
+        });
       });
     } catch (error) {
       throw directory.fail("Creating a log", path, error);
@@ -553,12 +551,4 @@ function refuseCopies(directories: readonly LogDirectory[]): void {
 
 function keyOf(topicId: Uuid, partition: number): string {
   return `${topicId}:${partition}`;
-}
-
-async function eachOf<T>(items: readonly T[], parallel: number, work: (item: T) => Promise<void>): Promise<void> {
-  let next = 0;
-  const worker = async (): Promise<void> => {
-    while (next < items.length) await work(items[next++]!);
-  };
-  await Promise.all(Array.from({ length: Math.min(parallel, items.length) }, worker));
 }

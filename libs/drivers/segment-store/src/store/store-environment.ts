@@ -1,5 +1,5 @@
 import { BufferPool } from "@moldau/base";
-import { nodeDisk, ResilientDisk } from "@moldau/disk";
+import { nodeDisk, ResilientDisk, Semaphore } from "@moldau/disk";
 import { batchCodecs } from "../batch-codecs";
 import { ByteLru } from "../caches/byte-lru";
 import { DescriptorCache } from "../caches/descriptor-cache";
@@ -32,6 +32,7 @@ export function environmentOf(options: LogStoreOptions, onNoSpace: (path: string
     transactions: new ByteLru(options.transactionCacheBytes ?? 8 * MB, ({ sizeBytes }) => sizeBytes + 256),
     buffers,
     tails: new TailCache(options.tailCacheBytes ?? 16 * MB, buffers),
+    recoveries: new Semaphore(options.parallelLoads ?? 16),
     clock: options.clock,
     random: options.random ?? { next: () => Math.random() },
     batches: options.batches ?? batchCodecs({}),

@@ -1,3 +1,4 @@
+import { eachInParallel, FILES_AT_ONCE } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import type { LogStore } from "@moldau/segment-store";
 import type { HostedPartition } from "./hosted-partition";
@@ -6,6 +7,8 @@ import type { Partitions } from "./partitions";
 
 const TICK_MS = 1_000;
 const SNAPSHOT_INTERVAL_MS = 60_000;
+/** Replaying less than this after a crash is cheaper than a periodic snapshot. */
+const SNAPSHOT_AFTER_BYTES = 64 * 1024;
 /** How often the store frees half of its idle read buffers. */
 const SHRINK_INTERVAL_MS = 10_000;
 /** How often retention runs while a disk is full. */
@@ -55,7 +58,7 @@ export class Housekeeping {
       ),
       chore(config.number("producer.id.expiration.check.interval.ms"), () => this.#expireProducers()),
       chore(SHRINK_INTERVAL_MS, () => store.shrinkBuffers()),
-      chore(SNAPSHOT_INTERVAL_MS, () => this.writeSnapshots()),
+      chore(SNAPSHOT_INTERVAL_MS, () => this.#shortenReplays()),
       chore(config.number("replica.lag.time.max.ms") / 2, () => this.#lookForLaggards()),
     ];
   }
@@ -67,12 +70,23 @@ export class Housekeeping {
 
   async stop(): Promise<void> {
     clearInterval(this.#timer);
+    this.#timer = undefined;
     for (const { running } of this.#chores) await running;
   }
 
   /** Writes the producer snapshots of all partitions with appends since the last one. */
   async writeSnapshots(): Promise<void> {
-    for (const hosted of this.#partitions.all()) if (!hosted.isBusy) await hosted.snapshots.write();
+    await eachInParallel([...this.#partitions.all()], FILES_AT_ONCE, async (hosted) => {
+      if (!hosted.isBusy) await hosted.snapshots.write();
+    });
+  }
+
+  /** One at a time, to leave the disk to appends. */
+  async #shortenReplays(): Promise<void> {
+    for (const { isBusy, snapshots } of this.#partitions.all()) {
+      if (this.#timer === undefined) return;
+      if (!isBusy && snapshots.replayBytes >= SNAPSHOT_AFTER_BYTES) await snapshots.write();
+    }
   }
 
   /** Deletes expired segments, and updates the partitions' log start offsets. */

@@ -29,12 +29,15 @@ export async function loadProducers(hosted: ProducerStateOwner, nowMs: number): 
     // The snapshot includes this batch already: the log is read from an indexed position before `from`.
     if (header.baseOffset < from) return;
     const marker = isControl(header.attributes) ? readControlMarker(bytes, 0, header) : undefined;
+    hosted.snapshots.replayBytes += header.sizeBytes;
     replica.replay(header, marker, nowMs);
   });
 }
 
 /** Writes a partition's producer snapshots: at the beginning of each segment, as Kafka does, periodically, and at a clean stop. */
 export class ProducerSnapshots {
+  /** The size of the batches after the newest snapshot. */
+  replayBytes = 0;
   readonly #hosted: ProducerStateOwner;
   #lastOffset = -1;
   #rolled = false;
@@ -46,6 +49,7 @@ export class ProducerSnapshots {
 
   noteLoaded(offset: number): void {
     this.#lastOffset = offset;
+    this.replayBytes = 0;
   }
 
   /**
@@ -65,7 +69,8 @@ export class ProducerSnapshots {
   }
 
   /** Call this after each append to the log. */
-  afterAppend(): void {
+  afterAppend(sizeBytes: number): void {
+    this.replayBytes += sizeBytes;
     if (!this.#rolled) return;
     this.#rolled = false;
     // A storage error takes the directory offline and is reported there.
@@ -81,6 +86,7 @@ export class ProducerSnapshots {
     const generation = this.#hosted.generation;
     const before = this.#writing ?? Promise.resolve();
     this.#lastOffset = offset;
+    this.replayBytes = 0;
     const writing = before
       .catch(() => undefined)
       .then(async () => {

@@ -132,7 +132,7 @@ function write(
   const span = startChildSpan(telemetry.tracing, "follower write", traceparent);
   span?.setAttribute("moldau.node.id", nodeId);
   const written = log.append(parts);
-  hosted.snapshots.afterAppend();
+  hosted.snapshots.afterAppend(sizeBytes);
   return new Promise((resolve) => {
     reportWritten({ fsync, clock }, hosted, written, replica.assignedEndOffset, sizeBytes, () => {
       span?.end();

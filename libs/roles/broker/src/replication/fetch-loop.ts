@@ -10,7 +10,12 @@ import { type FetchOptions, type FetchSettings, type Following, RETRY_MS } from 
 import type { ReplicationThrottles } from "./replication-throttles";
 
 /** A new leader hears of its role within milliseconds of its followers, and producers wait for them: the first delays are shorter. */
-const BACKOFF = { firstMs: 5, maxMs: RETRY_MS };
+const FIRST_RETRY_MS = 5;
+/** A leader needs seconds to open thousands of logs, so the delays grow with each this many waiting partitions. */
+const PARTITIONS_PER_DELAY = 200;
+const DELAY_FACTOR_MAX = 10;
+/** The most partitions in a read that does not wait. */
+const ROUND_PARTITIONS_MAX = 1_000;
 /** The timestamp with which ListOffsets returns the local log start offset. */
 const EARLIEST_LOCAL = -4;
 
@@ -18,8 +23,24 @@ const EARLIEST_LOCAL = -4;
 export interface FetchRound {
   /** The partitions that got records. */
   received: readonly Following[];
-  /** The partitions that have everything committed, if the leader accepts a replication stream. */
-  streamable: readonly Following[];
+  /** The partitions whose logs match the leader's, with or without records. */
+  accepted: readonly Following[];
+  /** The partitions with an error or a diverging log. */
+  rejected: readonly Following[];
+  /** Whether the leader accepts a replication stream. */
+  offersStream: boolean;
+}
+
+const INTERRUPTED: FetchRound = { received: [], accepted: [], rejected: [], offersStream: false };
+
+export interface FetchLoopOwner {
+  /** Shared by the loops of a leader, so that its failure is logged once. */
+  leader: { readonly id: NodeId; isUnreachable: boolean };
+  /** Whether reads wait at the leader for records. If not, `onRound` has to take the accepted partitions. */
+  waits: boolean;
+  responseBytesMax(): number;
+  /** Called between rounds, when the records are written. Partitions may change loops only then. */
+  onRound(round: FetchRound): void;
 }
 
 /**
@@ -33,7 +54,7 @@ export class FetchLoop {
   readonly #throttles: ReplicationThrottles;
   readonly #settings: FetchSettings;
   readonly #leaderId: NodeId;
-  readonly #onRound: (round: FetchRound) => void;
+  readonly #owner: FetchLoopOwner;
   readonly #following = new Map<HostedPartition, Following>();
   /** Busy partitions whose step will end the wait. */
   readonly #awaited = new Set<HostedPartition>();
@@ -42,28 +63,29 @@ export class FetchLoop {
   #wake: (() => void) | undefined;
   /** Ends the read that waits at the leader when the partitions to fetch change. */
   #abort = new AbortController();
-  #unreachable = false;
+  /** The last read failed, so the next one only probes the leader with one partition. */
+  #isProbing = false;
   /** When the partitions of this round were chosen (monotonic ms). */
   #dueAtMs = 0;
   maxLag = 0;
 
-  /** `onRound` is called when a round's records are written. */
-  constructor(options: FetchOptions, leaderId: NodeId, onRound: (round: FetchRound) => void) {
+  constructor(options: FetchOptions, owner: FetchLoopOwner) {
     this.#context = options.context;
     this.#registration = options.registration;
     this.#options = options;
     this.#throttles = options.throttles;
     this.#settings = options.settings;
-    this.#leaderId = leaderId;
-    this.#onRound = onRound;
+    this.#leaderId = owner.leader.id;
+    this.#owner = owner;
   }
 
   get size(): number {
     return this.#following.size;
   }
 
-  /** Fetches these too, from now on: the round under way is ended. */
+  /** Fetches these too, from now on: a read that waits at the leader is ended. */
   add(some: readonly Following[]): void {
+    if (some.length === 0) return;
     for (const following of some) this.#following.set(following.hosted, following);
     this.#interrupt();
     this.#running ??= this.#run();
@@ -78,9 +100,12 @@ export class FetchLoop {
     return this.#following.get(following.hosted) === following && this.#following.delete(following.hosted);
   }
 
-  /** Partitions that got no records since `sinceMs`. */
-  *idleSince(sinceMs: number): Generator<Following, void, undefined> {
-    for (const following of this.#following.values()) if (following.lastRecordsMs < sinceMs) yield following;
+  moveToEnd(some: readonly Following[]): void {
+    for (const following of some) if (this.take(following)) this.#following.set(following.hosted, following);
+  }
+
+  partitions(): Following[] {
+    return [...this.#following.values()];
   }
 
   stop(): Promise<void> {
@@ -91,7 +116,7 @@ export class FetchLoop {
 
   #interrupt(): void {
     this.#wake?.();
-    this.#abort.abort();
+    if (this.#owner.waits || this.#stopped) this.#abort.abort();
   }
 
   async #run(): Promise<void> {
@@ -108,11 +133,14 @@ export class FetchLoop {
       const { signal } = this.#abort;
       try {
         await this.#round(asked, signal);
-        this.#unreachable = false;
+        this.#isProbing = this.#owner.leader.isUnreachable = false;
       } catch (error) {
-        if (signal.aborted) continue;
-        const level = this.#unreachable ? "debug" : "warn";
-        this.#unreachable = true;
+        if (signal.aborted) {
+          this.#owner.onRound(INTERRUPTED);
+          continue;
+        }
+        const level = this.#owner.leader.isUnreachable ? "debug" : "warn";
+        this.#isProbing = this.#owner.leader.isUnreachable = true;
         const reason = error instanceof Error ? error.message : String(error);
         this.#context.telemetry.log[level]({ leader: this.#leaderId }, `cannot fetch from the leader: ${reason}`);
         await this.#sleep(this.#settings.backoffMs);
@@ -122,13 +150,15 @@ export class FetchLoop {
 
   #due(): Following[] {
     const nowMs = (this.#dueAtMs = this.#context.clock.monotonicMs());
-    return [...this.#following.values()].filter(
-      ({ hosted, notBeforeMs, inSync }) =>
-        !hosted.isBusy &&
-        notBeforeMs <= nowMs &&
-        this.#registration.nodeEpoch >= 0 &&
-        !this.#throttles.holdsBackFetch(hosted, inSync),
-    );
+    const countMax = this.#isProbing ? 1 : this.#owner.waits ? Infinity : ROUND_PARTITIONS_MAX;
+    const due: Following[] = [];
+    if (this.#registration.nodeEpoch < 0) return due;
+    for (const following of this.#following.values()) {
+      const { hosted, notBeforeMs, inSync } = following;
+      if (notBeforeMs > nowMs || hosted.isBusy || this.#throttles.holdsBackFetch(hosted, inSync)) continue;
+      if (due.push(following) === countMax) break;
+    }
+    return due;
   }
 
   /** Shortens a wait or has it interrupted, so that it ends when a partition that is left out for now may be fetched. */
@@ -157,34 +187,36 @@ export class FetchLoop {
     const writes: Promise<void>[] = [];
     try {
       const partitions = asked.map((following) => this.#requestOf(following));
+      for (const following of asked) following.emptyRounds++;
       const reply = await this.#ask(partitions, signal, lent);
       const received: Following[] = [];
-      const streamable: Following[] = [];
+      const accepted: Following[] = [];
+      const rejected: Following[] = [];
+      const retryAtMs = this.#retryTimes();
       let lag = 0;
-      let taken = 0;
       for (const [i, result] of reply.partitions.entries()) {
         const following = asked[i]!;
         const { hosted } = following;
         // The metadata changed, or the log was truncated, while the read was under way.
         if (this.#following.get(hosted) !== following || hosted.isBusy || hosted.isRemoved) continue;
         if (hosted.replica.assignedEndOffset !== partitions[i]!.fetchOffset) continue;
-        taken++;
-        const write = this.#take(following, result);
+        const write = this.#take(following, result, retryAtMs);
         if (write) {
           writes.push(write);
           received.push(following);
+          following.emptyRounds = 0;
           following.lastRecordsMs = this.#context.clock.monotonicMs();
         }
         const isAccepted = result.errorCode === KafkaError.NONE && result.divergingEpoch < 0;
-        if (isAccepted && following.inSync && reply.streamVersion !== undefined) streamable.push(following);
+        (isAccepted ? accepted : rejected).push(following);
         lag = Math.max(lag, result.highWatermark - hosted.replica.assignedEndOffset);
       }
       this.maxLag = lag;
       await Promise.all(writes);
-      this.#onRound({ received, streamable });
+      this.#owner.onRound({ received, accepted, rejected, offersStream: reply.streamVersion !== undefined });
       // A leader in the same process responds within the microtask queue. If no response could be used because an
       // append is still being written, yield to the event loop so that the write can finish.
-      if (taken === 0) await new Promise((resolve) => setImmediate(resolve));
+      if (accepted.length + rejected.length === 0) await new Promise((resolve) => setImmediate(resolve));
     } finally {
       // The writes use the memory of the response until all of them are settled.
       await Promise.allSettled(writes);
@@ -192,16 +224,25 @@ export class FetchLoop {
     }
   }
 
+  /** When a rejected partition is due again. Those of one round share the jitter, so that they share the next round too. */
+  #retryTimes(): (refusals: number) => number {
+    const factor = Math.min(DELAY_FACTOR_MAX, Math.max(1, this.size / PARTITIONS_PER_DELAY));
+    const backoff = { firstMs: FIRST_RETRY_MS * factor ** 2, maxMs: RETRY_MS * factor };
+    const nowMs = this.#context.clock.monotonicMs();
+    const jitter = Math.random();
+    return (refusals) => nowMs + backoffMs(backoff, refusals, jitter);
+  }
+
   #ask(partitions: ReadPartition[], signal: AbortSignal, lent: Lent): Promise<ReadReply> {
     const { nodeId, peers } = this.#context;
-    const { waitMaxMs, minBytes, responseMaxBytes } = this.#settings;
+    const { waitMaxMs, minBytes } = this.#settings;
     return peers.broker(this.#leaderId).read(
       {
         replicaId: nodeId,
         replicaEpoch: this.#registration.nodeEpoch,
-        maxWaitMs: this.#untilNextDue(waitMaxMs),
+        maxWaitMs: this.#owner.waits && !this.#isProbing ? this.#untilNextDue(waitMaxMs) : 0,
         minBytes,
-        maxBytes: responseMaxBytes,
+        maxBytes: this.#owner.responseBytesMax(),
         isolationLevel: 0,
         partitions,
         rackId: "",
@@ -231,7 +272,7 @@ export class FetchLoop {
   }
 
   /** Handles one partition's response; resolves when its records are written. */
-  #take(following: Following, result: ReadResult): Promise<void> | undefined {
+  #take(following: Following, result: ReadResult, retryAtMs: (refusals: number) => number): Promise<void> | undefined {
     const { hosted } = following;
     switch (result.errorCode) {
       case KafkaError.NONE:
@@ -252,8 +293,7 @@ export class FetchLoop {
           { partition: hosted.name, leader: this.#leaderId, error: kafkaErrorName(result.errorCode) },
           "the leader rejected a fetch",
         );
-        following.notBeforeMs =
-          this.#context.clock.monotonicMs() + backoffMs(BACKOFF, following.refusals++, Math.random());
+        following.notBeforeMs = retryAtMs(following.refusals++);
         return undefined;
     }
   }

@@ -24,6 +24,8 @@ export interface Following {
   readonly leaderEpoch: number;
   /** When this broker began to follow it, or got its last records (monotonic ms). */
   lastRecordsMs: number;
+  /** How many fetches have listed it since its last records. */
+  emptyRounds: number;
   /** It is not fetched before this time (monotonic ms). */
   notBeforeMs: number;
   /** It does not join the replication stream before this time (monotonic ms). */

@@ -8,6 +8,8 @@ import type { NodeRegistration } from "@moldau/host";
 const CALL_TIMEOUT_MS = 10_000;
 /** Delay after a refusal or a failed call, so that the metadata can catch up. */
 const RETRY_MS = 200;
+/** The most changes in one request. The controller makes no other decision meanwhile. */
+const CHANGES_MAX = 2_000;
 /** After these errors the change was certainly not made. Source: handleAlterPartitionError. */
 const REFUSALS: ReadonlySet<number> = new Set([
   KafkaError.INELIGIBLE_REPLICA,
@@ -76,9 +78,9 @@ export class IsrChanges {
     const changes: { hosted: HostedPartition; proposal: IsrProposal }[] = [];
     for (const hosted of this.#due) {
       const proposal = hosted.isRemoved ? undefined : hosted.replica.proposeIsr(nodeEpoch, clock.nowMs());
-      if (proposal) changes.push({ hosted, proposal });
+      this.#due.delete(hosted);
+      if (proposal && changes.push({ hosted, proposal }) === CHANGES_MAX) break;
     }
-    this.#due.clear();
     if (changes.length === 0) return;
     const results = new Map<HostedPartition, IsrChangeResult>();
     try {

@@ -431,7 +431,7 @@ export function appendBatch(
       const append = { baseOffset, endOffset: lastOffset + 1, sizeBytes: bytes.length, written, waits: waitId !== 0 };
       endTrace = traceAppend(core, hosted, terms.span, append);
     }
-    hosted.snapshots.afterAppend();
+    hosted.snapshots.afterAppend(bytes.length);
     cells.messagesIn.value += header.recordCount;
     cells.bytesIn.value += bytes.length;
     core.load.noteProduced(hosted, bytes.length);

@@ -143,7 +143,8 @@ async function readAll(core: BrokerCore, request: ReadRequest, call: CallContext
   const turn = new LoopTurn(core.clock);
   for (const asked of request.partitions) {
     if (turn.isOver()) await turn.next();
-    pass.results.push(await readOne(core, request, asked, pass));
+    const result = readOne(core, request, asked, pass);
+    pass.results.push(result instanceof Promise ? await result : result);
   }
   return pass;
 }
@@ -171,7 +172,7 @@ function readOne(
   const hosted = core.partitions.get(asked.topicId, asked.partition);
   if (!hosted) return refuse({ core, asked, pass, result }, core.partitions.absence(asked));
   const one: PartitionRead = { core, request, asked, pass, result, hosted };
-  return checkRole(one) ?? checkOffset(one) ?? redirectToRack(one) ?? noteFollower(one) ?? readRecords(one);
+  return checkRole(one) ?? checkOffset(one) ?? redirectToRack(one) ?? noteFollower(one) ?? readIfAny(one);
 }
 
 function refuse(
@@ -284,19 +285,22 @@ function noteFollower(one: PartitionRead): StepResult {
   return result;
 }
 
-async function readRecords(one: PartitionRead): Promise<LocalReadResult> {
+function readIfAny(one: PartitionRead): LocalReadResult | Promise<LocalReadResult> {
+  const { request, asked, pass, result, hosted } = one;
+  const upToOffset = hosted.replica.readable(readerOf(request).kind);
+  pass.hosted.push(hosted);
+  pass.bounds.push(upToOffset);
+  pass.changes.push(hosted.changes);
+  if (asked.fetchOffset < upToOffset) return readRecords(one, upToOffset);
+  hosted.log.noteReaderAt(asked.fetchOffset);
+  return result;
+}
+
+async function readRecords(one: PartitionRead, upToOffset: number): Promise<LocalReadResult> {
   const { core, request, asked, pass, result, hosted } = one;
   const { replica, log, generation } = hosted;
   const { leaderEpoch } = replica;
   const { fetchOffset } = asked;
-  const upToOffset = replica.readable(readerOf(request).kind);
-  pass.hosted.push(hosted);
-  pass.bounds.push(upToOffset);
-  pass.changes.push(hosted.changes);
-  if (fetchOffset >= upToOffset) {
-    log.noteReaderAt(fetchOffset);
-    return result;
-  }
   const maxBytes = Math.min(asked.maxBytes, pass.maxBytes - pass.bytes);
   try {
     const isCommitted = request.replicaId === -1 && request.isolationLevel === 1;

@@ -194,7 +194,7 @@ async function append({ hosted, shared }: LedPartition, batches: Uint8Array): Pr
     writes.push(
       log.append([{ bytes, baseOffset, lastOffset: lastOffset(header), maxTimestamp, leaderEpoch, ...taken }]),
     );
-    snapshots.afterAppend();
+    snapshots.afterAppend(sizeBytes);
   }
   await Promise.all(writes);
   replica.onWritten(log.logEndOffset, batches.length, nowMs);

@@ -228,8 +228,9 @@ export class Sender {
         asLeader: { partitions: queues, waitMs: 0 },
       };
       const response = await this.cluster.call(nodeId, call, request, options);
+      const answers = answersOf(response);
       for (const [i, queue] of queues.entries()) {
-        const answer = this.answerFor(queue, response);
+        const answer = this.answerFor(queue, answers);
         open.delete(queue);
         if (answer.errorCode !== 0) this.cluster.followHint(queue, answer.currentLeader, response.nodeEndpoints);
         this.settle(queue, answer, epochs[i]!);
@@ -244,10 +245,9 @@ export class Sender {
     return this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
 
-  private answerFor(queue: PartitionQueue, { responses }: ProduceResponse): ProduceResponsePartitionProduceResponse {
-    const topicId = this.cluster.topic(queue.topic)?.topicId;
-    const topic = responses.find(({ name, topicId: id }) => (name === "" ? id === topicId : name === queue.topic));
-    const answer = topic?.partitionResponses.find(({ index }) => index === queue.partition);
+  private answerFor(queue: PartitionQueue, answers: Answers): ProduceResponsePartitionProduceResponse {
+    const topic = answers.get(queue.topic) ?? answers.get(`#${this.cluster.topic(queue.topic)?.topicId}`);
+    const answer = topic?.get(queue.partition);
     if (answer !== undefined) return answer;
     throw new KafkaClientError(`no response for ${partitionName(queue)}`, KafkaError.NETWORK_EXCEPTION);
   }
@@ -425,4 +425,16 @@ export class Sender {
         this.wake();
       });
   }
+}
+
+/** By topic name, or by `#` and the topic id in versions without names, and then by partition. */
+type Answers = ReadonlyMap<string, ReadonlyMap<number, ProduceResponsePartitionProduceResponse>>;
+
+function answersOf({ responses }: ProduceResponse): Answers {
+  return new Map(
+    responses.map(({ name, topicId, partitionResponses }) => [
+      name || `#${topicId}`,
+      new Map(partitionResponses.map((answer) => [answer.index, answer])),
+    ]),
+  );
 }
