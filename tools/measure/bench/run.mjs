@@ -4,6 +4,7 @@
 //   npm run bench -- compaction …     workloads/compaction.ts: produce and fetch during the compaction of another partition
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
 //   npm run bench -- replication …    replication/run.ts: three replicas beside Apache Kafka, one broker, and idle partitions
+//   npm run bench -- scale …          scale/run.ts: thousands of replicated partitions, beside Apache Kafka
 //   npm run bench -- clients …        node-clients/run.ts: moldau/client beside other clients for Node
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
@@ -24,6 +25,7 @@ const others = {
   compaction: "workloads/compaction.ts",
   recovery: "workloads/recovery.ts",
   replication: "replication/run.ts",
+  scale: "scale/run.ts",
   clients: "node-clients/run.ts",
   "--clients": "node-clients/run.ts",
   streams: "streams/run.ts",

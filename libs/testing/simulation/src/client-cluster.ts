@@ -1,4 +1,4 @@
-// A small cluster in virtual time for programs that use the real `moldau/client`. Their sockets end at the simulated gateway.
+// A cluster in virtual time for programs that use the real `moldau/client`. Their sockets end at the simulated gateway.
 import crypto from "node:crypto";
 import { EventEmitter } from "node:events";
 import net from "node:net";
@@ -13,7 +13,9 @@ import { type Owner, VirtualTime } from "./time/virtual-time";
 import { Trace } from "./trace";
 
 const PORT = 9001;
-const NODE_IDS = { broker: 1, coordinator: 101, controller: 201 } as const;
+const NODE_IDS = { broker: 1, coordinator: 101, controller: 201, gateway: 301 } as const;
+/** A standalone gateway opens a port for each broker above its own. */
+const GATEWAY_PORTS = 1_000;
 const FIRST_CLIENT = 901;
 /** Without a cost, a loop that polls the clock would never end. */
 const ITERATION_MS = 0.2;
@@ -74,20 +76,32 @@ function replace(module: object, replacements: Record<string, unknown>): () => v
   return () => void Object.assign(module, Object.fromEntries(before));
 }
 
+/** At most 100 brokers and 50 gateways. Without standalone gateways, each broker has its own. */
+export interface ClusterSize {
+  readonly controllers: number;
+  readonly brokers: number;
+  readonly gateways: number;
+}
+
 export class ClientCluster {
   readonly bootstrap: string[] = [`sim:${PORT}`];
   readonly time: VirtualTime = new VirtualTime();
   private readonly random: SeededRandom;
-  private readonly network: Network;
+  readonly network: Network;
   private readonly ports: KafkaPorts;
-  private readonly nodes = new Map<NodeRole, SimulatedNode>();
+  /** By node id. */
+  readonly nodes: Map<number, SimulatedNode> = new Map();
   private readonly clients = new Map<Owner, SimulatedProcess>();
   /** What the network holds back, by sender. */
   private readonly held = new Map<Owner, (() => void)[]>();
   private readonly errors: unknown[] = [];
 
-  /** `config` applies to all nodes: one controller, one coordinator, and one broker with its gateway. */
-  constructor(seed: number, config: Readonly<Record<string, string>>) {
+  /** `config` applies to all nodes. There is one coordinator. */
+  constructor(
+    seed: number,
+    config: Readonly<Record<string, string>>,
+    size: ClusterSize = { controllers: 1, brokers: 1, gateways: 0 },
+  ) {
     const { time } = this;
     const random = (this.random = new SeededRandom(seed));
     const network = (this.network = new Network(time, random, new Trace()));
@@ -95,20 +109,26 @@ export class ClientCluster {
     network.throughTheWire = false;
     const onFatal = (_node: SimulatedNode, error: Error): void => void this.errors.push(error);
     const environment = { time, network, ports, random, onFatal, roleOf: () => undefined, onLog() {} };
-    for (const role of ["controller", "broker", "coordinator"] as const) {
-      const nodeId = NODE_IDS[role];
-      const isBroker = role === "broker";
-      const own = {
-        "node.id": String(nodeId),
-        "process.roles": isBroker ? "broker,gateway" : role,
-        listeners: `${isBroker ? `PLAINTEXT://sim:${PORT},` : ""}RPC://sim:${19_000 + nodeId}`,
-        "controller.quorum.voters": `${NODE_IDS.controller}@sim:${19_000 + NODE_IDS.controller}`,
-        [role === "controller" ? "metadata.log.dir" : "log.dirs"]: "/data",
-        "moldau.disk.reserve.bytes": "4096",
-      };
-      const spec = { nodeId, role, bootstrapPort: isBroker ? PORT : undefined, voters: [NODE_IDS.controller] };
-      const all = new Map(Object.entries({ ...own, ...config }));
-      this.nodes.set(role, new SimulatedNode({ ...spec, system: "linux", config: all }, environment));
+    const idsOf = (role: NodeRole) =>
+      Array.from({ length: role === "coordinator" ? 1 : size[`${role}s`] }, (_, i) => NODE_IDS[role] + i);
+    const voters = idsOf("controller");
+    for (const role of ["controller", "broker", "coordinator", "gateway"] as const) {
+      for (const [i, nodeId] of idsOf(role).entries()) {
+        const isOwnGateway = role === "broker" && size.gateways === 0;
+        const bootstrapPort = isOwnGateway ? PORT + i : role === "gateway" ? PORT + GATEWAY_PORTS * i : undefined;
+        const own = {
+          "node.id": String(nodeId),
+          "process.roles": isOwnGateway ? "broker,gateway" : role,
+          listeners: `${bootstrapPort ? `PLAINTEXT://sim:${bootstrapPort},` : ""}RPC://sim:${19_000 + nodeId}`,
+          "controller.quorum.voters": voters.map((id) => `${id}@sim:${19_000 + id}`).join(),
+          [role === "controller" ? "metadata.log.dir" : "log.dirs"]: "/data",
+          "moldau.disk.reserve.bytes": "4096",
+          ...(role === "gateway" && { "moldau.advertise": "ports" }),
+        };
+        const all = new Map(Object.entries({ ...own, ...config }));
+        const spec = { nodeId, role, bootstrapPort, voters, system: "linux", config: all } as const;
+        this.nodes.set(nodeId, new SimulatedNode(spec, environment));
+      }
     }
   }
 
@@ -159,7 +179,7 @@ export class ClientCluster {
 
   /** Kills the process of a node, and starts it again. */
   restart(role: keyof typeof NODE_IDS, afterMs: number): void {
-    const node = this.nodes.get(role)!;
+    const node = this.nodes.get(NODE_IDS[role])!;
     node.crash("process");
     this.time.after(afterMs, () => node.start());
   }

@@ -12,3 +12,4 @@ export type { Fault, FaultKind } from "./schedule";
 export type { BucketInvariant } from "./tiering/bucket";
 export { WALL_START_MS } from "./time/virtual-globals";
 export type { Owner } from "./time/virtual-time";
+export { countWork } from "./scale/count-work";

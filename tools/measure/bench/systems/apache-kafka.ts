@@ -53,6 +53,7 @@ export class ApacheKafka implements System {
   readonly bootstrap: string;
   failed: Promise<never> = new Promise(() => undefined);
   private jvms: ChildProcess[] = [];
+  private fail: (error: Error) => void = () => undefined;
   private stopping = false;
   private security: Readonly<Record<string, string>> = {};
 
@@ -92,19 +93,20 @@ export class ApacheKafka implements System {
   launch(): void {
     this.stopping = false;
     this.jvms = [];
-    this.failed = new Promise((_, reject) => {
-      for (let id = 1; id <= this.brokers; id++) {
-        const args = [...this.jvm, "-cp", classPath, "kafka.Kafka", this.file(id)];
-        const jvm = start("java", args, { stdio: ["ignore", "ignore", "pipe"] });
-        this.jvms.push(jvm);
-        let said = "";
-        jvm.stderr!.on("data", (data) => (said = (said + data).slice(-2_000)));
-        jvm.once("exit", (code) => {
-          if (!this.stopping) reject(new Error(`${this.name} ended with status ${code}: ${said.trim()}`));
-        });
-      }
-    });
+    this.failed = new Promise((_, reject) => (this.fail = reject));
     this.failed.catch(() => undefined);
+    for (let id = 1; id <= this.brokers; id++) this.launchBroker(id);
+  }
+
+  /** Starts one broker, also after it has ended. */
+  launchBroker(id: number): void {
+    const args = [...this.jvm, "-cp", classPath, "kafka.Kafka", this.file(id)];
+    const jvm = (this.jvms[id - 1] = start("java", args, { stdio: ["ignore", "ignore", "pipe"] }));
+    let said = "";
+    jvm.stderr!.on("data", (data) => (said = (said + data).slice(-2_000)));
+    jvm.once("exit", (code) => {
+      if (!this.stopping) this.fail(new Error(`${this.name} ended with status ${code}: ${said.trim()}`));
+    });
   }
 
   processes(): { name: string; pid: number }[] {

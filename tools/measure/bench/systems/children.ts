@@ -42,7 +42,8 @@ function kill(child: ChildProcess): void {
   }
 }
 
-function killAll(): void {
+/** Kills all started processes, with their descendants. */
+export function killAll(): void {
   for (const child of running) kill(child);
   running.clear();
 }

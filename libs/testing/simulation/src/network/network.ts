@@ -67,6 +67,8 @@ export class Network {
   readonly #calls = new Calls();
   /** Encodes and decodes every message, which takes half of a run's time; otherwise messages are shared, as within one process. */
   throughTheWire = true;
+  /** Sees each request, and each update of a server stream. */
+  onMessage: ((method: string, message: unknown) => void) | undefined;
   /** Machines without power: not even their kernels answer. */
   readonly #dark = new Set<NodeId>();
 
@@ -274,6 +276,7 @@ export class Network {
       new PeerUnavailable(`${name}: ${why}`, mayHaveBeenSent);
     return new Promise((resolve, reject) => {
       if (context.signal?.aborted) return reject(reasonOf(context.signal));
+      this.onMessage?.(method.key, request);
       const there = this.#transfer(method.request, request);
       const to = this.#processes.get(nodeId);
       const cutThere = this.isCut(from.nodeId, nodeId);
@@ -420,6 +423,7 @@ export class Network {
           signal: gone as unknown as AbortSignal,
         }) as AsyncIterable<unknown>;
         for await (const update of updates) {
+          this.onMessage?.(method.key, update);
           const back = this.#transfer(method.reply, update);
           this.trace.note(this.time.nowMs, method.key, nodeId, from.nodeId);
           toCaller(() => received.push(back()));
