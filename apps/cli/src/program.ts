@@ -3,6 +3,7 @@ import { addGlobalOptions, createSession, examples, type Session, type Terminal,
 import { connectCommands } from "@moldau/connect-cli";
 import { clusterFinalize } from "./commands/cluster-finalize";
 import { aclCommands } from "./commands/acl";
+import { applyCommands } from "./commands/apply";
 import { backupCommands } from "./commands/backup";
 import { clusterHealth } from "./commands/cluster-health";
 import { clusterInfo } from "./commands/cluster-info";
@@ -131,6 +132,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   rebalanceCommands(rebalance, session);
   balancerCommands(program, session);
   brokerCommands(program, session);
+  applyCommands(program, session);
   backupCommands(program, session);
   restoreCommand(program, session);
   doctor(program, session);

@@ -5,6 +5,7 @@ import { dumpCommand, importCommand, storageCommand } from "@moldau/offline";
 import { readQuorumFile, seedQuorum } from "@moldau/roles-controller";
 import { allRoles } from "./all-roles";
 import { certCommand } from "./cert/cert-command";
+import { withInitialTopics } from "./initial-topics/in-server";
 import { bucketCommand } from "./offline/bucket-command";
 import { tolerateClosedOutput } from "./offline/closed-output";
 import { logCommand } from "./offline/log-command";
@@ -29,7 +30,7 @@ runMain("moldau", () => {
     case "server":
       return serverProcesses(args, {
         program: "moldau server",
-        roles: allRoles,
+        roles: allRoles.map(withInitialTopics),
         defaultRoles: [],
         console: () => import("@moldau/console"),
       });

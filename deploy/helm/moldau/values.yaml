@@ -210,6 +210,20 @@ connect:
   # Keys of docs/connect/worker.md.
   config: {}
 
+# A Job runs `moldau apply` after each installation and upgrade, if there are files. See docs/reference/resources.md.
+apply:
+  # The text of each file, by its name.
+  files: {}
+  # An existing ConfigMap with further files.
+  configMap: ""
+  # The Secrets that the files refer to. A user without `password` needs one with its name and the key `password`.
+  secrets: []
+  # A Secret with the `client.properties` of the user that the Job connects as. Default: the user admin.
+  clientSecret: ""
+  # Further flags, such as --prune.
+  args: []
+  env: []
+
 networkPolicy:
   enabled: true
   # Peers that can connect to the gateways' internal ports and the HTTP services. An empty list allows all.

@@ -17,3 +17,10 @@ export const JobInterruptions = { suspect: 2, alone: 3 } as const;
 
 /** A handler's error is cut to this many characters for the dead letter. */
 export const JOB_FAILURE_LENGTH_MAX = 1_000;
+
+/** The configuration of a queue's new topic. Jobs are kept for 14 days, whatever the brokers' defaults are. */
+export const QUEUE_TOPIC_CONFIGS = {
+  "retention.ms": "1209600000",
+  "retention.bytes": "-1",
+  "cleanup.policy": "delete",
+};

@@ -3,6 +3,7 @@
 //   npm run generate:manual -- --check  exits with status 1 and lists outdated pages
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { resourceSchema } from "@moldau/apply";
 import { apiTable } from "./apis";
 import { cliPage } from "./cli";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
@@ -33,6 +34,7 @@ async function main(check: boolean): Promise<void> {
     "compatibility.md": withSection("compatibility.md", "apis", apiTable()),
     "configuration.md": configurationPage(),
     "keys-without-effect.md": keysWithoutEffectPage(),
+    "resources.schema.json": resourceSchema(),
     "metrics.md": metricsPage(),
     "../sql/functions.md": sqlFunctionsPage(),
     ...Object.fromEntries(serviceKeyTables().map(([page, keys]) => [page, withSection(page, "keys", keys)])),

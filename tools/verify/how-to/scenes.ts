@@ -51,6 +51,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "add-a-broker": atWork,
   "replace-a-disk": atWork,
   "replace-a-controller": atRest,
+  "manage-resources-in-files": atRest,
   "restore-from-a-backup": atRest,
   "find-why-a-client-is-slow": atWork,
   upgrade(site, follow) {

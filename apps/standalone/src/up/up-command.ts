@@ -32,6 +32,7 @@ import {
 } from "@moldau/telemetry";
 import { allRoles } from "../all-roles";
 import { checkAdminPort } from "./admin-port";
+import { resourcesToApply } from "./apply-files";
 import { removeAddresses, writeAddresses } from "./background/addresses-file";
 import { detach, READY_LINE } from "./background/detach";
 import { HttpServices } from "./http/http-services";
@@ -90,6 +91,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const exposure = secure ? undefined : exposureWarning(servicePlans);
   if (exposure) writeStandard(2, `warning: ${exposure}\n`);
   for (const warning of await checkConnectFlags(options.connect)) writeStandard(2, `warning: ${warning}\n`);
+  const apply = await resourcesToApply(options);
   const release = await claimDataDirectory(options.dataDir);
   for (const note of options.notes) writeStandard(2, `note: ${note}\n`);
   announceRestore(configs[0]!.config);
@@ -153,11 +155,18 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           serviceUrls: () => services.urls,
         });
         const names = gateway.list("moldau.admin.hosts");
-        admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, names, source: cluster, console });
+        let pending = apply ? ["applying resources"] : [];
+        const source = { ...cluster, notReady: async () => [...(await cluster.notReady()), ...pending] };
+        admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, names, source, console });
         await services.listen(servicePlans);
         const report = (text: string) => writeStandard(2, `${text}\n`);
         const endReports = reportWaiting({ notReady: () => cluster.notReady(), report });
         await Promise.race([ready, cluster.refused, life.ended]).finally(endReports);
+        if (apply && !life.isEnding()) {
+          const client = await services.administrator("moldau-up");
+          await Promise.race([apply({ client, urls: services.urls }), life.ended]);
+          pending = [];
+        }
         if (!life.isEnding()) {
           await printRestoreReport(configs[0]!.config);
           const bootstrap = (await cluster.bootstrap()).join(",");

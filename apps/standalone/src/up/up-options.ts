@@ -12,6 +12,9 @@ import { storedNodeCounts } from "./stored-nodes";
 /** The options of `moldau up`, with defaults. */
 export interface UpArguments extends ClusterShape {
   detach: boolean;
+  /** Files and folders with resources, and the folder with their secrets. */
+  apply: string[];
+  secretsDir: string | undefined;
   adminPort: number;
   http: ServiceFlags;
   sql: SqlFlags;
@@ -149,6 +152,8 @@ export function upDefinition(): Command {
     )
     .option("-o, --option <key=value...>", "configuration for all roles, e.g. -o num.partitions=3")
     .option("--config <file>", "configuration file for all roles: .properties or YAML")
+    .option("--apply <path...>", "files or folders for moldau apply, which are applied before the cluster is ready")
+    .option("--secrets <dir>", "with --apply: the folder with secrets (default: secrets in the data directory)")
     .option("--strict", "fail at startup on unknown or duplicate keys", false)
     .addHelpText(
       "after",
@@ -199,6 +204,8 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     restart: "always" | "never";
     option?: string[];
     config?: string;
+    apply?: string[];
+    secrets?: string;
     strict: boolean;
     secure: boolean;
     restore: boolean;
@@ -236,6 +243,8 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     dataDir,
     port: given.port,
     detach: given.detach,
+    apply: (given.apply ?? []).map((path) => inHomeDirectory(path)),
+    secretsDir: given.secrets && inHomeDirectory(given.secrets),
     adminPort: given.adminPort,
     http: {
       host: given.httpHost,

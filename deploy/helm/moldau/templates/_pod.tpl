@@ -78,6 +78,31 @@ securityContext:
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 
+{{/* What all pods have in common, from (list $ VALUES-OF-THE-ROLE). */}}
+{{- define "moldau.podBasics" -}}
+{{- $ := first . }}
+{{- $own := last . }}
+{{- /* OpenShift assigns each namespace a range of ids, and its default constraints reject pods that ask for others. */}}
+{{- if include "moldau.isOpenShift" $ }}
+{{- $context := deepCopy $own.securityContext }}
+{{- range $key := list "runAsUser" "runAsGroup" "fsGroup" }}
+{{- if eq (toString (get $context $key)) "65532" }}{{ $_ := unset $context $key }}{{ end }}
+{{- end }}
+{{- $_ := set $own "securityContext" $context }}
+{{- end -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+terminationGracePeriodSeconds: {{ $own.gracePeriodSeconds }}
+{{- range $key := list "securityContext" "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName" }}
+{{- with get $own $key }}
+{{- dict $key . | toYaml | nindent 0 }}
+{{- end }}
+{{- end }}
+{{- with $.Values.image.pullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
 {{/* The pod template of a role. */}}
 {{- define "moldau.pod" -}}
 {{- $ := first . }}
@@ -94,32 +119,14 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- $_ := set $own "volumes" (append $own.volumes (dict "name" "tmp" "emptyDir" dict)) }}
 {{- $_ := set $own "volumeMounts" (append $own.volumeMounts (dict "name" "tmp" "mountPath" "/tmp")) }}
 {{- end }}
-{{- $probe := ternary "port: admin" (print "port: http, scheme: " (ternary "HTTPS" "HTTP" $.Values.security.enabled)) $isNode }}
-{{- /* OpenShift assigns each namespace a range of ids, and its default constraints reject pods that ask for others. */}}
-{{- if include "moldau.isOpenShift" $ }}
-{{- $context := deepCopy $own.securityContext }}
-{{- range $key := list "runAsUser" "runAsGroup" "fsGroup" }}
-{{- if eq (toString (get $context $key)) "65532" }}{{ $_ := unset $context $key }}{{ end }}
-{{- end }}
-{{- $_ := set $own "securityContext" $context }}
-{{- end -}}
+{{- $probe := ternary "port: admin" (print "port: http, scheme: " (ternary "HTTPS" "HTTP" $.Values.security.enabled)) $isNode -}}
 metadata:
   labels: {{- merge (dict) $labels $own.labels | toYaml | nindent 4 }}
   {{- with $annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  terminationGracePeriodSeconds: {{ $own.gracePeriodSeconds }}
-  {{- range $key := list "securityContext" "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName" }}
-  {{- with get $own $key }}
-  {{- dict $key . | toYaml | nindent 2 }}
-  {{- end }}
-  {{- end }}
-  {{- with $.Values.image.pullSecrets }}
-  imagePullSecrets: {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "moldau.podBasics" (list $ $own) | nindent 2 }}
   affinity:
     {{- with $own.nodeAffinity }}
     nodeAffinity: {{- toYaml . | nindent 6 }}

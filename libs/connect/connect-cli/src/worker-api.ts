@@ -1,12 +1,6 @@
-import { CliError, registryOptions, type HttpService, type Session } from "@moldau/admin-kit";
+import { CliError, CONNECT_WORKER, registryOptions, type Session } from "@moldau/admin-kit";
 import { authorizationHeader, HttpClient, TransportError } from "@moldau/http-client";
 
-const service: HttpService = {
-  name: "worker",
-  prefix: "connect.",
-  variable: "MOLDAU_CONNECT",
-  defaultUrl: "http://127.0.0.1:8083",
-};
 /** Kafka's limit for a request. Validation connects to other systems, which can take longer than `--timeout`. */
 const TIMEOUT_MS_MIN = 90_000;
 
@@ -31,7 +25,7 @@ export class WorkerApi {
 
   /** The credentials for the cluster are sent under the same conditions as to a schema registry. */
   static async of(session: Session, given: string | undefined): Promise<WorkerApi> {
-    const { url, auth, tls } = await registryOptions(await session.target(), given, session.terminal, service);
+    const { url, auth, tls } = await registryOptions(await session.target(), given, session.terminal, CONNECT_WORKER);
     const headers = { "content-type": "application/json", ...(await authorizationHeader(auth)) };
     const secure = typeof tls === "object" ? (await import("@moldau/client")).httpsOptions(tls) : undefined;
     const http = new HttpClient({ tls: secure, agent: { keepAlive: false }, responseBytesMax: Infinity });

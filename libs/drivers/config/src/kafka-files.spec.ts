@@ -69,7 +69,7 @@ const cases: Record<string, Case> = {
   "old-image.env": {
     values: { "node.id": "1", "moldau.cluster.id": "ciWo7IWazngRchmPES6q5A" },
     mistakes: ["advertised.host.name has no effect", "zookeeper.connect has no effect"],
-    warnings: ["KAFKA_CREATE_TOPICS: no effect"],
+    warnings: ["KAFKA_CUSTOM_INIT_SCRIPT: no effect"],
   },
   "apache-image.env": {
     values: {

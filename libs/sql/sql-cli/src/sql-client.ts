@@ -1,18 +1,12 @@
 // A client of ksqlDB's HTTP API.
 import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
-import { registryOptions, type Session } from "@moldau/admin-kit";
+import { registryOptions, type Session, SQL_SERVER } from "@moldau/admin-kit";
 import { httpsOptions, type TlsOptions } from "@moldau/client";
 import { authorizationHeader, HttpClient, TransportError } from "@moldau/http-client";
 import { isObject, type Json, type JsonObject, parseJson } from "@moldau/schema-language";
 import type { RegistryAuth } from "@moldau/serdes";
 
-const SQL_SERVER = {
-  name: "SQL server",
-  prefix: "ksql.server.",
-  variable: "MOLDAU_SQL_SERVER",
-  defaultUrl: "http://127.0.0.1:8088",
-};
 const DELIMITED = "application/vnd.ksqlapi.delimited.v1";
 
 /** The server has rejected a statement, or a query has failed. */

@@ -35,6 +35,10 @@ export interface TestClusterOptions extends Partial<Omit<ClusterShape, "split" |
   sql?: boolean | { functionsDir?: string; memoryMb?: number };
   /** Also starts a Connect worker, at `connectUrl`. `config` has keys of the worker, such as `plugin.path`. */
   connect?: boolean | { config?: Readonly<Record<string, string>> };
+  /** Files or folders for `moldau apply`. They are applied before the call returns, and again by `reset()`. */
+  apply?: string | readonly string[];
+  /** The folder with the secrets of these files, and for generated passwords. Default: `secrets` in `dataDir`. */
+  secretsDir?: string;
 }
 
 export type NodeRole = "controller" | "broker" | "coordinator" | "gateway";

@@ -35,6 +35,8 @@ const CLUSTER_OPTIONS: Names<TestClusterOptions> = {
   rest: true,
   sql: true,
   connect: true,
+  apply: true,
+  secretsDir: true,
 };
 const TOPIC_OPTIONS: Names<TopicToCreate> = { partitions: true, replicationFactor: true, configs: true, records: true };
 const CALL_OPTIONS: { readonly [Name in Call]: Names<OptionsOf<Name>> } = {

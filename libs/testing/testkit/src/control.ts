@@ -11,6 +11,9 @@ export interface ClusterFacts extends ServiceUrls {
   readonly nodes: readonly TestNode[];
   readonly dataDir: string;
   readonly replicationFactor: number | undefined;
+  /** The options `apply` and `secretsDir`, as absolute paths. */
+  readonly files: readonly string[];
+  readonly secretsDir: string;
 }
 
 /** The operations that Kafka's protocol lacks. Arguments and results can be sent as JSON. */

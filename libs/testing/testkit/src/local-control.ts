@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { mergeMetrics, type NodePlan } from "@moldau/host";
+import { applyFiles } from "./actions/apply-files";
 import type { TestClusterOptions } from "./api";
 import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
 import type { FaultRule } from "./faults/fault-rule";
@@ -43,6 +44,7 @@ export class LocalControl implements ClusterControl {
     const control = new LocalControl(options, how.keepsProcessAlive);
     try {
       await control.#start();
+      await applyFiles(control.facts, (text) => process.stderr.write(`moldau/testkit: ${text}\n`));
     } catch (error) {
       await control.stop();
       throw error;
@@ -128,6 +130,8 @@ export class LocalControl implements ClusterControl {
       clientProblem: clientProblemOf(options),
       nodes: plans.map(({ nodeId, roles }) => ({ nodeId, roles })),
       dataDir: this.#dataDir,
+      files: [options.apply ?? []].flat().map((path) => resolve(path)),
+      secretsDir: resolve(options.secretsDir ?? join(this.#dataDir, "secrets")),
       replicationFactor: hasDefault ? undefined : Math.min(3, options.brokers ?? 1),
     };
     if (options.sasl || options.offsetsTopic) await this.#prepare(facts, security);

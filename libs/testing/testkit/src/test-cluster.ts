@@ -1,4 +1,5 @@
 import type { Admin } from "@moldau/client";
+import { applyFiles } from "./actions/apply-files";
 import { expireMember, waitForGroup } from "./actions/groups";
 import { leaderOf, moveLeader } from "./actions/leaders";
 import { deleteEverything } from "./actions/reset";
@@ -44,6 +45,8 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
       await control.recover();
       stoppedNodes.clear();
       await deleteEverything(admin(), facts);
+      // The start has printed the warnings.
+      await applyFiles(facts, () => undefined);
     },
     stopNode: async (node) => stopNode(idOf(node), "cleanly"),
     killNode: async (node) => stopNode(idOf(node), "kill"),

@@ -214,7 +214,7 @@ export class HttpServices {
   }
 
   /** The password is read at each call, so a changed one needs no restart of the cluster. */
-  private async administrator(clientId: string) {
+  async administrator(clientId: string) {
     const { secure } = this.around;
     const sasl =
       secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.readPassword() } as const);

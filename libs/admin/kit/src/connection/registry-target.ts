@@ -21,7 +21,24 @@ export interface HttpService {
 
 const DEFAULT_REGISTRY = "http://127.0.0.1:8081";
 const PREFIX = "schema.registry.";
-const REGISTRY = { name: "registry", prefix: PREFIX, variable: "MOLDAU_SCHEMA_REGISTRY", defaultUrl: DEFAULT_REGISTRY };
+export const SCHEMA_REGISTRY: HttpService = {
+  name: "registry",
+  prefix: PREFIX,
+  variable: "MOLDAU_SCHEMA_REGISTRY",
+  defaultUrl: DEFAULT_REGISTRY,
+};
+export const SQL_SERVER: HttpService = {
+  name: "SQL server",
+  prefix: "ksql.server.",
+  variable: "MOLDAU_SQL_SERVER",
+  defaultUrl: "http://127.0.0.1:8088",
+};
+export const CONNECT_WORKER: HttpService = {
+  name: "worker",
+  prefix: "connect.",
+  variable: "MOLDAU_CONNECT",
+  defaultUrl: "http://127.0.0.1:8083",
+};
 const THIS_MACHINE = "localhost";
 
 export function registryOption(): Option {
@@ -43,7 +60,7 @@ export async function registryOptions(
   target: Target,
   given: string | undefined,
   terminal: Terminal,
-  service: HttpService = REGISTRY,
+  service: HttpService = SCHEMA_REGISTRY,
 ): Promise<RegistryOptions> {
   const { properties, bootstrap } = target;
   const { prefix, variable, defaultUrl } = service;

@@ -57,6 +57,8 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
   for (const [variable, value] of variables) {
     if (!variable.startsWith(KAFKA) || aboutImages.test(variable) || clusterIds.includes(variable)) continue;
     if (isSecretsVariable(variable) || isBitnamiVariable(variable) || variable === INITIAL_CONTROLLERS) continue;
+    // `moldau server` and `moldau up` read these themselves.
+    if (/^KAFKA_CREATE_TOPICS(_SEPARATOR)?$/.test(variable)) continue;
     if (variable === "KAFKA_OPTS") {
       const options = javaOptions(value);
       const others = options.filter((option) => !readProperties.some((name) => option.startsWith(`-D${name}=`)));

@@ -1,5 +1,5 @@
 // A job queue as a whole: its topic, its dead-letter topic and the settings of its share group.
-import { KafkaError } from "@moldau/base";
+import { KafkaError, QUEUE_TOPIC_CONFIGS } from "@moldau/base";
 import type { Queue, QueueOptions } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -54,12 +54,8 @@ export async function createQueue(cluster: Cluster, given: QueueOptions): Promis
   const hasChanges = Object.keys(settings).length > 0;
   if (hasChanges) await alterConfigs(cluster, group, settings, { validateOnly: true });
 
-  const configs = {
-    "retention.ms": String(retentionMs ?? 14 * DAY_MS),
-    "retention.bytes": "-1",
-    "cleanup.policy": "delete",
-  };
   const chosen: Settings = retentionMs === undefined ? {} : { "retention.ms": String(retentionMs) };
+  const configs = { ...QUEUE_TOPIC_CONFIGS, ...chosen };
   const topic = await ensureTopic(cluster, { name, partitions, replicationFactor, configs }, chosen);
   const letterBytes = Math.min(INT32_MAX, Number(topic.get("max.message.bytes")) + LETTER_HEADER_BYTES);
   const required = { "errors.deadletterqueue.group.enable": "true" };

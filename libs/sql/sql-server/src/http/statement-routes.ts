@@ -1,4 +1,4 @@
-// POST /ksql, and the routes that are shorthands for statements.
+// POST /ksql, the routes that are shorthands for statements, and those that examine statements without running them.
 import { setImmediate as nextIteration } from "node:timers/promises";
 import {
   auditChange,
@@ -16,6 +16,8 @@ import {
 import { quoteName } from "@moldau/sql";
 import type { TransientQueries } from "@moldau/sql-queries";
 import { nullish, stringMap, Type } from "@moldau/validation";
+import { checkRequest, checkStatements } from "../definitions/check-statements";
+import { listDefinitions, parseDefinitions } from "../definitions/definitions";
 import type { SqlNode } from "../sql-node";
 import { ASSERT_TIMEOUT_MS_MAX } from "../statements/assertions";
 import { readScript, type ScriptStep } from "../statements/read-script";
@@ -32,12 +34,20 @@ const ksqlRequest = Type.Object({
   sessionVariables: anyValues,
   commandSequenceNumber: nullish(Type.Integer()),
 });
+const parseRequest = Type.Object({ scripts: Type.Array(Type.String(), { maxItems: 10_000 }) });
 const terminateRequest = Type.Object({ deleteTopicList: nullish(Type.Array(Type.String())) });
 
 export class StatementRoutes {
   readonly routes: Route[] = [
     { method: "POST", path: "/ksql", handle: (exchange) => this.withBody(exchange, this.runScript) },
     { method: "POST", path: "/ksql/terminate", handle: (exchange) => this.withBody(exchange, this.dropEverything) },
+    {
+      method: "GET",
+      path: "/definitions",
+      handle: async ({ request }) => listDefinitions(this.node, await this.node.authenticator.authenticate(request)),
+    },
+    { method: "POST", path: "/definitions/parse", handle: (exchange) => this.withBody(exchange, this.parse) },
+    { method: "POST", path: "/definitions/check", handle: (exchange) => this.withBody(exchange, this.check) },
   ];
   readonly leader: LeaderForwarder;
   /** Resolves when this server has applied the commands of the requests that it has forwarded. */
@@ -73,6 +83,14 @@ export class StatementRoutes {
     }
     await store.refresh();
     return this.runSteps(steps, exchange, caller);
+  }
+
+  private parse(_exchange: Exchange, _caller: Caller, body: Buffer): Promise<unknown> {
+    return parseDefinitions(validateInput(parseRequest, parseJson(body)).scripts, this.node);
+  }
+
+  private check(_exchange: Exchange, caller: Caller, body: Buffer): Promise<unknown> {
+    return checkStatements(validateInput(checkRequest, parseJson(body)), this.node, caller);
   }
 
   /** Terminates all queries and drops all sources. An entry of `deleteTopicList` is a topic, or a prefix and `.*`. */

@@ -21,7 +21,7 @@ export interface ScriptStep extends Pick<StatementContext, "text" | "properties"
 
 const STATEMENTS_MAX = 10_000;
 /** After the substitution of variables. Unit: characters. */
-const SCRIPT_LENGTH_MAX = 4 * 1024 * 1024;
+export const SCRIPT_LENGTH_MAX = 4 * 1024 * 1024;
 const SETTINGS_MAX = 200;
 
 /** Parses the whole script, so that a syntax error prevents all of it. SET, DEFINE and their opposites leave no step. */

@@ -65,7 +65,7 @@ export async function defineProcessingLog(node: SqlNode, append: Append): Promis
 
 export async function authorizeTopics(
   { reads, writes, deletes }: ReturnType<typeof topicsOf>,
-  { node: { authorizer }, caller }: StatementContext,
+  { node: { authorizer }, caller }: Pick<StatementContext, "node" | "caller">,
 ): Promise<void> {
   await authorizer.permit(caller, "read", reads);
   await authorizer.permit(caller, "write", writes);
@@ -73,7 +73,10 @@ export async function authorizeTopics(
 }
 
 /** Checks the permission to change what already exists, and what may belong to another user. */
-async function authorizeChange(statement: Statement, { node, caller }: StatementContext): Promise<void> {
+export async function authorizeChange(
+  statement: Statement,
+  { node, caller }: Pick<StatementContext, "node" | "caller">,
+): Promise<void> {
   const { authorizer } = node;
   const { catalog, queries, owners } = node.store.state;
   if (statement.kind === "controlQuery") {

@@ -1,0 +1,65 @@
+// A server sends its initial topics straight to the controller. A client in its container would have no credentials, and
+// might not reach the advertised address.
+import { setTimeout as delay } from "node:timers/promises";
+import { KafkaError, kafkaErrorName } from "@moldau/base";
+import type { Role, RoleContext } from "@moldau/host";
+import { ApiKey, Reader, readCreateTopicsResponse, Writer, writeCreateTopicsRequest } from "@moldau/protocol";
+import { NODE_PRINCIPAL } from "@moldau/security";
+import { type InitialTopic, initialTopics, VARIABLE } from "./variable";
+
+const VERSION = 7;
+const TIMEOUT_MS = 10_000;
+const RETRY_MS = 2_000;
+/** The other brokers may not have started yet. */
+const TRANSIENT: readonly number[] = [KafkaError.INVALID_REPLICATION_FACTOR, KafkaError.NOT_CONTROLLER, KafkaError.REQUEST_TIMED_OUT];
+
+/** Makes the gateway create the topics. It is ready after the first attempt, because the next node may wait for that. */
+export function withInitialTopics(role: Role): Role {
+  if (role.name !== "gateway" || !process.env[VARIABLE]) return role;
+  return {
+    ...role,
+    async start(context) {
+      const running = await role.start(context);
+      const { log } = context.telemetry;
+      let pending = initialTopics(process.env, (text) => log.warn(text));
+      let [wasAttempted, isStopped] = [false, false];
+      const attempt = async (topic: InitialTopic): Promise<InitialTopic[]> => {
+        const { errorCode, errorMessage } = await create(topic, context).catch((error: Error) => ({ errorCode: KafkaError.NOT_CONTROLLER, errorMessage: error.message }));
+        if (errorCode === KafkaError.NONE || errorCode === KafkaError.TOPIC_ALREADY_EXISTS) return [];
+        const isRetried = TRANSIENT.includes(errorCode);
+        const outcome = isRetried ? "will be retried" : "was not created";
+        if (!isRetried || !wasAttempted) log.warn(`${VARIABLE}: ${topic.name} ${outcome}: ${errorMessage ?? kafkaErrorName(errorCode)}`);
+        return isRetried ? [topic] : [];
+      };
+      void (async () => {
+        for (; pending.length > 0 && !isStopped; await delay(wasAttempted ? RETRY_MS : 25, undefined, { ref: false })) {
+          if (running.notReady().length > 0) continue;
+          pending = (await Promise.all(pending.map(attempt))).flat();
+          wasAttempted = true;
+        }
+      })();
+      return {
+        ...running,
+        notReady: () => [...running.notReady(), ...(wasAttempted || pending.length === 0 ? [] : [`creating the topics of ${VARIABLE}`])],
+        stop() {
+          isStopped = true;
+          return running.stop();
+        },
+      };
+    },
+  };
+}
+
+async function create({ name, partitions, replicationFactor, configs }: InitialTopic, { peers, nodeId, observer }: RoleContext) {
+  const writer = new Writer();
+  const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }));
+  writeCreateTopicsRequest(writer, { topics: [{ name, numPartitions: partitions, replicationFactor, configs: entries }], timeoutMs: TIMEOUT_MS }, VERSION);
+  const sender = { clientId: "moldau-gateway", principal: NODE_PRINCIPAL, clientHost: "", listener: "", byDelegationToken: false };
+  const reply = await peers.controller().handle(
+    { apiKey: ApiKey.CreateTopics, apiVersion: VERSION, body: writer.toBytes(), targetNodeId: -1, ...sender },
+    { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId },
+  );
+  if (reply.errorCode) return { errorCode: reply.errorCode, errorMessage: null };
+  if (reply.metadataOffset !== undefined) await observer.waitFor(reply.metadataOffset, TIMEOUT_MS);
+  return readCreateTopicsResponse(new Reader(reply.body), VERSION).topics[0]!;
+}

@@ -1,0 +1,117 @@
+// Users, quotas and ACLs.
+import { constants, existsSync } from "node:fs";
+import { access, mkdir, rename, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
+import { KafkaError } from "@moldau/base";
+import type { AclFilter, Admin, ClientOptions, ScramMechanism } from "@moldau/client";
+import { aclName, aclOf, entityName, entityOf } from "../planner/names";
+import { type Change, fieldsFrom } from "../planner/resource";
+import { type Driver, ignoring, once, throwFirst } from "./driver";
+
+export function credentialOf(name: string): { user: string; mechanism: ScramMechanism } {
+  const at = name.lastIndexOf(" (");
+  return { user: name.slice(0, at), mechanism: name.slice(at + 2, -1) as ScramMechanism };
+}
+
+/** Kafka cannot validate changes of users and ACLs, so the permission for them is checked instead. */
+const alterCheck = (admin: Admin) =>
+  once(async () => {
+    const { cluster } = await admin.authorizedOperations([]);
+    if (!cluster.includes("alter")) throw new Error("this user lacks the permission alter on the cluster");
+  });
+
+export function userDriver(admin: Admin, { sasl }: ClientOptions): Driver {
+  const requireAlter = alterCheck(admin);
+  const list = async (users?: string[]) =>
+    (await admin.describeUserScramCredentials(users)).flatMap(({ user, credentials }) =>
+      credentials.map(({ mechanism }) => `${user} (${mechanism})`),
+    );
+  return {
+    list,
+    read: async (name) =>
+      (await list([credentialOf(name).user])).includes(name) ? { fields: {}, hidesSecret: true } : undefined,
+    async check({ name, declared }) {
+      await requireAlter();
+      const { user, mechanism } = credentialOf(name);
+      if (
+        sasl &&
+        "username" in sasl &&
+        sasl.username === user &&
+        sasl.mechanism === mechanism &&
+        declared?.secret !== sasl.password
+      ) {
+        throw new Error(
+          "this command authenticates with that password, and would lock itself out; run it as another user",
+        );
+      }
+      if (declared?.passwordFile) await checkWritable(declared.passwordFile);
+      if (declared && declared.secret === undefined) {
+        throw new Error(
+          "the user has no password; declare password.valueFrom, or pass --secrets FOLDER to save a generated one there",
+        );
+      }
+    },
+    async write({ name, declared }) {
+      const file = declared?.passwordFile;
+      // The password is saved first, so that no interruption leaves a user whose password is unknown.
+      if (file !== undefined) {
+        await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+        const draft = `${file}.${credentialOf(name).mechanism}`;
+        await writeFile(draft, declared!.secret!, { mode: 0o600, flush: true });
+        await rename(draft, file);
+      }
+      const change = declared ? { password: declared.secret! } : ({ delete: true } as const);
+      throwFirst(await admin.alterUserScramCredentials([{ ...credentialOf(name), ...change }]));
+    },
+  };
+}
+
+async function checkWritable(file: string): Promise<void> {
+  let folder = dirname(file);
+  while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
+  await access(folder, constants.W_OK).catch(() => {
+    throw new Error(
+      `a generated password cannot be saved, because ${folder} is read-only; provide the password as ${file}`,
+    );
+  });
+}
+
+export function quotaDriver(admin: Admin): Driver {
+  const write = ({ name, differences }: Change, validateOnly: boolean) => {
+    const rates = differences.map(({ key, to }) => [key, to === undefined ? null : Number(to)] as const);
+    return admin.alterClientQuotas(entityOf(name), Object.fromEntries(rates), { validateOnly });
+  };
+  return {
+    list: async () => (await admin.describeClientQuotas({})).map(({ entity }) => entityName(entity)),
+    async read(name) {
+      const [found] = await admin.describeClientQuotas(entityOf(name), { strict: true });
+      return found && { fields: fieldsFrom(found.quotas) };
+    },
+    check: (change) => write(change, true),
+    write: (change) => write(change, false),
+  };
+}
+
+export async function hasAuthorizer(admin: Admin): Promise<boolean> {
+  return (
+    (await admin.describeAcls({ resourceType: "cluster" }).catch(ignoring(KafkaError.SECURITY_DISABLED))) !== undefined
+  );
+}
+
+export function aclDriver(admin: Admin): Driver {
+  const requireAlter = alterCheck(admin);
+  const isEnabled = once(() => hasAuthorizer(admin));
+  return {
+    list: async () => ((await isEnabled()) ? (await admin.describeAcls()).map(aclName) : []),
+    async read(name) {
+      if (!(await isEnabled()))
+        throw new Error("the cluster has no authorizer; enable one, or pass --dev to skip ACLs");
+      return (await admin.describeAcls(aclOf(name) as AclFilter)).length > 0 ? { fields: {} } : undefined;
+    },
+    check: requireAlter,
+    async write({ name, action }) {
+      if (action !== "delete") return throwFirst(await admin.createAcls([aclOf(name)]));
+      throwFirst((await admin.deleteAcls([aclOf(name) as AclFilter])).flatMap((result) => [result, ...result.matches]));
+    },
+  };
+}

@@ -1,0 +1,94 @@
+import { withoutSecrets } from "../planner/redact";
+import { type Change, type Fields, fieldsFrom, HIDDEN, STATE } from "../planner/resource";
+import { isSame } from "../planner/values";
+import { about, type Warn } from "../problems";
+import { type Driver, newValues } from "./driver";
+import { type JsonApi, unlessNotFound } from "./json-api";
+
+interface Status {
+  readonly connector: { state: string };
+  readonly tasks: readonly { state: string }[];
+}
+
+interface Validation {
+  readonly configs: readonly { value: { name: string; errors: string[]; warnings?: string[] } | null }[];
+}
+
+const VERBS: Fields = { running: "resume", paused: "pause", stopped: "stop" };
+const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)}`;
+
+/** A worker replaces the whole configuration, so the keys that others have set are sent again. */
+function configOf(change: Change): Fields {
+  const stored = change.observed?.fields ?? {};
+  const config = { ...stored, ...change.declared!.fields, ...newValues(change) };
+  for (const [key, to] of Object.entries(config)) {
+    if (!to?.includes(HIDDEN)) continue;
+    if (!isSame("connector", { from: stored[key], to }))
+      throw new Error(`${key} contains ${HIDDEN}; replace it with a reference such as \${env:NAME}`);
+    config[key] = stored[key]!;
+  }
+  return fieldsFrom({ ...config, name: change.name, [STATE]: undefined });
+}
+
+export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
+  const send = <T>(method: string, path: string, config: Fields, body: object = config) =>
+    api()
+      .call<T>(method, path, body)
+      .catch((error: Error) => {
+        throw new Error(withoutSecrets(error.message, config));
+      });
+  /** A connector can be paused while its system is down, which a validation would not pass. */
+  const changesConfig = ({ differences, action }: Change) =>
+    action !== "delete" && differences.some(({ key }) => key !== STATE);
+
+  return {
+    list: () => api().call("GET", "/connectors"),
+
+    async read(name, declared) {
+      const config = await api()
+        .call<Fields>("GET", `${pathOf(name)}/config`)
+        .catch(unlessNotFound);
+      if (config === undefined) return undefined;
+      const status = await api()
+        .call<Status>("GET", `${pathOf(name)}/status`)
+        .catch(unlessNotFound);
+      const state = status?.connector.state.toLowerCase() ?? "";
+      const hasFailed = status && [status.connector, ...status.tasks].some((each) => each.state === "FAILED");
+      return {
+        fields: fieldsFrom({ ...config, name: undefined, [STATE]: state in VERBS ? state : "running" }),
+        hidesSecret: Object.entries(declared?.fields ?? {}).some(
+          ([key, value]) => config[key]?.includes(HIDDEN) && !value.includes(HIDDEN),
+        ),
+        warning: hasFailed ? `it has failed; see moldau connect show ${name}` : undefined,
+      };
+    },
+
+    async check(change, plan) {
+      if (!changesConfig(change)) return;
+      const config = configOf(change);
+      const path = `/connector-plugins/${encodeURIComponent(config["connector.class"]!)}/config/validate`;
+      const { configs } = await send<Validation>("PUT", path, config);
+      const found = (kind: "errors" | "warnings") =>
+        configs.flatMap(
+          ({ value }) => value?.[kind]?.map((text) => `${value.name}: ${withoutSecrets(text, config)}`) ?? [],
+        );
+      const isCreated = (text: string) =>
+        /^topics:/.test(text) &&
+        plan.some(({ type, name }) => (type === "topic" || type === "sql") && text.includes(name));
+      for (const text of found("warnings")) if (!isCreated(text)) warn(about(change, text));
+      if (found("errors").length > 0) throw new Error(found("errors").join(" "));
+    },
+
+    async write(change) {
+      const { name, action } = change;
+      if (action === "delete") return api().call<undefined>("DELETE", pathOf(name)).catch(unlessNotFound);
+      const [config, state] = [configOf(change), newValues(change)[STATE]];
+      if (action === "create")
+        return send("POST", "/connectors", config, { name, config, initial_state: state?.toUpperCase() });
+      // The connector never runs with a configuration that is not meant to run.
+      if (state && state !== "running") await api().call("PUT", `${pathOf(name)}/${VERBS[state]}`);
+      if (changesConfig(change)) await send("PUT", `${pathOf(name)}/config`, config);
+      if (state === "running") await api().call("PUT", `${pathOf(name)}/resume`);
+    },
+  };
+}

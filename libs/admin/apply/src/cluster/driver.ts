@@ -1,0 +1,62 @@
+import { hasCode } from "@moldau/base";
+import type { Change, Observed, Ownership, Resource, ResourceType } from "../planner/resource";
+
+/** Reads and writes the resources of one type. */
+export interface Driver {
+  list(): Promise<string[]>;
+  /** Undefined if the resource does not exist. */
+  read(name: string, declared?: Resource): Promise<Observed | undefined>;
+  /** Rejects if the cluster would reject the change, once the earlier changes of the plan are made. Changes nothing. */
+  check(change: Change, plan: readonly Change[]): Promise<void>;
+  write(change: Change): Promise<void>;
+}
+
+/** The ownership records, by `keyOf`. */
+export interface OwnershipStore {
+  read(): Promise<Map<string, Ownership>>;
+  write(key: string, record: Ownership | undefined): Promise<void>;
+}
+
+/** What planning and execution need from a cluster. */
+export interface Target {
+  readonly drivers: Readonly<Record<ResourceType, Driver>>;
+  readonly ownerships: OwnershipStore;
+  readonly timeoutMs: number;
+}
+
+/** Makes `catch` resolve with undefined for these error codes. */
+export function ignoring(...codes: number[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!hasCode(error, ...codes)) throw error;
+  };
+}
+
+export function throwFirst(results: readonly { error: Error | null }[]): void {
+  for (const { error } of results) if (error) throw error;
+}
+
+/** The new values, with null for a key that is reset. */
+export function newValues({ differences }: Change): Record<string, string | null> {
+  return Object.fromEntries(differences.map(({ key, to }) => [key, to ?? null]));
+}
+
+export function once<T>(load: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= load());
+}
+
+/** Handles several items at a time. After a failure it starts no more, and throws when the others have ended. */
+export async function concurrently<T>(
+  items: readonly T[],
+  handle: (item: T) => Promise<unknown>,
+  lanes = 16,
+): Promise<void> {
+  const failures: unknown[] = [];
+  let next = 0;
+  const lane = async () => {
+    while (next < items.length && failures.length === 0)
+      await handle(items[next++]!).catch((error) => failures.push(error));
+  };
+  await Promise.all(Array.from({ length: lanes }, lane));
+  if (failures.length > 0) throw failures[0];
+}

@@ -1,0 +1,120 @@
+// The configurations of groups, and queues, which are share groups with a topic and a dead-letter topic.
+import { KafkaError } from "@moldau/base";
+import type { Admin } from "@moldau/client";
+import { type Change, type Fields, fieldsFrom, keyOf, type Resource } from "../planner/resource";
+import { type Driver, ignoring, newValues } from "./driver";
+
+/** ConfigSource.DYNAMIC_GROUP_CONFIG. */
+const GROUP_SOURCE = 8;
+const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
+const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
+export const QUEUE_KEYS = {
+  attempts: "share.delivery.count.limit",
+  backoffMs: "moldau.share.retry.backoff.ms",
+  orderByKey: "moldau.share.order.by.key",
+};
+
+/** What `createQueue` sets besides the queue's options. */
+export const queuePresets = (name: string): Fields => ({
+  "share.auto.offset.reset": "earliest",
+  "share.isolation.level": "read_committed",
+  "errors.deadletterqueue.copy.record.enable": "true",
+  [DEAD_LETTER_KEY]: `dlq.${name}`,
+});
+
+async function valuesOf(admin: Admin, name: string): Promise<{ own: Fields; all: Fields }> {
+  const entries = await admin.describeConfigs({ type: "group", name });
+  const fields = (some: typeof entries) =>
+    fieldsFrom(Object.fromEntries(some.map((entry) => [entry.name, entry.value])));
+  return { own: fields(entries.filter(({ source }) => source === GROUP_SOURCE)), all: fields(entries) };
+}
+
+async function listGroups(admin: Admin): Promise<string[]> {
+  const groups = await admin.listConfigResources(["group"]).catch(ignoring(KafkaError.UNSUPPORTED_VERSION));
+  return (groups ?? []).map(({ name }) => name);
+}
+
+export function groupDriver(admin: Admin): Driver {
+  const write = (change: Change, validateOnly: boolean) =>
+    admin.alterConfigs({ type: "group", name: change.name }, newValues(change), { validateOnly });
+  return {
+    list: () => listGroups(admin),
+    async read(name) {
+      const { own } = await valuesOf(admin, name);
+      return Object.keys(own).length > 0 ? { fields: own } : undefined;
+    },
+    check: (change) => write(change, true),
+    write: (change) => write(change, false),
+  };
+}
+
+export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource>): Driver {
+  const groupFields = (name: string) => declared.get(keyOf({ type: "group", name }))?.fields ?? {};
+  const topicConfig = (name: string) =>
+    admin.describeConfigs({ type: "topic", name }).catch(ignoring(KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
+
+  async function remove(name: string, validateOnly: boolean): Promise<void> {
+    const { own } = await valuesOf(admin, name);
+    const keys = [...Object.keys(queuePresets(name)), ...Object.values(QUEUE_KEYS)].filter(
+      (key) => key in own && !(key in groupFields(name)),
+    );
+    await admin.alterConfigs({ type: "group", name }, Object.fromEntries(keys.map((key) => [key, null])), {
+      validateOnly,
+    });
+  }
+
+  return {
+    list: () => listGroups(admin),
+
+    async read(name, resource) {
+      const { own, all } = await valuesOf(admin, name);
+      const twice = Object.entries(QUEUE_KEYS).find(
+        ([field, key]) => resource?.fields[field] && key in groupFields(name),
+      );
+      if (twice) throw new Error(`${twice[0]} is also declared as ${twice[1]} of a KafkaGroup; keep one of them`);
+      const isSetUp = Object.keys(queuePresets(name)).every((key) => key in own) && own[DEAD_LETTER_KEY];
+      if (!isSetUp || (resource && !(await topicConfig(own[DEAD_LETTER_KEY]!)))) return undefined;
+      const { attempts, backoffMs, orderByKey } = QUEUE_KEYS;
+      // Apache Kafka has neither a backoff nor an order by key.
+      return {
+        fields: fieldsFrom({
+          attempts: all[attempts],
+          backoffMs: all[backoffMs] ?? 0,
+          orderByKey: all[orderByKey] ?? false,
+        }),
+      };
+    },
+
+    async check(change) {
+      const { name } = change;
+      if (change.action === "delete") return remove(name, true);
+      const { all } = await valuesOf(admin, name);
+      const policy =
+        declared.get(keyOf({ type: "topic", name }))?.fields["cleanup.policy"] ??
+        (await topicConfig(name))?.find((entry) => entry.name === "cleanup.policy")?.value;
+      if (policy?.includes("compact"))
+        throw new Error("its topic is compacted, which deletes jobs; declare cleanup.policy: delete");
+      const values = { ...change.declared!.fields, ...newValues(change) };
+      if (!(QUEUE_KEYS.backoffMs in all) && (values.backoffMs !== "0" || values.orderByKey === "true")) {
+        throw new Error("a backoff and an order by key require Moldau; with Apache Kafka, declare backoffMs: 0");
+      }
+      const settings = Object.entries(QUEUE_KEYS)
+        .filter(([, key]) => key in all)
+        .map(([field, key]) => [key, values[field]] as const);
+      if (Number(values.backoffMs) > Number(all[BACKOFF_MAX_KEY])) settings.push([BACKOFF_MAX_KEY, values.backoffMs]);
+      await admin.alterConfigs(
+        { type: "group", name },
+        fieldsFrom({ ...queuePresets(name), ...Object.fromEntries(settings) }),
+        { validateOnly: true },
+      );
+    },
+
+    async write(change) {
+      if (change.action === "delete") return remove(change.name, false);
+      const { fields, initial } = change.declared!;
+      const texts = fieldsFrom({ replicationFactor: initial?.replicas, ...fields, ...newValues(change) });
+      const options = Object.entries(texts).map(([key, text]) => [key, JSON.parse(text) as unknown] as const);
+      await admin.createQueue({ name: change.name, ...Object.fromEntries(options) });
+    },
+  };
+}

@@ -1,0 +1,119 @@
+import { brokerLocations } from "@moldau/admin-kit";
+import { KafkaError, nearestName } from "@moldau/base";
+import type { Admin, ConfigEntry, TopicDescription } from "@moldau/client";
+import { topicConfigDefinitions } from "@moldau/config";
+import { isInternalTopic } from "../files/expand";
+import { withReplicaCount } from "../planner/replicas";
+import { type Change, fieldsFrom } from "../planner/resource";
+import { type Driver, ignoring, newValues, throwFirst } from "./driver";
+
+/** ConfigSource.DYNAMIC_TOPIC_CONFIG. */
+const TOPIC_SOURCE = 1;
+const unlessMissing = ignoring(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
+
+export function topicDriver(admin: Admin): Driver {
+  async function movesOf(name: string) {
+    const moves = await admin
+      .listReassignments()
+      .catch(ignoring(KafkaError.CLUSTER_AUTHORIZATION_FAILED, KafkaError.UNSUPPORTED_VERSION));
+    return (moves ?? []).filter(({ topic }) => topic === name);
+  }
+
+  /** A partition that is being moved counts with the replicas that it will have. Different counts are joined by commas. */
+  async function replicasOf({ name, partitions }: TopicDescription, expected: string | undefined): Promise<string> {
+    const counts = new Map(partitions.map(({ partition, replicas }) => [partition, replicas.length]));
+    const text = () => [...new Set(counts.values())].join();
+    if (text() === expected) return expected;
+    for (const { partition, replicas, removing } of await movesOf(name))
+      counts.set(partition, replicas.length - removing.length);
+    return text();
+  }
+
+  async function setReplicas(topic: string, count: number, validateOnly: boolean): Promise<void> {
+    const brokers = await brokerLocations(admin);
+    if (count > brokers.length)
+      throw new Error(`${count} replicas need as many brokers, but the cluster has ${brokers.length}`);
+    const { partitions } = (await admin.describeTopics([topic]))[0]!;
+    if (validateOnly) {
+      if ((await movesOf(topic)).length > 0)
+        throw new Error("its replicas are being moved; repeat the command afterwards");
+      if (!(await admin.authorizedOperations([])).cluster.includes("alter"))
+        throw new Error("changing replicas requires the permission alter on the cluster");
+      return;
+    }
+    const assignments = withReplicaCount(partitions, count, brokers);
+    throwFirst(
+      await admin.reassignPartitions(
+        partitions.map(({ partition }, index) => ({ topic, partition, replicas: assignments[index]! })),
+      ),
+    );
+  }
+
+  async function write(change: Change, validateOnly: boolean): Promise<void> {
+    const { name, declared } = change;
+    const { partitions, replicas, ...configs } = newValues(change);
+    if (change.action === "create") {
+      const [count, replicationFactor] = [partitions, replicas].map((value) => (value ? Number(value) : undefined));
+      return admin.createTopic({
+        name,
+        partitions: count,
+        replicationFactor,
+        configs: fieldsFrom({ ...declared!.initial, ...configs }),
+        validateOnly,
+      });
+    }
+    if (Object.keys(configs).length > 0) await admin.alterConfigs({ type: "topic", name }, configs, { validateOnly });
+    if (partitions) await admin.createPartitions(name, Number(partitions), { validateOnly });
+    // The broker that describes the topic may not know the new partitions yet.
+    if (partitions && replicas && !validateOnly)
+      await admin.listOffsets([{ topic: name, partition: Number(partitions) - 1 }], "latest");
+    if (replicas) await setReplicas(name, Number(replicas), validateOnly);
+  }
+
+  return {
+    list: async () =>
+      (await admin.listTopics())
+        .filter(({ name, internal }) => !internal && !isInternalTopic(name))
+        .map(({ name }) => name),
+
+    async read(name, declared) {
+      const entries = await admin.describeConfigs({ type: "topic", name }).catch(unlessMissing);
+      const [topic] = (entries && (await admin.describeTopics([name]).catch(unlessMissing))) ?? [];
+      if (!entries || !topic) return undefined;
+      const own = entries
+        .filter(({ source }) => source === TOPIC_SOURCE)
+        .map((entry) => [entry.name, entry.value] as const);
+      const replicas = await replicasOf(topic, declared?.fields.replicas);
+      return {
+        id: topic.topicId,
+        fields: fieldsFrom({ partitions: topic.partitions.length, replicas, ...Object.fromEntries(own) }),
+        inherited: fieldsFrom(Object.fromEntries(entries.map((entry) => [entry.name, inheritedValue(entry)]))),
+      };
+    },
+
+    async check(change) {
+      if (change.action !== "delete") return write(change, true).catch(withRemedy);
+      const { topics } = await admin.authorizedOperations([change.name]);
+      if (!topics.get(change.name)?.includes("delete"))
+        throw new Error("this user lacks the permission delete on the topic");
+    },
+
+    write: (change) =>
+      change.action === "delete" ? admin.deleteTopic(change.name).catch(unlessMissing) : write(change, false),
+  };
+}
+
+function inheritedValue({ source, value, synonyms }: ConfigEntry): string | number | null | undefined {
+  if (source !== TOPIC_SOURCE) return value;
+  const next = synonyms.find((each) => each.source !== TOPIC_SOURCE && each.value !== null);
+  const unitMs = next?.name.endsWith(".hours") ? 3_600_000 : next?.name.endsWith(".minutes") ? 60_000 : undefined;
+  return unitMs === undefined ? next?.value : Number(next!.value) * unitMs;
+}
+
+function withRemedy(error: Error & { code?: number; detail?: string | null }): never {
+  const unknown = /Unknown topic config name: (\S+)/.exec(error.message)?.[1];
+  const near = unknown && nearestName(unknown, topicConfigDefinitions.keys());
+  if (near) throw new Error(`${unknown} is not a topic configuration key; did you mean ${near}?`);
+  if (error.code !== KafkaError.INVALID_REPLICATION_FACTOR) throw error;
+  throw new Error(`${error.detail ?? error.message} On a development cluster, pass --dev.`);
+}

@@ -1,0 +1,53 @@
+import { printable } from "@moldau/admin-kit";
+import { countText } from "@moldau/base";
+import type { SchemaField } from "../cluster/schemas";
+import { type Plan, SECRET } from "../planner/plan";
+import { shownInPlan } from "../planner/redact";
+import { type Change, isDrift, keyOf, placeText } from "../planner/resource";
+
+const SIGNS = { create: "+", update: "~", delete: "-", adopt: "=", forget: "=" };
+const LINE_LENGTH = 100;
+const RETAINED_MAX = 10;
+
+/** All that is printed of a change. It has no secrets. */
+export function changeData({ action, type, name, declared, differences, risks, obstacle }: Change) {
+  const shown = (key: string, value: string | undefined) => {
+    if (value === undefined) return null;
+    if (type === "schema" && key === "schema")
+      return (JSON.parse(value) as SchemaField).schema.replace(/\s+/g, " ").trim();
+    return type === "connector" ? shownInPlan(key, value) : value;
+  };
+  return {
+    ...{ action, type, name, risks, obstacle },
+    source: declared && placeText(declared.at),
+    differences: differences.map(({ key, from, to }) => ({ key, from: shown(key, from), to: shown(key, to) })),
+    passwordFile: action === "create" ? declared?.passwordFile : undefined,
+  };
+}
+
+export function planText({ changes }: Plan): string {
+  const lines = changes.map(changeData).flatMap((change) => {
+    const { action, differences, risks, obstacle, passwordFile } = change;
+    const details = differences.flatMap(({ key, from, to }) => {
+      if (key === SECRET)
+        return `${change.type === "user" ? "the password" : "a secret"} is not the one that was last applied`;
+      if (from && to && from.length + to.length > LINE_LENGTH) return [`${key}:`, `  - ${from}`, `  + ${to}`];
+      return `${key}: ${action === "create" ? to : `${from ?? "(not set)"} -> ${to ?? "(not set)"}`}`;
+    });
+    if (passwordFile) details.push(`password: generated, and saved as ${passwordFile}`);
+    details.push(...risks.map(({ reason, consent }) => `! ${reason} (--allow-${consent})`));
+    if (obstacle) details.push(`! ${obstacle}`);
+    const remark =
+      action === "adopt" ? " (unchanged; its owner is recorded)" : action === "forget" ? " (no longer owned)" : "";
+    return [`${SIGNS[action]} ${keyOf(change)}${remark}`, ...details.map((line) => `    ${line}`)];
+  });
+  const counts = ["create", "update", "delete"].map(
+    (verb) => `${changes.filter(({ action }) => action === verb).length} to ${verb}`,
+  );
+  return [...lines.map(printable), changes.some(isDrift) ? `Plan: ${counts.join(", ")}.` : "No changes."].join("\n");
+}
+
+export function retainedText({ retained }: Plan): string {
+  const names = retained.slice(0, RETAINED_MAX).map(keyOf).join("; ") + (retained.length > RETAINED_MAX ? "; …" : "");
+  return `${countText(retained.length, "resource")} of this owner ${retained.length === 1 ? "is" : "are"} not in the files, and only --prune would delete: ${names}`;
+}

@@ -1,0 +1,116 @@
+// Everything that can be read and checked without a cluster.
+import { isDeepStrictEqual } from "node:util";
+import { editDistance } from "@moldau/base";
+import { keyOf, placeText, type Resource } from "../planner/resource";
+import { ApplyError, errorAt, Problems, type Warn } from "../problems";
+import { type Document, isMapping, parseDocuments, validated } from "./documents";
+import { expand, isInternalTopic, type Script } from "./expand";
+import { isSqlFile, type SourceFile } from "./find-files";
+import { type Kind, KINDS } from "./kinds";
+import { Secrets, type SecretSources } from "./secrets";
+
+export interface Declarations {
+  readonly resources: readonly Resource[];
+  readonly scripts: readonly Script[];
+}
+
+/** @throws ApplyError with the first problem of each document */
+export function readDeclarations(files: readonly SourceFile[], options: SecretSources & { warn: Warn }): Declarations {
+  const { warn } = options;
+  const problems = new Problems();
+  const resources: Resource[] = [];
+  const scripts: Script[] = [];
+  const documents: (Document & { file: SourceFile })[] = [];
+  for (const file of files) {
+    if (file.text.trim() === "") warn(`${file.path} is empty`);
+    else if (isSqlFile(file.path)) scripts.push({ text: file.text, at: { file: file.path, line: 1 } });
+    else problems.attempt(() => parseDocuments(file).forEach((document) => documents.push({ ...document, file })));
+  }
+  const secrets = new Secrets(
+    options,
+    documents
+      .map(({ value }) => value)
+      .filter(isMapping)
+      .filter(({ kind }) => kind === "Secret"),
+  );
+  const clusters = new Set<unknown>();
+  let count = scripts.length;
+  for (const raw of documents) {
+    problems.attempt(() => {
+      const kind = kindOf(raw, warn);
+      if (kind === undefined) return;
+      count++;
+      const document = validated(kind, raw);
+      const { labels = {}, annotations = {} } = document.value.metadata;
+      // A connector's label names its Connect cluster.
+      if (kind !== "KafkaConnector" && labels["strimzi.io/cluster"]) clusters.add(labels["strimzi.io/cluster"]);
+      const isPaused =
+        String(annotations["strimzi.io/managed"]) === "false" ||
+        String(annotations["strimzi.io/pause-reconciliation"]) === "true";
+      for (const each of expand(kind, document, { secrets, warn })) {
+        const isUnmanaged = isPaused || ("type" in each && each.type === "topic" && isInternalTopic(each.name));
+        if (isUnmanaged)
+          warn(`${placeText(raw.at())}: skipped, because ${isPaused ? "of its annotation" : "the topic is internal"}`);
+        if ("type" in each) resources.push({ ...each, isUnmanaged });
+        else scripts.push({ ...each, isUnmanaged });
+      }
+    });
+  }
+  if (clusters.size > 1)
+    warn(`the labels name several clusters (${[...clusters].join(", ")}), but all files apply to this one`);
+  problems.throwIfAny();
+  // The export of an empty cluster is an empty list.
+  if (count === 0 && !files.some(({ text }) => /\bitems"?: \[\]/.test(text)))
+    throw new ApplyError([
+      "the input declares no resources; folders are searched for .yaml, .yml, .json and .sql files",
+    ]);
+  return { resources: withoutDuplicates(resources), scripts };
+}
+
+/** Equal declarations count once. */
+export function withoutDuplicates(resources: readonly Resource[]): Resource[] {
+  const problems = new Problems();
+  const unique = new Map<string, Resource>();
+  const content = ({ fields, secret, initial, isUnmanaged }: Resource) => [fields, secret, initial, isUnmanaged];
+  for (const resource of resources) {
+    // Kafka rejects topics whose names differ only in dots and underscores.
+    const key = resource.type === "topic" ? keyOf(resource).replaceAll(".", "_") : keyOf(resource);
+    const first = unique.get(key);
+    if (first === undefined) unique.set(key, resource);
+    else if (first.name !== resource.name || !isDeepStrictEqual(content(first), content(resource))) {
+      problems.add(
+        errorAt(
+          resource.at,
+          `${keyOf(resource)} conflicts with ${keyOf(first)} at ${placeText(first.at)}; keep one of them`,
+        ),
+      );
+    }
+  }
+  problems.throwIfAny();
+  return [...unique.values()];
+}
+
+/** Undefined for a document of another tool. A mistyped one is an error, because skipping it would prune its resource. */
+function kindOf({ value, at, file }: Document & { file: SourceFile }, warn: Warn): Kind | undefined {
+  const { kind, apiVersion, spec } = isMapping(value) ? value : ({} as Record<string, unknown>);
+  if (typeof kind !== "string") {
+    const isMeant = !file.isInFolder || (apiVersion ?? spec) !== undefined || /apiVersion/.test(file.text);
+    if (isMeant) throw errorAt(at(), "a resource needs the fields apiVersion, kind, metadata and spec");
+    // JSON Schemas and Avro schemas lie beside the documents that name them.
+    const isSchema = isMapping(value) && ("type" in value || "$schema" in value);
+    if (!isSchema) warn(`${file.path}: skipped, because it has no kind`);
+    return undefined;
+  }
+  if (Object.hasOwn(KINDS, kind)) return kind as Kind;
+  const names = Object.keys(KINDS);
+  const isOfStrimzi = /^Kafka(|Connect(S2I)?|Bridge|MirrorMaker2?|NodePool|Rebalance)$/.test(kind);
+  if (!isOfStrimzi && (typeof apiVersion !== "string" || /^(moldau|kafka\.strimzi\.io)/.test(apiVersion))) {
+    const near = names.find((name) => editDistance(name.toLowerCase(), kind.toLowerCase(), 3) < 3);
+    throw errorAt(
+      at("kind"),
+      `the kind ${kind} is unknown; ${near ? `did you mean ${near}?` : `use ${names.join(", ")}`}`,
+    );
+  }
+  if (kind !== "Secret") warn(`${placeText(at())}: skipped, because the kind ${kind} is for Kubernetes`);
+  return undefined;
+}

@@ -1,0 +1,47 @@
+// ACLs and quotas have no names in Kafka. These names are readable, and are stored in ownership records.
+import type { Acl, QuotaEntity } from "@moldau/client";
+
+const ACL_PARTS = [
+  "permission",
+  "principal",
+  "operation",
+  "resourceType",
+  "patternType",
+  "resourceName",
+  "host",
+] as const;
+const ENTITY_PARTS = ["user", "clientId", "ip"] as const;
+export const DEFAULT_ENTITY = "<default>";
+
+const quoted = (word: string): string => (/^[^\s"]+$/.test(word) ? word : JSON.stringify(word));
+
+function wordsOf(name: string): string[] {
+  return name
+    .match(/"(?:[^"\\]|\\[^])*"|\S+/g)!
+    .map((word) => (word.startsWith('"') ? (JSON.parse(word) as string) : word));
+}
+
+/** Such as `allow User:alice read topic literal orders *`. */
+export function aclName(acl: Acl): string {
+  return ACL_PARTS.map((part) => quoted(acl[part])).join(" ");
+}
+
+export function aclOf(name: string): Acl {
+  return Object.fromEntries(wordsOf(name).map((word, index) => [ACL_PARTS[index], word])) as Acl;
+}
+
+/** Such as `user alice clientId <default>`. */
+export function entityName(entity: QuotaEntity): string {
+  return ENTITY_PARTS.flatMap((part) =>
+    entity[part] === undefined ? [] : [part, quoted(entity[part] ?? DEFAULT_ENTITY)],
+  ).join(" ");
+}
+
+export function entityOf(name: string): QuotaEntity {
+  const words = wordsOf(name);
+  return Object.fromEntries(
+    words.flatMap((word, index) =>
+      index % 2 === 0 ? [] : [[words[index - 1]!, word === DEFAULT_ENTITY ? null : word]],
+    ),
+  );
+}

@@ -1,0 +1,28 @@
+// Secrets that are written into a connector's configuration. Kafka's workers return them as they are.
+import { type Fields, HIDDEN } from "./resource";
+
+const SECRET_KEY =
+  /passw|passphrase|pwd|[._]pass$|secret|token$|credentials?(\.json)?$|jaas|user\.info|authorization|(api|access|private|account|keystore|consumer|ssl|customer|license)[._-]?key$|keyfile/i;
+const SECRET_PART =
+  /(?<=:\/\/[^\s/:@]*:)[^\s/]+(?=@)|(?<=(?:password|pwd|secret|token|api[_-]?key)"?[=:] ?"?)[^\s&;"]+|(?<=\b(?:Bearer|Basic) )[^\s,"]+/gi;
+const isReference = (text: string): boolean => /^\$\{[^}]*\}$/.test(text);
+/** The keys whose values a plan shows. A plug-in can keep a secret under any other key. */
+const PUBLIC_KEY =
+  /^\(state\)$|(^|\.)(class|max|topics?|regex|prefix|converter|type|format|mode|enabled?|size|ms|list|hostname|port|dbname|file|transforms|tolerance)$/;
+
+export function redacted(key: string, value: string): string {
+  if (value === "" || isReference(value)) return value;
+  if (SECRET_KEY.test(key) && !value.includes("${") && !value.includes(HIDDEN)) return HIDDEN;
+  return value.replace(SECRET_PART, (part) => (isReference(part) ? part : HIDDEN));
+}
+
+export function shownInPlan(key: string, value: string): string {
+  return PUBLIC_KEY.test(key) || isReference(value) ? redacted(key, value) : HIDDEN;
+}
+
+/** A worker's message can quote the configuration. */
+export function withoutSecrets(message: string, config: Fields): string {
+  return Object.entries(config)
+    .flatMap(([key, value]) => (redacted(key, value) === value ? [] : [value, ...(value.match(SECRET_PART) ?? [])]))
+    .reduce((text, secret) => text.replaceAll(secret, HIDDEN), message);
+}

@@ -1,0 +1,48 @@
+// The changes that need consent, and those that are impossible.
+import type { Difference, Observed, ResourceName, Risk } from "./resource";
+
+const loss = (reason: string): Risk => ({ consent: "data-loss", reason });
+
+export function risksOfDeletion({ type }: ResourceName, { needs = [] }: Observed): Risk[] {
+  if (type === "topic") return [loss("its records are deleted")];
+  return type === "sql" && needs.some((name) => !name.startsWith("TYPE "))
+    ? [loss("the query's state and offsets are deleted")]
+    : [];
+}
+
+/** Compares the values in effect, because removing a key can shorten the retention too. */
+export function risksOfTopic(differences: readonly Difference[], { fields, inherited = {} }: Observed): Risk[] {
+  const changed = new Map(differences.map(({ key, to }) => [key, to]));
+  const before = (key: string) => fields[key] ?? inherited[key];
+  const after = (key: string) => (changed.has(key) ? (changed.get(key) ?? inherited[key]) : before(key));
+  const limit = (value: string | undefined) => (Number(value) < 0 ? Infinity : Number(value));
+  const isOn = (value: string | undefined) => value?.trim().toLowerCase() === "true";
+  const risks: Risk[] = [];
+  if (Number(after("partitions")) > Number(before("partitions"))) {
+    risks.push({ consent: "key-remap", reason: "with more partitions, producers send a key to another partition" });
+  }
+  const limits = {
+    delete: ["retention.ms", "retention.bytes"],
+    compact: ["delete.retention.ms", "min.compaction.lag.ms"],
+  };
+  for (const [policy, keys] of Object.entries(limits)) {
+    if (!(after("cleanup.policy") ?? "delete").includes(policy)) continue;
+    if (!(before("cleanup.policy") ?? "delete").includes(policy))
+      risks.push(loss(`the policy ${policy} removes records`));
+    // An unknown value is NaN, and counts as lower.
+    const lowered = keys.filter((key) => changed.has(key) && !(limit(after(key)) >= limit(before(key))));
+    risks.push(...lowered.map((key) => loss(`a lower ${key} (${after(key) ?? "the default"}) deletes records`)));
+  }
+  if (isOn(before("remote.storage.enable")) && !isOn(after("remote.storage.enable"))) {
+    risks.push(loss("the records in remote storage are deleted"));
+  }
+  if (!isOn(before("unclean.leader.election.enable")) && isOn(after("unclean.leader.election.enable"))) {
+    risks.push(loss("an unclean election discards records"));
+  }
+  return risks;
+}
+
+export function obstacleOfTopic(differences: readonly Difference[]): string | undefined {
+  const fewer = differences.find(({ key, from, to }) => key === "partitions" && Number(to) < Number(from));
+  return fewer && `partitions cannot be removed; declare ${fewer.from}, or use a new topic`;
+}

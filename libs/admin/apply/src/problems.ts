@@ -1,0 +1,61 @@
+import { describeError, printable } from "@moldau/admin-kit";
+import { keyOf, type Place, placeText, type Resource, type ResourceName } from "./planner/resource";
+
+/** An expected failure, with one line for each problem. */
+export class ApplyError extends Error {
+  override readonly name = "ApplyError";
+
+  constructor(readonly problems: readonly string[]) {
+    super(problems.map(printable).join("\n"));
+  }
+}
+
+export type Warn = (text: string) => void;
+
+export function errorAt(at: Place, text: string): ApplyError {
+  return new ApplyError([`${placeText(at)}: ${text}`]);
+}
+
+/** Points at the line of the field that the text names, if it names one. */
+export function about(subject: ResourceName & { declared?: Resource | undefined }, text: string): string {
+  const { declared } = subject;
+  if (declared === undefined) return `${keyOf(subject)}: ${text}`;
+  const words = text.replace(/replication factor/i, "replicas").match(/\w+(?:[.-]\w+)*/g) ?? [];
+  const lines = new Map(Object.entries(declared.lines ?? {}));
+  const line = words.map((word) => lines.get(word)).find(Boolean) ?? declared.at.line;
+  return `${placeText({ ...declared.at, line })}: ${keyOf(subject)}: ${text}`;
+}
+
+/** Collects failures, so that one run reports all of them. */
+export class Problems {
+  private readonly lines = new Set<string>();
+
+  add(error: unknown, subject?: Parameters<typeof about>[0]): void {
+    if (error instanceof ApplyError) for (const line of error.problems) this.lines.add(line);
+    else this.lines.add(subject ? about(subject, describeError(error)) : describeError(error));
+  }
+
+  attempt(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.add(error);
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.lines.size === 0;
+  }
+
+  throwIfAny(): void {
+    if (!this.isEmpty) throw new ApplyError([...this.lines]);
+  }
+}
+
+export function withoutRepeats(warn: Warn): Warn {
+  const seen = new Set<string>();
+  return (text) => {
+    if (!seen.has(text)) warn(printable(text));
+    seen.add(text);
+  };
+}

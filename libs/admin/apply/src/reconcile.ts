@@ -1,0 +1,124 @@
+// The three steps of a run: observe and plan, check, execute. Only the last one writes.
+import { setTimeout as delay } from "node:timers/promises";
+import { countText } from "@moldau/base";
+import { concurrently, type Target } from "./cluster/driver";
+import { type Plan, plan, type PlanInput, stageOf, undeclaredOf } from "./planner/plan";
+import {
+  type Change,
+  type Consent,
+  isDrift,
+  keyOf,
+  type Observed,
+  type Resource,
+  type ResourceName,
+} from "./planner/resource";
+import { isSame } from "./planner/values";
+import { about, ApplyError, Problems, type Warn } from "./problems";
+
+export type PlanOptions = Pick<PlanInput, "owner" | "prune" | "takeOver"> & { readonly warn: Warn };
+
+export async function planChanges(declared: readonly Resource[], target: Target, options: PlanOptions): Promise<Plan> {
+  const input = { ...options, declared, ownerships: await target.ownerships.read() };
+  const subjects: (ResourceName & { declared?: Resource })[] = [
+    ...declared.filter(({ isUnmanaged }) => !isUnmanaged).map((each) => ({ ...each, declared: each })),
+    ...(options.prune ? undeclaredOf(input) : []),
+  ];
+  const observed = new Map<string, Observed>();
+  await concurrently(subjects, async (subject) => {
+    const found = await target.drivers[subject.type].read(subject.name, subject.declared).catch((error: unknown) => {
+      const problems = new Problems();
+      problems.add(error, subject);
+      problems.throwIfAny();
+    });
+    if (found) observed.set(keyOf(subject), found);
+    if (found?.warning) options.warn(about(subject, found.warning));
+  });
+  const result = plan({ ...input, observed });
+  for (const change of result.changes) {
+    if (change.action === "forget" && change.observed) {
+      options.warn(
+        about(change, "not deleted, because it was recreated or its creation was never confirmed; delete it by hand"),
+      );
+    }
+  }
+  return result;
+}
+
+/** @throws ApplyError with every change that is impossible, invalid, or lacks consent */
+export async function checkChanges({ changes }: Plan, target: Target, consents: readonly Consent[]): Promise<void> {
+  const problems = new Problems();
+  await concurrently(changes, async (change) => {
+    if (change.obstacle) return problems.add(change.obstacle, change);
+    if (!isDrift(change)) return;
+    try {
+      await target.drivers[change.type].check(change, changes);
+      for (const { consent, reason } of change.risks) {
+        if (!consents.includes(consent))
+          problems.add(`${reason}; confirm this with moldau apply --allow-${consent}`, change);
+      }
+    } catch (error) {
+      problems.add(error, change);
+    }
+  });
+  problems.throwIfAny();
+}
+
+/** Stops at the first failure. Each change is claimed, made, read back and recorded, so a run can end at any point. */
+export async function executeChanges(
+  { changes }: Plan,
+  target: Target,
+  { signal, onDone, warn }: { signal?: AbortSignal; onDone?: (change: Change) => void; warn: Warn },
+): Promise<void> {
+  const problems = new Problems();
+  let done = 0;
+  const execute = async (change: Change): Promise<void> => {
+    if (!problems.isEmpty || signal?.aborted) return;
+    let { observed } = change;
+    if (isDrift(change)) {
+      if (change.claim) await target.ownerships.write(keyOf(change), change.claim);
+      await target.drivers[change.type].write(change);
+      observed = await readBack(change, target);
+      if (observed?.warning) warn(about(change, observed.warning));
+    }
+    await target.ownerships.write(keyOf(change), change.result && { ...change.result, id: observed?.id });
+    done++;
+    onDone?.(change);
+  };
+  for (const stage of stagesOf(changes)) {
+    await concurrently(stage, (change) => execute(change).catch((error: unknown) => problems.add(error, change)));
+  }
+  if (done === changes.length) return;
+  problems.add(
+    new ApplyError([`stopped after ${done} of ${countText(changes.length, "change")}; repeat the command to continue`]),
+  );
+  problems.throwIfAny();
+}
+
+/** The changes of one stage are independent of each other. The services get one change at a time. */
+function stagesOf(changes: readonly Change[]): Change[][] {
+  const stages: Change[][] = [];
+  for (const [index, change] of changes.entries()) {
+    const last = changes[index - 1];
+    const isAlike = last && stageOf(last) === stageOf(change) && !last.declared === !change.declared;
+    if (isAlike && !["schema", "sql", "connector"].includes(change.type)) stages.at(-1)!.push(change);
+    else stages.push([change]);
+  }
+  return stages;
+}
+
+/** Brokers learn of a change after the controller has confirmed it, and later changes may depend on it. */
+async function readBack({ type, name, declared, differences }: Change, target: Target): Promise<Observed | undefined> {
+  const deadlineMs = performance.now() + target.timeoutMs;
+  for (let pauseMs = 5; ; pauseMs = Math.min(500, 2 * pauseMs)) {
+    const observed = await target.drivers[type].read(name, declared);
+    const pending = differences.find(({ key, to }) => !isSame(type, { from: observed?.fields[key], to }));
+    // Removing the owned keys of a quota or a group leaves the others.
+    const isPresenceRight = declared ? observed !== undefined : observed === undefined || differences.length > 0;
+    if (isPresenceRight && !pending) return observed;
+    if (performance.now() > deadlineMs)
+      throw new Error(
+        `the cluster accepted the change${pending ? ` of ${pending.key}` : ""}, but does not report it yet`,
+      );
+    await delay(pauseMs);
+  }
+}

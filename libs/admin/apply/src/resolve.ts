@@ -1,0 +1,69 @@
+// Completes the declarations with what depends on the cluster.
+import { randomBytes, scrypt } from "node:crypto";
+import { promisify } from "node:util";
+import { countText } from "@moldau/base";
+import { hasAuthorizer } from "./cluster/access";
+import type { Connection } from "./cluster/connection";
+import { type Declarations, withoutDuplicates } from "./files/declarations";
+import { type Fields, keyOf, type Resource } from "./planner/resource";
+import { ApplyError, type Warn } from "./problems";
+
+export interface ResolveOptions {
+  /** The cluster that the files are meant for. */
+  readonly clusterId?: string | undefined;
+  /** Adapts files for production to a small cluster without security. */
+  readonly dev?: boolean | undefined;
+  readonly warn: Warn;
+}
+
+export async function resolveResources(
+  { resources, scripts }: Declarations,
+  connection: Connection,
+  options: ResolveOptions,
+): Promise<Resource[]> {
+  const { admin, drivers } = connection;
+  const { clusterId, nodes } = await admin.describeCluster();
+  if ((options.clusterId ?? clusterId) !== clusterId) {
+    throw new ApplyError([
+      `the cluster's id is ${clusterId}, not ${options.clusterId}; check --bootstrap and the profile`,
+    ]);
+  }
+  const definitions = withoutDuplicates(await drivers.sql.parse(scripts));
+  let all = [...resources, ...definitions];
+  if (options.dev) {
+    const skipsAcls = all.some(({ type }) => type === "acl") && !(await hasAuthorizer(admin));
+    if (skipsAcls) options.warn("ACLs are skipped, because the cluster has no authorizer");
+    const limited = (fields: Fields = {}) => limitReplicas(fields, nodes.length, options.warn);
+    all = all
+      .filter(({ type }) => !(skipsAcls && type === "acl"))
+      .map((each) =>
+        each.type === "topic" || each.type === "queue"
+          ? { ...each, fields: limited(each.fields), initial: limited(each.initial) }
+          : each,
+      );
+  }
+  // A user with two mechanisms has one password.
+  const passwords = new Map(
+    all.flatMap(({ passwordFile }) => (passwordFile ? [[passwordFile, randomBytes(24).toString("hex")] as const] : [])),
+  );
+  const users = new Set(passwords.size > 0 ? await drivers.user.list() : []);
+  const complete = await Promise.all(
+    all.map(async (resource) => {
+      const secret =
+        resource.passwordFile && !users.has(resource.name) ? passwords.get(resource.passwordFile) : resource.secret;
+      if (secret === undefined) return resource;
+      // The hash is slow and salted, because everybody who may run diff can read it.
+      const hash = (await promisify(scrypt)(secret, `${clusterId} ${keyOf(resource)}`, 16)) as Buffer;
+      return { ...resource, secret, fingerprint: hash.toString("base64url") };
+    }),
+  );
+  connection.declare(complete);
+  return complete;
+}
+
+function limitReplicas(fields: Fields, brokers: number, warn: Warn): Fields {
+  const excess = ["replicas", "min.insync.replicas"].filter((key) => Number(fields[key]) > brokers);
+  if (excess.length > 0)
+    warn(`replicas and min.insync.replicas are limited to the cluster's ${countText(brokers, "broker")}`);
+  return { ...fields, ...Object.fromEntries(excess.map((key) => [key, String(brokers)])) };
+}

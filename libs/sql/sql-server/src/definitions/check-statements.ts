@@ -1,0 +1,96 @@
+// A dry run of several statements, each of which sees the sources, topics and schemas of the earlier ones.
+import type { Caller } from "@moldau/services-kit";
+import { applyCommand } from "@moldau/sql";
+import { type Ports, prepare, type RegisteredSchema, type TopicShape } from "@moldau/sql-engine";
+import { type Static, stringMap, Type } from "@moldau/validation";
+import { sessionOf, type SqlNode } from "../sql-node";
+import { readScript } from "../statements/read-script";
+import { authorizeChange, authorizeTopics } from "../statements/run-command";
+import { reasonOf } from "./definitions";
+
+const text = Type.String();
+const number = Type.Optional(Type.Number());
+
+/** `topics` and `schemas` are assumed to exist. */
+export const checkRequest = Type.Object({
+  statements: Type.Array(Type.Object({ ksql: text, streamsProperties: Type.Optional(stringMap(text)) }), {
+    maxItems: 10_000,
+  }),
+  topics: Type.Array(Type.Object({ name: text, partitions: number, replicas: number, retentionMs: number })),
+  schemas: Type.Array(
+    Type.Object({
+      subject: text,
+      schemaType: text,
+      schema: text,
+      references: Type.Array(Type.Object({ name: text, schema: text })),
+    }),
+  ),
+});
+type Request = Static<typeof checkRequest>;
+
+/** The result has the first error, if there is one. */
+export async function checkStatements(request: Request, node: SqlNode, caller: Caller): Promise<object> {
+  await node.store.refresh();
+  const ports = withoutWrites(node.clients.of(caller).ports, request);
+  let { catalog } = node.store.state;
+  for (const [index, { ksql, streamsProperties = {} }] of request.statements.entries()) {
+    try {
+      for (const { statement, properties } of await readScript(ksql, {
+        properties: streamsProperties,
+        variables: {},
+      })) {
+        await authorizeChange(statement, { node, caller });
+        const session = { ...sessionOf(node, caller, properties), catalog, ports };
+        const command = await prepare(statement, session, {
+          authorize: (topics) => authorizeTopics(topics, { node, caller }),
+        });
+        ({ catalog } = applyCommand(catalog, command));
+      }
+    } catch (error) {
+      return { error: { index, message: reasonOf(error) } };
+    }
+  }
+  return {};
+}
+
+/** Ports that read from the cluster, and keep what is written in memory. */
+function withoutWrites({ topics, registry }: Ports, request: Request): Ports {
+  const assumed = new Map(request.topics.map((topic) => [topic.name, topic]));
+  const schemas = new Map<string, RegisteredSchema>();
+  let lastId = 2 ** 31;
+  const register = (subject: string, schema: Omit<RegisteredSchema, "id">) => {
+    schemas.set(subject, { ...schema, id: --lastId });
+    return lastId;
+  };
+  for (const schema of request.schemas) register(schema.subject, schema);
+  const describe = async (name: string): Promise<TopicShape | undefined> => {
+    const [planned, actual] = [assumed.get(name), await topics.describe(name)];
+    if (planned === undefined) return actual;
+    return {
+      partitions: planned.partitions ?? actual?.partitions ?? 1,
+      replicas: planned.replicas ?? actual?.replicas ?? 1,
+    };
+  };
+  const nothing = () => Promise.resolve();
+  return {
+    topics: {
+      describe,
+      list: async () => [...new Set([...(await topics.list()), ...assumed.keys()])],
+      retentionMs: async (name) =>
+        assumed.get(name)?.retentionMs ?? ((await topics.describe(name)) && topics.retentionMs(name)),
+      sample: async (name) => ((await topics.describe(name)) ? topics.sample(name) : []),
+      async create(name, shape, { "retention.ms": retention }) {
+        assumed.set(name, { name, ...shape, retentionMs: retention === undefined ? undefined : Number(retention) });
+        return (await describe(name))!;
+      },
+      delete: nothing,
+    },
+    registry: registry && {
+      latest: async (subject) => schemas.get(subject) ?? registry.latest(subject),
+      schema: async (id, subject) =>
+        [...schemas.values()].find((each) => each.id === id.id) ?? registry.schema(id, subject),
+      register: (subject, schema) => Promise.resolve(register(subject, schema)),
+      delete: nothing,
+    },
+  };
+}

@@ -1,0 +1,152 @@
+// The catalog and scripts as definitions in one canonical form, which `moldau apply` compares.
+import { createHash } from "node:crypto";
+import { type DataType, formatType } from "@moldau/rows";
+import { type Caller, HttpError } from "@moldau/services-kit";
+import {
+  formatStatement,
+  parseStatement,
+  parseType,
+  quoteName,
+  resolveType,
+  type Source,
+  sourceNamesOf,
+  splitScript,
+  SqlError,
+  type Statement,
+  type StatementOf,
+  tokensOf,
+} from "@moldau/sql";
+import { httpErrorOf, StatementError } from "../http/errors";
+import type { SqlNode } from "../sql-node";
+import { readScript, SCRIPT_LENGTH_MAX, type ScriptStep } from "../statements/read-script";
+
+interface Definition {
+  /** The name of a stream or table, or a phrase that begins with TYPE or INSERT. */
+  readonly name: string;
+  readonly statement: string;
+  /** The names of the definitions that it may use. */
+  readonly needs: readonly string[];
+}
+
+const typeKey = (name: string): string => `TYPE ${quoteName(name)}`;
+
+/** The catalog keeps only resolved types, so both sides are compared in that form. */
+function typeDefinition(name: string, type: DataType): Definition {
+  return { name: typeKey(name), statement: `CREATE ${typeKey(name)} AS ${formatType(type, quoteName)};`, needs: [] };
+}
+
+function definitionOf(parsed: Statement, types: ReadonlyMap<string, DataType>): Definition {
+  if (parsed.kind !== "createSource" && parsed.kind !== "createAsSelect" && parsed.kind !== "insertSelect") {
+    const remedy =
+      parsed.kind === "createConnector" ? "Declare a KafkaConnector instead." : "Run other statements with moldau sql.";
+    throw new SqlError(
+      `Only CREATE STREAM, CREATE TABLE, CREATE TYPE and INSERT INTO … SELECT declare a state. ${remedy}`,
+    );
+  }
+  const properties = parsed.properties.toSorted((a, b) => (a.name.text < b.name.text ? -1 : 1));
+  const statement = formatStatement({
+    ...parsed,
+    properties,
+    ...("orReplace" in parsed && { orReplace: false, ifNotExists: false }),
+  });
+  const sources = "query" in parsed ? sourceNamesOf(parsed.query).map(({ text }) => quoteName(text)) : [];
+  const words = new Set([...tokensOf(statement)].map(({ start, end }) => statement.slice(start, end)));
+  const needs = [...sources, ...[...types.keys()].filter((name) => words.has(quoteName(name))).map(typeKey)];
+  if (parsed.kind !== "insertSelect") return { name: quoteName(parsed.name.text), statement, needs };
+  // Such a query need not have a name, and cannot be replaced, so its text identifies it.
+  const digest = createHash("sha256").update(statement).digest("hex").slice(0, 8);
+  const target = quoteName(parsed.target.text);
+  return { name: `INSERT INTO ${target} FROM ${sources.join(", ")} #${digest}`, statement, needs: [target, ...needs] };
+}
+
+/** The CREATE statement of a source, with the columns that ALTER has added. */
+function creationOf({ statement, columns }: Source): Statement {
+  const [created, ...alterations] = splitScript(statement).map(({ text }) => parseStatement(text));
+  if (created!.kind !== "createSource" || alterations.length === 0) return created!;
+  const { at, columns: first } = created!;
+  const written = [...first, ...alterations.flatMap((each) => (each as StatementOf<"alterSource">).addColumns)];
+  const inferred = columns
+    .filter(({ name, role }) => role === "value" && !written.some((each) => each.name.text === name))
+    .map(({ name, type }) => ({
+      at,
+      name: { ...created!.name, text: name },
+      type: parseType(formatType(type, quoteName)),
+    }));
+  return { ...created!, columns: written.toSpliced(first.length, 0, ...inferred) };
+}
+
+/** What the caller may see, each with its session properties and the statement that removes it. */
+export async function listDefinitions({ store, authorizer }: SqlNode, caller: Caller): Promise<object[]> {
+  await store.refresh();
+  const { sources, types } = store.state.catalog;
+  const queries = await authorizer.visibleQueries(caller, store.state.queries.values());
+  const visible = await authorizer.visible(caller, [...sources.values()], ({ topic }) => [topic]);
+  return [
+    ...[...types].map(([name, type]) => ({
+      ...typeDefinition(name, type),
+      properties: {},
+      drop: `DROP ${typeKey(name)};`,
+    })),
+    ...visible.map((source) => {
+      const creation = creationOf(source);
+      const isOwn = ({ kind, sink }: (typeof queries)[number]) => kind === "CREATE" && sink.name === source.name;
+      return {
+        ...definitionOf(creation, types),
+        properties: queries.find(isOwn)?.properties ?? {},
+        isTerminated: "query" in creation && ![...store.state.queries.values()].some(isOwn),
+        drop: `DROP ${source.kind} ${quoteName(source.name)};`,
+      };
+    }),
+    ...queries
+      .filter(({ kind }) => kind === "INSERT")
+      .map(({ id, statement, properties }) => ({
+        ...definitionOf(parseStatement(statement), types),
+        properties,
+        drop: `TERMINATE ${quoteName(id)};`,
+      })),
+  ];
+}
+
+/** The reason of a statement's failure, without its position and excerpt. Other errors are thrown. */
+export function reasonOf(error: unknown): string {
+  const known = httpErrorOf(error);
+  if (!(known instanceof HttpError) || known.status >= 500) throw error;
+  return known.message.replace(/^line \d+:\d+: (.*)[^]*/, "$1");
+}
+
+/** Variables and properties last until the end of their script. The result has the first error, if there is one. */
+export async function parseDefinitions(scripts: readonly string[], { store }: SqlNode): Promise<object> {
+  await store.refresh();
+  const types = new Map(store.state.catalog.types);
+  const steps: (ScriptStep & { script: number })[] = [];
+  const definitions: object[] = [];
+  let length = 0;
+  let place = { script: 0, line: 1 };
+  try {
+    for (const [script, text] of scripts.entries()) {
+      place = { script, line: 1 };
+      for (const step of await readScript(text, { properties: {}, variables: {} })) {
+        if ((length += step.text.length) > SCRIPT_LENGTH_MAX)
+          throw new SqlError(`The scripts exceed ${SCRIPT_LENGTH_MAX} characters.`);
+        steps.push({ ...step, script });
+      }
+    }
+    const rank = ({ statement }: ScriptStep) => Number(statement.kind !== "createType");
+    for (const { statement, properties, script } of steps.sort((a, b) => rank(a) - rank(b))) {
+      place = { script, line: statement.at.source.firstLine };
+      if (statement.kind === "createType") types.set(statement.name.text, resolveType(statement.type, types));
+      const definition =
+        statement.kind === "createType"
+          ? typeDefinition(statement.name.text, types.get(statement.name.text)!)
+          : definitionOf(statement, types);
+      definitions.push({ ...definition, ...place, properties });
+    }
+    return { definitions };
+  } catch (error) {
+    const { position, statementText } =
+      error instanceof StatementError ? error.details : { position: undefined, statementText: "" };
+    const start = splitScript(scripts[place.script]!).find(({ text }) => text === statementText)?.firstLine;
+    const line = position?.line ?? start ?? place.line;
+    return { definitions: [], error: { script: place.script, line, message: reasonOf(error) } };
+  }
+}
