@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
 import { stepsOfATurn } from "@moldau/base";
 import { ModelCluster } from "../../../libs/cores/balancer/src/testing/model-cluster";
+
+const THREAD_TIME = "/proc/thread-self/schedstat";
+const hasThreadTime = existsSync(THREAD_TIME);
 
 /** The planner's properties with 100 brokers and 100,000 partitions. Returns a line with the CPU time of its slices. */
 export function checkLargeCluster(): string {
@@ -41,8 +45,9 @@ export function checkLargeCluster(): string {
   return `${moves.length} moves (${goals}) in ${plans} plans and ${slicesMs.length} slices; CPU ms of a slice: median ${at(0.5)}, p99 ${at(0.99)}, maximum ${at(1)}`;
 }
 
-/** Of this thread, where Node can tell. The process's figure includes the compiler's and the garbage collector's threads. */
+/** Of this thread on Linux. The process's figure includes the threads of the compiler and the garbage collector. */
 function cpuMs(): number {
-  const { user, system } = (process as { threadCpuUsage?(): NodeJS.CpuUsage }).threadCpuUsage?.() ?? process.cpuUsage();
-  return (user + system) / 1000;
+  // This call also brings the kernel's figure for the thread up to date.
+  const { user, system } = process.cpuUsage();
+  return hasThreadTime ? parseInt(readFileSync(THREAD_TIME, "latin1"), 10) / 1e6 : (user + system) / 1000;
 }

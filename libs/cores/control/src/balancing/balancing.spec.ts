@@ -6,6 +6,7 @@ import { alterPartitionReassignments } from "../topics/reassign-partitions";
 import { BalancerMemory, type BalancerSettings } from "./balancer-memory";
 import { decommissionBroker, removeDrainedBroker } from "./decommission";
 import { executePlan } from "./execute-plan";
+import { MoveProgress } from "./move-progress";
 
 const settings: BalancerSettings = {
   mode: "repair",
@@ -123,4 +124,21 @@ it("steady traffic needs no new plan, and idle partitions cost no work", () => {
   const { version } = memory.load;
   expect([stepsWith(1_020), memory.load.version]).toEqual([2, version]);
   expect([stepsWith(0), stepsWith(0), memory.load.version]).toEqual([1, 0, version + 1]);
+});
+
+it("a copy needs an operator only if its partition grows faster than it", () => {
+  decommission(3);
+  const { topicId, partition } = execute(planAt(0))[0]!.move;
+  const progress = new MoveProgress(memory.load);
+  const obstaclesAt = (nowMs: number, { sizeBytes, copied }: { sizeBytes: number; copied: number }) => {
+    const partitions = [{ topicId, partition, sizeBytes, producedBytes: 0, consumedBytes: 0 }];
+    const report = { elapsedMs: 1, directories: [], partitions, copies: [{ topicId, partition, sizeBytes: copied }] };
+    atOnce(memory.load.update(world.image, new Map([[4, report]]), { weight: 1, idleRate: 10 }));
+    progress.update(world.image, { nowMs, patienceMs: 10 });
+    return progress.obstacles.map(({ needsOperator }) => needsOperator);
+  };
+  expect(obstaclesAt(0, { sizeBytes: 100, copied: 10 })).toEqual([]);
+  expect(obstaclesAt(10, { sizeBytes: 100, copied: 10 })).toEqual([false]);
+  expect(obstaclesAt(20, { sizeBytes: 200, copied: 50 })).toEqual([true]);
+  expect(obstaclesAt(30, { sizeBytes: 200, copied: 150 })).toEqual([]);
 });

@@ -3,6 +3,10 @@ import { type MetadataImage, type OwnMove, ownMovesOf } from "@moldau/metadata";
 import type { ClusterLoad } from "./cluster-load";
 import { isOwnReassignment } from "./execute-plan";
 
+const FALLING_BEHIND = "a copy is not catching up with its partition; raise moldau.balancer.throttle.bytes.per.second";
+const PAUSED = "a copy is not advancing; other copies use up the throttle, or its broker cannot reach the leader";
+const EXAMPLES_MAX = 3;
+
 /** Follows the copies of the balancer's moves, and finds those that do not get closer to their end. */
 export class MoveProgress {
   /** By `partitionKey`: the fewest bytes that were left to copy, and when. */
@@ -20,21 +24,23 @@ export class MoveProgress {
   /** Call this after each update of the load. */
   update(image: MetadataImage, { nowMs, patienceMs }: { nowMs: number; patienceMs: number }): void {
     const closest: typeof this.closest = new Map();
-    const stalled: OwnMove[] = [];
+    const obstacles = new Map<string, BalancerObstacle>();
     for (const { key, move, bytes, copiedBytes } of this.copies(image)) {
       // The planner reports a move that waits for a broker.
       if (!this.load.copies.has(key) || bytes === copiedBytes) continue;
       const [known, leftBytes] = [this.closest.get(key), bytes - copiedBytes];
       const best = known !== undefined && known.leftBytes <= leftBytes ? known : { leftBytes, atMs: nowMs };
       closest.set(key, best);
-      if (nowMs - best.atMs >= patienceMs) stalled.push(move);
+      if (nowMs - best.atMs < patienceMs) continue;
+      const needsOperator = leftBytes > best.leftBytes;
+      const { goal } = move;
+      const message = needsOperator ? FALLING_BEHIND : PAUSED;
+      const obstacle = obstacles.get(goal + message) ?? { goal, message, needsOperator, partitions: 0, examples: [] };
+      obstacles.set(goal + message, obstacle);
+      if (obstacle.partitions++ < EXAMPLES_MAX) obstacle.examples.push(`${move.topic}-${move.partition}`);
     }
     this.closest = closest;
-    this.obstacles = [...new Set(stalled.map(({ goal }) => goal))].map((goal) => {
-      const names = stalled.filter((move) => move.goal === goal).map(({ topic, partition }) => `${topic}-${partition}`);
-      const message = "a copy is not catching up with its partition; raise moldau.balancer.throttle.bytes.per.second";
-      return { goal, message, needsOperator: true, partitions: names.length, examples: names.slice(0, 3) };
-    });
+    this.obstacles = [...obstacles.values()];
   }
 
   private *copies(image: MetadataImage): Generator<{ key: string; move: OwnMove; bytes: number; copiedBytes: number }> {
