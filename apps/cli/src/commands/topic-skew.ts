@@ -108,7 +108,7 @@ async function partitionsText(partitions: readonly PartitionSkew[]): Promise<str
       leader,
       records,
       percentOf(share).padStart(6),
-      ratio?.toFixed(1).padStart(9),
+      (ratio?.toFixed(1) ?? "-").padStart(9),
       "█".repeat(Math.ceil((BAR_WIDTH * records) / (partitions[0]!.records || 1))) + (isHot ? " hot" : ""),
     ]);
   const text = await table(["PARTITION", "LEADER", "RECORDS", " SHARE", "TO MEDIAN", ""], rows);
