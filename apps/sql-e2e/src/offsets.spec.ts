@@ -1,4 +1,5 @@
-// The groups of queries while no member protects them.
+// The groups of queries with at-least-once and while no server runs, and the warnings that outlive a server.
+import { KafkaError } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
 import type { RunningSqlServer } from "@moldau/sql-server";
 import { Fixture, SqlCaller } from "./testing/fixture";
@@ -14,28 +15,32 @@ const expectTotal = (n: number) =>
 const expectWarning = (text: string) =>
   eventually(async () => expect(await sql.warningOf("SELECT n FROM totals;")).toContain(text));
 
-it("restores offsets that are reset beside a query with at-least-once", async () => {
+it("protects the group of a query without state with at-least-once", async () => {
   const { admin } = fixture;
   server = await fixture.start("a", { runtime: { processingGuarantee: "at_least_once", commitIntervalMs: 20 } });
   sql = new SqlCaller(server.url);
   await sql.run(`
     CREATE STREAM sales (shop STRING, n INT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');
-    INSERT INTO sales VALUES ('a', 10);
-    CREATE STREAM copied AS SELECT * FROM sales;
-    CREATE TABLE totals AS SELECT shop, SUM(n) AS n FROM copied GROUP BY shop;`);
-  await expectTotal(10);
+    CREATE STREAM copied AS SELECT * FROM sales;`);
   ({ groupId } = (await admin.listGroups()).find((group) => group.groupId.includes("COPIED"))!);
-  const isCommitted = async () => expect(await admin.committedOffsets(groupId)).toMatchObject([{ offset: 1 }]);
-  await eventually(isCommitted);
-  await admin.commitOffsets(groupId, [{ ...SALES, offset: 0 }]);
-  await eventually(isCommitted);
+  await eventually(async () => expect(await admin.describeGroups([groupId])).toMatchObject([{ state: "Stable" }]));
+  await sql.run("INSERT INTO sales VALUES ('a', 10);");
+  await eventually(async () => expect(await admin.committedOffsets(groupId)).toMatchObject([{ offset: 1 }]));
+  await expect(admin.deleteGroup(groupId)).rejects.toMatchObject({ code: KafkaError.NON_EMPTY_GROUP });
+  await expect(admin.commitOffsets(groupId, [{ ...SALES, offset: 0 }])).rejects.toThrow();
+  expect(await admin.deleteOffsets(groupId, [SALES])).toMatchObject([
+    { error: { code: KafkaError.GROUP_SUBSCRIBED_TO_TOPIC } },
+  ]);
+  await sql.run("CREATE TABLE totals AS SELECT shop, SUM(n) AS n FROM copied GROUP BY shop;");
+  await expectTotal(10);
 });
 
 it("stops a query without state whose group was deleted, and continues with a warning once its offsets are set", async () => {
   const { admin } = fixture;
   await server.close();
   await admin.deleteGroup(groupId);
-  sql = new SqlCaller((await fixture.start("b", { retryMaxMs: 200, aclCheckIntervalMs: 200 })).url);
+  server = await fixture.start("b", { retryMaxMs: 200, aclCheckIntervalMs: 200 });
+  sql = new SqlCaller(server.url);
   await sql.run("INSERT INTO sales VALUES ('a', 5);");
   await expectWarning("has failed");
   expect(fixture.warnings.join()).toContain(`--group ${groupId} --reset-offsets --topic sales`);
@@ -43,4 +48,44 @@ it("stops a query without state whose group was deleted, and continues with a wa
   await eventually(() => admin.commitOffsets(groupId, [{ ...SALES, offset: 1 }]));
   await expectTotal(15);
   await expectWarning("may disagree with its topics");
+});
+
+it("keeps its warnings on another server, until RESUME of the running query", async () => {
+  await sql.run(
+    "CREATE SOURCE TABLE stock (k STRING PRIMARY KEY, n INT) WITH (kafka_topic='stock', partitions=2, value_format='JSON');",
+  );
+  const row = { topic: "stock", key: "a" };
+  const expectStock = (n: number | null) =>
+    eventually(async () => expect(await sql.rows("SELECT n FROM stock;")).toEqual([[n]]));
+  await fixture.producer.send({ ...row, partition: 0, value: '{"n":"x"}' });
+  await expectStock(null);
+  await server.close();
+  sql = new SqlCaller((await fixture.start("c", { logsRecords: true })).url);
+  await expectWarning("may disagree with its topics");
+  await expectStock(null);
+  expect(await sql.warningOf("SELECT n FROM stock;")).toContain("has met invalid records");
+  await fixture.producer.send({ ...row, partition: 1, value: '{"n":1}', timestampMs: 1 });
+  await expectStock(1);
+  expect(await sql.warningOf("SELECT n FROM stock;")).toContain("may disagree with its topics");
+
+  const { id } = await sql.writerOf("COPIED");
+  expect(JSON.stringify(await sql.run(`PAUSE ${id}; RESUME ${id}; EXPLAIN ${id};`))).toContain("by another program");
+  await sql.run(`RESUME ${id};`);
+  expect(await sql.warningOf("SELECT n FROM totals;")).toBeUndefined();
+});
+
+it("reports a field that INSERT omits, and logs a record whose invalid field a query reads", async () => {
+  await sql.run(
+    "CREATE STREAM nested (s STRUCT<a INT, b INT>) WITH (kafka_topic='nested', partitions=1, value_format='JSON');",
+  );
+  expect(await sql.run("INSERT INTO nested VALUES (STRUCT(a := 1, z := 2));")).toMatchObject([
+    { message: expect.stringContaining("no field Z") as unknown },
+  ]);
+  const value = '{"s":{"a":2,"b":"x"}}';
+  await fixture.producer.send({ topic: "nested", value });
+  expect(await sql.rows("SELECT s->a FROM nested;")).toEqual([[1], [2]]);
+  expect(await sql.rows("SELECT s->b FROM nested;")).toEqual([[null]]);
+  const logged =
+    "SELECT message->deserializationError->recordB64 FROM ksql_processing_log WHERE source_topic = 'nested';";
+  await eventually(async () => expect(await sql.rows(logged)).toEqual([[btoa(value)]]));
 });

@@ -86,3 +86,13 @@ export class Expansion {
 
 /** For a decimal whose schema has no precision, as in Confluent's converters. */
 export const DEFAULT_PRECISION = 64;
+
+/**
+ * The type to which a field of a schema will be converted, if its struct is converted to `target`. It is null if the field is
+ * dropped, and undefined if that is unknown.
+ */
+export function targetOfField(target: DataType | undefined, name: string): DataType | null | undefined {
+  if (target?.kind !== "STRUCT") return undefined;
+  const [field, other] = target.fields.filter((each) => each.name.toUpperCase() === name.toUpperCase());
+  return other ? undefined : (field?.type ?? null);
+}

@@ -15,5 +15,6 @@ export { jsonReader, parsedJsonReader, parseExactly } from "./json/read-json";
 export { jsonWriter } from "./json/write-json";
 export { type Meaning, meaningOf } from "./meanings";
 export type { Misfit, MisfitListener, RenamedField } from "./misfit";
+export type { NumberedField } from "./protobuf/protobuf-schema";
 export { rowCodec } from "./row-codec";
 export { resolvedRowSchema, type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";

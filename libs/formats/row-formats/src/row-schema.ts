@@ -1,16 +1,18 @@
 import { type DescMessage, toBinary } from "@bufbuild/protobuf";
 import type { ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { type AvroSchema, parseSchema } from "@moldau/avro";
-import { type DataType, type Field, payloadType, type RowFormat, type Value, ValueError } from "@moldau/rows";
+import { type DataType, type Field, payloadType, type RowFormat, Types, type Value, ValueError } from "@moldau/rows";
 import { type Codec, compileSchema, descriptorOf, type SchemaSource } from "@moldau/schema-codecs";
 import { avroBinding } from "./avro/avro-binding";
 import { avroSchemaOf, DEFAULT_NAMESPACE } from "./avro/avro-schema";
 import { directAvro } from "./avro/direct-avro";
 import { apply, resolutionOf } from "./avro/resolve-avro";
 import { textOf } from "./bytes";
+import { indexOfField } from "./conversion";
 import { jsonSchemaOf, typeOfJsonSchema } from "./json/json-schema";
 import { jsonReader } from "./json/read-json";
 import { jsonWriter } from "./json/write-json";
+import type { RenamedField } from "./misfit";
 import { messageBinding, type MessageOptions, parseMessage } from "./protobuf/protobuf-binding";
 import { protobufSchemaOf } from "./protobuf/protobuf-schema";
 
@@ -43,7 +45,27 @@ export function resolvedRowSchema(
   const isAvro = ({ schemaType = "AVRO" }: SchemaSource) => schemaType === "AVRO";
   if (!reader || !isAvro(source) || !isAvro(reader)) return own;
   const resolution = resolutionOf(own.type, { writer: parseAvro(source), reader: parseAvro(reader) });
-  return resolution ? { ...own, type: resolution.type, read: (payload) => apply(resolution, own.read(payload)) } : own;
+  if (!resolution) return own;
+  const target = options?.columns && withRenamed(Types.struct(options.columns), resolution.type);
+  const { read } = target?.kind === "STRUCT" ? rowSchema(source, codec, { columns: target.fields }) : own;
+  return { ...own, type: resolution.type, read: (payload) => apply(resolution, read(payload)) };
+}
+
+/** A field that has a new name in `resolved` must be read under its former one. */
+function withRenamed(target: DataType, resolved: DataType | undefined): DataType {
+  if (target.kind === "ARRAY" && resolved?.kind === "ARRAY")
+    return Types.array(withRenamed(target.element, resolved.element));
+  if (target.kind === "MAP" && resolved?.kind === "MAP")
+    return Types.map(target.key, withRenamed(target.value, resolved.value));
+  if (target.kind !== "STRUCT" || resolved?.kind !== "STRUCT") return target;
+  const { fields } = resolved;
+  return Types.struct([
+    ...target.fields.map(({ name, type }) => ({
+      name,
+      type: withRenamed(type, fields[indexOfField(fields, name)]?.type),
+    })),
+    ...fields.filter(({ isRenamed }: RenamedField) => isRenamed),
+  ]);
 }
 
 /** The schema to register for these columns; undefined for a format without schemas. @throws FormatError */
@@ -99,7 +121,7 @@ function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowS
     };
   }
   const schema = parseAvro(source);
-  const { type, read, write } = avroBinding(schema);
+  const { type, read, write } = avroBinding(schema, options.columns && Types.struct(options.columns));
   const direct = directAvro(schema, type);
   return {
     type,

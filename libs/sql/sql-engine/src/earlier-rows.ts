@@ -35,11 +35,12 @@ export function warnOfUncheckedColumns(
   { former, plan }: Record<"former" | "plan", PersistentPlan>,
   { warn }: Session,
 ): void {
-  const names = [...former.uncheckedColumns].filter((name) => !plan.uncheckedColumns.has(name));
+  const added = [...former.uncheckedColumns].filter((name) => !plan.uncheckedColumns.has(name));
+  const names = added.filter((name) => !added.some((outer) => name.startsWith(`${outer}->`)));
   if (names.length === 0) return;
   warn?.(
     `The query has not used ${names.join(", ")} before. If a row that it has read had an invalid value there, that value is NULL. ` +
-      "To find such rows, select these columns from their table.",
+      "To find such rows, select these columns from their source.",
   );
 }
 

@@ -91,3 +91,21 @@ it("reports an older row that replaces a newer one only if its key is in several
   await write({ partition: 0, timestampMs: 6 });
   expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("an older row") as unknown }]);
 });
+
+it.each([
+  [0, "{}"],
+  [1, "{}"],
+  [0, null],
+  [1, null],
+])("reports an older row after a restart, if partition %d has had the value %s", async (partition, value) => {
+  const bench = await shop("CREATE TABLE t AS SELECT * FROM items;");
+  const row = { topic: "items", key: '"tea"', headers: [] };
+  await bench.produce({ ...row, partition, value, timestampMs: 5 });
+  await bench.run("CREATE OR REPLACE TABLE t AS SELECT * FROM items;");
+  const older = { ...row, partition: 1 - partition, value: "{}", timestampMs: 4 };
+  await bench.produce({ ...older, key: '"jam"' });
+  expect(bench.log).toEqual([]);
+  await bench.produce(older);
+  expect(bench.log).toMatchObject([{ isMisplaced: true }]);
+  expect(bench.records.flatMap(({ topic, headers }) => (topic === "T" ? headers : []))).toEqual([]);
+});

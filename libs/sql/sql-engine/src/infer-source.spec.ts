@@ -1,5 +1,5 @@
 import type { Admin } from "@moldau/client";
-import { formatType } from "@moldau/rows";
+import { formatType, Types } from "@moldau/rows";
 import { compileSchema, writeSchemaId } from "@moldau/schema-codecs";
 import { inferSource, memoryPorts, sourceCodec } from "./index";
 import { sampleTopic } from "./sample-topic";
@@ -34,7 +34,7 @@ describe("columns from JSON samples", () => {
   });
 
   it("neither warn nor fail because of fields that a query does not use", async () => {
-    const { read } = sourceCodec(await infer(SAMPLE), undefined, new Set(["ID"]));
+    const { read } = sourceCodec(await infer(SAMPLE), undefined, new Map([["ID", Types.BIGINT]]));
     const { row, misfit } = await read(recordOf('{"id":2,"refund":9,"http":7,"trace":1}'));
     expect([row.slice(0, 3), misfit]).toEqual([[2, null, null], undefined]);
   });
@@ -51,7 +51,14 @@ describe("columns from JSON samples", () => {
 
   it("warn about a field with the name of a system column", async () => {
     const sample = '{"id":1,"n":2,"rowtime":5}';
-    const { read } = sourceCodec(await infer(sample), undefined, new Set(["ID", "ROWTIME"]));
+    const { read } = sourceCodec(
+      await infer(sample),
+      undefined,
+      new Map([
+        ["ID", Types.BIGINT],
+        ["ROWTIME", Types.BIGINT],
+      ]),
+    );
     expect((await read(recordOf(sample))).misfit).toContain("Field rowtime is left out");
   });
 

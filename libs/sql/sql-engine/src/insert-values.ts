@@ -75,7 +75,8 @@ export async function recordOfValues(statement: StatementOf<"insertValues">, ses
       values[names.length]?.at ?? target.at,
     );
   }
-  const { functions, environment } = pullContext(contextOf(session));
+  // Clients expect no result of this statement, so only an omitted field causes a warning.
+  const { functions, environment } = pullContext(contextOf({ ...session, warn: undefined }));
   const onError = (error: ValueError) => {
     throw error;
   };
@@ -98,7 +99,7 @@ export async function recordOfValues(statement: StatementOf<"insertValues">, ses
       if (row.has(name.text)) throw new SqlError(`The statement names column ${quoteName(name.text)} twice.`, name.at);
       row.set(
         name.text,
-        asSqlError(values[index]!.at, () => compileAssignment(values[index]!, type, scope)([])),
+        asSqlError(values[index]!.at, () => compileAssignment(values[index]!, type, scope, session.warn)([])),
       );
     }
   });

@@ -32,10 +32,10 @@ describe("a new query leaves a source in place", () => {
     return planOf(await bench.run(COUNTS.replace("orders", "s")));
   };
   const COPY = "CREATE STREAM s AS SELECT * FROM orders;";
-  const NONE = { version: 2, placedTopics: [] };
+  const NONE = { version: 3, placedTopics: [] };
 
   it("if a query has created its topic", async () => {
-    expect(await over(COPY)).toEqual({ version: 2, placedTopics: ["S"] });
+    expect(await over(COPY)).toEqual({ version: 3, placedTopics: ["S"] });
   });
 
   it("unless that topic has got more partitions", async () => {
@@ -60,6 +60,15 @@ describe("a query without a plan version", () => {
     await bench.produce(order(0));
     expect([planOf(bench), bench.lookUp("T", [1]), bench.log]).toEqual([{ version: 1 }, [1, 2], []]);
     expect(bench.records.filter(({ topic }) => topic.endsWith("-repartition"))).toEqual([]);
+  });
+
+  it("reports keys that it cannot compare, unless they are in the partitions of their hashes", async () => {
+    const bench = await withFirstPlan("CREATE TABLE t AS SELECT * FROM items;");
+    const row = { ...order(0), topic: "items", key: `"${"k".repeat(300)}"` };
+    await bench.produce({ ...row, partition: undefined });
+    expect(bench.log).toEqual([]);
+    for (const partition of [0, 1, 0, 1]) await bench.produce({ ...row, partition });
+    expect(bench.log).toMatchObject([{ isMisplaced: true }]);
   });
 
   it.each([COUNTS, MATCHES])("reports the 1st and the 10th misplaced record of %s", async (statement) => {

@@ -19,5 +19,5 @@ export async function choosePlan(
     return hasPlacedKeys(source, shape?.partitions ?? source.partitions);
   };
   const placed = await Promise.all(sources.map(isPlaced));
-  return { version: 2, placedTopics: sources.filter((_, index) => placed[index]).map(({ topic }) => topic) };
+  return { version: 3, placedTopics: sources.filter((_, index) => placed[index]).map(({ topic }) => topic) };
 }

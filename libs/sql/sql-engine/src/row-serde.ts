@@ -21,7 +21,15 @@ import {
   type SchemaSource,
   writeSchemaId,
 } from "@moldau/schema-codecs";
-import { abbreviate, columnsOf, type DataFormat, isSystemColumn, type Source, SqlError } from "@moldau/sql";
+import {
+  abbreviate,
+  columnsOf,
+  type DataFormat,
+  fieldsWithin,
+  isSystemColumn,
+  type Source,
+  SqlError,
+} from "@moldau/sql";
 import type { Serde, SerdeContext } from "@moldau/topology";
 import { type RegistryPort, subjectOf } from "./ports";
 
@@ -101,7 +109,10 @@ function misfitListener(
     const { kind, path } = misfit;
     if (kind === "hidden" && path.length === 1 && !readsAll && !isSystemColumn(path[0]!.toUpperCase())) return;
     if (!messages.has(misfit)) {
-      const name = abbreviate([...(isBare ? [columns[0]!.name] : []), ...path].join("->"));
+      const fullPath = [...(isBare ? [columns[0]!.name] : []), ...path];
+      // A record that has failed is read again with fewer fields.
+      if (kind === "hidden" && hasField(columnsOf(source, role), fullPath) && !hasField(columns, fullPath)) return;
+      const name = abbreviate(fullPath.join("->"));
       const problem =
         kind === "hidden"
           ? `Field ${name} is left out, because the columns inferred for topic ${source.topic} lack it.`
@@ -110,6 +121,11 @@ function misfitListener(
     }
     warn(messages.get(misfit)!);
   };
+}
+
+function hasField(fields: readonly Field[], [name, ...rest]: readonly string[]): boolean {
+  const field = fields[indexOfField(fields, name!)];
+  return field !== undefined && (rest.length === 0 || hasField(fieldsWithin(field.type), rest));
 }
 
 interface Reader {

@@ -58,7 +58,7 @@ export function planContext(
     serdeOf(source, role, columns, used) {
       const onMisfit = log && warnOnce(log, source.topic);
       // The pull queries on a source table choose their columns later.
-      const options = { source, role, columns, used: isSourceTable ? new Set<string>() : used };
+      const options = { source, role, columns, used: isSourceTable ? new Map<string, DataType>() : used };
       const report = (error: Error): void => {
         const message = `A row has NULL instead of an invalid value: ${error.message}`;
         if (isSourceTable) log?.({ stage: "deserialization", message, topic: source.topic, isKept: true });

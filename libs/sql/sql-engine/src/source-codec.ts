@@ -9,6 +9,7 @@ import {
   rowFieldsOf,
   type Source,
   timestampReader,
+  type UsedColumns,
   withWindow,
 } from "@moldau/sql";
 import { type InputRecord, isPromise } from "@moldau/topology";
@@ -31,8 +32,8 @@ export interface SourceCodec {
   read(record: InputRecord): SourceRecord | Promise<SourceRecord>;
 }
 
-/** Columns that are not in `used` may be NULL, and a value that does not fit them is then no error. */
-export function sourceCodec(source: Source, registry?: RegistryPort, used?: ReadonlySet<string>): SourceCodec {
+/** Columns and fields that are not in `used` may be NULL, and a value that does not fit them is then no error. */
+export function sourceCodec(source: Source, registry?: RegistryPort, used?: UsedColumns): SourceCodec {
   const { topic } = source;
   const columns = decodedColumns(source, used);
   let misfit: string | undefined;
@@ -62,7 +63,7 @@ export function sourceCodec(source: Source, registry?: RegistryPort, used?: Read
   };
 }
 
-function decodedColumns(source: Source, used: ReadonlySet<string> | undefined): Field[] {
+function decodedColumns(source: Source, used: UsedColumns | undefined): Field[] {
   const all = columnsOf(source, "value");
   if (!used || !canSkipColumns(source)) return all;
   const chosen = all.filter(({ name }) => used.has(name) || name === source.timestamp?.column);

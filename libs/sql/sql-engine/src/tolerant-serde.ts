@@ -1,7 +1,8 @@
-// A column that a query does not use cannot cost it a row.
-import { type Field, type Row, Types, ValueError } from "@moldau/rows";
-import type { Source } from "@moldau/sql";
+// A column or a field that a query does not use cannot cost it a row.
+import { type DataType, type Field, type Row, Types, typesEqual, ValueError } from "@moldau/rows";
+import { fieldsWithin, type Source, type UsedColumns } from "@moldau/sql";
 import { isPromise } from "@moldau/topology";
+import { numbered, partsOf, withPart } from "./partial-types";
 import { formatOfRole, type Role, type RowSerde } from "./row-serde";
 
 /** A serde without columns would not notice an invalid record, so it looks for a field that no record has. */
@@ -11,9 +12,9 @@ export interface TolerantOptions {
   readonly source: Source;
   readonly role: Role;
   readonly columns: readonly Field[];
-  /** The names of the columns that the query uses. By default, it uses all. */
-  readonly used: ReadonlySet<string> | undefined;
-  /** Set if the row is stored for later use. Only its invalid columns are then NULL, and this function receives the error. */
+  /** By default, the query uses everything. */
+  readonly used: UsedColumns | undefined;
+  /** Set if the row is stored for later use. Only its invalid fields are then NULL, and this function receives the error. */
   readonly onPartial?: ((error: ValueError) => void) | undefined;
 }
 
@@ -24,61 +25,72 @@ function after(result: Result, next: (row: Row | null) => Result): Result {
   return isPromise(result) ? result.then(next) : next(result);
 }
 
-function orNull(read: Read): Read {
-  const ignore = (error: unknown): null => {
-    if (error instanceof ValueError) return null;
-    throw error;
-  };
-  return (...args) => {
+/** Adds a part of a record to the row that has been read so far. */
+type Extend = (known: Row | null, ...args: Parameters<Read>) => Result;
+
+/** Reads as much of a type as is valid, by halving the parts that fail. */
+function validPartsOf(type: DataType, readerOf: (part: DataType) => Extend): Extend {
+  const read = readerOf(type);
+  let smaller: Extend[] | undefined;
+  return (known, ...args) => {
+    const divide = (error: unknown): Result => {
+      if (!(error instanceof ValueError)) throw error;
+      smaller ??= partsOf(type).map((part) => validPartsOf(part, readerOf));
+      return smaller.reduce<Result>((result, extend) => after(result, (row) => extend(row, ...args)), known);
+    };
     try {
-      const row = read(...args);
-      return isPromise(row) ? row.catch(ignore) : row;
+      const row = read(known, ...args);
+      return isPromise(row) ? row.catch(divide) : row;
     } catch (error) {
-      return ignore(error);
+      return divide(error);
     }
   };
 }
 
-/** If a record does not fit the columns, it is read again without the unused ones, which are then NULL. */
+/** If a record does not fit the columns, it is read again without the unused columns and fields, which may then be NULL. */
 export function tolerantSerde(
   { source, role, columns, used, onPartial }: TolerantOptions,
   serdeOf: (columns: readonly Field[]) => RowSerde,
 ): RowSerde {
   const strict = serdeOf(columns);
   // The key of a table and the column of a timestamp are always used.
-  const isUsed = ({ name }: Field) =>
-    used === undefined ||
-    used.has(name) ||
-    name === source.timestamp?.column ||
-    (role === "key" && source.kind === "TABLE");
-  if (columns.every(isUsed)) return strict;
+  if (used === undefined || (role === "key" && source.kind === "TABLE")) return strict;
+  const whole = Types.struct(columns);
+  const required = Types.struct(
+    columns.flatMap((column) => {
+      const type = column.name === source.timestamp?.column ? column.type : used.get(column.name);
+      return type ? [{ name: column.name, type }] : [];
+    }),
+  );
+  if (typesEqual(whole, required)) return strict;
 
   const { name, unwrapped } = formatOfRole(source, role);
   const isOneValue = name === "KAFKA" || (unwrapped === true && columns.length === 1);
-  const readerOf = (isRead: (column: Field) => boolean): Read => {
+  const readerOf = (part: DataType): Extend => {
+    const fields = fieldsWithin(part);
+    if (isOneValue && fields.length === 0) return () => columns.map(() => null);
     // DELIMITED finds columns by their positions, and any text is a STRING.
-    const reduced =
+    const read = Types.struct(
       name === "DELIMITED"
-        ? columns.map((column) => (isRead(column) ? column : { ...column, type: Types.STRING }))
-        : [...columns.filter(isRead), ABSENT];
-    const indexes = columns.map((column) => (isRead(column) ? reduced.indexOf(column) : -1));
-    const serde = isOneValue ? undefined : serdeOf(reduced);
-    return (...args) =>
-      after(serde ? serde.deserialize(...args) : [], (row) => row && indexes.map((index) => row[index] ?? null));
+        ? columns.map((column) => fields.find((field) => field.name === column.name) ?? ABSENT)
+        : [...fields, ...(isOneValue ? [] : [ABSENT])],
+    );
+    const serde = serdeOf(fieldsWithin(name === "PROTOBUF_NOSR" ? numbered(read, whole) : read));
+    return (known, ...args) =>
+      after(serde.deserialize(...args), (row) => withPart(whole, known, read, row) as Row | null);
   };
-  let readUsed: Read | undefined;
-  let readEach: Read[] | undefined;
+  // A join stores a used column with all its fields, which a replaced query may read.
+  const kept = onPartial
+    ? columns
+    : columns.filter((column) => !typesEqual(column.type, used.get(column.name) ?? column.type));
+  let readRequired: Extend | undefined;
+  let readKept: Extend | undefined;
   const retry = (error: unknown, ...args: Parameters<Read>) => {
     if (!(error instanceof ValueError)) throw error;
-    return after((readUsed ??= readerOf(isUsed))(...args), (row) => {
-      if (row === null || onPartial === undefined) return row;
-      onPartial(error);
-      readEach ??= columns.map((column) => orNull(readerOf((other) => other === column)));
-      return readEach.reduce<Result>(
-        (result, read, index) =>
-          after(result, (known) => after(read(...args), (one) => known!.with(index, one?.[index] ?? null))),
-        row,
-      );
+    return after((readRequired ??= readerOf(required))(null, ...args), (row) => {
+      if (row === null || kept.length === 0) return row;
+      onPartial?.(error);
+      return (readKept ??= validPartsOf(Types.struct(kept), readerOf))(row, ...args);
     });
   };
   const serde: RowSerde = {

@@ -56,7 +56,8 @@ export function failureHandler(
   return ({ stage, record, error }) => {
     if (error instanceof SchemaRegistryError) return "fail";
     const message = error instanceof Error ? error.message : String(error);
-    log({ stage, message, topic: record?.topic, partition: record?.partition, offset: record?.offset });
+    const { topic, partition, offset, value } = record ?? {};
+    log({ stage, message, topic, partition, offset, recordValue: value });
     return failsQuery({ stage, error }, properties) ? "fail" : "continue";
   };
 }

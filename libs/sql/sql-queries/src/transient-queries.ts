@@ -92,14 +92,17 @@ export class TransientQueries {
     metrics.counter("fetched_records_total", "Records fetched for push and pull queries.", () => reads.recordCount);
   }
 
+  /** Resolves with its warnings. */
   async insertValues(
     statement: StatementOf<"insertValues">,
     caller: Caller,
     properties: Readonly<Record<string, string>> = {},
-  ): Promise<void> {
-    const session = await this.session(caller, properties);
+  ): Promise<string[]> {
+    const warnings = new Set<string>();
+    const session = { ...(await this.session(caller, properties)), warn: (text: string) => void warnings.add(text) };
     await this.host.authorize(caller, "WRITE", [sourceOf(session.catalog, statement.target).topic]);
     await this.host.send(caller, await recordOfValues(statement, session));
+    return [...warnings];
   }
 
   /** The caller's push queries on this server. */

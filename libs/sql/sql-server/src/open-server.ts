@@ -11,7 +11,7 @@ import {
   tracesRoute,
 } from "@moldau/services-kit";
 import { TransientQueries } from "@moldau/sql-queries";
-import { StreamsRuntime, type StreamsWarning } from "@moldau/streams";
+import { StreamsRuntime } from "@moldau/streams";
 import { CommandStore } from "./commands/command-store";
 import { ConnectClient } from "./connectors/connect-client";
 import { reportHealth } from "./health-report";
@@ -23,6 +23,7 @@ import { createMetrics } from "./metrics";
 import { type NodeOptions, type NodeSettings, withDefaults } from "./options";
 import { ClusterCleaner } from "./persistent/clean-up";
 import { startOneByOne } from "./persistent/probation";
+import { Incidents } from "./persistent/incidents";
 import { ProcessingLog } from "./persistent/processing-log";
 import { holderOfQueryGroups } from "./persistent/query-groups";
 import { QueryRunner } from "./persistent/query-runner";
@@ -54,7 +55,10 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   const { store, runner, cleaner } = node;
   store.events = {
     onCommand: () => runner.reconcile(),
-    onServer: () => cleaner.request(),
+    onServer() {
+      cleaner.request();
+      runner.holdGroups();
+    },
     onElected: () => void takeOver(node),
   };
   if (store.election.isLeader) void takeOver(node);
@@ -107,7 +111,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
 async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtime: StreamsRuntime }> {
   const { client, requiresAuthentication: required, subjectClaim } = settings;
   const functions = await loadFunctions(settings.functionsDir);
-  const runtime = createRuntime(settings, (warning) => node.runner.onWarning(warning));
+  const runtime = createRuntime(settings, () => node.runner);
   const forwarder = await createForwarder(settings);
   const store = await runtime
     .start()
@@ -122,7 +126,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
   const processingLog = new ProcessingLog(settings, store.state);
   const acls = new AclWatch(store.admin);
   const { registry } = clients.own.ports;
-  const groups = holderOfQueryGroups(settings);
+  const groups = holderOfQueryGroups(settings, store);
   const node: SqlNode = {
     settings,
     functions,
@@ -134,6 +138,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
       functions,
       registry,
       processingLog,
+      incidents: new Incidents(store, settings.log),
       internalTopicConfigs,
     }),
     cleaner: new ClusterCleaner(store, groups, settings),
@@ -159,7 +164,7 @@ async function internalTopicConfigsOf({ admin, topic }: CommandStore): Promise<R
   return { "max.message.bytes": `${STATE_BYTES_MAX}`, ...(isKnown && { [key]: `${Number.MAX_SAFE_INTEGER}` }) };
 }
 
-function createRuntime(settings: NodeSettings, onWarning: (warning: StreamsWarning) => void): StreamsRuntime {
+function createRuntime(settings: NodeSettings, runner: () => QueryRunner): StreamsRuntime {
   const { client, prefix, stateDir, url, sessionTimeoutMs, heartbeatIntervalMs, runtime, log } = settings;
   return new StreamsRuntime({
     ...client,
@@ -168,6 +173,7 @@ function createRuntime(settings: NodeSettings, onWarning: (warning: StreamsWarni
     cacheBytesMax: runtime?.cacheBytesMax ?? CACHE_BYTES,
     groupId: `${prefix}tasks`,
     chainsTime: true,
+    beforeCommit: () => runner().beforeCommit(),
     stateDir,
     applicationServer: url,
     sessionTimeoutMs,
@@ -176,7 +182,7 @@ function createRuntime(settings: NodeSettings, onWarning: (warning: StreamsWarni
     allowAutoTopicCreation: false,
     onWarning(warning) {
       log("warn", `${warning.applicationId}: ${warning.message}`);
-      onWarning(warning);
+      runner().onWarning(warning);
     },
   });
 }

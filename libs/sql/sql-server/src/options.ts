@@ -21,6 +21,8 @@ export const defaultSettings = {
   /** Whether requests to the schema registry for a statement carry the credentials of its caller. */
   forwardsCredentials: true,
   createsProcessingLogStream: true,
+  /** Whether the processing log has the values of records that cannot be read. */
+  logsRecords: false,
   processingLogStream: "KSQL_PROCESSING_LOG",
   /** The defaults for the properties of requests. */
   properties: {} as Readonly<Record<string, string>>,

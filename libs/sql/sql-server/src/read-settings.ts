@@ -88,6 +88,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     persistentQueriesMax: declared.number("ksql.query.persistent.active.limit", 0),
     processingLogTopic: text("ksql.logging.processing.topic.name"),
     processingLogStream: text("ksql.logging.processing.stream.name"),
+    logsRecords: declared.flag("ksql.logging.processing.rows.include"),
     createsProcessingLogStream: declared.flag("ksql.logging.processing.stream.auto.create"),
     properties: queryDefaults,
     limits: Object.fromEntries(Object.entries(properties.pick(Object.values(LIMIT_KEYS))).filter(([, value]) => value)),

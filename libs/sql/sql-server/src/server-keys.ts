@@ -89,6 +89,11 @@ export const SERVER_KEYS = [
     `${code(defaults.processingLogStream)}, ${code(defaults.createsProcessingLogStream)}`,
     "The stream over the processing log.",
   ),
+  declare(
+    ["ksql.logging.processing.rows.include"],
+    code(defaults.logsRecords),
+    "Whether the processing log has the value of a record that cannot be read.",
+  ),
   declare(TELEMETRY_KEYS, "As for the roles", "[Logs and traces](../reference/configuration.md)."),
 ] as const;
 

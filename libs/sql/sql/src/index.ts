@@ -1,3 +1,4 @@
+export { fieldsWithin, type UsedColumns } from "./analysis/used-fields";
 export { isSimpleSelect } from "./analysis/analyze";
 export { sourceNamesOf } from "./analysis/inputs";
 export * from "./catalog";

@@ -120,7 +120,7 @@ const javaNames: Readonly<Record<string, string>> = {
 export type RuntimeSettings = ReturnType<typeof withDefaults>;
 
 export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSettings {
-  const options = read(given, { groupId: name, chainsTime: flag, ...sharedRules });
+  const options = read(given, { groupId: name, chainsTime: flag, beforeCommit: callback, ...sharedRules });
   return withDefaults(readName("groupId", options.groupId), options);
 }
 
@@ -155,6 +155,7 @@ function withDefaults(groupId: string, options: Omit<StreamsRuntimeOptions, "gro
     client,
     isExactlyOnce,
     chainsTime: options.chainsTime ?? false,
+    beforeCommit: options.beforeCommit,
     allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
     commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),

@@ -1,6 +1,7 @@
 // Binds to the codec's form `avro-json`, in which logical types are their base values and unions name their branch.
 import { type AvroSchema, fullName, isNamed, type RecordSchema, type UnionSchema } from "@moldau/avro";
 import {
+  type DataType,
   Decimal,
   DECIMAL_DIGITS_MAX,
   fromTwosComplement,
@@ -11,26 +12,40 @@ import {
 } from "@moldau/rows";
 import { parseJson, printJson } from "@moldau/schema-codecs";
 import { JsonNumber } from "@moldau/schema-language";
-import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, plain, required } from "../binding";
+import {
+  arrayOf,
+  type Binding,
+  binding,
+  entriesOf,
+  Expansion,
+  mapFields,
+  plain,
+  required,
+  targetOfField,
+} from "../binding";
 import { bufferOf } from "../bytes";
 import { withMeaning } from "../meanings";
 import { checkedInteger } from "../scalars";
 
 type Fields = Record<string, unknown>;
+type Bind = (schema: AvroSchema, target?: DataType) => Binding;
 
-export function avroBinding(schema: AvroSchema, expansion = new Expansion()): Binding {
-  const inner = (of: AvroSchema) => avroBinding(of, expansion);
+/** The fields that `target` lacks are read as NULL. */
+export function avroBinding(schema: AvroSchema, target?: DataType, expansion = new Expansion()): Binding {
+  const inner: Bind = (of, part) => avroBinding(of, part, expansion);
   const expand = (): Binding => {
     switch (schema.type) {
       case "union":
-        return unionBinding(schema, inner);
+        return unionBinding(schema, target, inner);
       case "record":
       case "error":
-        return recordBinding(schema, inner);
+        return recordBinding(schema, target, inner);
       case "array":
-        return (isMapEntry(schema.items) ? entriesOf : arrayOf)(inner(schema.items));
+        return (isMapEntry(schema.items) ? entriesOf : arrayOf)(
+          inner(schema.items, target?.kind === "ARRAY" ? target.element : undefined),
+        );
       case "map": {
-        const entry = inner(schema.values);
+        const entry = inner(schema.values, target?.kind === "MAP" ? target.value : undefined);
         return binding(
           Types.map(Types.STRING, entry.type),
           (datum: Fields) =>
@@ -45,16 +60,17 @@ export function avroBinding(schema: AvroSchema, expansion = new Expansion()): Bi
   return expansion.enter(schema, expand, () => binding(Types.STRING, (datum) => printJson(datum), parseJson));
 }
 
-function recordBinding(schema: RecordSchema, inner: (schema: AvroSchema) => Binding): Binding {
+function recordBinding(schema: RecordSchema, target: DataType | undefined, inner: Bind): Binding {
   const fields = schema.fields.map((field) => ({
     name: field.name,
     // Leaving out a null lets the codec write the field's default.
     usesDefault: field.default !== undefined && !acceptsNull(field.schema),
-    ...inner(field.schema),
+    isRead: targetOfField(target, field.name) !== null,
+    ...inner(field.schema, targetOfField(target, field.name) ?? undefined),
   }));
   return binding(
     Types.struct(fields.map(({ name, type }) => ({ name, type }))),
-    (datum: Fields): Row => mapFields(fields, (field) => field.read(datum[field.name])),
+    (datum: Fields): Row => mapFields(fields, (field) => (field.isRead ? field.read(datum[field.name]) : null)),
     (row) => {
       const members = mapFields(fields, (field, index) => [field.name, field.write(row[index]!)] as const);
       return Object.fromEntries(members.filter(([, datum], index) => datum !== null || !fields[index]!.usesDefault));
@@ -63,13 +79,13 @@ function recordBinding(schema: RecordSchema, inner: (schema: AvroSchema) => Bind
 }
 
 /** As in Kafka Connect, a union of several types is a struct with one field for each. */
-function unionBinding({ branches }: UnionSchema, inner: (schema: AvroSchema) => Binding): Binding {
+function unionBinding({ branches }: UnionSchema, target: DataType | undefined, inner: Bind): Binding {
   const choices = branches
     .filter(({ type }) => type !== "null")
-    .map((branch) => ({
+    .map((branch, _, all) => ({
       key: isNamed(branch) ? fullName(branch) : branch.type,
       name: isNamed(branch) ? branch.name : branch.type,
-      ...inner(branch),
+      ...inner(branch, all.length === 1 ? target : undefined),
     }));
   if (choices.length === 1) {
     const { key, type, read, write } = choices[0]!;

@@ -10,15 +10,15 @@ import {
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { excerpt, type Field, type Row, Types, ValueError } from "@moldau/rows";
 import { fieldParametersOf } from "@moldau/schema-codecs";
-import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, required } from "../binding";
+import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, required, targetOfField } from "../binding";
 import { indexOfField } from "../conversion";
 import { scalarBinding, wellKnownBinding } from "./scalar-bindings";
 
 export interface MessageOptions {
   /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
   readonly isExact?: boolean;
-  /** The other fields of a Protobuf message are read as NULL, so that their values cannot make a record fail. */
-  readonly columns?: readonly Field[];
+  /** The other fields of a message or an Avro record, at any depth, may be read as NULL, so that their values cannot make a record fail. */
+  readonly columns?: readonly Field[] | undefined;
   /** Another version of the message. A field that has another name there is read under both names. */
   readonly reader?: DescMessage | undefined;
   /** Whether a field that only `reader` has is read as its zero value, unless it can be NULL. */
@@ -81,7 +81,11 @@ function structBinding(message: DescMessage, options: MessageOptions, expansion:
     isRead: columns === undefined || indexOfField(columns, name) >= 0,
     isNullable: hasPresence(field),
     isAdded: added.some((each) => each.field === field),
-    ...fieldBinding(field, { isExact, addsDefaults, reader }, expansion),
+    ...fieldBinding(
+      field,
+      { isExact, addsDefaults, reader, columns: columns && columnsWithin(field, name, columns) },
+      expansion,
+    ),
   }));
   return binding(
     Types.struct(
@@ -105,6 +109,13 @@ function structBinding(message: DescMessage, options: MessageOptions, expansion:
       return result;
     },
   );
+}
+
+function columnsWithin({ fieldKind }: DescField, name: string, columns: readonly Field[]): MessageOptions["columns"] {
+  let target = targetOfField(Types.struct(columns), name);
+  if (fieldKind === "list") target = target?.kind === "ARRAY" ? target.element : undefined;
+  if (fieldKind === "map") target = target?.kind === "MAP" ? target.value : undefined;
+  return target?.kind === "STRUCT" ? target.fields : undefined;
 }
 
 function setField(message: ReflectMessage, field: DescField, datum: unknown): void {

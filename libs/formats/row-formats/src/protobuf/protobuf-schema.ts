@@ -17,13 +17,18 @@ const messages = {
   TIMESTAMP: ["google.protobuf.Timestamp", "google/protobuf/timestamp.proto"],
 } as const;
 
+export interface NumberedField extends Field {
+  /** By default, fields are numbered by their positions. */
+  readonly number?: number;
+}
+
 /** @throws FormatError */
 export function protobufSchemaOf(columns: readonly Field[], { fullName, nullable }: RowFormat): string {
   const imports = new Set<string>();
   let unnamed = 0;
   const nextName = () => `ConnectDefault${++unnamed}`;
 
-  function message(name: string, fields: readonly Field[]): string[] {
+  function message(name: string, fields: readonly NumberedField[]): string[] {
     const nested: string[] = [];
     const declare = (nestedName: string, of: readonly Field[]) => {
       nested.push("", ...message(nestedName, of));
@@ -62,7 +67,7 @@ export function protobufSchemaOf(columns: readonly Field[], { fullName, nullable
           `${field.name} is not a valid Protobuf name. Use letters, digits and underscores, and begin with a letter.`,
         );
       }
-      return `${typeName(field.type, false)} ${field.name} = ${index + 1}${optionsOf(field.type)};`;
+      return `${typeName(field.type, false)} ${field.name} = ${field.number ?? index + 1}${optionsOf(field.type)};`;
     });
     return [`message ${name} {`, ...[...lines, ...nested].map((line) => line && `  ${line}`), "}"];
   }

@@ -124,7 +124,7 @@ export class LocalEngine {
     const query = new PartitionedQuery(plan, partitionsOf, onFailure);
     const topics = new Set<string>();
     const partitionOf = (topic: string, { key }: TestRecord): number => {
-      const isPlaced = choices?.version === 2 && choices.placedTopics.includes(topic);
+      const isPlaced = choices !== undefined && choices.version !== 1 && choices.placedTopics.includes(topic);
       const count = partitionsOf(topic)!;
       if (!isPlaced || key === null) return this.recordsOf(topic).length % count;
       const { window } = this.sources.find((source) => source.topic === topic)!;

@@ -7,6 +7,7 @@ import {
   type QueryContext,
   type SelectShape,
   type Source,
+  type UsedColumns,
 } from "@moldau/sql";
 import type { QueryRun } from "../running/query-run";
 
@@ -19,7 +20,7 @@ export interface RowScan {
   readonly source: Source;
   readonly access: Access;
   /** The columns that the query reads. By default, it reads all. */
-  readonly used?: ReadonlySet<string>;
+  readonly used?: UsedColumns;
   matches(row: Row): boolean;
 }
 

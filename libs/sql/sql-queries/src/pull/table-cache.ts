@@ -1,7 +1,7 @@
 // Pull queries on a table that no query materializes. The first one copies the table's topic into memory, and each
 // later one reads only what has been added. A table that is too large for that is read in full by every query.
 import type { IncomingRecord } from "@moldau/client";
-import type { Row, Value } from "@moldau/rows";
+import { type Row, typesEqual, type Value } from "@moldau/rows";
 import {
   bytesOfValue,
   columnsOf,
@@ -57,7 +57,9 @@ class TableRows {
     const entry = this.entries.get(identity) ?? { key: copyValue(key), rows: [], partition, timestampMs };
     // Only timestamps order the records of a key in several partitions.
     if (partition !== entry.partition && timestampMs < entry.timestampMs && !this.source.window) return 0;
-    this.order.check(this.source.window ? [key, row.slice(-2)] : key, { partition, timestampMs });
+    if (this.source.window) this.order.check([key, row.slice(-2)], { partition, timestampMs });
+    else if (isTombstone) this.order.check(key, { partition, timestampMs });
+    else if (entry.rows.length === 0) this.order.compare(key, { partition, timestampMs });
     entry.partition = partition;
     entry.timestampMs = timestampMs;
     const isSame = (other: Row) => !this.source.window || (other.at(-2) === row.at(-2) && other.at(-1) === row.at(-1));
@@ -147,7 +149,9 @@ export class TableCache {
     });
     let copy = await this.update(source, undefined, spans, run);
     // A record that has failed may be valid in the columns that this query reads.
-    const readsAll = columnsOf(source, "value").every(({ name }) => used?.has(name) ?? true);
+    const readsAll = columnsOf(source, "value").every(
+      ({ name, type }) => !used || (used.has(name) && typesEqual(type, used.get(name)!)),
+    );
     if (copy?.errors.hasSkipped && !readsAll) copy = await this.update(source, used, spans, run);
     const rows = copy?.rows;
     if (rows) run.errors.include(copy!.errors);
@@ -198,7 +202,7 @@ export class TableCache {
   }
 
   private copyOf(source: Source, used: RowScan["used"], topicId: string): Copy {
-    const name = JSON.stringify([source.name, used && [...used].sort()]);
+    const name = JSON.stringify([source.name, used && [...used]]);
     const origin = `${topicId} ${JSON.stringify(source)}`;
     const known = this.copies.get(name);
     const errors = new RecordErrors();

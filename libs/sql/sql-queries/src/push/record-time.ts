@@ -15,7 +15,7 @@ export function recordTimeOf(sources: readonly Source[], registry: RegistryPort 
 }
 
 function rowTimeOf(source: Source, registry: RegistryPort | undefined): TimeOrder["timeOf"] {
-  const codec = sourceCodec(source, registry, new Set([source.timestamp!.column]));
+  const codec = sourceCodec(source, registry, new Map());
   const index = rowFieldsOf(source).findIndex(({ name }) => name === "ROWTIME");
   const timeOf = ({ row }: SourceRecord) => Number(row[index]);
   return (record: IncomingRecord) => {

@@ -1,6 +1,6 @@
 import type { IncomingRecord } from "@moldau/client";
 import { ValueError } from "@moldau/rows";
-import type { Source } from "@moldau/sql";
+import type { Source, UsedColumns } from "@moldau/sql";
 import { failsQuery, type Session, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { RecordErrors } from "../running/record-errors";
@@ -14,7 +14,7 @@ interface DecodingOptions extends Pick<Session, "properties"> {
   readonly errors: Pick<RecordErrors, "count" | "note">;
   readonly recent?: RecentRows;
   /** The columns that the query reads. The others may be NULL, and cannot make a record fail. */
-  readonly used?: ReadonlySet<string> | undefined;
+  readonly used?: UsedColumns | undefined;
 }
 
 /** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the properties forbid that. */
@@ -24,9 +24,9 @@ export function decoding(
   visit: (decoded: SourceRecord, record: IncomingRecord) => ReturnType<RecordVisitor>,
 ): RecordVisitor {
   const codec = sourceCodec(source, host.registry, used);
-  const definition = recent ? JSON.stringify([source, used && [...used].sort()]) : "";
-  const entryOf = (message: string, { topic, partition, offset }: IncomingRecord) =>
-    ({ stage: "deserialization", message, topic, partition, offset }) as const;
+  const definition = recent ? JSON.stringify([source, used && [...used]]) : "";
+  const entryOf = (message: string, { topic, partition, offset, value }: IncomingRecord) =>
+    ({ stage: "deserialization", message, topic, partition, offset, recordValue: value }) as const;
   const lacksKey = ({ key }: SourceRecord) => key === null && source.kind === "TABLE";
   const visitRow = (decoded: SourceRecord, record: IncomingRecord) => {
     if (decoded.misfit !== undefined) errors.note(decoded.misfit);

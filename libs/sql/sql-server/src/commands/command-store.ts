@@ -13,6 +13,8 @@ import type { NodeSettings } from "../options";
 import {
   type CommandRecord,
   commandRecord,
+  type IncidentRecord,
+  incidentRecord,
   parseRecord,
   type ServerRecord,
   serverRecord,
@@ -33,11 +35,13 @@ const CATCH_UP_MS = 5_000;
 const SIGN_OFF_MS = 1_000;
 const ELECTION_POLL_MS = 100;
 
-/** The command topic: the service's statements, which only the leader writes, and one record of each server. */
+/** The command topic: the service's statements, which only the leader writes, one record of each server, and incidents. */
 export class CommandStore {
   readonly state = new ServiceState();
   /** By node name. A server that was killed stays in the list. */
   readonly servers = new Map<string, ServerRecord>();
+  /** By the key of their record. */
+  readonly incidents = new Map<string, IncidentRecord>();
   /** Notified after each record. */
   readonly changed = new Condition();
   /** Rejects when the server cannot continue. */
@@ -121,7 +125,14 @@ export class CommandStore {
 
   /** Writes this server's record. The write proves to the other servers that it belongs to the service. */
   async announce(released: number): Promise<void> {
-    await this.send(serverRecord(this.settings.nodeName, { url: this.settings.url, released }));
+    await this.send(
+      serverRecord(this.settings.nodeName, { url: this.settings.url, released, commitsBesideMember: true }),
+    );
+  }
+
+  /** Null deletes the incident. */
+  async writeIncident(key: string, incident: IncidentRecord | null): Promise<void> {
+    await this.send(incidentRecord(key, incident));
   }
 
   /** Whether a URL may receive the credentials of callers. */
@@ -160,8 +171,8 @@ export class CommandStore {
     if (record.kind === "unknown" || this.failure !== undefined) return false;
     try {
       if (record.kind === "command") this.applyCommand(record.value);
-      else if (record.value === null) this.servers.delete(record.name);
-      else this.servers.set(record.name, record.value);
+      else if (record.kind === "incident") setOrDelete(this.incidents, stored.key, record.value);
+      else setOrDelete(this.servers, record.name, record.value);
     } finally {
       this.changed.notify();
     }
@@ -188,4 +199,9 @@ export class CommandStore {
     this.state.apply(record);
     this.events?.onCommand();
   }
+}
+
+function setOrDelete<Value>(map: Map<string, Value>, key: string, value: Value | null): void {
+  if (value === null) map.delete(key);
+  else map.set(key, value);
 }

@@ -41,11 +41,26 @@ export interface ServerRecord {
   readonly url: string;
   /** The server has stopped all queries that the commands up to this number have terminated. */
   readonly released: number;
+  /** With at-least-once, release 2e6674d7 cannot commit to a group that has a member. */
+  readonly commitsBesideMember?: boolean;
+}
+
+export type IncidentKind = "lost_input" | "misplaced_key" | "invalid_row";
+
+/** An event after which the result of a query may be wrong for good. A query has at most one record of each kind. */
+export interface IncidentRecord {
+  readonly applicationId: string;
+  readonly kind: IncidentKind;
+  readonly message: string;
+  readonly timestampMs: number;
+  /** The number of the last command at that time. */
+  readonly sequence: number;
 }
 
 export type ParsedRecord =
   | { readonly kind: "command"; readonly value: CommandRecord }
   | { readonly kind: "server"; readonly name: string; readonly value: ServerRecord | null }
+  | { readonly kind: "incident"; readonly value: IncidentRecord | null }
   | { readonly kind: "unknown" };
 
 /** The key is unique, so that compaction never replaces a command with an ignored one. */
@@ -58,10 +73,19 @@ export function serverRecord(name: string, value: Omit<ServerRecord, "version"> 
   return { key: `server/${name}`, value: value && JSON.stringify({ version: FORMAT_VERSION, ...value }) };
 }
 
+export function incidentKey(applicationId: string, kind: IncidentKind): string {
+  return `incident/${applicationId}/${kind}`;
+}
+
+export function incidentRecord(key: string, value: IncidentRecord | null): StoredRecord {
+  return { key, value: value && JSON.stringify({ version: FORMAT_VERSION, ...value }) };
+}
+
 /** @throws Error for a value that is not JSON */
 export function parseRecord({ key, value }: StoredRecord): ParsedRecord {
   const [kind, name = ""] = key.split("/");
   if (kind === "server") return { kind, name, value: JSON.parse(value ?? "null") as ServerRecord | null };
+  if (kind === "incident") return { kind, value: JSON.parse(value ?? "null") as IncidentRecord | null };
   if (kind === "command" && value !== null) return { kind, value: JSON.parse(value) as CommandRecord };
   return { kind: "unknown" };
 }

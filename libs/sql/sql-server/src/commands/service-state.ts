@@ -29,6 +29,8 @@ export class ServiceState {
   readonly queries = new Map<string, StoredQuery>();
   /** The application ids of terminated queries, with the number of the command that has terminated each. */
   readonly terminated = new Map<string, number>();
+  /** By query id: the last RESUME of the query while it was not paused, which dismisses its earlier incidents. */
+  readonly dismissals = new Map<string, number>();
   /** The sources whose defining query was terminated, with the id of that query. */
   readonly endedWriters = new Map<string, string>();
   /** The number of the last command that has terminated a query. */
@@ -55,10 +57,13 @@ export class ServiceState {
     const { command, sequence, principal, applicationId, grants = [], startedInputs, topicIds } = record;
     const { catalog, message, started, stopped } = applyCommand(this.catalog, command);
     this.catalog = catalog;
+    const resumedId = command.kind === "controlQuery" && command.action === "RESUME" ? command.queryId : undefined;
+    if (resumedId !== undefined && !this.queries.get(resumedId)!.isPaused) this.dismissals.set(resumedId, sequence);
     for (const { id, kind, sink } of stopped) {
       if (kind === "CREATE") this.endedWriters.set(sink.name, id);
       this.terminated.set(this.queries.get(id)!.applicationId, sequence);
       this.queries.delete(id);
+      this.dismissals.delete(id);
       this.lastTermination = sequence;
     }
     if (started !== undefined) {

@@ -17,7 +17,7 @@ export function newApplicationId(prefix: string, queryId: string): string {
 }
 
 /**
- * Deletes the internal topics and groups of terminated queries, on the leader. It waits until every live server has
+ * Deletes the internal topics, groups and incidents of terminated queries, on the leader. It waits until every live server has
  * stopped a query, because all queries of a server share a transaction that a write to a deleted topic would block.
  */
 export class ClusterCleaner {
@@ -67,6 +67,8 @@ export class ClusterCleaner {
       const terminatedAt = state.terminated.get(end < 0 ? name : name.slice(0, end));
       return terminatedAt !== undefined && terminatedAt <= released;
     };
+    for (const [key, { applicationId }] of this.store.incidents)
+      if (isLeftOver(applicationId)) await this.store.writeIncident(key, null);
     const [topics, groups] = await Promise.all([admin.listTopics(), admin.listGroups()]);
     for (const { name } of topics) if (isLeftOver(name)) await admin.deleteTopic(name);
     for (const { groupId } of groups) {

@@ -39,17 +39,17 @@ export class Freshness {
     return problems.slice(0, WARNINGS_MAX).map((problem) => `${quoteName(source)} may be out of date: ${problem}`);
   }
 
-  private problemOf({ id, kind, isPaused, pauseReason }: StoredQuery): string | undefined {
+  private problemOf({ id, isPaused, pauseReason }: StoredQuery): string | undefined {
     if (pauseReason !== undefined) return `was paused: ${pauseReason}.`;
     if (isPaused) return `is paused. Run RESUME ${quoteName(id)}; to continue.`;
     const hosted = this.runner.queries.get(id);
     if (hosted === undefined) return "has not started yet.";
     // The error itself can quote records that the caller may not read.
     if (hosted.hasError) return `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.`;
-    if (hosted.hasLostInput) return `may disagree with its topics. Run EXPLAIN ${quoteName(id)}; to see why.`;
-    // A plain table reports such records to each pull query itself.
-    if (kind === "SOURCE" && hosted.failedRecords > 0)
-      return "has met invalid records, which the processing log lists.";
+    if (hosted.hasIncident("lost_input") || hosted.hasIncident("misplaced_key"))
+      return `may disagree with its topics. Run EXPLAIN ${quoteName(id)}; to see why.`;
+    if (hosted.hasIncident("invalid_row"))
+      return `has met invalid records, which the processing log lists. When they are corrected, run RESUME ${quoteName(id)}; to end this warning.`;
     const backlog = hosted.backlog();
     return backlog > 0 ? `is about ${backlog} records behind its input.` : undefined;
   }

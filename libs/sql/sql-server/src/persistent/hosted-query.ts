@@ -7,10 +7,12 @@ import type { Admin } from "@moldau/client";
 import type { FunctionRegistry, LogEntry } from "@moldau/sql";
 import { entryOfSkipped, failureHandler, type Ports, topologyOf } from "@moldau/sql-engine";
 import { type RunningTopology, type StreamsRuntime, StreamsRuntimeError } from "@moldau/streams";
+import type { IncidentKind } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import { CACHE_BYTES, FUTURE_MS_MAX, STREAM_TIME, UPSTREAM_IDLE_MS } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
+import type { Incidents } from "./incidents";
 import type { ProcessingLog } from "./processing-log";
 import { QueryTracer } from "./query-tracer";
 import { checkTopicIds } from "./recreated-topics";
@@ -23,6 +25,7 @@ export interface QueryServices {
   readonly functions: FunctionRegistry;
   readonly registry: Ports["registry"];
   readonly processingLog: ProcessingLog;
+  readonly incidents: Incidents;
   readonly internalTopicConfigs: Readonly<Record<string, string>>;
 }
 
@@ -76,7 +79,7 @@ export class HostedQuery {
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
   private restarts = 0;
-  failedRecords = 0;
+  private failedRecords = 0;
   private readonly dropped: Partial<Record<DropReason, number>> = {};
   private measured = { atMs: -Infinity, backlog: 0 };
   private readonly tracer = new QueryTracer();
@@ -122,8 +125,8 @@ export class HostedQuery {
     return this.hasFailed || this.objection !== undefined;
   }
 
-  get hasLostInput(): boolean {
-    return this.dropped.lost_input !== undefined;
+  hasIncident(kind: IncidentKind): boolean {
+    return this.services.incidents.find(this.query, kind) !== undefined;
   }
 
   status(): QueryStatus {
@@ -132,6 +135,11 @@ export class HostedQuery {
     const { isPaused, pauseReason } = this.query;
     const state = this.hasError ? "ERROR" : isPaused ? "PAUSED" : "RUNNING";
     const errors = [...this.errors];
+    for (const kind of ["lost_input", "misplaced_key"] as const) {
+      const incident = this.services.incidents.find(this.query, kind);
+      if (incident && !errors.some(({ errorMessage }) => errorMessage === incident.message))
+        errors.unshift({ timestamp: incident.timestampMs, errorMessage: incident.message, type: "UNKNOWN" });
+    }
     if (pauseReason !== undefined) {
       errors.push({ timestamp: Date.now(), errorMessage: `The query was paused: ${pauseReason}.`, type: "USER" });
     }
@@ -167,7 +175,12 @@ export class HostedQuery {
   }
 
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
-    const { id, sources } = this.query;
+    const { id, kind, sources } = this.query;
+    const { incidents } = this.services;
+    if (reason === "lost_input") incidents.add(this.query, reason, entry.message);
+    else if (entry.isMisplaced) incidents.add(this.query, "misplaced_key", entry.message);
+    // A plain table reports such records to each pull query itself. The message could quote one.
+    else if (kind === "SOURCE") incidents.add(this.query, "invalid_row", reason);
     this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;
     this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;

@@ -24,6 +24,8 @@ const kinds = {
 
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
 const MESSAGE_LENGTH_MAX = 2_000;
+/** In Base64, it still fits the default size of a batch. */
+const RECORD_BYTES_MAX = 512 * 1024;
 const RETENTION = { "retention.ms": `${7 * 24 * 3_600_000}`, "retention.bytes": `${2 ** 30}` };
 
 /** Writes why records were skipped to a topic. Queries never wait for it: when its buffer is full, entries are lost. */
@@ -82,17 +84,20 @@ export class ProcessingLog {
     entry: Omit<LogEntry, "stage"> & { stage: keyof typeof kinds; reason?: DropReason },
     inputs: readonly string[],
   ): void {
-    const { processingLogTopic } = this.settings;
-    const { stage, message, topic, partition, offset, reason } = entry;
+    const { processingLogTopic, logsRecords } = this.settings;
+    const { stage, message, topic, partition, offset, reason, recordValue } = entry;
     // A query that fails on the log's own records would otherwise feed itself.
     if (inputs.some((input) => this.derivedTopics().has(input))) return;
     if (this.producer.pendingBytes > PENDING_BYTES_MAX) return this.lose("its buffer is full");
     const { type, field } = kinds[stage];
+    const isIncluded =
+      logsRecords && stage === "deserialization" && recordValue && recordValue.length <= RECORD_BYTES_MAX;
+    const recordB64 = isIncluded ? Buffer.from(recordValue).toString("base64") : undefined;
     const value = JSON.stringify({
       logger: `processing.${queryId}`,
       level: "ERROR",
       time: Date.now(),
-      message: { type, [field]: { errorMessage: message.slice(0, MESSAGE_LENGTH_MAX), cause: [], topic } },
+      message: { type, [field]: { errorMessage: message.slice(0, MESSAGE_LENGTH_MAX), recordB64, cause: [], topic } },
       query_id: queryId,
       source_topic: topic,
       source_partition: partition,

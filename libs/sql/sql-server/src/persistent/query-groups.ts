@@ -1,14 +1,16 @@
-import { createGroupHolder, type GroupHolder } from "@moldau/client";
+import { createGroupHolder, type GroupHolder, KafkaClientError } from "@moldau/client";
+import type { CommandStore } from "../commands/command-store";
 import type { NodeSettings } from "../options";
 
 const SESSION_TIMEOUT_MS = 60_000;
 
 /**
  * The leader keeps a member in the group of each query, so that the cluster rejects the deletion of the group and changes
- * of its offsets. Such a group accepts the commits of other servers only in transactions, which at-least-once does not
- * always use, so there is no member with that guarantee.
+ * of its offsets. Such a group accepts the commits of other servers only in transactions. With at-least-once, there is
+ * therefore no member unless every server can use them.
  */
-export function holderOfQueryGroups({ client, runtime, log }: NodeSettings): GroupHolder {
+export function holderOfQueryGroups(settings: NodeSettings, store: CommandStore): GroupHolder {
+  const { client, runtime, log } = settings;
   const reported = new Set<string>();
   const holder = createGroupHolder(client, {
     groupInstanceId: "moldau-sql",
@@ -18,6 +20,53 @@ export function holderOfQueryGroups({ client, runtime, log }: NodeSettings): Gro
       reported.add(groupId);
     },
   });
-  if (runtime?.processingGuarantee !== "at_least_once") return holder;
-  return { hold: () => undefined, release: (groupId) => holder.release(groupId), close: () => holder.close() };
+  return runtime?.processingGuarantee === "at_least_once"
+    ? holdingIf(transactionCheck(settings, store), holder)
+    : holder;
+}
+
+/** The result tells whether all servers can commit in transactions, and rejects while that is unknown. */
+function transactionCheck({ prefix, log }: NodeSettings, store: CommandStore): () => Promise<boolean> {
+  let isPermitted: boolean | undefined;
+  let hasWarned = false;
+  const onRejected = (error: Error): false => {
+    if (!hasWarned) log("warn", `the offsets of queries are not protected without transactions: ${error.message}`);
+    hasWarned = true;
+    if (error instanceof KafkaClientError && !error.retriable) return false;
+    throw error;
+  };
+  return async () => {
+    isPermitted ??= await store.admin.fenceProducer(`${prefix}tasks-check`).then(() => true, onRejected);
+    return isPermitted && (await store.liveServers()).every((server) => server.commitsBesideMember);
+  };
+}
+
+/** Checks the condition once for all calls of `hold` that arrive together. The caller repeats them. */
+function holdingIf(mayHold: () => Promise<boolean>, holder: GroupHolder): GroupHolder {
+  const requested = new Map<string, readonly string[]>();
+  const held = new Set<string>();
+  let checking: Promise<unknown> | undefined;
+  const release = async (groupId: string): Promise<void> => {
+    requested.delete(groupId);
+    await holder.release(groupId);
+    held.delete(groupId);
+  };
+  const check = async (): Promise<void> => {
+    if (!(await mayHold())) return void (await Promise.all([...held].map(release)));
+    for (const [groupId, topics] of requested) {
+      held.add(groupId);
+      holder.hold(groupId, topics);
+    }
+    requested.clear();
+  };
+  return {
+    hold(groupId, topics) {
+      requested.set(groupId, topics);
+      checking ??= check()
+        .catch(() => undefined)
+        .finally(() => (checking = undefined));
+    },
+    release,
+    close: () => holder.close(),
+  };
 }

@@ -29,6 +29,7 @@ export class QueryRunner {
     this.checking = setInterval(() => {
       this.reconcile();
       void this.readAcls();
+      services.incidents.retry();
       void this.repairProcessingLog();
     }, timerMs(services.settings.aclCheckIntervalMs)).unref();
   }
@@ -79,6 +80,10 @@ export class QueryRunner {
     if (code === "TOPICS") hosted?.onTopicsChanged();
   }
 
+  beforeCommit(): Promise<void> {
+    return this.services.incidents.flush();
+  }
+
   statuses(): Record<string, QueryStatus> {
     return Object.fromEntries([...this.queries].map(([id, hosted]) => [id, hosted.status()]));
   }
@@ -92,7 +97,7 @@ export class QueryRunner {
     await this.groups.close();
   }
 
-  private holdGroups(): void {
+  holdGroups(): void {
     if (!this.store.election.isLeader) return;
     for (const { id, applicationId, sources } of this.store.state.queries.values()) {
       const hosted = this.queries.get(id);

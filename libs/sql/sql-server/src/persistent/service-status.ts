@@ -57,9 +57,14 @@ export async function collectStatus({
       failedRecords: sum(({ failedRecords }) => failedRecords),
       droppedRecords: sumOfDrops(all.map(({ droppedRecords }) => droppedRecords)),
       restarts: sum(({ restarts }) => restarts),
-      errors: all.flatMap(({ errors }): readonly QueryError[] => errors).sort((a, b) => a.timestamp - b.timestamp),
+      errors: distinct(all.flatMap(({ errors }) => errors)).sort((a, b) => a.timestamp - b.timestamp),
     };
   };
+}
+
+/** Every server reports the incidents of a query. */
+function distinct(errors: readonly QueryError[]): QueryError[] {
+  return [...new Map(errors.map((error) => [`${error.timestamp} ${error.errorMessage}`, error])).values()];
 }
 
 /** The response at `STATUS_PATH`. The error of a failed query can quote a record, so its text requires Read. */

@@ -22,8 +22,10 @@ export async function runStatement(
   transient: TransientQueries,
 ): Promise<Entity | undefined> {
   switch (statement.kind) {
-    case "insertValues":
-      return void (await transient.insertValues(statement, context.caller, context.properties));
+    case "insertValues": {
+      const warnings = await transient.insertValues(statement, context.caller, context.properties);
+      return warnings.length === 0 ? undefined : { "@type": "warning_entity", message: warnings.join(" ") };
+    }
     case "show":
       return show(statement, context, transient);
     case "describeSource":

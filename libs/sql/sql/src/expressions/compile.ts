@@ -34,27 +34,35 @@ export function compilePredicate(node: Expression, scope: Scope): (row: Row) => 
   return (row) => evaluate(row) === true;
 }
 
-/** For a value that is stored in a column, as in INSERT VALUES. Numbers widen, and strings become dates and times. */
-export function compileAssignment(node: Expression, type: DataType, scope: Scope): Evaluate {
+/**
+ * For a value that is stored in a column, as in INSERT VALUES. Numbers widen, and strings become dates and times. A struct field that
+ * the column lacks is an error, unless `warn` can report that it is omitted.
+ */
+export function compileAssignment(
+  node: Expression,
+  type: DataType,
+  scope: Scope,
+  warn?: (message: string) => void,
+): Evaluate {
   const operand = compileNode(node, contextOf(scope));
-  if (operand.type && !isAssignable(operand.type, type)) {
-    const unknown = unknownFieldOf(operand.type, type);
-    if (unknown === undefined) throw mismatch(operand, typeName(type));
-    throw new SqlError(`The column has no field ${unknown}. Expected ${typeName(type)}.`, operand.at);
+  if (operand.type && !isAssignable(operand.type, type)) throw mismatch(operand, typeName(type));
+  for (const path of operand.type ? unknownFieldsOf(operand.type, type) : []) {
+    if (!warn) throw new SqlError(`The column has no field ${path}. Expected ${typeName(type)}.`, operand.at);
+    warn(`The column has no field ${path}, so that value is not written.`);
   }
   return perRow(node, coerce(operand, type).evaluate, scope);
 }
 
-/** The path of the first field that the target lacks. It is hard to find by comparing two long types. */
-function unknownFieldOf(from: DataType, to: DataType): string | undefined {
-  if (from.kind !== "STRUCT" || to.kind !== "STRUCT") return undefined;
+/** The paths of the fields that the target lacks. */
+function unknownFieldsOf(from: DataType, to: DataType): string[] {
+  if (from.kind === "ARRAY" && to.kind === "ARRAY") return unknownFieldsOf(from.element, to.element);
+  if (from.kind === "MAP" && to.kind === "MAP")
+    return [...unknownFieldsOf(from.key, to.key), ...unknownFieldsOf(from.value, to.value)];
+  if (from.kind !== "STRUCT" || to.kind !== "STRUCT") return [];
   const targets = new Map(to.fields.map(({ name, type }) => [name, type]));
-  for (const { name, type } of from.fields) {
-    if (!targets.has(name)) return name;
-    const inner = unknownFieldOf(type, targets.get(name)!);
-    if (inner !== undefined) return `${name}->${inner}`;
-  }
-  return undefined;
+  return from.fields.flatMap(({ name, type }) =>
+    targets.has(name) ? unknownFieldsOf(type, targets.get(name)!).map((inner) => `${name}->${inner}`) : name,
+  );
 }
 
 function isAssignable(from: DataType, to: DataType): boolean {
@@ -64,7 +72,7 @@ function isAssignable(from: DataType, to: DataType): boolean {
     return isAssignable(from.key, to.key) && isAssignable(from.value, to.value);
   if (from.kind === "STRUCT" && to.kind === "STRUCT") {
     const targets = new Map(to.fields.map(({ name, type }) => [name, type]));
-    return from.fields.every(({ name, type }) => targets.has(name) && isAssignable(type, targets.get(name)!));
+    return from.fields.every(({ name, type }) => !targets.has(name) || isAssignable(type, targets.get(name)!));
   }
   return from.kind === to.kind || (from.kind === "STRING" && isTemporal(to));
 }

@@ -1,6 +1,7 @@
 import type { DataType, Field, Row } from "@moldau/rows";
 import type { Serde } from "@moldau/topology";
 import type { Language } from "../analysis/analyze";
+import type { UsedColumns } from "../analysis/used-fields";
 import type { Source } from "../catalog";
 import type { Environment, FunctionRegistry } from "../functions";
 
@@ -15,6 +16,10 @@ export interface LogEntry {
   readonly offset?: number | undefined;
   /** A warning about a record that was not skipped. */
   readonly isKept?: boolean | undefined;
+  /** Set if the query's state may be wrong from now on, because a key is not in the partition where it belongs. */
+  readonly isMisplaced?: boolean | undefined;
+  /** The value of a record that cannot be read. It is valid only during the call. */
+  readonly recordValue?: Uint8Array | null | undefined;
 }
 
 export interface QueryContext {
@@ -27,14 +32,9 @@ export interface QueryContext {
 export interface PlanContext extends QueryContext {
   /**
    * The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. A column
-   * that is not in `used` is null if its value is invalid.
+   * or field that is not in `used` is null if its value is invalid.
    */
-  serdeOf(
-    source: Source,
-    role: "key" | "value",
-    columns: readonly Field[],
-    used?: ReadonlySet<string>,
-  ): Serde<Row | null>;
+  serdeOf(source: Source, role: "key" | "value", columns: readonly Field[], used?: UsedColumns): Serde<Row | null>;
 }
 
 export function languageOf({ functions, environment, types }: QueryContext): Language {

@@ -1,6 +1,7 @@
 // What the planner knows about the records between two steps.
 import { type DataType, formatType, type Row } from "@moldau/rows";
 import { type KStream, type KTable, type Serde, Serdes, StreamsBuilder } from "@moldau/topology";
+import type { Analysis } from "../analysis/analyze";
 import { columnsOf, keyEncodingOf, type KeyWindow, type Source } from "../catalog";
 import type { PlanContext } from "./context";
 import type { FanOut } from "./fan-out";
@@ -64,6 +65,7 @@ export class Planning {
 
   constructor(
     readonly context: PlanContext,
+    readonly analysis: Analysis,
     readonly fanOut: FanOut,
     readonly cachesTables = true,
   ) {}

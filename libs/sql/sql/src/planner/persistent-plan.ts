@@ -52,7 +52,7 @@ export interface PersistentPlan {
   /** The key format that a new sink inherits, if any. */
   readonly keyFormat: DataFormat | undefined;
   readonly state: readonly StateDescription[];
-  /** The unused columns of tables, whose invalid values are stored as NULL without a report. */
+  /** The unused columns and fields of stored rows, whose invalid values are stored as NULL without a report. */
   readonly uncheckedColumns: ReadonlySet<string>;
   /** Completes the topology; call it once. @throws SqlError if the sink does not fit */
   into(sink: Source): QueryTopology;
@@ -82,7 +82,7 @@ export function planPersistent(
   const logical = planQuery(analysis, context, { results: values.map(({ expression }) => expression), choices });
   // A copy of a table keeps every version, so that a later join with it meets the same rows as one with the original.
   const cachesTables = isReadOnly || groupBy !== undefined || joins.steps.length > 0;
-  const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)), cachesTables);
+  const planning = new Planning(context, analysis, new FanOut(windowsPerRecord(query.window)), cachesTables);
   const flow = querySteps(planning, logical.root);
   const compiler = planning.compiler(flow);
   const compiled = values.map(({ expression }) => compiler.value(expression));

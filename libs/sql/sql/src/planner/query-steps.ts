@@ -37,7 +37,7 @@ function stepOf(planning: Planning, flow: Flow, node: Extract<PlanNode, { from: 
     case "repartition":
       return repartition(planning, flow, node);
     case "table":
-      return toTable(planning, flow as StreamFlow, node.store);
+      return toTable(planning, flow as StreamFlow, node);
     case "keyColumn": {
       const layout = [...flow.layout, { id: idOf(node.column), type: flow.keying.types[0]! }];
       return mapRows(flow, layout, (row, key) => [...row, keyRowOf(key)?.[0] ?? null]);

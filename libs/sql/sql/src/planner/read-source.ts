@@ -1,6 +1,8 @@
 // The first steps of a query: from the records of a topic to rows.
-import { type Field, formatTraits, type Row } from "@moldau/rows";
+import { type DataType, type Field, formatTraits, type Row } from "@moldau/rows";
+import { checkOrigins } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
+import { fieldsWithin, usedColumnsIn } from "../analysis/used-fields";
 import { columnsOf, isSystemColumn, isWindowColumn, type Source } from "../catalog";
 import { quoteName } from "../syntax";
 import {
@@ -15,23 +17,24 @@ import {
   withWindow,
 } from "./flow";
 import { checkKeys } from "./key-check";
-import type { ReadNode } from "./logical/nodes";
+import { firstSourceOf, type ReadNode, type TableNode } from "./logical/nodes";
 import { fieldReader, type Key, type RecordMetadata, recordReader, timestampReader } from "./record-rows";
-import { RowOrder, watchRows } from "./row-order";
+import { olderRowEntry, RowOrder, watchRows } from "./row-order";
 
 /** The records of a source as a stream, whose rows hold at least the columns of the node. */
 export function readSource(planning: Planning, { input, columns, needsKey, check, checksOrder }: ReadNode): StreamFlow {
   const { source } = input;
-  const { context } = planning;
+  const { context, analysis } = planning;
   const isNeeded = ({ name }: Field) => columns?.has(idOf(input.reference(name))) ?? true;
   const isUsed = (field: Field) => isNeeded(field) || field.name === source.timestamp?.column;
   const isInKey = ({ name }: Field) => isWindowColumn(name) || input.keys.some((key) => key.name === name);
   const values: readonly Field[] = columnsOf(source, "value");
   const isTable = source.kind === "TABLE";
-  for (const field of isTable ? values : []) {
-    if (!isUsed(field) && canBeInvalid(field, source))
-      planning.uncheckedColumns.add(`${quoteName(source.name)}.${quoteName(field.name)}`);
-  }
+  const parts = usedColumnsIn(analysis, input);
+  const used = new Map(values.filter(isUsed).map(({ name, type }) => [name, parts.get(name) ?? type]));
+  const stored = isTable ? values : analysis.joins.steps.length > 0 ? values.filter(isUsed) : [];
+  for (const path of stored.flatMap((field) => uncheckedPaths(field, used.get(field.name), source)))
+    planning.uncheckedColumns.add(`${quoteName(source.name)}.${path}`);
   const decoded = isTable || !isReadByName(source) ? values : atLeastOne(values.filter(isUsed), values);
   const others = input.fields.filter(
     (field) => !values.includes(field) && (isNeeded(field) || (isTable && !isSystemColumn(field.name))),
@@ -46,7 +49,7 @@ export function readSource(planning: Planning, { input, columns, needsKey, check
       context.serdeOf(source, "key", readsKey ? columnsOf(source, "key") : []),
       readsKey ? source.window : undefined,
     ),
-    value: context.serdeOf(source, "value", decoded, new Set(values.filter(isUsed).map(({ name }) => name))),
+    value: context.serdeOf(source, "value", decoded, used),
     timestamp: timestampOf && ((record) => timestampOf(record.key, record.value, record)),
   });
 
@@ -71,6 +74,14 @@ function withMetadata(records: Stream, rowOf: (key: Key, value: Row, record: Rec
   }));
 }
 
+/** The parts of a field that can be invalid, and that its `used` type lacks. */
+function uncheckedPaths(field: Field, used: DataType | undefined, source: Source): string[] {
+  const name = quoteName(field.name);
+  const usedFields = new Map(fieldsWithin(used).map((each) => [each.name, each.type]));
+  const inner = fieldsWithin(field.type).flatMap((each) => uncheckedPaths(each, usedFields.get(each.name), source));
+  return [...(!used && canBeInvalid(field, source) ? [name] : []), ...inner.map((path) => `${name}->${path}`)];
+}
+
 function canBeInvalid({ type }: Field, { valueFormat: { name } }: Source): boolean {
   return type.kind !== "STRING" || (name !== "JSON" && name !== "DELIMITED");
 }
@@ -88,11 +99,13 @@ function atLeastOne<T>(chosen: readonly T[], all: readonly T[]): readonly T[] {
 export function toTable(
   planning: Planning,
   { stream, layout, keying }: StreamFlow,
-  store: string | undefined,
+  { store, from }: TableNode,
 ): TableFlow {
   if (store === undefined) return { table: () => stream.toTable() as Table, layout, keying, stored: undefined };
   planning.addState(store, { layout, keying }, {}, { isExtensible: true });
-  const table = stream.toTable({
+  const report = () => planning.context.log?.(olderRowEntry(firstSourceOf(from)));
+  const rows = from.kind === "repartition" && from.hasOrigins ? checkOrigins(stream, store, report) : stream;
+  const table = rows.toTable({
     name: store,
     key: keySerdeOf(keying),
     value: planning.serde(layout),

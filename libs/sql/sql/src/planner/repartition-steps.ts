@@ -1,6 +1,6 @@
 // The repartition topics before joins and tables.
 import type { Row } from "@moldau/rows";
-import { mergeByTime, type Serde } from "@moldau/topology";
+import { addOrigins, mergeByTime, type Serde } from "@moldau/topology";
 import { idOf } from "../analysis/inputs";
 import { checkKeyType } from "../catalog";
 import type { Expression } from "../syntax";
@@ -10,10 +10,9 @@ import { partitionOf } from "./key-check";
 import { type Layout, narrowing } from "./layout";
 import type { RepartitionNode } from "./logical/nodes";
 import { type Key, keyRowOf } from "./record-rows";
-import { RowOrder, watchRows } from "./row-order";
 
 export function repartition(planning: Planning, flow: Flow, node: RepartitionNode): StreamFlow {
-  const { from, name, by, like, carries, columns, isLabeled, isMerged } = node;
+  const { name, by, like, carries, columns, isLabeled, isMerged, hasOrigins } = node;
   const { context } = planning;
   const selector = by && keySelector(planning, flow, by, carries === "table");
   const types = selector ? [selector.type] : flow.keying.types;
@@ -24,9 +23,7 @@ export function repartition(planning: Planning, flow: Flow, node: RepartitionNod
   };
   const { layout, narrow } = columns ? narrowing(flow.layout, columns) : { layout: flow.layout, narrow: undefined };
   let stream = streamOf(flow);
-  const isSourceTable = carries === "table" && !by && from.kind === "read" && !from.checksOrder;
-  const order = isSourceTable ? new RowOrder(from.input.source, context.log) : undefined;
-  if (order) stream = watchRows(stream, order.onRead);
+  if (hasOrigins) stream = addOrigins(stream);
   if (selector) stream = stream.selectKey(selector.keyOf);
   if (narrow) stream = stream.mapValues((row) => row && narrow(row));
 
@@ -50,7 +47,7 @@ export function repartition(planning: Planning, flow: Flow, node: RepartitionNod
       }),
   });
   if (isMerged) stream = mergeByTime(stream);
-  return { stream: order ? watchRows(stream, order.onApplied) : stream, layout, keying };
+  return { stream, layout, keying };
 }
 
 function labeledRows({ context }: Planning, layout: Layout): Serde<Row | null> {

@@ -1,10 +1,10 @@
-// Notices that a row of a table replaces a newer one while its key is in several partitions. Stores do not hold the partition of a row,
-// so only the keys that this process has read recently are checked.
+// Notices that a row of a table replaces a newer one while its key is in several partitions, for queries that have no state on disk.
+// Recent keys are checked exactly. Of the others, only the highest timestamps remain, which show whether a row can be such a row.
 import type { Value } from "@moldau/rows";
 import { inspectKeys } from "@moldau/topology";
 import type { Source } from "../catalog";
 import { identityOf } from "../values/compare";
-import type { QueryContext } from "./context";
+import type { LogEntry, QueryContext } from "./context";
 import type { Stream } from "./flow";
 import { keyRowOf, type RecordMetadata, windowOf } from "./record-rows";
 
@@ -14,55 +14,79 @@ const ENTRY_BYTES = 96;
 
 type Position = Pick<RecordMetadata, "partition" | "timestampMs">;
 
-interface Entry {
-  readonly partition: number;
-  isSpread: boolean;
-  /** The timestamp of the row that was applied last. */
-  appliedMs: number;
+/** The partition of a key that has had several. */
+const SEVERAL = -1;
+
+export function olderRowEntry({ topic }: Pick<Source, "topic">): LogEntry {
+  const message =
+    `A key is in several partitions of topic ${topic}, and an older row has replaced a newer one. ` +
+    "Write the current row again, and keep each key in one partition.";
+  return { stage: "deserialization", message, topic, isKept: true, isMisplaced: true };
 }
 
 /** The keys of a windowed table include the bounds of their windows. */
 export class RowOrder {
-  private young = new Map<Value, Entry>();
-  private old = new Map<Value, Entry>();
+  /** The last row of each key. */
+  private young = new Map<Value, Position>();
+  private old = new Map<Value, Position>();
   private bytes = 0;
+  /** The newest row that was forgotten, and the time of the newest one from any other partition. */
+  private forgotten: Position = { partition: SEVERAL, timestampMs: -Infinity };
+  private otherForgottenMs = -Infinity;
+  private hasDoubted = false;
 
   constructor(
     private readonly source: Pick<Source, "topic">,
     private readonly log: QueryContext["log"],
   ) {}
 
-  /** For a row that is applied as it is read. */
-  readonly check = (key: Value, position: Position): void => {
-    this.onRead(key, position);
-    this.onApplied(key, position);
+  readonly check = (key: Value, { partition, timestampMs }: Position): void => {
+    const id = idOf(key);
+    const isSpread = this.compareWithLast(id, { partition, timestampMs });
+    const { size } = this.young;
+    this.young.set(id, { partition: isSpread ? SEVERAL : partition, timestampMs });
+    if (this.young.size > size) this.bytes += ENTRY_BYTES + (typeof id === "string" ? id.length : 0);
+    if (this.bytes > GENERATION_BYTES) this.forgetOld();
   };
 
-  readonly onRead = (key: Value, { partition }: Position): void => {
-    const id = idOf(key);
-    let entry = this.young.get(id);
-    if (entry === undefined) {
-      entry = this.old.get(id) ?? { partition, isSpread: false, appliedMs: -Infinity };
-      if (this.bytes > GENERATION_BYTES) [this.old, this.young, this.bytes] = [this.young, new Map(), 0];
-      this.young.set(id, entry);
-      this.bytes += ENTRY_BYTES + (typeof id === "string" ? id.length : 0);
-    }
-    entry.isSpread ||= partition !== entry.partition;
-  };
+  /** As `check`, for a row that the caller remembers itself. */
+  compare(key: Value, position: Position): void {
+    this.compareWithLast(idOf(key), position);
+  }
 
-  readonly onApplied = (key: Value, { timestampMs }: Position): void => {
-    const id = idOf(key);
-    const entry = this.young.get(id) ?? this.old.get(id);
-    if (entry === undefined) return;
-    if (entry.isSpread && timestampMs < entry.appliedMs) {
-      const { topic } = this.source;
-      const message =
-        `A key is in several partitions of topic ${topic}, and an older row has replaced a newer one. ` +
-        "Write the current row again, and keep each key in one partition.";
-      this.log?.({ stage: "deserialization", message, topic, isKept: true });
+  /** Returns whether the key is known to be in several partitions. */
+  private compareWithLast(id: Value, { partition, timestampMs }: Position): boolean {
+    const last = this.young.get(id) ?? this.old.get(id);
+    if (last === undefined) {
+      const { forgotten, otherForgottenMs } = this;
+      if (timestampMs < (partition === forgotten.partition ? otherForgottenMs : forgotten.timestampMs)) this.doubt();
+      return false;
     }
-    entry.appliedMs = timestampMs;
-  };
+    if (last.partition === partition) return false;
+    if (timestampMs < last.timestampMs) this.log?.(olderRowEntry(this.source));
+    return true;
+  }
+
+  private forgetOld(): void {
+    for (const row of this.old.values()) {
+      const [newer, older] =
+        row.timestampMs > this.forgotten.timestampMs ? [row, this.forgotten] : [this.forgotten, row];
+      if (newer.partition !== older.partition)
+        this.otherForgottenMs = Math.max(this.otherForgottenMs, older.timestampMs);
+      this.forgotten = newer;
+    }
+    [this.old, this.young, this.bytes] = [this.young, new Map(), 0];
+  }
+
+  private doubt(): void {
+    if (this.hasDoubted) return;
+    this.hasDoubted = true;
+    const { topic } = this.source;
+    const message =
+      `Rows of topic ${topic} are far out of order. If a key is in several partitions, an older row may have replaced a newer one. ` +
+      "To check every key, use CREATE SOURCE TABLE.";
+    this.log?.({ stage: "deserialization", message, topic, isKept: true });
+  }
 }
 
 /** A key of one scalar needs no text. */

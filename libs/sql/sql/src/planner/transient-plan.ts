@@ -40,7 +40,7 @@ export function planTransient(written: Query, sources: readonly Source[], given:
   const results = [...selected, ...orderBy].map(({ expression }) => expression);
   const logical = planQuery(analysis, context, { results, choices: undefined });
   const build = () => {
-    const planning = new Planning(context, new FanOut(windowsPerRecord(query.window)));
+    const planning = new Planning(context, analysis, new FanOut(windowsPerRecord(query.window)));
     const flow = querySteps(planning, logical.root);
     return { planning, flow, ...projection(planning.compiler(flow), analysis) };
   };

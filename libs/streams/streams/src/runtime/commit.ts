@@ -1,6 +1,6 @@
 // One commit of all tasks that have done work: drain → flush the caches → results → held state → offsets → transaction → local stores.
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { assert, KafkaError } from "@moldau/base";
+import { assert, hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
 import { asError, isTransient, StreamsRuntimeError } from "../errors";
 import type { ActiveTask } from "../tasks/active-task";
@@ -24,6 +24,7 @@ export interface CommitServices {
   readonly output: Output;
   readonly member: GroupMember;
   readonly admin: Admin;
+  readonly beforeCommit?: (() => Promise<void> | undefined) | undefined;
   /** Waits for a flush of the producer, unless a topology stalls it. */
   awaitFlush(flushed: Promise<void>): Promise<void>;
   /** Resolves when a task may have news, at the latest at this wall-clock time. */
@@ -39,13 +40,14 @@ export async function commit(
   groups: ReadonlyMap<string, readonly ActiveTask[]>,
   services: CommitServices,
 ): Promise<void> {
-  const { output, member, admin } = services;
+  const { output, member } = services;
   const tasks = [...groups.values()].flat();
   await drain(tasks, services);
   await inSlices(tasks, (task) => task.flush(Date.now()));
   await drain(tasks, services);
   await services.awaitFlush(output.flush());
   throwFailures(tasks);
+  await services.beforeCommit?.();
   if (output.holdsState) {
     await output.beginRelease();
     for (const { writer } of tasks) writer!.onRelease();
@@ -63,22 +65,31 @@ export async function commit(
   const ownTasks = groups.get(identity.groupId);
   // The offset -1 means that nothing is committed, so tools show no lag for the shared group.
   const own = ownTasks ? offsetsOf(ownTasks) : [{ ...any, offset: -1, metadata: "" }];
-  const { transactions } = output;
-  if (transactions === undefined) await member.commit(own);
+  if (output.transactions === undefined) await member.commit(own);
   for (const [groupId, members] of groups) {
     if (members === ownTasks) continue;
-    const offsets = offsetsOf(members);
-    const sent = transactions?.sendOffsetsToTransaction(offsets, { groupId }) ?? admin.commitOffsets(groupId, offsets);
-    await sent.catch((error: unknown) => {
+    await commitToOtherGroup(groupId, offsetsOf(members), services).catch((error: unknown) => {
       if (isTransient(error)) throw error;
       const message = `The offsets of ${groupId} cannot be committed: ${asError(error).message}`;
       throw new TaskError(members[0]!, new StreamsRuntimeError("NOT_WRITTEN", message, { cause: error }));
     });
   }
+  const { transactions } = output;
   await transactions?.sendOffsetsToTransaction(own, identity);
   await transactions?.commitTransaction();
   await output.begin();
   await inSlices(tasks, (task) => task.onCommitted(positions.get(task)!));
+}
+
+/** A group that has a member, such as one that protects its offsets, accepts those of others only in a transaction. */
+async function commitToOtherGroup(groupId: string, offsets: Offsets, { output, admin }: CommitServices): Promise<void> {
+  if (output.transactions) return output.transactions.sendOffsetsToTransaction(offsets, { groupId });
+  try {
+    await admin.commitOffsets(groupId, offsets);
+  } catch (error) {
+    if (!hasCode(error, KafkaError.UNKNOWN_MEMBER_ID)) throw error;
+    await (await output.requireTransaction()).sendOffsetsToTransaction(offsets, { groupId });
+  }
 }
 
 /** With hundreds of tasks, one pass would block heartbeats and the host application. */

@@ -182,6 +182,7 @@ export class Processor {
       output,
       admin,
       member: this.services.member(),
+      beforeCommit: settings.beforeCommit,
       awaitFlush: (flushed) => flushUnlessStalled(flushed, admin, [...topologies]),
       sleepUntil: (timeMs) => alarm.sleep(Math.min(IDLE_MS, timeMs - Date.now())),
       isSlow: () => hasTaken(1 / 3),

@@ -137,6 +137,20 @@ export class Output {
     }
   }
 
+  /** With at-least-once, begins a transaction in a commit that has none. All later commits have one too. */
+  async requireTransaction(): Promise<TransactionalProducer> {
+    const transactions = (this.transactions = this.createTransactional());
+    try {
+      await transactions.beginTransaction();
+    } catch (error) {
+      this.transactions = undefined;
+      await abandon(transactions);
+      throw error;
+    }
+    this.stateTransactions = "available";
+    return transactions;
+  }
+
   /** With at-least-once, gives the results a producer id that can be fenced, if the cluster permits it. */
   makeFenceable(): Promise<void> {
     return (this.registration ??= this.nextIdentity().then(

@@ -2,8 +2,11 @@
 import type { Operator } from "../graph/step";
 import { combine, type Combining } from "../operators/combine";
 import { revise, type Revision } from "../operators/revise";
+import { addOrigin, checkOrigin, type OriginCheck } from "../operators/row-origins";
 import { passThrough } from "../operators/stateless";
 import type { InputRecord } from "../ports";
+import { Serdes } from "../serdes/serdes";
+import { keyValueStore } from "../stores/definitions";
 import type { KStream, KTable } from "./api";
 import { addStep, type Flow } from "./flow";
 import { Stream } from "./stream";
@@ -52,4 +55,19 @@ export function inspectKeys<K, V>(
       forward(key, value, timestampMs, headers);
     };
   return streamOf({ ...flow, node: addStep(flow, flow.graph.name("KSTREAM-PEEK"), operator) });
+}
+
+/** Before a repartition topic: adds what `checkOrigins` needs after it. */
+export function addOrigins<K, V>(stream: KStream<K, V>): KStream<K, V> {
+  const flow = flowOf(stream);
+  return streamOf({ ...flow, node: addStep(flow, `${flow.node.name}-origin`, addOrigin) });
+}
+
+/** Before the table with the store `storeName`: reports each row that replaces a newer one while its key is in several input partitions. */
+export function checkOrigins<K, V>(stream: KStream<K, V>, storeName: string, onOlderRow: () => void): KStream<K, V> {
+  const flow = flowOf(stream);
+  const origins = keyValueStore({ name: `${storeName}-origins`, key: flow.key!, value: Serdes.int });
+  const table = () => flow.graph.stores.get(storeName) as OriginCheck["origins"];
+  const operator = checkOrigin({ origins, table, onOlderRow });
+  return streamOf({ ...flow, node: addStep(flow, origins.name, operator, { stores: [origins] }) });
 }

@@ -19,6 +19,8 @@ export interface Combining<K, V> {
 
 /** An estimate of a group, its key, its value and its slot in a map. The record that it keeps alive is added. */
 const GROUP_BYTES = 256;
+/** So few groups without windows are forwarded by their last timestamps, which is the order in which a cache would emit them. */
+const SORTED_GROUPS_MAX = 64;
 
 interface Group {
   readonly key: unknown;
@@ -68,6 +70,7 @@ export function combine({ name, identify, merge, windows }: Combining<unknown, u
     const flush = (): boolean => {
       if (groups.length === 0) return false;
       const flushed = groups;
+      if (!windows && flushed.length <= SORTED_GROUPS_MAX) flushed.sort((a, b) => a.timestampMs - b.timestampMs);
       groups = [];
       slices.clear();
       task.cache.bytes -= bytes;

@@ -47,6 +47,8 @@ export interface RepartitionNode {
   readonly carries: "events" | "table";
   /** Whether the readers merge the input partitions by timestamp, although no window or stream follows. */
   readonly isMerged?: boolean;
+  /** Whether the table after it stores from which partitions its keys come. */
+  readonly hasOrigins?: boolean;
   /** Whether each row names its columns, so that CREATE OR REPLACE can change them. */
   readonly isLabeled?: boolean;
   readonly columns?: Columns;

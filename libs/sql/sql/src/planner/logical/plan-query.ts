@@ -12,6 +12,7 @@ import type { LogicalPlan } from "./nodes";
 import { placeKeys, type Placement } from "./place-keys";
 import { pruneColumns } from "./prune-columns";
 import { pushFilters } from "./push-filters";
+import { watchOrigins } from "./watch-origins";
 
 export interface PlanOptions {
   /** The expressions that the caller will evaluate on the rows. */
@@ -25,9 +26,10 @@ export function planQuery(analysis: Analysis, context: QueryContext, { results, 
   const filtered = pushFilters(buildPlan(analysis, isPersistent), analysis);
   const { root, isKeyRouted } = placeKeys(filtered, (source) => placementOf(source, choices));
   const combined = choices && choices.version >= 2 ? combineAggregates(root, typerOf(analysis, context)) : root;
+  const watched = choices ? watchOrigins(combined, choices) : combined;
   // Stored queries keep the columns of PARTITION BY even if the records already have that key.
   const used = [...results, ...(analysis.partitionBy ?? [])];
-  return { root: pruneColumns(combined, used), isPersistent, isKeyRouted, selected: analysis.selected };
+  return { root: pruneColumns(watched, used), isPersistent, isKeyRouted, selected: analysis.selected };
 }
 
 function placementOf({ topic }: Source, choices: PlanChoices | undefined): Placement {

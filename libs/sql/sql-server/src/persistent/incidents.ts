@@ -1,0 +1,69 @@
+// The reasons why the result of a query may be wrong for good. They are stored in the command topic, so every server warns of them,
+// also after a restart.
+import { Condition } from "@moldau/services-kit";
+import type { CommandStore } from "../commands/command-store";
+import { incidentKey, type IncidentKind, type IncidentRecord } from "../commands/records";
+import type { StoredQuery } from "../commands/service-state";
+import type { NodeSettings } from "../options";
+
+/** All queries of a server share a commit, so an unavailable command topic must not stop it. */
+const COMMIT_DELAY_MS_MAX = 5_000;
+
+export class Incidents {
+  /** Those of this server that it has not read back yet, by key. */
+  private readonly unconfirmed = new Map<string, IncidentRecord>();
+  private readonly writing = new Set<IncidentRecord>();
+  private readonly written = new Condition();
+
+  constructor(
+    private readonly store: Pick<CommandStore, "state" | "incidents" | "writeIncident">,
+    private readonly log: NodeSettings["log"],
+  ) {}
+
+  /** Undefined if there was none, or if it has been dismissed. */
+  find({ id, applicationId }: StoredQuery, kind: IncidentKind): IncidentRecord | undefined {
+    const { incidents, state } = this.store;
+    if (incidents.size + this.unconfirmed.size === 0) return undefined;
+    const key = incidentKey(applicationId, kind);
+    const dismissedAt = state.dismissals.get(id) ?? -1;
+    return [incidents.get(key), this.unconfirmed.get(key)].find((each) => each && each.sequence >= dismissedAt);
+  }
+
+  /** Only the first incident of each kind is kept. */
+  add(query: StoredQuery, kind: IncidentKind, message: string): void {
+    if (this.find(query, kind)) return;
+    const { applicationId } = query;
+    const incident = { applicationId, kind, message, timestampMs: Date.now(), sequence: this.store.state.sequence };
+    const key = incidentKey(applicationId, kind);
+    this.unconfirmed.set(key, incident);
+    this.write(key, incident);
+  }
+
+  /** Repeats the writes that have failed. */
+  retry(): void {
+    const { incidents, state } = this.store;
+    for (const [key, incident] of this.unconfirmed) {
+      const isStored = (incidents.get(key)?.sequence ?? -1) >= incident.sequence;
+      if (isStored || state.terminated.has(incident.applicationId)) this.unconfirmed.delete(key);
+      else if (!this.writing.has(incident)) this.write(key, incident);
+    }
+  }
+
+  /** A commit waits for this, because a query does not meet the cause of an incident again afterwards. */
+  async flush(): Promise<void> {
+    if (this.writing.size > 0) await this.written.until(() => this.writing.size === 0, COMMIT_DELAY_MS_MAX);
+  }
+
+  private write(key: string, incident: IncidentRecord): void {
+    this.writing.add(incident);
+    void this.store
+      .writeIncident(key, incident)
+      .catch(({ message }: Error) =>
+        this.log("warn", `cannot store a warning about ${incident.applicationId}, and will retry: ${message}`),
+      )
+      .finally(() => {
+        this.writing.delete(incident);
+        this.written.notify();
+      });
+  }
+}
