@@ -136,3 +136,11 @@ describe("columns from an Avro schema", () => {
     expect([row[0], misfit]).toEqual([7, expect.stringContaining("is left out")]);
   });
 });
+
+it("keeps the spelling of a schema's fields for PRINT", async () => {
+  const ports = memoryPorts();
+  ports.topics.shapes.set("t", { partitions: 1, replicas: 1 });
+  const schema = JSON.stringify({ type: "record", name: "R", fields: [{ name: "cityId", type: "int" }] });
+  await ports.registry.register("t-value", { schemaType: "AVRO", schema });
+  expect((await inferSource("t", ports, { keepsCase: true }))!.columns.at(-1)).toMatchObject({ name: "cityId" });
+});

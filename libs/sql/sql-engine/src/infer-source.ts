@@ -46,13 +46,20 @@ export async function resolveSources(
   return sources;
 }
 
-/** Undefined if the topic does not exist. @throws SqlError if it has neither a schema nor JSON values */
-export async function inferSource(topic: string, ports: Ports): Promise<Source | undefined> {
+/**
+ * Undefined if the topic does not exist. With `keepsCase`, fields are spelled as in their schemas.
+ * @throws SqlError if it has neither a schema nor JSON values
+ */
+export async function inferSource(
+  topic: string,
+  ports: Ports,
+  { keepsCase = false } = {},
+): Promise<Source | undefined> {
   const shape = await ports.topics.describe(topic);
   if (!shape) return undefined;
   const [registeredKey, registeredValue] = [
-    await fromRegistry(topic, "key", ports),
-    await fromRegistry(topic, "value", ports),
+    await fromRegistry(topic, "key", ports, keepsCase),
+    await fromRegistry(topic, "value", ports, keepsCase),
   ];
   const samples = registeredKey && registeredValue ? [] : await ports.topics.sample(topic);
   const value = registeredValue ?? valueOfSamples(topic, samples);
@@ -77,7 +84,12 @@ export async function inferSource(topic: string, ports: Ports): Promise<Source |
   };
 }
 
-async function fromRegistry(topic: string, role: Role, { registry }: Ports): Promise<Inferred | undefined> {
+async function fromRegistry(
+  topic: string,
+  role: Role,
+  { registry }: Ports,
+  keepsCase: boolean,
+): Promise<Inferred | undefined> {
   const schema = await registry?.latest(subjectOf(topic, role));
   if (!schema) return undefined;
   const name: FormatName = FORMAT_NAMES.find(
@@ -86,9 +98,10 @@ async function fromRegistry(topic: string, role: Role, { registry }: Ports): Pro
   const use = { topic, role, format: { name }, registry, at: NO_SPAN };
   const bare = columnsOfSchema(schema, use, true);
   const unwrapped = formatTraits[name].canUnwrap && (role === "key" || bare[0]!.type.kind !== "STRUCT");
+  const columns = unwrapped ? bare : columnsOfSchema(schema, use, false);
   return {
     format: { name, unwrapped, schemaId: schema.id },
-    columns: inUpperCase(unwrapped ? bare : columnsOfSchema(schema, use, false)),
+    columns: keepsCase ? columns : inUpperCase(columns),
   };
 }
 

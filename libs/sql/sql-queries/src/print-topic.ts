@@ -68,7 +68,7 @@ function schemaReader(topic: string, { ports }: Session) {
   };
   const load = async () => {
     // A topic that SQL cannot read can still be printed.
-    const source = await inferSource(topic, ports).catch(() => undefined);
+    const source = await inferSource(topic, ports, { keepsCase: true }).catch(() => undefined);
     return { key: readerOf(source, "key"), value: readerOf(source, "value") };
   };
   let readers: ReturnType<typeof load> | undefined;
