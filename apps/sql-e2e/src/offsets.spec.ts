@@ -17,7 +17,10 @@ const expectWarning = (text: string) =>
 
 it("protects the group of a query without state with at-least-once", async () => {
   const { admin } = fixture;
-  server = await fixture.start("a", { runtime: { processingGuarantee: "at_least_once", commitIntervalMs: 20 } });
+  server = await fixture.start("a", {
+    nodeName: "a",
+    runtime: { processingGuarantee: "at_least_once", commitIntervalMs: 20 },
+  });
   sql = new SqlCaller(server.url);
   await sql.run(`
     CREATE STREAM sales (shop STRING, n INT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');
@@ -33,6 +36,14 @@ it("protects the group of a query without state with at-least-once", async () =>
   ]);
   await sql.run("CREATE TABLE totals AS SELECT shop, SUM(n) AS n FROM copied GROUP BY shop;");
   await expectTotal(10);
+});
+
+it("leaves the group for a server of release 2e6674d7, and then restores offsets that are reset", async () => {
+  const { admin, producer } = fixture;
+  const value = JSON.stringify({ version: 1, url: server.url, released: -1 });
+  await producer.send({ topic: "_moldau-sql-default_-commands", key: "server/a", value });
+  await eventually(() => admin.commitOffsets(groupId, [{ ...SALES, offset: 0 }]));
+  await eventually(async () => expect(await admin.committedOffsets(groupId)).toMatchObject([{ offset: 1 }]));
 });
 
 it("stops a query without state whose group was deleted, and continues with a warning once its offsets are set", async () => {
