@@ -20,6 +20,8 @@ describe("processes", () => {
       "moldau.balancer.mode": "full",
       "moldau.balancer.repair.after.ms": 5_000,
       "min.insync.replicas": 2,
+      // A throttle lets the first fetch through, which must not complete a copy.
+      "replica.fetch.max.bytes": 32_768,
     });
     await site.start(CONTROLLER);
     await Promise.all([1, 2, 3, 4].map((id) => site.start(id)));

@@ -13,7 +13,7 @@ import {
 } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
 import { bytes } from "../terminal/progress";
-import { readClusterLoad } from "../rebalance/cluster-load";
+import { drainingBrokers, readClusterLoad } from "../rebalance/cluster-load";
 import { reassignTopics } from "./topic-reassign";
 
 export function partitionCommands(parent: Command, session: Session): void {
@@ -54,15 +54,16 @@ async function setReplication(
   { all, ...options }: ReplicationOptions,
 ): Promise<void> {
   if ((all ?? false) === named.length > 0) throw usageError("name topics, or use --all");
-  const { topics, stores } = await session.withAdmin(async (admin) => ({
+  const { topics, stores, draining } = await session.withAdmin(async (admin) => ({
     topics: all ? (await admin.listTopics()).map(({ name }) => name) : named,
     // Include brokers without replicas: new ones are a common reason to add replicas.
     stores: (await readClusterLoad(admin)).brokers.map(({ nodeId }) => nodeId),
+    draining: await drainingBrokers(admin),
   }));
   if (topics.length === 0) throw new CliError("there are no topics");
   await reassignTopics(session, topics, {
     ...options,
-    brokers: options.brokers ?? stores.join(","),
+    brokers: options.brokers ?? stores.filter((id) => !draining.includes(id)).join(","),
     replicationFactor,
   });
 }

@@ -21,7 +21,7 @@ import {
 } from "@moldau/admin-kit";
 import { warnOfPlacement } from "../cluster/warn-of-placement";
 import { bytes, startProgress } from "../terminal/progress";
-import { drainingBrokers, readClusterLoad } from "../rebalance/cluster-load";
+import { drainingBrokers, readClusterLoad, rejectDraining } from "../rebalance/cluster-load";
 
 interface PlanOptions {
   brokers?: string;
@@ -86,10 +86,12 @@ async function planOf(session: Session, admin: Admin, options: PlanOptions): Pro
   const { partitions, brokers } = await readClusterLoad(admin);
   const live = brokers.map(({ nodeId }) => nodeId);
   const removed = options.remove === undefined ? [] : parseBrokers(options.remove);
-  if (options.brokers === undefined) removed.push(...(await drainingBrokers(admin)));
+  const draining = await drainingBrokers(admin);
+  if (options.brokers === undefined) removed.push(...draining);
   const wanted = (options.brokers === undefined ? live : parseBrokers(options.brokers)).filter(
     (id) => !removed.includes(id),
   );
+  rejectDraining(wanted, draining);
   const absent = wanted.filter((id) => !live.includes(id));
   if (absent.length > 0)
     throw new CliError(`broker ${absent.join(", ")} is not alive; live brokers are ${live.join(", ")}`);

@@ -19,7 +19,7 @@ import { warnOfPlacement } from "../cluster/warn-of-placement";
 import { withTopic } from "../nearest";
 import { startProgress } from "../terminal/progress";
 import { planReassignment, type PlanPartition } from "@moldau/balancer";
-import { drainingBrokers } from "../rebalance/cluster-load";
+import { drainingBrokers, rejectDraining } from "../rebalance/cluster-load";
 
 interface Options {
   brokers?: string;
@@ -147,6 +147,7 @@ async function planOf(session: Session, admin: Admin, topics: readonly string[],
       options.brokers === undefined
         ? [...holders].filter((id) => !draining.includes(id))
         : parseBrokers(options.brokers);
+    rejectDraining(ids, draining);
     const brokers = running.filter(({ nodeId }) => ids.includes(nodeId));
     const absent = ids.filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
     if (options.brokers !== undefined && absent.length > 0) {

@@ -1,4 +1,4 @@
-import { brokerLocations } from "@moldau/admin-kit";
+import { brokerLocations, CliError } from "@moldau/admin-kit";
 import type { BrokerLocation } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { SizedPartition } from "@moldau/balancer";
@@ -47,4 +47,11 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
 export async function drainingBrokers(admin: Admin): Promise<number[]> {
   const { brokers = [] } = (await admin.describeBalancer().catch(() => undefined)) ?? {};
   return brokers.flatMap(({ nodeId, decommission }) => (decommission === null ? [] : nodeId));
+}
+
+/** Fails before the first move, because the controller would reject only some moves of the plan. */
+export function rejectDraining(targets: readonly number[], draining: readonly number[]): void {
+  const id = targets.find((each) => draining.includes(each));
+  if (id === undefined) return;
+  throw new CliError(`broker ${id} is being decommissioned; omit it, or run moldau broker decommission ${id} --cancel`);
 }

@@ -50,6 +50,7 @@ const toBytes = (value: Uint8Array | string | null | undefined): Uint8Array | nu
 const BYTES_OF_A_RECORD = 1_000;
 
 export class FakeCluster {
+  balancer: Awaited<ReturnType<Admin["describeBalancer"]>>;
   /** What the cluster reports about its pipeline. */
   findings: HealthFinding[] = [];
   readonly topics = new Map<string, FakeTopic>();
@@ -206,7 +207,7 @@ export class FakeCluster {
         ]);
         return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
-      describeBalancer: async () => undefined,
+      describeBalancer: async () => this.balancer,
       decommissionBroker: () => Promise.reject(new Error("this cluster has no balancer")),
       describePipeline: async () => ({
         findings: this.findings,

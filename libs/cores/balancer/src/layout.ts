@@ -59,7 +59,7 @@ export const isReassigning = ({ adding, removing }: PartitionState): boolean => 
 export const leaderRateOf = ({ state }: Slot): number => state.writeRate + state.readRate;
 /** It does not depend on the leader, so that moves of leaders and moves of replicas cannot undo each other. */
 export const replicaRateOf = ({ state, replicas }: Slot): number => state.writeRate + state.readRate / replicas.length;
-const isUrgent = (goal: BalancerGoal | undefined): boolean => goal === "repair" || goal === "drain";
+export const isUrgent = (goal: BalancerGoal | undefined): boolean => goal === "repair" || goal === "drain";
 
 /** Where the replicas will be. Goals change it move by move, so each move accounts for all earlier ones. */
 export class Layout {
@@ -191,7 +191,7 @@ export class Layout {
 
   move(slot: Slot, to: readonly NodeId[], purpose: Purpose): void {
     const from = slot.replicas;
-    const added = to.filter((id) => !from.includes(id));
+    const added = to.filter((id) => !from.includes(id) && !slot.state.removing.includes(id));
     const places: ReplicaPlace[] = [];
     for (const nodeId of added) {
       const { directories = [] } = this.broker(nodeId).state;

@@ -103,6 +103,20 @@ describe("a running move", () => {
     expect(reasons(clusterOf([up, up, lost, up], [repair]), { mode: "off" })).toEqual(["the mode is now off"]);
   });
 
+  it.each([
+    [
+      [up, up, lost, up, up],
+      [1, 2, 4],
+    ],
+    [
+      [up, lost, up, up, up],
+      [1, 3, 4],
+    ],
+  ])("becomes the repair of a lost replica, and keeps its copy: %j", (brokers, to) => {
+    const result = plan(clusterOf(brokers, [{ ...repair, ownGoal: "replicas" }]), { mode: "full" });
+    expect(result).toMatchObject({ cancellations: [], moves: [{ goal: "repair", to, bytes: 0 }] });
+  });
+
   it("continues if its target restarts, if it is an operator's, or if its copy is needed", () => {
     expect(reasons(clusterOf([up, up, lost, down], [repair]))).toEqual([]);
     expect(reasons(clusterOf([up, up, up, lost], [{ ...repair, ownGoal: undefined }]))).toEqual([]);

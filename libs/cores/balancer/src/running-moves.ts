@@ -49,11 +49,8 @@ function reasonToCancel(layout: Layout, slot: Slot): string | undefined {
   const replaced = removing.filter((id) => !adding.includes(id));
   if (replaced.some(isDraining)) return undefined;
   if (ownGoal === "drain") return "the decommission was cancelled";
-  if (ownGoal === "repair") {
-    return replaced.every((id) => isr.includes(id)) ? `broker ${replaced.join(" and ")} is in sync again` : undefined;
-  }
-  const lost = slot.replicas.find((id) => isLost(layout, slot, id));
-  return lost === undefined ? undefined : `the replica on broker ${lost} is lost, and its repair comes first`;
+  const hasReturned = ownGoal === "repair" && replaced.every((id) => isr.includes(id));
+  return hasReturned ? `broker ${replaced.join(" and ")} is in sync again` : undefined;
 }
 
 /** A cancellation deletes the new replicas. One that is in sync must stay while an original replica is not. */

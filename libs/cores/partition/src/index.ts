@@ -12,3 +12,4 @@ export type * from "./steps";
 export * from "./replication-throttle";
 export { ProducerState } from "./producer-state";
 export { type BatchRange, type FollowerStream, type StreamEndReason, StreamWindow } from "./follower-stream";
+export { StrictThrottle } from "./strict-throttle";

@@ -10,8 +10,9 @@ export async function spaceOf(path: string): Promise<DiskSpace> {
     statfs(path, (error, value) => (error ? reject(error) : resolve(value)));
   });
   const blockBytes = await blockBytesOf(path, stats);
+  const reservedBytes = Math.max(0, stats.bfree - stats.bavail) * blockBytes;
   const { dev: device } = await stat(path);
-  return { totalBytes: stats.blocks * blockBytes, usableBytes: stats.bavail * blockBytes, device };
+  return { totalBytes: stats.blocks * blockBytes, usableBytes: stats.bavail * blockBytes, reservedBytes, device };
 }
 
 /**

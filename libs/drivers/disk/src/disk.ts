@@ -17,6 +17,8 @@ export interface DirectoryEntry {
 export interface DiskSpace {
   totalBytes: number;
   usableBytes: number;
+  /** Free, but not usable by this user. */
+  reservedBytes?: number;
   /** Identifies the file system on this machine; absent if unknown. */
   device?: number;
 }

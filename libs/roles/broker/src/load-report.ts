@@ -116,7 +116,9 @@ export class LoadReporter {
     for (const { path, directoryId: id, offline, isFull } of this.#store.directories()) {
       const space = offline ? undefined : await disk.space(path).catch(() => undefined);
       if (id === undefined || !space?.totalBytes) continue;
-      const { totalBytes, usableBytes, device } = space;
+      const { usableBytes, device, reservedBytes = 0 } = space;
+      // This gives the same usage as `df`.
+      const totalBytes = Math.max(1, space.totalBytes - reservedBytes);
       // Containers on one machine have different host names, but the same boot id.
       const volume = device === undefined ? id : `${(this.#machine ??= (await disk.bootId()) || hostname())}:${device}`;
       directories.push({ id, path, volume, totalBytes, usableBytes: isFull ? 0 : usableBytes });

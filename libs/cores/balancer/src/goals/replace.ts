@@ -2,7 +2,7 @@
 import type { BalancerGoal, NodeId, Steps } from "@moldau/base";
 import { best, DEFERRED_MAX } from "../choose";
 import { percent, USAGE_MAX, USAGE_TARGET } from "../disks";
-import { type Broker, isReassigning, isRunning, type Layout, type Slot } from "../layout";
+import { type Broker, isReassigning, isRunning, isUrgent, type Layout, type Slot } from "../layout";
 
 /** Whether the replica's broker or log directory has been down for too long. */
 export function isLost(layout: Layout, { state }: Slot, nodeId: NodeId): boolean {
@@ -17,7 +17,11 @@ export function* replaceReplicas(layout: Layout, goals: { repair: boolean; drain
     yield;
     const leaves = (id: NodeId) =>
       layout.broker(id).isDraining ? goals.drain : goals.repair && isLost(layout, slot, id);
-    if (slot.isTaken || !slot.replicas.some(leaves)) continue;
+    if (slot.isTaken) continue;
+    if (!slot.replicas.some(leaves)) {
+      promote(layout, slot, slot.state.removing.find(leaves));
+      continue;
+    }
     (byInSync[slot.state.isr.length] ??= []).push({ slot, leaving: slot.replicas.filter(leaves) });
   }
   let deferred = 0;
@@ -29,6 +33,14 @@ export function* replaceReplicas(layout: Layout, goals: { repair: boolean; drain
       if ((yield* replace(layout, slot, goal, leaving)) === "deferred") deferred++;
     }
   }
+}
+
+/** A less urgent move that happens to replace the leaving replica takes on its goal, so that a lower mode does not cancel it. */
+function promote(layout: Layout, slot: Slot, leaving: NodeId | undefined): void {
+  const { ownGoal } = slot.state;
+  if (leaving === undefined || ownGoal === undefined || isUrgent(ownGoal)) return;
+  const broker = layout.broker(leaving);
+  layout.move(slot, slot.replicas, { goal: broker.isDraining ? "drain" : "repair", reason: reasonFor(broker) });
 }
 
 function mayStart(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: readonly NodeId[]): boolean {
@@ -72,7 +84,7 @@ function* replace(
       layout.block(goal, message, slot);
     } else if (!isRunning(target.state)) {
       layout.wait(goal, `broker ${target.id} is the safest place for the new replica and is down`, slot);
-    } else if (layout.isBusy(target, goal)) {
+    } else if (layout.isBusy(target, goal) && !isr.includes(target.id)) {
       return "deferred";
     } else {
       replicas[replicas.indexOf(id)] = target.id;
@@ -96,11 +108,14 @@ export function targetFor(
   return best(isMissing ? layout.targets : layout.brokers.values(), (broker) => {
     const { id, state, isDraining } = broker;
     if (isDraining || state.state === "lost" || kept.includes(id) || slot.state.failed.includes(id)) return undefined;
-    const usage = layout.usageWith(slot, broker);
+    // A replica that a running move was going to remove can stay instead, which needs no copy.
+    const hasCopy = slot.state.removing.includes(id) && slot.state.isr.includes(id);
+    const usage = hasCopy ? 0 : layout.usageWith(slot, broker);
     if (usage > USAGE_MAX) return undefined;
     return [
       layout.domains.overlap(id, kept),
       Number(!isRunning(state)),
+      Number(!hasCopy),
       Number(usage > USAGE_TARGET),
       Number(isMissing && layout.isBusy(broker, "repair")),
       broker.slots.size,

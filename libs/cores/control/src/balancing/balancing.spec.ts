@@ -142,3 +142,18 @@ it("a copy needs an operator only if its partition grows faster than it", () => 
   expect(obstaclesAt(20, { sizeBytes: 200, copied: 50 })).toEqual([true]);
   expect(obstaclesAt(30, { sizeBytes: 200, copied: 150 })).toEqual([]);
 });
+
+it("a growing partition whose copy waits behind another one needs no operator", () => {
+  world.create({ name: "other", assignments: on([3, 1, 2]) });
+  decommission(3);
+  const moves = execute(planAt(0)).map(({ move }) => move);
+  const progress = new MoveProgress(memory.load);
+  for (const nowMs of [0, 5, 10]) {
+    const partitions = moves.map((move) => ({ sizeBytes: 100 + nowMs, producedBytes: 0, consumedBytes: 0, ...move }));
+    const copies = moves.map((move, index) => ({ sizeBytes: 5 * nowMs * index, ...move }));
+    const reports = new Map([[4, { elapsedMs: 1, directories: [], partitions, copies }]]);
+    atOnce(memory.load.update(world.image, reports, { weight: 1, idleRate: 10 }));
+    progress.update(world.image, { nowMs, patienceMs: 10 });
+  }
+  expect(progress.obstacles).toMatchObject([{ needsOperator: false, examples: ["t-0"] }]);
+});

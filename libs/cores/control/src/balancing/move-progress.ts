@@ -10,7 +10,7 @@ const EXAMPLES_MAX = 3;
 /** Follows the copies of the balancer's moves, and finds those that do not get closer to their end. */
 export class MoveProgress {
   /** By `partitionKey`: the fewest bytes that were left to copy, and when. */
-  private closest = new Map<string, { leftBytes: number; atMs: number }>();
+  private closest = new Map<string, { leftBytes: number; copiedBytes: number; atMs: number }>();
   obstacles: BalancerObstacle[] = [];
 
   constructor(private readonly load: ClusterLoad) {}
@@ -25,14 +25,17 @@ export class MoveProgress {
   update(image: MetadataImage, { nowMs, patienceMs }: { nowMs: number; patienceMs: number }): void {
     const closest: typeof this.closest = new Map();
     const obstacles = new Map<string, BalancerObstacle>();
+    const isAnyGaining = [...this.closest.values()].some(({ atMs }) => nowMs - atMs < patienceMs);
     for (const { key, move, bytes, copiedBytes } of this.copies(image)) {
       // The planner reports a move that waits for a broker.
       if (!this.load.copies.has(key) || bytes === copiedBytes) continue;
       const [known, leftBytes] = [this.closest.get(key), bytes - copiedBytes];
-      const best = known !== undefined && known.leftBytes <= leftBytes ? known : { leftBytes, atMs: nowMs };
+      const best =
+        known !== undefined && known.leftBytes <= leftBytes ? known : { leftBytes, copiedBytes, atMs: nowMs };
       closest.set(key, best);
       if (nowMs - best.atMs < patienceMs) continue;
-      const needsOperator = leftBytes > best.leftBytes;
+      // A copy that gets nothing while others gain ground only waits for its turn.
+      const needsOperator = leftBytes > best.leftBytes && (copiedBytes > best.copiedBytes || !isAnyGaining);
       const { goal } = move;
       const message = needsOperator ? FALLING_BEHIND : PAUSED;
       const obstacle = obstacles.get(goal + message) ?? { goal, message, needsOperator, partitions: 0, examples: [] };

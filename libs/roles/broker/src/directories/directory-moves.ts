@@ -3,7 +3,7 @@ import { BoundedMap, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { Semaphore } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import { ownMovesOf, partitionKey } from "@moldau/metadata";
-import { ReplicationThrottle } from "@moldau/partition";
+import { ReplicationThrottle, StrictThrottle } from "@moldau/partition";
 import { futureDirectory, rewindCopy, StorageError, type LogStore } from "@moldau/segment-store";
 import type { DirectoryAssignments } from "./directory-assignments";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -26,7 +26,7 @@ export class DirectoryMoves {
   readonly #partitions: Partitions;
   readonly #options: ReplicaMoveOptions;
   readonly #throttle: ReplicationThrottle;
-  readonly #balancerThrottle: ReplicationThrottle;
+  readonly #balancerThrottle = new StrictThrottle();
   readonly #moves = new Map<HostedPartition, ReplicaMove>();
   /** By `topic-partition`: the directory for a replica that this broker does not have yet. */
   readonly #preferred = new BoundedMap<string, string>(PREFERRED_MAX);
@@ -44,7 +44,6 @@ export class DirectoryMoves {
       sampleMs: config.number("alter.log.dirs.replication.quota.window.size.seconds") * 1000,
     };
     this.#throttle = new ReplicationThrottle(window);
-    this.#balancerThrottle = new ReplicationThrottle(window);
     const throttleOf = (hosted: HostedPartition) =>
       ownMovesOf(context.observer.image).get(partitionKey(hosted))?.local ? this.#balancerThrottle : this.#throttle;
     const turns = new Semaphore(store.directories().length);

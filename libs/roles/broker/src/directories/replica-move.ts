@@ -17,7 +17,7 @@ export interface ReplicaMoveOptions {
   context: RoleContext;
   store: LogStore;
   assignments: DirectoryAssignments;
-  throttleOf(this: void, hosted: HostedPartition): ReplicationThrottle;
+  throttleOf(this: void, hosted: HostedPartition): Pick<ReplicationThrottle, "isExceeded" | "record">;
   /** Limits the copies under way to the number of directories. */
   turns: Semaphore;
 }

@@ -1,6 +1,6 @@
 import type { RoleContext } from "@moldau/host";
 import { type MetadataImage, type OwnMove, ownMovesOf, partitionKey } from "@moldau/metadata";
-import { isThrottled, ReplicationThrottle } from "@moldau/partition";
+import { isThrottled, ReplicationThrottle, StrictThrottle } from "@moldau/partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 
 const RATES = {
@@ -19,7 +19,7 @@ export const BALANCER_RATE = "moldau.balancer.throttle.bytes.per.second";
 export class ReplicationThrottles {
   readonly #context: RoleContext;
   readonly #throttles: Record<keyof typeof RATES, ReplicationThrottle>;
-  readonly #balancer: Record<keyof typeof RATES, ReplicationThrottle>;
+  readonly #balancer = { leader: new StrictThrottle(), follower: new StrictThrottle() };
   #image: MetadataImage | undefined;
   #ownMoves: ReadonlyMap<string, OwnMove> = new Map();
 
@@ -31,7 +31,6 @@ export class ReplicationThrottles {
     };
     this.#context = context;
     this.#throttles = { leader: new ReplicationThrottle(window), follower: new ReplicationThrottle(window) };
-    this.#balancer = { leader: new ReplicationThrottle(window), follower: new ReplicationThrottle(window) };
     this.configure();
   }
 

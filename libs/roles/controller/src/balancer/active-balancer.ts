@@ -59,7 +59,7 @@ const BUSY_MS = 500;
 const BUSY_REPORTS = 5;
 /** The time constant of the moving averages, in intervals. */
 const AVERAGED_INTERVALS = 6;
-/** Longer than the throttle's window, in which a copy can pause. */
+/** The throttle makes a copy pause after a large fetch. */
 const PATIENCE_MS_MIN = 15_000;
 const RECENT_MAX = 50;
 /** The values of single nodes do not apply, because a failover would change them. */
