@@ -328,7 +328,7 @@ function fullOneBroker(scale: Scale, few: number, counts: readonly number[]): Dr
 function threeBrokers(scale: Scale, kinds: readonly Kind[], rounds: number, few: number): Draft[] {
   return [
     ...warmUps(kinds, scale, 3).map(onceAtMost),
-    { ...producing(points.base, base, kinds), rounds, seconds: 3 },
+    { ...producing(points.base, base, kinds), rounds, seconds: 5 },
     { ...consuming(new FilledTopic(), kinds, true), rounds },
     { ...peaking(Math.min(2, few), kinds), seconds: 3 },
     { ...atSameHalf(kinds), rounds },

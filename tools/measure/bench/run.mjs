@@ -5,6 +5,8 @@
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
 //   npm run bench -- replication …    replication/run.ts: three replicas beside Apache Kafka, one broker, and idle partitions
 //   npm run bench -- scale …          scale/run.ts: thousands of replicated partitions, beside Apache Kafka
+//   npm run bench -- gateway …        gateway/run.ts: the cost of the hop, and a broker's CPU time with 1,000 TLS clients
+//   npm run bench -- against …        against.ts: this checkout beside a release or another checkout
 //   npm run bench -- clients …        node-clients/run.ts: moldau/client beside other clients for Node
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
@@ -26,6 +28,8 @@ const others = {
   recovery: "workloads/recovery.ts",
   replication: "replication/run.ts",
   scale: "scale/run.ts",
+  gateway: "gateway/run.ts",
+  against: "against.ts",
   clients: "node-clients/run.ts",
   "--clients": "node-clients/run.ts",
   streams: "streams/run.ts",

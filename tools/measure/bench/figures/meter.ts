@@ -1,6 +1,6 @@
 import type { ProcessFigures } from "../measurement";
 import type { System } from "../systems/system";
-import { cpuSeconds, rssMb } from "./process";
+import { compilerSeconds, cpuSeconds, rssMb } from "./process";
 
 /** CPU time and memory used during a run, by the system and by the generator. */
 export interface Metered<T> {
@@ -8,6 +8,8 @@ export interface Metered<T> {
   processes: ProcessFigures[];
   /** Sum over its processes. */
   systemCpuSeconds: number;
+  /** The part of that time that compilers took. */
+  compilerShare: number;
   /** This process: the load generator. */
   generatorCpuSeconds: number;
   rssMb: number;
@@ -16,6 +18,8 @@ export interface Metered<T> {
 /** Measures CPU time of the system's processes and of this one while `work` runs, and memory at its end. */
 export async function metered<T>(system: System, work: () => Promise<T>): Promise<Metered<T>> {
   const processes = system.processes();
+  const compiling = () => processes.reduce((sum, { pid }) => sum + compilerSeconds(pid), 0);
+  const compiledBefore = compiling();
   const before = processes.map(({ pid }) => cpuSeconds(pid));
   const own = process.cpuUsage();
   const result = await work();
@@ -25,10 +29,13 @@ export async function metered<T>(system: System, work: () => Promise<T>): Promis
     cpuSeconds: cpuSeconds(pid) - before[i]!,
     rssMb: rssMb(pid),
   }));
+  const systemCpuSeconds = figures.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
   return {
     result,
     processes: figures,
-    systemCpuSeconds: figures.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0),
+    systemCpuSeconds,
+    // A JVM ends idle compiler threads, whose time is then missing.
+    compilerShare: systemCpuSeconds && Math.max(0, compiling() - compiledBefore) / systemCpuSeconds,
     generatorCpuSeconds: (user + kernel) / 1e6,
     rssMb: figures.reduce((sum, { rssMb }) => sum + rssMb, 0),
   };

@@ -1,24 +1,17 @@
 // npm run bench -- replication: what three replicas with acks=all cost. Prints figures, asserts nothing.
 import type { ChildProcess } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { hasCommit, releases, releaseTree } from "../../../verify/releases/releases";
 import { withPagesAtPace } from "../figures/pages";
 import { batchOf } from "../generator/batches";
 import { closeLanes, openLanes } from "../generator/lanes";
 import { percentiles } from "../generator/latencies";
 import { produceAtRate } from "../generator/open-loop";
-import { machine } from "../machine";
+import { placesFrom, runParts, say } from "../parts";
 import { amountsOf } from "../plan";
-import { markdown } from "../report/table";
 import { whyNoApacheKafka } from "../systems/apache-kafka";
 import { kinds } from "../systems/catalog";
-import { endChildrenOnExit } from "../systems/children";
 import { Moldau } from "../systems/moldau";
-import type { Place, System } from "../systems/system";
-import { consume, FilledTopic } from "../workloads/consume";
+import type { System } from "../systems/system";
 import { base, begin, produce } from "../workloads/produce";
 import { benchTopic, withTopic } from "../workloads/topic";
 import {
@@ -29,16 +22,15 @@ import {
   reroutableKafka,
   startRelay,
 } from "./distant-brokers";
-import { compared, type Run, Trials } from "./trials";
+import { compared, type Run, Trials } from "../trials";
 
 const usage = `Measures replication with three brokers, a replication factor of 3 and acks=all. Takes about 12 minutes.
 
-  --parts LIST       default: throughput,latency,fetching,single,idle
+  --parts LIST       default: throughput,latency,fetching,idle
                        throughput  produce to Apache Kafka, and CPU time to one broker without replicas
                        latency     acknowledgements at half load with a delay between the brokers, to Apache Kafka
                        fetching    produce, to followers that fetch
                        idle        CPU time for each batch beside many idle partitions, to none
-                       single      one process, to the latest release
   --rounds N         default 5
   --round-trip-ms N  between two brokers, for the part latency (default 2)
   --partitions N     in all, for the part idle (default 10000)
@@ -50,7 +42,7 @@ const usage = `Measures replication with three brokers, a replication factor of 
 
 const { values } = parseArgs({
   options: {
-    parts: { type: "string", default: "throughput,latency,fetching,single,idle" },
+    parts: { type: "string", default: "throughput,latency,fetching,idle" },
     rounds: { type: "string" },
     "round-trip-ms": { type: "string", default: "2" },
     partitions: { type: "string" },
@@ -62,24 +54,16 @@ const { values } = parseArgs({
   },
 });
 
-const startedMs = performance.now();
-const say = (line: string) =>
-  process.stderr.write(`${((performance.now() - startedMs) / 1_000).toFixed(0).padStart(4)} s  ${line}\n`);
 const trials = new Trials({
-  amounts: values.smoke ? amountsOf.smoke : { ...amountsOf.table, durationMs: 1_000, bytesMax: 400e6 },
+  amounts: values.smoke ? amountsOf.smoke : amountsOf.table,
   rounds: Number(values.rounds ?? (values.smoke ? 1 : 5)),
   say,
 });
 const warmUpMs = values.smoke ? 0 : 1_000 * Number(values["warm-up-seconds"]);
 const withoutStreams = { "moldau.replication.stream.enable": "false" };
 const overrides: Record<string, string> = values.fetch ? withoutStreams : {};
-const dir = mkdtempSync(join(tmpdir(), "moldau-bench-"));
 const notes: string[] = [];
-
-function placeOf(name: string, slot: number): Place {
-  const port = Number(values.port) + 10 * slot;
-  return { isEncrypted: false, dir: join(dir, name), port, adminPort: port + 500 };
-}
+const placeOf = placesFrom(values.port);
 
 function threeBrokers(name: string, slot: number, config = overrides): Moldau {
   const options = Object.entries(config).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
@@ -158,24 +142,6 @@ async function fetching(): Promise<string[][]> {
   ];
 }
 
-async function single(): Promise<string[][]> {
-  const release = releases.at(-1)!;
-  say(`building ${release}`);
-  const program = join(releaseTree(release, dir).directory, "apps/cli/bin/moldau.cjs");
-  const released = new Moldau(release, release, 1, [], placeOf("released", 5), undefined, program);
-  const benches = [await warm(one), await warm(released)] as const;
-  const rows: string[][] = [];
-  const filled = new FilledTopic();
-  for (const [name, run] of Object.entries({ Produce: produce(base), Consume: consume(filled) })) {
-    for (const bench of benches) await run(bench);
-    const [ours, theirs] = await trials.inTurn(benches, run);
-    rows.push(compared(`One process: ${name}, MB/s, to ${release}`, "mbPerSecond", { ours, theirs }, "≥ 1"));
-    rows.push(compared(`One process: ${name}, CPU-s/GB, to ${release}`, "cpuSecondsPerGb", { ours, theirs }, "≤ 1"));
-  }
-  for (const bench of benches) await filled.drop(bench);
-  return rows;
-}
-
 /** Comes last by default, so that the idle partitions cannot disturb another part. */
 async function idle(): Promise<string[][]> {
   const partitions = Number(values.partitions ?? (values.smoke ? 100 : 10_000));
@@ -189,44 +155,10 @@ async function idle(): Promise<string[][]> {
   return [compared(title, "cpuUsPerRequest", { ours, theirs }, "≤ 1.2")];
 }
 
-const parts: Record<string, { measure: () => Promise<string[][]>; whyNot?: () => string | undefined }> = {
+const parts = {
   throughput: { measure: throughput, whyNot: whyNoApacheKafka },
   latency: { measure: latency, whyNot: whyNoApacheKafka },
   fetching: { measure: fetching },
   idle: { measure: idle },
-  single: { measure: single, whyNot: () => (hasCommit(releases.at(-1)!) ? undefined : "this clone lacks the release") },
 };
-
-async function main(): Promise<void> {
-  const rows = [["Measurement", "Moldau", "Reference", "Ratio", "Runs", "Goal"]];
-  endChildrenOnExit(() => {
-    if (trials.notWarm.length > 0)
-      notes.push(`INVALID, NOT WARM (see --warm-up-seconds): ${trials.notWarm.join(", ")}.`);
-    if (rows.length > 1) console.log([...markdown(rows, 1), "", ...notes].join("\n"));
-    rmSync(dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
-  });
-  if (values.help) return console.log(usage);
-  const names = values.parts.split(",");
-  const unknown = names.find((name) => !Object.hasOwn(parts, name));
-  if (unknown !== undefined) throw new Error(`--parts ${unknown}: choose from ${Object.keys(parts).join(", ")}`);
-  for (const [name, value] of Object.entries(machine(dir))) console.log(`${name}: ${value}`);
-  for (const name of names) {
-    const why = parts[name]!.whyNot?.();
-    try {
-      if (why === undefined) rows.push(...(await parts[name]!.measure()));
-      else console.log(`SKIPPED ${name}: ${why}`);
-    } catch (error) {
-      console.log(`FAILED ${name}: ${error instanceof Error ? error.message : String(error)}`);
-      process.exitCode = 2;
-    }
-  }
-  say("done");
-}
-
-main().then(
-  () => process.exit(),
-  (error: unknown) => {
-    console.error(error instanceof Error ? error.message : error);
-    process.exit(2);
-  },
-);
+runParts(parts, { usage, values, trials, notes });

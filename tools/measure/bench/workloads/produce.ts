@@ -41,7 +41,7 @@ export function produceInto(
   return metered(bench.system, () => produceAtPeak(topic, batchOf(point), point, limits));
 }
 
-export function produceFigures({ result, systemCpuSeconds, generatorCpuSeconds, rssMb }: Metered<Load>) {
+export function produceFigures({ result, systemCpuSeconds, generatorCpuSeconds, compilerShare, rssMb }: Metered<Load>) {
   return {
     mbPerSecond: result.payloadBytes / 1e6 / result.seconds,
     recordsPerSecond: result.records / result.seconds,
@@ -50,6 +50,7 @@ export function produceFigures({ result, systemCpuSeconds, generatorCpuSeconds, 
     cpuUsPerRecord: (systemCpuSeconds * 1e6) / result.records,
     cpuUsPerRequest: (systemCpuSeconds * 1e6) / result.requests,
     generatorCpuSecondsPerGb: generatorCpuSeconds / (result.payloadBytes / GB),
+    compilerShare,
     rssMb,
   };
 }
@@ -61,9 +62,17 @@ export async function begin(topic: Topic, point: ProducePoint): Promise<void> {
   await produceAtPeak(topic, batchOf(point), { ...point, acks: -1 }, { inFlight: 1, durationMs: 60_000, bytesMax });
 }
 
-/** Writes a tenth of a run. While the other systems had their turns, this one may have released the memory that the load needs. */
-async function leadIn({ amounts }: Bench, topic: Topic, point: ProducePoint): Promise<void> {
-  const limits = { inFlight: point.inFlight, durationMs: amounts.durationMs / 10, bytesMax: amounts.bytesMax / 10 };
+/**
+ * Writes a tenth of a run. While the other systems had their turns, this one may have released the memory that the load needs. With
+ * replicas it writes more, however slow the system is: after each new topic, Kafka's JVMs compile again for 100 MB or more.
+ */
+async function leadIn({ amounts, replicationFactor }: Bench, topic: Topic, point: ProducePoint): Promise<void> {
+  const parts = replicationFactor === 1 ? { time: 0.1, bytes: 0.1 } : { time: 4, bytes: 0.4 };
+  const limits = {
+    inFlight: point.inFlight,
+    durationMs: amounts.durationMs * parts.time,
+    bytesMax: amounts.bytesMax * parts.bytes,
+  };
   await produceAtPeak(topic, batchOf(point), point, limits);
 }
 
