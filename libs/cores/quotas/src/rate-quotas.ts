@@ -76,10 +76,12 @@ export class RateQuotas {
     return debtMs;
   }
 
-  /** Under a cluster-wide quota, the most to give a client at once: one second of this gateway's share. */
+  /** Under a cluster-wide quota, the most to give a client at once: one second of this gateway's share, and the least possible if it will be withheld. */
   shareMax(client: QuotaClient, nowMs: number): number {
     const { shares, key } = this.options;
-    return Math.ceil(shares?.of(key, this.table.of(client), nowMs)?.assuredRate ?? Infinity);
+    const share = shares?.of(key, this.table.of(client), nowMs);
+    if (share === undefined) return Infinity;
+    return share.throttleMs(nowMs) > 0 ? 1 : Math.ceil(share.assuredRate);
   }
 
   /** Counts without checking the quota; a negative value corrects an earlier one with the same time. */

@@ -101,7 +101,14 @@ export function createPeers(options: PeersOptions): OwnedPeers {
           ? async function* (request, call) {
               yield* implementationOf(now())[method.key]!(request, call) as AsyncIterable<unknown>;
             }
-          : async (request, call) => implementationOf(now())[method.key]!(request, call),
+          : (request, call) => {
+              // An async function would add a promise and two microtasks to every call.
+              try {
+                return Promise.resolve(implementationOf(now())[method.key]!(request, call));
+              } catch (error) {
+                return Promise.reject(error as Error);
+              }
+            },
       );
       byNode.set(nodeId, stub);
     }

@@ -16,6 +16,8 @@ export interface CallContext {
   readonly deadlineMs: number;
   /** Node id of the caller, -1 if it has none. */
   readonly callerNodeId: NodeId;
+  /** How long a small request to another process may wait, to share a message with later ones. */
+  readonly lingerMs?: number;
   /** Aborted when the caller gives up. */
   readonly signal?: AbortSignal;
   /**

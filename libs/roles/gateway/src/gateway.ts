@@ -18,6 +18,7 @@ import { NodeDescriptions } from "./node-descriptions";
 import { PipelineMonitor } from "./pipeline/pipeline-monitor";
 import { CallAudit } from "./requests/call-audit";
 import { RequestBudgets } from "./requests/request-budgets";
+import { AppendLinger } from "./routing/append-linger";
 import { RackTraffic } from "./routing/rack-traffic";
 import { ShareSessions } from "./share/share-sessions";
 
@@ -34,6 +35,8 @@ export class Gateway {
   readonly budgets: RequestBudgets;
   readonly sentFromFiles: Cell;
   readonly rackTraffic: RackTraffic;
+  /** Undefined under `self`, where the broker is in this process. */
+  readonly appendLinger: AppendLinger | undefined;
   /** Undefined under `self`, where the broker's own shutdown moves the clients. */
   readonly redirects: Redirects | undefined;
   /** Undefined without an audit log. */
@@ -63,6 +66,7 @@ export class Gateway {
     this.pipeline = new PipelineMonitor(context);
     this.quotas = new ClientQuotas(context.config, context.clock, quotaShares);
     this.rackTraffic = new RackTraffic(context);
+    this.appendLinger = policy.kind === "self" ? undefined : new AppendLinger(context.config);
     this.budgets = new RequestBudgets(context.config);
     this.sentFromFiles = context.telemetry.metrics
       .counter("moldau_gateway_sent_from_files_bytes_total", "Bytes of records sent directly from log files")

@@ -4,6 +4,8 @@ import { delimitedSize, writeVarint } from "./wire";
 
 /** Field 8 of a frame, with a length. */
 const PAYLOAD_TAG = 0x42;
+/** Field 12, with a length. */
+const FRAMES_TAG = 0x62;
 
 /**
  * A frame with `message` as its payload. Both are written together, without a buffer for the payload alone. The payload comes
@@ -11,6 +13,25 @@ const PAYLOAD_TAG = 0x42;
  */
 export function frameAround<T>(head: FrameHead, codec: Codec<T>, message: T): Outgoing {
   return new FrameAround(head, codec.prepare(message));
+}
+
+/** A frame with other frames in it, each written directly to its place. */
+export function bundleAround(head: FrameHead, frames: readonly Outgoing[]): Outgoing {
+  const length = frames.reduce((sum, frame) => sum + delimitedSize(frame.length), sizeFrameHead(head));
+  return {
+    length,
+    byteLength: length,
+    copy(target, position) {
+      const buffer = asBuffer(target);
+      position = writeFrameHead(head, buffer, position);
+      for (const frame of frames) {
+        buffer[position] = FRAMES_TAG;
+        position = writeVarint(buffer, position + 1, frame.length);
+        frame.copy(buffer, position);
+        position += frame.length;
+      }
+    },
+  };
 }
 
 class FrameAround implements Outgoing {

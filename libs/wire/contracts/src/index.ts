@@ -1,7 +1,7 @@
 export type { Codec, GeneratedType, Outgoing } from "./codec";
 export { codecOf, codecs } from "./codecs";
 export type { FrameHead } from "./generated/two-pass-codecs";
-export { frameAround } from "./frame-codec";
+export { bundleAround, frameAround } from "./frame-codec";
 export * from "./generated/moldau/v1/broker";
 export * from "./generated/moldau/v1/common";
 export * from "./generated/moldau/v1/controller";

@@ -2,6 +2,7 @@
  * The parts of protobuf's encoding that the codecs in two passes need. For Buffers: strings and bytes use their native methods,
  * and a bytes field is decoded to a view of the input. Source: https://protobuf.dev/programming-guides/encoding/
  */
+import { decodeString, isShortAscii } from "./short-strings";
 
 const TWO_32 = 4294967296;
 const EMPTY = Buffer.alloc(0);
@@ -79,19 +80,16 @@ export function delimitedSize(length: number): number {
 }
 
 export function stringFieldSize(value: string): number {
-  return value === "" ? 0 : delimitedSize(Buffer.byteLength(value));
+  return value === "" ? 0 : delimitedSize(isShortAscii(value) ? value.length : Buffer.byteLength(value));
 }
 
 export function writeStringField(target: Buffer, position: number, tag: number, value: string): number {
   if (value === "") return position;
   target[position++] = tag;
-  // The usual case is a short ASCII string: its length takes one byte, and each character another.
-  if (value.length < 0x80) {
-    const written = target.write(value, position + 1);
-    if (written < 0x80) {
-      target[position] = written;
-      return position + 1 + written;
-    }
+  if (isShortAscii(value)) {
+    target[position++] = value.length;
+    for (let i = 0; i < value.length; i++) target[position++] = value.charCodeAt(i);
+    return position;
   }
   position = writeVarint(target, position, Buffer.byteLength(value));
   return position + target.write(value, position);
@@ -180,7 +178,7 @@ export class WireReader {
     const length = this.length();
     const start = this.position;
     this.position = start + length;
-    return this.bytes.toString("utf8", start, start + length);
+    return decodeString(this.bytes, start, start + length);
   }
 
   /** A view: it keeps the message's memory alive, and is valid until that is reused. */

@@ -81,6 +81,14 @@ export const deploymentRows: readonly ConfigDefinition[] = [
   ),
   define(
     "int",
+    "moldau.gateway.linger.ms",
+    5,
+    "How long a standalone gateway may hold a small Produce request to send it to the broker together with others. " +
+      "Applies only while at least 100 connections write to that broker within 100 ms; 0 disables it.",
+    { min: 0, max: 100 },
+  ),
+  define(
+    "int",
     "moldau.node.port.offset",
     0,
     "Under moldau.advertise=ports, clients reach this node at a gateway's bootstrap port plus this " +

@@ -76,8 +76,8 @@ export function alone(frame: Outgoing): Packed {
 }
 
 /**
- * Makes the frame of a message, and takes the records out of it if that is worth it. `head.passesOn` applies to a reply. Throws if the
- * message cannot be encoded.
+ * Makes the frame of a message, and takes the records out of it if that is worth it. It lists them in `head`, whose `passesOn` applies to
+ * a reply. Throws if the message cannot be encoded.
  */
 export function pack(head: FrameHead, codec: Codec<unknown>, message: unknown, lane: Lane | undefined): Packed {
   const field = fields.get(codec);
@@ -98,7 +98,9 @@ export function pack(head: FrameHead, codec: Codec<unknown>, message: unknown, l
   }
   const partitions = whole.partitions.slice();
   for (const { index } of parcels) partitions[index] = field.without(partitions[index]);
-  const frame = frameAround({ ...head, bulkLane: lane.number, parcels }, codec, { ...whole, partitions });
+  head.bulkLane = lane.number;
+  head.parcels = parcels;
+  const frame = frameAround(head, codec, { ...whole, partitions });
   return { frame, beside: { lane, parcels }, length: frame.length + bulkBytes };
 }
 

@@ -1,22 +1,25 @@
-import { codecs, FrameKind, type Outgoing } from "@moldau/contracts";
+import { timerMs } from "@moldau/base";
+import { bundleAround, FrameKind, type Outgoing } from "@moldau/contracts";
 import { writeAtEndOfTurn } from "@moldau/net";
 import { headOf, type PipeTransport } from "./pipe";
 
 /** Metadata key, in both directions: its sender understands BUNDLE frames. */
 export const BUNDLES_KEY = "moldau-bundles";
 
-/** Longer frames are sent alone: the second copy would cost more than the message. Unit: bytes. */
+/** Longer frames are sent alone: few of them would fit into a bundle. Unit: bytes. */
 const FRAME_BYTES_MAX = 4 * 1024;
 /** Below LARGE_BYTES: the frames of a bundle share its memory, so that must not come from the pool. Unit: bytes. */
 const BUNDLE_BYTES_MAX = 24 * 1024;
 /** Tag and length of a frame in a bundle. */
 const AROUND_BYTES = 3;
+/** This many frames share a message's cost well enough, and wait no longer. */
+const LINGERING_MAX = 32;
 
-const nothing = new Uint8Array(0);
+const bundleHead = headOf(FrameKind.FRAME_KIND_BUNDLE, 0);
 
 /**
  * Sends the small frames of one turn of the event loop as one gRPC message, in their order. grpc-js spends more on a message than the
- * roles on a small request, and writes one message a turn.
+ * roles on a small request, and writes one message a turn. Frames that may linger also wait for later turns, until one comes that may not.
  */
 export class Bundler {
   /** Zero until the peer has said that it understands bundles. */
@@ -24,6 +27,8 @@ export class Bundler {
   private frames: Outgoing[] = [];
   private callbacks: (() => void)[] = [];
   private bytes = 0;
+  private isDue = false;
+  private lingering: NodeJS.Timeout | undefined;
 
   constructor(private readonly write: PipeTransport["send"]) {}
 
@@ -32,14 +37,17 @@ export class Bundler {
     this.bytesMax = Math.min(BUNDLE_BYTES_MAX, peerFrameBytesMax - AROUND_BYTES);
   }
 
-  readonly send: PipeTransport["send"] = (frame, copied) => {
+  readonly send: PipeTransport["send"] = (frame, copied, lingerMs = 0) => {
     const isAlone = frame.length > Math.min(FRAME_BYTES_MAX, this.bytesMax);
     if (isAlone || this.bytes + frame.length + AROUND_BYTES > this.bytesMax) this.flush();
     if (isAlone) return this.write(frame, copied);
-    if (this.frames.length === 0) writeAtEndOfTurn(this.flush);
     this.frames.push(frame);
     this.bytes += frame.length + AROUND_BYTES;
     if (copied !== undefined) this.callbacks.push(copied);
+    if (this.isDue) return;
+    this.isDue = lingerMs === 0 || this.frames.length >= LINGERING_MAX;
+    if (this.isDue) writeAtEndOfTurn(this.flush);
+    else this.lingering ??= setTimeout(this.flush, timerMs(lingerMs));
   };
 
   /** Sends what waits. Call it before the stream ends. */
@@ -49,17 +57,10 @@ export class Bundler {
     this.frames = [];
     this.callbacks = [];
     this.bytes = 0;
+    this.isDue = false;
+    clearTimeout(this.lingering);
+    this.lingering = undefined;
     const copied = callbacks.length === 0 ? undefined : () => callbacks.forEach((each) => each());
-    this.write(frames.length === 1 ? frames[0]! : bundleOf(frames), copied);
+    this.write(frames.length === 1 ? frames[0]! : bundleAround(bundleHead, frames), copied);
   };
-}
-
-function bundleOf(frames: readonly Outgoing[]): Outgoing {
-  const head = headOf(FrameKind.FRAME_KIND_BUNDLE, 0);
-  head.frames = frames.map((frame) => {
-    const bytes = Buffer.allocUnsafe(frame.length);
-    frame.copy(bytes, 0);
-    return bytes;
-  });
-  return codecs.Frame.prepare({ payload: nothing, ...head });
 }

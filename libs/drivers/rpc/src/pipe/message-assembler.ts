@@ -25,6 +25,7 @@ export class MessageAssembler {
 
   /** Returns the messages that are complete with this piece; they do not reference it. Throws if a message is too long. */
   push(piece: Buffer): Buffer[] {
+    if (this.#isOneSmallMessage(piece)) return [Buffer.from(piece)];
     const whole: Buffer[] = [];
     let at = 0;
     while (at < piece.length) {
@@ -47,6 +48,12 @@ export class MessageAssembler {
       whole.push(message);
     }
     return whole;
+  }
+
+  #isOneSmallMessage(piece: Buffer): boolean {
+    const bodyBytes = piece.length - HEAD_BYTES;
+    if (this.#message !== undefined || this.#headBytes > 0 || bodyBytes < 0 || bodyBytes > this.maxBytes) return false;
+    return piece.length < LARGE_BYTES && piece.readUInt32BE(1) === bodyBytes;
   }
 
   /** The message, with room for this many bytes. The announced length alone allocates little. */

@@ -59,6 +59,8 @@ interface Call {
   settled: boolean;
   context: CallContext;
   timer: NodeJS.Timeout | undefined;
+  /** Takes the place of `timer` for a long deadline. Unit: ms of `performance.now`. */
+  expiresMs: number;
   signal: AbortSignal | undefined;
   onAbort: (() => void) | undefined;
 }
@@ -79,6 +81,8 @@ type State =
   | { at: "closed" };
 
 const BACKOFF = { firstMs: 20, maxMs: 1000 };
+/** Deadlines from this length on are checked at each tick, which is exact enough and saves a timer for each call. */
+const LONG_DEADLINE_MS = 40 * TICK_MS;
 
 /**
  * The calling end of a pipe. Opens its stream with the first call, and again with the first call after it broke. Transitions:
@@ -147,6 +151,7 @@ export class PipeCaller {
         settled: false,
         context,
         timer: undefined,
+        expiresMs: Infinity,
         signal,
         onAbort: undefined,
       };
@@ -162,15 +167,8 @@ export class PipeCaller {
         flow.queue.push(call);
         if (this.state.at === "down") this.connect();
       }
-      if (deadlineMs > 0) {
-        call.timer = setTimeout(() => {
-          const failure = this.unavailable(
-            `no response to ${method.key} within ${deadlineMs} ms`,
-            call.frame === undefined,
-          );
-          this.giveUp(call, failure);
-        }, deadlineMs);
-      }
+      if (deadlineMs >= LONG_DEADLINE_MS && call.frame === undefined) call.expiresMs = performance.now() + deadlineMs;
+      else if (deadlineMs > 0) call.timer = setTimeout(() => this.expire(call), deadlineMs);
       if (signal !== undefined) {
         call.onAbort = () => this.giveUp(call, abortReason(signal));
         onAbort(signal, call.onAbort);
@@ -187,6 +185,8 @@ export class PipeCaller {
     if (state.at === "connecting" && arrived === "data") state.timer.refresh();
     if (state.at !== "open") return;
     if (arrived !== "nothing") this.heard();
+    const nowMs = performance.now();
+    for (const call of this.sent.values()) if (!call.settled && nowMs >= call.expiresMs) this.expire(call);
     this.heardTicks++;
     this.sentTicks++;
     const quiet = this.heardTicks >= PING_TICKS && this.heardTicks % PING_TICKS === 0;
@@ -390,12 +390,12 @@ export class PipeCaller {
     this.sent.set(call.id, call);
     if (frame.beside !== undefined) frame.beside.lane.send(frame.beside.parcels);
     else if (frame.length >= BULK_BYTES_MIN) transport.bulk?.wanted?.();
-    this.sendFrame(transport, frame.frame);
+    this.sendFrame(transport, frame.frame, frame.beside === undefined ? call.context.lingerMs : 0);
   }
 
-  private sendFrame(transport: PipeTransport, frame: Outgoing): void {
+  private sendFrame(transport: PipeTransport, frame: Outgoing, lingerMs?: number): void {
     this.sentTicks = 0;
-    transport.send(frame);
+    transport.send(frame, undefined, lingerMs);
   }
 
   private tell(state: PeerState): void {
@@ -406,6 +406,11 @@ export class PipeCaller {
 
   private silence(): string {
     return `has been silent for ${(this.heardTicks * TICK_MS) / 1000} s`;
+  }
+
+  private expire(call: Call): void {
+    const reason = `no response to ${call.method.key} within ${timerMs(Math.ceil(call.context.deadlineMs))} ms`;
+    this.giveUp(call, this.unavailable(reason, call.frame === undefined));
   }
 
   private giveUp(call: Call, failure: Error): void {

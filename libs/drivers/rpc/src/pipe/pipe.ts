@@ -41,9 +41,9 @@ export const SILENT_TICKS = 4;
 export interface PipeTransport {
   /**
    * Sends a frame, whose message must not change until it is sent. Calls `copied` when its memory is no longer read; if the
-   * stream breaks before, perhaps never.
+   * stream breaks before, perhaps never. The frame may wait `lingerMs` for further ones.
    */
-  send(frame: Outgoing, copied?: () => void): void;
+  send(frame: Outgoing, copied?: () => void, lingerMs?: number): void;
   /** Neither a received frame nor a view of it is used any more. */
   giveBack?(frame: Uint8Array): void;
   /** Closes the stream, without calling `closed`. */

@@ -193,7 +193,8 @@ export function callContext(
   { context }: { readonly context: { readonly nodeId: NodeId } },
   deadlineMs = 0,
   span: Hop | undefined = call.span,
+  lingerMs = 0,
 ): CallContext {
   const { signal } = call;
-  return { traceparent: span?.traceparent ?? "", deadlineMs, callerNodeId: context.nodeId, signal };
+  return { traceparent: span?.traceparent ?? "", deadlineMs, lingerMs, callerNodeId: context.nodeId, signal };
 }

@@ -163,7 +163,8 @@ export class PartitionAppends {
     const sent = gateway.rackTraffic.with(leaderId).produce;
     for (const { append } of items) sent.value += append.records.length;
     const hop = openHop(call, gateway, "broker call", leaderId);
-    const context = callContext(call, gateway, deadlineFor(timeoutMs), hop);
+    const lingerMs = gateway.appendLinger?.lingerMsOf(leaderId, call.client, call.startedMs);
+    const context = callContext(call, gateway, deadlineFor(timeoutMs), hop, lingerMs);
     return askLeader(call, gateway, leaderId, items, {
       hop,
       ask: async (broker) => {
