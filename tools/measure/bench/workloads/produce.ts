@@ -64,7 +64,7 @@ export async function begin(topic: Topic, point: ProducePoint): Promise<void> {
 
 /**
  * Writes a tenth of a run. While the other systems had their turns, this one may have released the memory that the load needs. With
- * replicas it writes more, however slow the system is: after each new topic, Kafka's JVMs compile again for 100 MB or more.
+ * replicas it writes more, however slow the system is: on a new topic, Kafka's JVMs may compile again for 100 MB or more.
  */
 async function leadIn({ amounts, replicationFactor }: Bench, topic: Topic, point: ProducePoint): Promise<void> {
   const parts = replicationFactor === 1 ? { time: 0.1, bytes: 0.1 } : { time: 4, bytes: 0.4 };
