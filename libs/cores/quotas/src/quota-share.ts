@@ -6,6 +6,9 @@ import { THROTTLE_MS_MAX } from "./throttle-time";
 const BURST_MS = 2_000;
 /** A client that uses less than this part of an equal share is not reported. All gateways together miss at most this part of its quota. */
 const NEGLIGIBLE = 0.05;
+/** How soon a connection tries again if it is not its turn. */
+const TURN_RETRY_MS = 100;
+const WAITING_MAX = 1_000;
 
 /**
  * One gateway's part of one client's cluster-wide quota: a balance that fills at the granted rate. Kafka's sampled rate does not suit
@@ -23,6 +26,8 @@ export class QuotaShare implements Expiring {
   private wasThrottled = false;
   /** The recent use, as a fraction of the quota. */
   private usage = 0;
+  /** The connections from which something was withheld, in the order in which they are served. */
+  private waiting: Set<number> | undefined;
 
   /** `limit` is the whole quota, in counted units per second. */
   constructor(
@@ -57,6 +62,33 @@ export class QuotaShare implements Expiring {
     return Math.min(THROTTLE_MS_MAX, Math.ceil((-this.balance * 1000) / this.assuredRate));
   }
 
+  /**
+   * Like `throttleMs`, for one of several connections that get nothing while they are throttled. Their mutes end together, so without
+   * turns the fastest one would take everything.
+   */
+  turnInMs(connection: number, nowMs: number): number {
+    const debtMs = this.throttleMs(nowMs);
+    if (debtMs > 0) return debtMs;
+    const [first = connection] = this.waiting ?? [];
+    // The first one has left, or is too slow to use the quota.
+    return first === connection || this.balance >= this.burst / 2 ? 0 : TURN_RETRY_MS;
+  }
+
+  /** Uses the connection's turn and returns 0, or queues the connection and returns its throttle time. */
+  takeTurn(connection: number, nowMs: number): number {
+    const waitMs = this.turnInMs(connection, nowMs);
+    if (waitMs > 0) {
+      this.wasThrottled = true;
+      this.waiting ??= new Set();
+      if (this.waiting.size < WAITING_MAX) this.waiting.add(connection);
+    } else if (this.waiting !== undefined) {
+      const [first = connection] = this.waiting;
+      this.waiting.delete(first);
+      this.waiting.delete(connection);
+    }
+    return waitMs;
+  }
+
   /** Ends a reporting interval. Returns the fraction of the quota that is wanted here, or undefined if it is negligible. */
   demand({ nowMs, intervalMs }: { nowMs: number; intervalMs: number }): number | undefined {
     this.refill(nowMs);
@@ -71,11 +103,14 @@ export class QuotaShare implements Expiring {
     return undefined;
   }
 
+  private get burst(): number {
+    return ((this.grant === undefined ? this.limit / this.cluster.gateways : this.assuredRate) * BURST_MS) / 1000;
+  }
+
   private refill(nowMs: number): void {
-    const equal = 1 / (this.grant ?? this.cluster).gateways;
-    const fraction = this.grant?.fraction ?? equal;
+    const fraction = this.grant?.fraction ?? 1 / this.cluster.gateways;
     const earned = (this.limit * fraction * Math.max(0, nowMs - this.filledMs)) / 1000;
-    this.balance = Math.min(this.balance + earned, (this.limit * Math.max(equal, fraction) * BURST_MS) / 1000);
+    this.balance = Math.min(this.balance + earned, this.burst);
     this.filledMs = Math.max(nowMs, this.filledMs);
   }
 }

@@ -15,6 +15,8 @@ interface RatedClient extends Expiring {
   throttled: SampledSum | undefined;
 }
 
+type QuotaConnection = QuotaClient & { readonly channel: { readonly id?: number } };
+
 /** Statistics of a client, for metrics. */
 export interface ClientReading {
   readonly user: string;
@@ -66,22 +68,23 @@ export class RateQuotas {
   }
 
   /**
-   * Like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota only an earlier debt throttles it,
+   * Like `record`, for a value that is withheld from a throttled client. Under a cluster-wide quota the value itself does not throttle it,
    * since the value may be more than this gateway's share can save up.
    */
-  recordWithholdable(client: QuotaClient, value: number, nowMs: number): number {
-    const debtMs = this.stateOf(client, nowMs).share?.throttleMs(nowMs);
-    if (debtMs === undefined) return this.record(client, value, nowMs);
+  recordWithholdable(client: QuotaConnection, value: number, nowMs: number): number {
+    const { share } = this.stateOf(client, nowMs);
+    if (share === undefined) return this.record(client, value, nowMs);
+    const waitMs = value === 0 ? share.throttleMs(nowMs) : share.takeTurn(client.channel.id ?? 0, nowMs);
     this.add(client, value, nowMs);
-    return debtMs;
+    return waitMs;
   }
 
   /** Under a cluster-wide quota, the most to give a client at once: one second of this gateway's share, and the least possible if it will be withheld. */
-  shareMax(client: QuotaClient, nowMs: number): number {
+  shareMax(client: QuotaConnection, nowMs: number): number {
     const { shares, key } = this.options;
     const share = shares?.of(key, this.table.of(client), nowMs);
     if (share === undefined) return Infinity;
-    return share.throttleMs(nowMs) > 0 ? 1 : Math.ceil(share.assuredRate);
+    return share.turnInMs(client.channel.id ?? 0, nowMs) > 0 ? 1 : Math.ceil(share.assuredRate);
   }
 
   /** Counts without checking the quota; a negative value corrects an earlier one with the same time. */

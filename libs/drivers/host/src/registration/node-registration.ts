@@ -266,7 +266,9 @@ class Registration implements NodeRegistration {
         );
         return false;
       }
-      telemetry.log.info({ error: kafkaErrorName(reply.errorCode) }, this.#trouble);
+      // The other rejections pass without the operator.
+      const level = reply.errorCode === KafkaError.INVALID_REGISTRATION ? "error" : "info";
+      telemetry.log[level]({ error: kafkaErrorName(reply.errorCode) }, this.#trouble);
       return false;
     }
     if (endpoints === this.#endpoints) this.#endpointsChanged = false;

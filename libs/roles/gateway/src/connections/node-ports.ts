@@ -56,8 +56,10 @@ export class NodePorts {
         this.taken.delete(nodeId);
       } catch (error) {
         // Clients cannot reach this node through this gateway until the port is free. All other ports still serve.
-        const message = `${(error as Error).message}; moldau.node.port.offset on node ${nodeId} gives it another port`;
-        if (!this.taken.has(nodeId)) this.log.error({ node: nodeId, err: error }, message);
+        const message =
+          `clients cannot reach node ${nodeId}, because its port ${port} cannot be opened: set another ` +
+          "moldau.node.port.offset on that node, or move the listener or process that has the port";
+        if (!this.taken.has(nodeId)) this.log.error({ targetNode: nodeId, err: error }, message);
         this.taken.add(nodeId);
       }
     }

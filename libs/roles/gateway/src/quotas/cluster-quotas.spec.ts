@@ -145,3 +145,22 @@ it("gateways that never reach a controller divide the quota equally", async () =
   state.ledger = undefined;
   expectQuota(await load([4, 4, 4], 20));
 });
+
+it("consumers that share a quota at one gateway take turns, also after one has left", () => {
+  const { quotas } = cluster("consumer_byte_rate", 1).gateways[0]!;
+  const consumers = [0, 1, 2, 3, 4].map((id) => ({ id, nextMs: 0, megabytes: 0, mute: () => undefined }));
+  for (let step = 0; step < 4_000; step++) {
+    if (step === 10) consumers.pop();
+    for (const channel of consumers.filter(({ nextMs }) => nextMs <= Date.now())) {
+      const call = { user: "alice", clientId: "app", channel } as unknown as Call;
+      const bytes = quotas.fetchBytesMax(call);
+      const throttleMs = quotas.countFetch(call, bytes);
+      channel.nextMs = Date.now() + throttleMs;
+      if (throttleMs === 0) channel.megabytes += bytes / 1e6;
+    }
+    jest.advanceTimersByTime(10);
+  }
+  const rates = consumers.map(({ megabytes }) => megabytes / 40);
+  expectQuota(rates);
+  expect(Math.min(...rates)).toBeGreaterThan(0.2);
+});

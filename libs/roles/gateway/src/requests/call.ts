@@ -89,6 +89,7 @@ export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body"
 
 /** The part of a connection that quotas and share sessions need. */
 export interface Channel {
+  readonly id?: number;
   /** Stops reading requests for this long; responses are still sent. */
   mute(ms: number): void;
   /** Closes the connection between two requests. */
