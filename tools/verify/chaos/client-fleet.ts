@@ -3,8 +3,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import type { SeededRandom } from "@moldau/base";
+import { holdsWithin } from "@moldau/e2e-support";
 import type { ClientKind, ClientProgress, ClientTask, FromClient, ToClient, TopicPlan } from "./clients";
-import { delay, until } from "./cluster/machine";
+import { delay } from "./cluster/machine";
 import { shuffle } from "./cluster/random";
 import type { RunSlot } from "./cluster/slot";
 
@@ -160,7 +161,7 @@ export class ClientFleet {
       child?.kill("SIGCONT");
       child?.send({ type: "stop" } satisfies ToClient, () => undefined);
     }
-    await until(() => ending.every(({ child }) => child === undefined), timeoutMs);
+    await holdsWithin(() => ending.every(({ child }) => child === undefined), timeoutMs);
     const late = ending.filter(({ child }) => child !== undefined);
     for (const { child } of late) child!.kill("SIGKILL");
     return late.map(({ name }) => name);

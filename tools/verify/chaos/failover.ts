@@ -3,12 +3,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createAdmin } from "@moldau/client";
+import { holdsWithin } from "@moldau/e2e-support";
 import { ClientFleet } from "./client-fleet";
 import type { TopicPlan } from "./clients";
 import { describeTimes, type FailoverTimes } from "./verdicts/distribution";
 import { inSync } from "./faults/faults";
 import { judge } from "./verdicts/judge";
-import { delay, monotonicMs, until } from "./cluster/machine";
+import { delay, monotonicMs } from "./cluster/machine";
 import type { Node } from "./cluster/nodes";
 import { type Run, startCluster } from "./cluster/prepare";
 
@@ -66,7 +67,7 @@ export async function failoverRun(run: Run, kills: number): Promise<number> {
   const fromMs = monotonicMs();
   const late = await fleet.stop(["prober"], 60_000);
   fleet.start({ "final-reader": 1 });
-  const read = await until(() => fleet.hasFinished("final-reader"), finalReadsMs);
+  const read = await holdsWithin(() => fleet.hasFinished("final-reader"), finalReadsMs);
   fleet.killAll();
   const lines = describeTimes(options.how, options.partitions, times);
   process.stdout.write(`\n${lines.join("\n")}\n`);

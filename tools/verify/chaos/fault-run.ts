@@ -1,12 +1,13 @@
 // A run with scheduled faults: clients work while faults are injected; then everything is healed and read back.
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
+import { holdsWithin } from "@moldau/e2e-support";
 import { ClientFleet } from "./client-fleet";
 import type { TopicPlan } from "./clients";
 import type { FaultEnvironment } from "./faults/fault-environment";
 import { inject } from "./faults/faults";
 import { type Outcome, judge } from "./verdicts/judge";
-import { delay, monotonicMs, until } from "./cluster/machine";
+import { delay, monotonicMs } from "./cluster/machine";
 import type { Cluster } from "./cluster/nodes";
 import type { FaultClass } from "./options";
 import { type Run, startCluster } from "./cluster/prepare";
@@ -125,9 +126,9 @@ export async function finalReads(
     Math.min(leftMs(), 60_000),
   );
   env.fleet.start({ "final-reader": 1 });
-  const read = await until(() => env.fleet.hasFinished("final-reader"), leftMs());
+  const read = await holdsWithin(() => env.fleet.hasFinished("final-reader"), leftMs());
   // Consumers that ran during the faults have to reach the same ends, which shows that none is stuck.
-  await until(() => env.fleet.behind().length === 0, Math.min(leftMs(), 60_000));
+  await holdsWithin(() => env.fleet.behind().length === 0, Math.min(leftMs(), 60_000));
   const behind = env.fleet.behind();
   const late = await env.fleet.stop(
     [

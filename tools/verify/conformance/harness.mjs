@@ -69,11 +69,3 @@ export const valuesOf = (files) => files.flatMap((file) => readRecords(file).map
 export function assert(condition, message) {
   if (!condition) throw new Error(message);
 }
-
-export async function until(condition, what, timeoutMs = 60_000) {
-  const deadline = Date.now() + timeoutMs;
-  while (!condition()) {
-    if (Date.now() > deadline) throw new Error(`timed out after ${timeoutMs / 1000} s waiting for: ${what()}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}

@@ -29,12 +29,23 @@ export async function until(
   ...args: [Condition<unknown>] | [string | (() => string), Condition<unknown>, WaitOptions?]
 ): Promise<unknown> {
   const [what, condition, options] = args.length === 1 ? [String(args[0]), args[0]] : args;
+  const found = await poll(condition, options);
+  if (found) return found;
+  throw new Error(`timed out waiting until ${typeof what === "string" ? what : what()}`);
+}
+
+/** Like `until`, for a program that goes on to its verdict after a timeout. Returns whether the condition held in time. */
+export async function holdsWithin(condition: Condition<boolean>, timeoutMs: number): Promise<boolean> {
+  return (await poll(condition, { timeoutMs, intervalMs: 100 })) !== undefined;
+}
+
+async function poll<T>(condition: Condition<T>, options?: WaitOptions): Promise<T | undefined> {
   const pause = pauses(options);
   do {
     const found = await condition();
     if (found) return found;
   } while (await pause());
-  throw new Error(`timed out waiting until ${typeof what === "string" ? what : what()}`);
+  return undefined;
 }
 
 /** Repeats `attempt` until it does not throw, and returns its result. @throws its last error */

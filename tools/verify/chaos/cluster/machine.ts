@@ -84,13 +84,3 @@ export const delay = (ms: number): Promise<void> => new Promise((resolve) => set
 
 /** Milliseconds on the monotonic clock, which all processes of the machine share. */
 export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1000n) / 1000;
-
-/** Polls until `condition` holds; false after `timeoutMs`. */
-export async function until(condition: () => Promise<boolean> | boolean, timeoutMs: number): Promise<boolean> {
-  const deadlineMs = monotonicMs() + timeoutMs;
-  for (;;) {
-    if (await condition()) return true;
-    if (monotonicMs() >= deadlineMs) return false;
-    await delay(100);
-  }
-}

@@ -3,9 +3,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { holdsWithin } from "@moldau/e2e-support";
 import { type NodePlan, planTopology, type RoleName } from "@moldau/host";
 import type { LoopDisk } from "../faults/disks";
-import { monotonicMs, until } from "./machine";
+import { monotonicMs } from "./machine";
 import type { Network } from "../faults/network";
 import type { RunSlot } from "./slot";
 
@@ -113,7 +114,7 @@ export class Node {
     this.wanted = "down";
     this.resume();
     this.child?.kill("SIGTERM");
-    const clean = await until(() => this.child === undefined, timeoutMs);
+    const clean = await holdsWithin(() => this.child === undefined, timeoutMs);
     if (!clean) await this.kill();
     return { tookMs: monotonicMs() - fromMs, clean };
   }
@@ -254,7 +255,7 @@ export class Cluster {
   /** Waits until every process is ready; returns the reasons of those that are not. */
   async becomeReady(timeoutMs: number): Promise<string[]> {
     let missing: string[] = [];
-    await until(async () => {
+    await holdsWithin(async () => {
       missing = (await Promise.all(this.nodes.map((node) => node.notReady()))).filter((reason) => reason !== "");
       // Waiting for a process that refuses to start is useless.
       const refusing = this.nodes.filter((node) => node.isRefusing);

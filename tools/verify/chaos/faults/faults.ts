@@ -1,8 +1,9 @@
 // Injects the scheduled faults into the running cluster and heals them.
 import { createAdmin } from "@moldau/client";
+import { holdsWithin } from "@moldau/e2e-support";
 import type { LoopDisk } from "./disks";
 import type { FaultEnvironment, Heal } from "./fault-environment";
-import { delay, until } from "../cluster/machine";
+import { delay } from "../cluster/machine";
 import { changeVoters, reassign } from "./membership";
 import type { Cluster, Node } from "../cluster/nodes";
 import { describe, type Fault, type Target } from "./schedule";
@@ -122,7 +123,7 @@ async function cutPower(env: FaultEnvironment, nodes: readonly Node[]): Promise<
 export async function inSync(env: { cluster: Cluster }, timeoutMs = inSyncTimeoutMs): Promise<boolean> {
   const admin = createAdmin({ bootstrap: env.cluster.bootstrap, clientId: "chaos", timeoutMs: lookupTimeoutMs });
   try {
-    return await until(async () => {
+    return await holdsWithin(async () => {
       const topics = await admin.describeTopics().catch(() => undefined);
       return (
         topics !== undefined &&

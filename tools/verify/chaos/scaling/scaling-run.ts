@@ -2,7 +2,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { delay, monotonicMs, until } from "../cluster/machine";
+import { holdsWithin } from "@moldau/e2e-support";
+import { delay, monotonicMs } from "../cluster/machine";
 import type { Node } from "../cluster/nodes";
 import type { Run } from "../cluster/prepare";
 import { percentile } from "../verdicts/distribution";
@@ -31,7 +32,7 @@ export async function scalingRun(run: Run, clients: number): Promise<number> {
   await start(cluster.nodes.filter((node) => !late.includes(node)));
   const fleet = startClients(run, { bootstrap: cluster.bootstrap.slice(0, 2), clients });
   const hasAll = () => sum(Object.values(fleet.progress().connections)) >= clients;
-  if (!(await until(hasAll, arrivalTimeoutMs))) throw new Error("not every client found its node in time");
+  if (!(await holdsWithin(hasAll, arrivalTimeoutMs))) throw new Error("not every client found its node in time");
 
   const rows: (string | number)[][] = [];
   const measure = async (phase: string) => {
@@ -83,7 +84,7 @@ async function letJoin({ cluster, say }: Run, fleet: Fleet, late: readonly Node[
     await start([gateway]);
     const readyMs = monotonicMs();
     const firstMs = () => fleet.firstAt(cluster.bootstrap[2 + at]!);
-    const isReached = await until(() => firstMs() < Infinity, 30_000);
+    const isReached = await holdsWithin(() => firstMs() < Infinity, 30_000);
     const after = (ms: number) => `${(ms - startedMs).toFixed(0)} ms`;
     const clients = isReached ? `its first client after ${after(firstMs())}` : "no client";
     say(`${gateway.name}: ready ${after(readyMs)} after the start of its process, ${clients}`);
@@ -95,7 +96,7 @@ async function letJoin({ cluster, say }: Run, fleet: Fleet, late: readonly Node[
 async function start(nodes: readonly Node[]): Promise<void> {
   for (const node of nodes) node.start();
   let missing: string[] = [];
-  const isReady = await until(async () => {
+  const isReady = await holdsWithin(async () => {
     missing = (await Promise.all(nodes.map((node) => node.notReady()))).filter((reason) => reason !== "");
     return missing.length === 0;
   }, readyTimeoutMs);

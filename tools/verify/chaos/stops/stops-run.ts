@@ -2,8 +2,9 @@
 // on a small machine, clients would otherwise wait for a processor rather than for the cluster.
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
+import { holdsWithin } from "@moldau/e2e-support";
 import { ClientFleet } from "../client-fleet";
-import { delay, monotonicMs, until } from "../cluster/machine";
+import { delay, monotonicMs } from "../cluster/machine";
 import { type Run, startCluster } from "../cluster/prepare";
 import { shuffle } from "../cluster/random";
 import { finalReads } from "../fault-run";
@@ -46,7 +47,7 @@ export async function stopsRun(run: Run, rounds: number): Promise<number> {
     say,
   });
   fleet.start({ producer: 1, "group-consumer": 1, ...(librdkafka ? { "rdkafka-producer": 1 } : {}) });
-  if (!(await until(() => fleet.totals().committed > 0, backTimeoutMs)))
+  if (!(await holdsWithin(() => fleet.totals().committed > 0, backTimeoutMs)))
     throw new Error("the consumer does not commit; see the logs");
 
   const times: Observed[] = [];

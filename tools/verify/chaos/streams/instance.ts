@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { until } from "../cluster/machine";
+import { holdsWithin } from "@moldau/e2e-support";
 import type { RunBasics } from "../cluster/prepare";
 import type { InstanceTask } from "./sums";
 
@@ -78,7 +78,7 @@ export class Instance {
 
   private endWith(signal: NodeJS.Signals): Promise<boolean> {
     this.child?.kill(signal);
-    return until(() => this.child === undefined, STOP_MS);
+    return holdsWithin(() => this.child === undefined, STOP_MS);
   }
 
   private report(problem: string): void {

@@ -2,7 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
-import { delay, monotonicMs, until } from "../cluster/machine";
+import { holdsWithin } from "@moldau/e2e-support";
+import { delay, monotonicMs } from "../cluster/machine";
 import type { RunBasics } from "../cluster/prepare";
 import { between, shuffle } from "../cluster/random";
 import { table } from "../verdicts/verdict";
@@ -34,7 +35,7 @@ export async function streamsRun(run: RunBasics): Promise<number> {
   /** A fault that hits an idle application proves little, so each fault of an instance waits for new output. */
   const awaitOutput = async (): Promise<void> => {
     const { length } = history.updates;
-    if (await until(() => history.updates.length > length, RECOVERY_MS)) return;
+    if (await holdsWithin(() => history.updates.length > length, RECOVERY_MS)) return;
     stalls.push(`no output for ${RECOVERY_MS / 1000} s after update ${length}`);
   };
   const injected: string[] = [];
@@ -64,7 +65,7 @@ export async function streamsRun(run: RunBasics): Promise<number> {
   say("all faults are healed; waiting for the last sums");
   writing.abort();
   await written;
-  await until(() => isComplete(history), RECOVERY_MS);
+  await holdsWithin(() => isComplete(history), RECOVERY_MS);
   await Promise.all(instances.map((instance) => instance.stop()));
   await delay(LAST_READ_MS);
   await workload.close();

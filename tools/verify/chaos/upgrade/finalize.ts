@@ -1,7 +1,7 @@
 // The end of an upgrade: share groups are rejected until the feature levels are raised, and work afterwards.
 import { type Admin, createAdmin, createProducer, createShareConsumer } from "@moldau/client";
+import { holdsWithin } from "@moldau/e2e-support";
 import { clusterFeatures } from "@moldau/metadata";
-import { until } from "../cluster/machine";
 
 const JOBS = 100;
 const TIMEOUT_MS = 60_000;
@@ -47,7 +47,7 @@ export async function expectShareGroups(bootstrap: readonly string[]): Promise<v
   await using consumer = createShareConsumer({ bootstrap, groupId: "workers", offsetReset: "earliest" });
   await consumer.subscribe(["jobs"]);
   const seen = new Set<string>();
-  await until(async () => {
+  await holdsWithin(async () => {
     for (const record of await consumer.poll(500)) {
       seen.add(Buffer.from(record.value!).toString());
       consumer.acknowledge(record);

@@ -1,6 +1,6 @@
 // Checks that brokers of different releases really replicate to each other, in both directions.
 import { createAdmin } from "@moldau/client";
-import { until } from "../cluster/machine";
+import { holdsWithin } from "@moldau/e2e-support";
 import type { Cluster } from "../cluster/nodes";
 
 const timeoutMs = 30_000;
@@ -18,13 +18,13 @@ export async function whyNoReplication(cluster: Cluster, isNewer: (name: string)
   const admin = createAdmin({ bootstrap: cluster.bootstrap, clientId: "chaos" });
   let missing: string[] = [];
   try {
-    await until(async () => {
+    await holdsWithin(async () => {
       await admin.electLeaders("preferred", null).catch(() => undefined);
       const partitions = (await admin.describeTopics()).flatMap((topic) => topic.partitions);
       return partitions.every(({ leader, replicas }) => leader === replicas[0]);
     }, timeoutMs);
     const before = await Promise.all(brokers.map((broker) => broker.metrics()));
-    await until(async () => {
+    await holdsWithin(async () => {
       const now = await Promise.all(brokers.map((broker) => broker.metrics()));
       missing = brokers.flatMap(({ name }, i) => [
         ...(now[i]!(SENT) > before[i]!(SENT) ? [] : [`${name} sends no batches`]),

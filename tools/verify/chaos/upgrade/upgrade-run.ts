@@ -2,9 +2,10 @@
 // goes back. Finally all processes are replaced again, and the upgrade is finalized.
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
+import { holdsWithin } from "@moldau/e2e-support";
 import type { HistoryEvent } from "@moldau/history";
 import { ClientFleet } from "../client-fleet";
-import { delay, monotonicMs, until } from "../cluster/machine";
+import { delay, monotonicMs } from "../cluster/machine";
 import type { Node } from "../cluster/nodes";
 import { type Run, startCluster } from "../cluster/prepare";
 import { shuffle } from "../cluster/random";
@@ -128,7 +129,7 @@ function startClients(run: Run, originMs: number): ClientFleet {
 /** Why a process did not become ready; empty if it did. */
 async function whyNotReady(node: Node): Promise<string> {
   let missing = "";
-  await until(async () => (missing = await node.notReady()) === "", readyTimeoutMs);
+  await holdsWithin(async () => (missing = await node.notReady()) === "", readyTimeoutMs);
   return missing;
 }
 

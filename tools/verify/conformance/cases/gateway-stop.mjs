@@ -1,6 +1,7 @@
 // The only gateway that a client knows is replaced: a second one starts, and the first stops for good.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { readLines, until } from "../harness.mjs";
+import { until } from "@moldau/e2e-support";
+import { readLines } from "../harness.mjs";
 
 export const gatewayStopCase = "gateway stop";
 const [FIRST, SECOND] = [10, 20];
@@ -39,11 +40,11 @@ async function timeOf(work) {
 
 function untilEachReads(pairs, timeoutMs) {
   const waiting = () => pairs.filter((pair) => !pair.hasReadNewRecord());
-  const describe = ({ kind, errors }) => `the ${kind} consumer to read a new record (${errors.slice(-2).join("; ")})`;
+  const describe = ({ kind, errors }) => `the ${kind} consumer reads a new record (${errors.slice(-2).join("; ")})`;
   return until(
-    () => waiting().length === 0,
     () => waiting().map(describe).join(", "),
-    timeoutMs,
+    () => waiting().length === 0,
+    { timeoutMs },
   );
 }
 
@@ -99,8 +100,9 @@ async function startPair({ client, cluster, prefix, create, run, out }, kind) {
         return wanted.filter((value) => !seen.has(value));
       };
       await until(
+        () => `the ${kind} consumer reads ${missing().slice(0, 3).join(", ")}`,
         () => missing().length === 0,
-        () => `the ${kind} consumer to read ${missing().slice(0, 3).join(", ")}`,
+        { timeoutMs: 60_000 },
       );
       return wanted.length;
     },

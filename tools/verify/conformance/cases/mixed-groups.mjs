@@ -1,6 +1,7 @@
 // Groups whose members are different clients, and records with equal keys from all of them.
+import { until } from "@moldau/e2e-support";
 import { clients } from "../clients.mjs";
-import { assert, readLines, readRecords, runTask, Skip, until } from "../harness.mjs";
+import { assert, readLines, readRecords, runTask, Skip } from "../harness.mjs";
 import { checkMembers, Members, now, startWriter, titles } from "./rolling-groups.mjs";
 
 const partitionCount = 12;
@@ -91,9 +92,9 @@ async function compareKeys(context) {
       }
     };
     await until(
+      () => `${client.name} writes ${keyCount} records`,
       () => ended !== undefined || acked() > keyCount,
-      () => `${client.name} to write ${keyCount} records`,
-      120_000,
+      { timeoutMs: 120_000 },
     );
     task.stop();
     await task.finished;

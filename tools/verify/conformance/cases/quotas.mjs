@@ -1,7 +1,8 @@
 // Clients above their quota must be slowed down without errors.
 import { existsSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { assert, readLines, readRecords, runTask, until } from "../harness.mjs";
+import { until } from "@moldau/e2e-support";
+import { assert, readLines, readRecords, runTask } from "../harness.mjs";
 
 const producedPerSecond = 400_000;
 const consumedPerSecond = 300_000;
@@ -54,9 +55,9 @@ async function produceMuch({ run, topic, acked }) {
   const task = run({ op: "produceStream", topic, out: acked, prefix: "q".repeat(valueBytes), pauseMs: 1 });
   task.finished.catch(() => undefined);
   await until(
+    () => `the producer exceeds its quota; it has written ${bytes()} bytes`,
     () => bytes() > 1.6 * producedPerSecond * windowSeconds,
-    () => `${bytes()} bytes written`,
-    150_000,
+    { timeoutMs: 150_000 },
   );
   task.stop();
   await task.finished;

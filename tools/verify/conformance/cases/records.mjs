@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { assert, b64, readRecords, Skip, text, until, valuesOf } from "../harness.mjs";
+import { until } from "@moldau/e2e-support";
+import { assert, b64, readRecords, Skip, text, valuesOf } from "../harness.mjs";
 
 /** Records with keys, null keys, headers and null values, spread over partitions. */
 function mixedRecords(count, partitions) {
@@ -135,22 +136,25 @@ export function recordCases({ client, cluster, dir, prefix, options, create, run
         };
         const a = member("a");
         await until(
+          () => `the first member gets 4 partitions; it has ${a.partitions.length}`,
           () => a.partitions.length === 4,
-          () => `the first member to get 4 partitions; it has ${a.partitions.length}`,
+          { timeoutMs: 60_000 },
         );
         await produce(topic, batch(1, 1000));
         const b = member("b");
         await until(
+          () => `two members have 2 partitions each; they have ${a.partitions.length} and ${b.partitions.length}`,
           () => a.partitions.length === 2 && b.partitions.length === 2,
-          () => `two members with 2 partitions each; they have ${a.partitions.length} and ${b.partitions.length}`,
+          { timeoutMs: 60_000 },
         );
         await produce(topic, batch(2, 1000));
         await new Promise((resolve) => setTimeout(resolve, 2000));
         b.task.stop();
         await b.task.finished;
         await until(
+          () => `the remaining member gets 4 partitions; it has ${a.partitions.length}`,
           () => a.partitions.length === 4,
-          () => `the remaining member to get 4 partitions; it has ${a.partitions.length}`,
+          { timeoutMs: 60_000 },
         );
         await produce(topic, batch(3, 1000));
         await new Promise((resolve) => setTimeout(resolve, 2500));

@@ -1,7 +1,8 @@
 // Restarts the six members of a group in turn while records are written.
 import { existsSync } from "node:fs";
+import { until } from "@moldau/e2e-support";
 import { holdings, rereads, sharedHoldings, untouched } from "../group-log.mjs";
-import { assert, readLines, readRecords, Skip, until } from "../harness.mjs";
+import { assert, readLines, readRecords, Skip } from "../harness.mjs";
 
 const memberCount = 6;
 const partitionCount = 12;
@@ -59,8 +60,9 @@ export class Members {
     let isOver = false;
     void member.ended.then(() => (isOver = true));
     await until(
+      () => `${name} ends after SIGTERM`,
       () => isOver,
-      () => `${name} to end after SIGTERM`,
+      { timeoutMs: 60_000 },
     );
     this.running.delete(name);
     if (member.failed) throw member.failed;
@@ -84,10 +86,10 @@ export class Members {
     };
     const errors = () => [...this.running.values()].flatMap(({ errors }) => errors.slice(-1));
     await until(
-      isShared,
       () =>
-        `${this.running.size} members to share ${partitionCount} partitions; they own ${JSON.stringify(held())} ${errors().join("; ")}`,
-      changeTimeoutMs,
+        `${this.running.size} members share ${partitionCount} partitions; they own ${JSON.stringify(held())} ${errors().join("; ")}`,
+      isShared,
+      { timeoutMs: changeTimeoutMs },
     );
   }
 
@@ -117,9 +119,9 @@ export function startWriter({ run, out }, topic, members) {
       return missing.length === 0;
     };
     await until(
+      () => `${missing.length} of ${wanted.size} acknowledged records are read, e.g. ${missing.slice(0, 3).join(", ")}`,
       seenAll,
-      () =>
-        `${missing.length} of ${wanted.size} acknowledged records to be read, e.g. ${missing.slice(0, 3).join(", ")}`,
+      { timeoutMs: 60_000 },
     );
     return wanted.size;
   };

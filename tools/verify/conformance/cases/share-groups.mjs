@@ -2,7 +2,8 @@
 // "retry-…" on their first delivery, and accepts the others. It prints "received" for each delivery, and "accepted"
 // with the jobs whose acceptance the cluster has confirmed.
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
-import { assert, runTask, Skip, until } from "../harness.mjs";
+import { until } from "@moldau/e2e-support";
+import { assert, runTask, Skip } from "../harness.mjs";
 
 const PARTITIONS = 3;
 const MEMBERS = 2;
@@ -146,7 +147,7 @@ class Queue {
   untilProgress(after = "the start") {
     const from = this.jobs.length;
     const isAccepted = () => this.jobs.slice(from).some((job) => this.accepted.has(job));
-    return until(isAccepted, () => `a job to be accepted after ${after} (${this.#state()})`, PATIENCE_MS);
+    return until(() => `a job is accepted after ${after} (${this.#state()})`, isAccepted, { timeoutMs: PATIENCE_MS });
   }
 
   #state() {

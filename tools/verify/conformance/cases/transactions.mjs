@@ -1,6 +1,7 @@
 // A chain of three topics: each step reads, changes and writes records in transactions. Meanwhile transactions are aborted at
 // random, and clients and processes of the cluster are killed. The final result must be exact.
-import { assert, readLines, readRecords, Skip, until } from "../harness.mjs";
+import { until } from "@moldau/e2e-support";
+import { assert, readLines, readRecords, Skip } from "../harness.mjs";
 
 const partitionCount = 4;
 const abortPercent = 15;
@@ -89,14 +90,13 @@ async function chain(context) {
   try {
     const total = (what) => workers.reduce((sum, worker) => sum + worker[what], 0);
     await until(
+      () => `every worker commits a transaction; last errors: ${workers.map(({ lastError }) => lastError).join("; ")}`,
       () => {
         const skipped = workers.find((worker) => worker.skipped)?.skipped;
         if (skipped) throw new Skip(skipped);
         return workers.every(({ committed }) => committed > 0);
       },
-      () =>
-        `every worker to commit a transaction; last errors: ${workers.map(({ lastError }) => lastError).join("; ")}`,
-      90_000,
+      { timeoutMs: 90_000 },
     );
     const killed = await faults(context, workers);
     writer.stop();
