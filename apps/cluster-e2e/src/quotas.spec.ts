@@ -56,13 +56,16 @@ it("throttle a producer that writes more, without losing records", async () => {
 });
 
 it("limit the number of partitions that a client creates", async () => {
-  const busy = createAdmin({ bootstrap: cluster.bootstrap, clientId: "busy", timeoutMs: 2_000 });
+  const timeoutMs = 120_000;
+  const busy = createAdmin({ bootstrap: cluster.bootstrap, clientId: "busy", timeoutMs });
   await admin.alterClientQuotas({ clientId: "busy" }, { controller_mutation_rate: 0.001 });
   try {
     await busy.createTopic({ name: "a", partitions: 5 });
-    await expect(busy.createTopic({ name: "b", partitions: 1 })).rejects.toMatchObject({
-      code: KafkaError.THROTTLING_QUOTA_EXCEEDED,
-    });
+    // The client retries until its deadline. A call that began in the past has little time for that, but each request has its full time.
+    const clock = jest.spyOn(performance, "now").mockReturnValue(performance.now() - timeoutMs + 500);
+    const throttled = busy.createTopic({ name: "b", partitions: 1 });
+    clock.mockRestore();
+    await expect(throttled).rejects.toMatchObject({ code: KafkaError.THROTTLING_QUOTA_EXCEEDED });
     await admin.createTopic({ name: "b", partitions: 1 });
   } finally {
     await busy.close();

@@ -141,8 +141,9 @@ describe("connection limits", () => {
 
   it("close a connection that does not read, but not a slow reader", async () => {
     const answer = Buffer.alloc(30_000_000);
+    let nowMs = 0;
     const { port, closed } = await serve({
-      // Far above the pauses that a busy machine may cause to the slow reader.
+      monotonicMs: () => nowMs,
       limits: { maxStallMs: 2_000 },
       sweepMs: 10,
       handle: () => Promise.resolve([answer]),
@@ -154,6 +155,8 @@ describe("connection limits", () => {
     let bytes = 0;
     const reading = setInterval(() => {
       for (let i = 0; i < 20; i++) bytes += (slow.socket.read() as Buffer | null)?.length ?? 0;
+      // Time passes with the reader's progress, so the response takes three times the limit on every machine.
+      nowMs = bytes < answer.length ? (6_000 * bytes) / answer.length : nowMs + 100;
     }, 5);
     await until("the stuck one's close", () => closed.length === 1);
     expect(closed[0]![1]).toContain("not reading its responses");

@@ -2,7 +2,7 @@ import { createHash, createHmac } from "node:crypto";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KafkaError } from "@moldau/base";
+import { KafkaError, SeededRandom } from "@moldau/base";
 import { nodeDisk } from "@moldau/disk";
 import { until } from "@moldau/e2e-support";
 import { packEntry, record, SECURITY_FEATURE, TIERING_FEATURE, writeMetadataRecord } from "@moldau/metadata";
@@ -18,6 +18,8 @@ import {
 import { buildBatch } from "@moldau/record-batch";
 import { seedQuorum } from "./quorum";
 import { ask, type ControllerNode, Follower, RoleCluster } from "./testing/role-cluster";
+
+const random = new SeededRandom(1);
 
 let directory: string;
 let cluster: RoleCluster;
@@ -85,7 +87,7 @@ it("a cluster of an earlier release gets users when its upgrade is finished", as
   ];
   await seedQuorum({
     disk: nodeDisk,
-    random: { next: Math.random },
+    random,
     directory: join(directory, "controller-201"),
     nodeId: 201,
     voters: [201],

@@ -1,4 +1,4 @@
-import { KafkaError, ZERO_UUID } from "@moldau/base";
+import { KafkaError, SeededRandom, ZERO_UUID } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type { AlterLoggersRequest, KafkaCall } from "@moldau/contracts";
 import { openAccess, type RoleContext } from "@moldau/host";
@@ -27,6 +27,8 @@ import { incrementalAlterConfigs } from "./apis/44-incremental-alter-configs";
 import { listConfigResources } from "./apis/74-list-config-resources";
 import type { ResponseFrame, Call } from "./requests/call";
 import { Gateway } from "./gateway";
+
+const random = new SeededRandom(1);
 
 interface Change {
   name: string;
@@ -102,7 +104,7 @@ function start(records: MetadataRecord[] = []) {
       }),
     },
   } as unknown as RoleContext;
-  const gateway = new Gateway(context, { kind: "self", listener: "PLAINTEXT" }, Math.random);
+  const gateway = new Gateway(context, { kind: "self", listener: "PLAINTEXT" }, () => random.next());
   const call = (apiKey: number, version: number, body: Uint8Array) =>
     ({
       apiKey,

@@ -1,3 +1,4 @@
+import { SeededRandom } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type { ReadRequest } from "@moldau/contracts";
 import { openAccess, type RoleContext } from "@moldau/host";
@@ -17,6 +18,8 @@ import type { AdvertisePolicy } from "./advertise";
 import { dispatch } from "./requests/dispatch";
 import { Gateway } from "./gateway";
 import { RequestMetrics } from "./requests/request-metrics";
+
+const random = new SeededRandom(1);
 
 const topicId = "AAAAAAAAAAAAAAAAAAAAAQ";
 
@@ -92,7 +95,7 @@ async function askedBy(options: {
       }),
     },
   } as unknown as RoleContext;
-  const gateway = new Gateway(context, policy, Math.random);
+  const gateway = new Gateway(context, policy, () => random.next());
   const metrics = new RequestMetrics(telemetry.metrics);
   const signal = new AbortController().signal;
   const origin = {

@@ -1,5 +1,7 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, SeededRandom } from "@moldau/base";
 import { type FetchContext, FetchSessions, type FetchSessionRequest, type WantedPartition } from "./fetch-sessions";
+
+const random = new SeededRandom(1);
 
 const wanted = (partition: number, fetchOffset = 0): WantedPartition => ({
   topicId: "",
@@ -36,7 +38,7 @@ const open = (context: FetchContext | { error: number }): FetchContext => {
   if ("error" in context) throw new Error(`error ${context.error}`);
   return context;
 };
-const create = () => new FetchSessions({ slots: 2, evictionMs: 1000 }, Math.random);
+const create = () => new FetchSessions({ slots: 2, evictionMs: 1000 }, () => random.next());
 
 it("opens a session with the first full fetch and then accepts changes only", () => {
   const sessions = create();

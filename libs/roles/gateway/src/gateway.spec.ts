@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, SeededRandom } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type { KafkaCall } from "@moldau/contracts";
 import { openAccess, type RoleContext } from "@moldau/host";
@@ -32,6 +32,8 @@ import { Gateway } from "./gateway";
 import { RequestMetrics } from "./requests/request-metrics";
 import { advertisedVersions } from "./requests/served-apis";
 import { noMemory, image, read, startGateway, topicId } from "./testing/one-gateway";
+
+const random = new SeededRandom(1);
 
 describe("metadata", () => {
   const names = async (version: number, topics: { name: string }[] | null) => {
@@ -221,10 +223,8 @@ describe("versions", () => {
       access: openAccess,
       observer: { image: image() },
     };
-    const gateway = new Gateway(
-      context as unknown as RoleContext,
-      { kind: "self", listener: "PLAINTEXT" },
-      Math.random,
+    const gateway = new Gateway(context as unknown as RoleContext, { kind: "self", listener: "PLAINTEXT" }, () =>
+      random.next(),
     );
     const signal = new AbortController().signal;
     const channel = { mute: () => undefined };

@@ -1,3 +1,4 @@
+import { SeededRandom } from "@moldau/base";
 import {
   applyRecords,
   BROKERS_ONLY_MARKER,
@@ -12,6 +13,8 @@ import { encodedTopicsFor } from "./encoded-topics";
 import { FetchSessions } from "./fetch-sessions";
 import { type Call, encodeResponse } from "./requests/call";
 import { image, read, startGateway, topicId } from "./testing/one-gateway";
+
+const random = new SeededRandom(1);
 
 describe("addresses", () => {
   const node = (nodeId: number, role: string, rack: string | null, ...names: string[]): AdvertisedNode => ({
@@ -49,7 +52,11 @@ describe("addresses", () => {
 
 it("there are fetch session slots for each broker, which abandoned sessions do not fill", () => {
   const sizeAfter = (intervalMs: number) => {
-    const sessions = new FetchSessions({ slots: 2, evictionMs: 1000 }, Math.random, () => 10);
+    const sessions = new FetchSessions(
+      { slots: 2, evictionMs: 1000 },
+      () => random.next(),
+      () => 10,
+    );
     const request = { sessionId: 0, sessionEpoch: 0, wanted: [], forgotten: [], usesTopicIds: true };
     for (let i = 0; i < 30; i++) sessions.resolve(request, i * intervalMs);
     return sessions.size;

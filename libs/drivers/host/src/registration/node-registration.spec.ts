@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, SeededRandom } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type {
   ControllerDefinition,
@@ -13,6 +13,8 @@ import { PeerUnavailable, type Service } from "@moldau/rpc";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { advertisedEndpoints, startNodeRegistration, type NodeRegistration } from "./node-registration";
 import type { RoleContext } from "../role";
+
+const random = new SeededRandom(1);
 
 const incarnationId = "AAAAAAAAAAAAAAAAAAAAAw";
 
@@ -69,7 +71,7 @@ describe("a node's registration", () => {
       nodeId: 3,
       incarnationId,
       config: dynamic,
-      random: { next: Math.random },
+      random,
       telemetry: createTestTelemetry(),
       observer: { image: emptyImage(), subscribe: () => () => undefined },
       peers: { controller: () => controller },

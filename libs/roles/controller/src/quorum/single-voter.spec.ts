@@ -17,7 +17,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-async function start(settings: { segmentBytes?: number; clusterId?: string } = {}): Promise<FakeNode> {
+async function start(settings: { segmentBytes?: number; clusterId?: string; tickMs?: number } = {}): Promise<FakeNode> {
   const raft = { trailingEntries: 2 };
   const node = await new FakeCluster([201], () => directory, { tickMs: 50, raft, ...settings }).start(201);
   running.push(node);
@@ -32,12 +32,9 @@ async function stop(node: FakeNode): Promise<void> {
 const logDirectory = (): string => join(directory, "__cluster_metadata-0");
 
 it("leads without waiting for an election timeout", async () => {
-  const node = await start();
-  let ticks = 0;
-  const ticker = setInterval(() => ticks++, 50);
+  // Not even the first tick comes within the test's time.
+  const node = await start({ tickMs: 3_600_000 });
   await until("leadership", () => node.quorum.isActive);
-  clearInterval(ticker);
-  expect(ticks).toBeLessThan(20); // an election timeout of 20 ticks, seen by the same event loop
   expect(node.leadership.at(-1)).toEqual({ active: true, leaderId: 201, epoch: 1 });
 });
 

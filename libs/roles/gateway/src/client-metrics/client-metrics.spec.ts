@@ -1,6 +1,8 @@
-import { KafkaError, ZERO_UUID } from "@moldau/base";
+import { KafkaError, SeededRandom, ZERO_UUID } from "@moldau/base";
 import { applyRecords, emptyImage, record } from "@moldau/metadata";
 import { ClientMetrics, type Push, type ReportingClient } from "./client-metrics";
+
+const random = new SeededRandom(1);
 
 const METRICS = 16;
 const javaClient: ReportingClient = {
@@ -22,7 +24,7 @@ function start(subscriptions: Record<string, Record<string, string>> = { all: { 
   const metrics = new ClientMetrics({
     image: () => image,
     nowMs: () => nowMs,
-    random: { next: Math.random },
+    random,
     maxBytes: () => 10,
     receive: (push) => {
       const text = Buffer.from(push.metrics).toString();

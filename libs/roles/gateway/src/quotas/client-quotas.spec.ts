@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, SeededRandom } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import { openAccess, type RoleContext } from "@moldau/host";
 import { applyRecords, imageOf, type MetadataImage, record } from "@moldau/metadata";
@@ -25,6 +25,8 @@ import { Gateway } from "../gateway";
 import { RequestMetrics } from "../requests/request-metrics";
 import { servedApis } from "../requests/served-apis";
 import { withThrottleTime } from "./throttle-time";
+
+const random = new SeededRandom(1);
 
 const topicId = "AAAAAAAAAAAAAAAAAAAAAQ";
 const offsetsId = "AAAAAAAAAAAAAAAAAAAAAg";
@@ -132,7 +134,9 @@ class Bench {
         }),
       },
     };
-    this.gateway = new Gateway(context as unknown as RoleContext, { kind: "self", listener: "PLAINTEXT" }, Math.random);
+    this.gateway = new Gateway(context as unknown as RoleContext, { kind: "self", listener: "PLAINTEXT" }, () =>
+      random.next(),
+    );
     this.gateway.quotas.register(this.telemetry.metrics);
   }
 

@@ -1,4 +1,4 @@
-import { assert } from "@moldau/base";
+import { assert, SeededRandom } from "@moldau/base";
 import { DynamicConfig, loadConfig } from "@moldau/config";
 import type {
   AppendRequest,
@@ -21,6 +21,8 @@ import type { ResponseFrame } from "../requests/call";
 import { dispatch } from "../requests/dispatch";
 import { Gateway } from "../gateway";
 import { RequestMetrics } from "../requests/request-metrics";
+
+const random = new SeededRandom(1);
 
 export const topicId = "AAAAAAAAAAAAAAAAAAAAAQ";
 const offsetsId = "AAAAAAAAAAAAAAAAAAAAAg";
@@ -143,7 +145,7 @@ export function startGateway(
       }),
     },
   } as unknown as RoleContext;
-  const gateway = new Gateway(context, policy, Math.random);
+  const gateway = new Gateway(context, policy, () => random.next());
   const metrics = new RequestMetrics(telemetry.metrics);
   /** All requests come from one connection. */
   const client = { port: 1 };

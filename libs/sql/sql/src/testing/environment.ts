@@ -1,9 +1,12 @@
 import { createHash, randomUUID } from "node:crypto";
+import { SeededRandom } from "@moldau/base";
 import type { Environment } from "../functions";
+
+const random = new SeededRandom(1);
 
 export const environment: Environment = {
   now: Date.now,
-  random: Math.random,
+  random: () => random.next(),
   uuid: randomUUID,
   digest: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
   toBytes: (text, encoding) => Buffer.from(text, encoding),

@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { type NodeId, SeededRandom } from "@moldau/base";
 import { type Disk, nodeDisk } from "@moldau/disk";
 import type { QuorumDefinition, RaftEnvelope } from "@moldau/contracts";
 import { until } from "@moldau/e2e-support";
@@ -27,6 +27,7 @@ export interface FakeNode {
 export class FakeCluster {
   readonly nodes = new Map<NodeId, FakeNode>();
   readonly #services = new Map<NodeId, QuorumService>();
+  readonly #random = new SeededRandom(1);
   readonly #cut = new Set<NodeId>();
   readonly #killed: FakeNode[] = [];
   readonly #diskCalls = new Map<NodeId, Set<unknown>>();
@@ -79,7 +80,7 @@ export class FakeCluster {
       peers,
       services,
       clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
-      random: { next: () => Math.random() },
+      random: this.#random,
       log: { info: log, warn: log, error: log },
       fatal: (error) => failures.push(error),
       tickMs: this.settings.tickMs ?? 5,
