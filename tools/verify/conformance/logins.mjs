@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { promisify } from "node:util";
+import { until } from "@moldau/e2e-support";
 import { Cluster, moldau } from "./cluster.mjs";
 
 const user = "conformance";
@@ -78,10 +79,8 @@ export class SecuredCluster extends Cluster {
     const before = await this.#fingerprint();
     const server = join(this.#certificates, "server");
     await run("cert", "renew", "--dir", this.#certificates, server);
-    for (const deadline = Date.now() + 30_000; (await this.#fingerprint()) === before;) {
-      if (Date.now() > deadline) throw new Error("new connections still get the old certificate after 30 s");
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+    const isRenewed = async () => (await this.#fingerprint()) !== before;
+    await until("new connections get the new certificate", isRenewed, { timeoutMs: 30_000, intervalMs: 100 });
   }
 
   async #createUser() {

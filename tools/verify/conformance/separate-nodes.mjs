@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { holdsWithin } from "@moldau/e2e-support";
 import { moldau } from "./cluster.mjs";
 import { assert } from "./harness.mjs";
 
@@ -80,9 +81,9 @@ export class SeparateNodes {
     child.stderr.on("data", (data) => (errors = `${errors}${data}`.slice(-2000)));
     this.#children.set(id, child);
     child.on("exit", () => this.#children.delete(id));
-    for (const deadline = Date.now() + START_MS; ; await new Promise((resolve) => setTimeout(resolve, 100))) {
-      if ((await fetch(`http://${admin}/readyz`).catch(() => undefined))?.ok) return;
-      if (this.#children.has(id) && Date.now() < deadline) continue;
+    const isReady = async () => (await fetch(`http://${admin}/readyz`).catch(() => undefined))?.ok;
+    const isInTime = await holdsWithin(() => !this.#children.has(id) || isReady(), START_MS);
+    if (!isInTime || !this.#children.has(id)) {
       // The directory is removed after the run, so the message carries the evidence.
       const log = await readFile(join(this.dir, `${id}.log`), "utf8").catch(() => "");
       throw new Error(

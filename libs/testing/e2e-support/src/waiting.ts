@@ -35,8 +35,12 @@ export async function until(
 }
 
 /** Like `until`, for a program that goes on to its verdict after a timeout. Returns whether the condition held in time. */
-export async function holdsWithin(condition: Condition<boolean>, timeoutMs: number): Promise<boolean> {
-  return (await poll(condition, { timeoutMs, intervalMs: 100 })) !== undefined;
+export async function holdsWithin(
+  condition: Condition<boolean>,
+  timeoutMs: number,
+  intervalMs = 100,
+): Promise<boolean> {
+  return (await poll(condition, { timeoutMs, intervalMs })) !== undefined;
 }
 
 async function poll<T>(condition: Condition<T>, options?: WaitOptions): Promise<T | undefined> {

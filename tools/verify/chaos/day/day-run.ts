@@ -5,6 +5,7 @@ import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
 import { createAdmin } from "@moldau/client";
+import { holdsWithin } from "@moldau/e2e-support";
 import { delay, monotonicMs } from "../cluster/machine";
 import { type Run, startCluster } from "../cluster/prepare";
 import { between, shuffle } from "../cluster/random";
@@ -66,9 +67,7 @@ export async function dayRun(run: Run): Promise<number> {
   cluster.startAll();
   say("the day is over; waiting until everything is handled");
   await end(clients.filter(({ task }) => task.role === "producer"));
-  const deadlineMs = monotonicMs() + settleMs;
-  while (judgeDay(filesOf(clients)).groups.some(({ missing }) => missing > 0) && monotonicMs() < deadlineMs)
-    await delay(1_000);
+  await holdsWithin(() => !judgeDay(filesOf(clients)).groups.some(({ missing }) => missing > 0), settleMs, 1_000);
   const late = await end(clients);
   const verdict = judgeDay(filesOf(clients));
   verdict.violations.push(...late);

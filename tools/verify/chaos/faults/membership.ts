@@ -1,10 +1,10 @@
 // Moves replicas between brokers, and removes controllers from the quorum and adds them again.
 import { KafkaError } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
+import { eventually } from "@moldau/e2e-support";
 import { ApiKey, readUpdateFeaturesResponse, writeUpdateFeaturesRequest } from "@moldau/protocol";
 import { bodyReader, frameOf, LoadConnection } from "../../../measure/bench/kafka-load";
 import type { FaultEnvironment, Heal } from "./fault-environment";
-import { delay, monotonicMs } from "../cluster/machine";
 import { shuffle } from "../cluster/random";
 
 const patienceMs = 8_000;
@@ -75,15 +75,11 @@ export async function changeVoters(env: FaultEnvironment): Promise<Heal> {
 
 /** Retries until the cluster accepts the request; returns the last error message if it does not in time. */
 async function insist(env: FaultEnvironment, ask: (admin: Admin) => Promise<void>): Promise<string | undefined> {
-  const deadlineMs = monotonicMs() + patienceMs;
-  for (;;) {
-    try {
-      await withAdmin(env, ask);
-      return undefined;
-    } catch (error) {
-      if (monotonicMs() >= deadlineMs) return (error as Error).message;
-      await delay(300);
-    }
+  try {
+    await eventually(() => withAdmin(env, ask), { timeoutMs: patienceMs, intervalMs: 300 });
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
   }
 }
 

@@ -1,4 +1,5 @@
 // Monitoring tools must report the actual lag.
+import { holdsWithin } from "@moldau/e2e-support";
 import { clients } from "../clients.mjs";
 import { assert, b64, runTask } from "../harness.mjs";
 import { contextOf } from "./context.mjs";
@@ -45,8 +46,10 @@ async function lagsOf({ run, topic, group, wanted, end }) {
   let said;
   const isRight = () =>
     said?.length === partitionCount && said.every((at) => at.lag === wanted && at.current === end - wanted);
-  const deadline = Date.now() + 60_000;
-  while (!isRight() && Date.now() < deadline) said = (await run({ op: "lag", topic, group }).finished).partitions;
+  await holdsWithin(async () => {
+    said = (await run({ op: "lag", topic, group }).finished).partitions;
+    return isRight();
+  }, 60_000);
   assert(
     isRight(),
     `lag should be ${wanted} at end offset ${end} in each partition, but the tool reports ${JSON.stringify(said)}`,

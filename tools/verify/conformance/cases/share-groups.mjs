@@ -137,7 +137,7 @@ class Queue {
   }
 
   untilMembers(count) {
-    return this.#poll(`${count} members`, async () => {
+    return this.#poll(`the group has ${count} members`, async () => {
       const [{ members }] = await this.admin.describeShareGroups([this.name]);
       return members.filter(({ assignment }) => assignment.length > 0).length === count;
     });
@@ -158,7 +158,7 @@ class Queue {
   /** Waits for a lag of 0, stops the members, and checks what must hold under any fault. Returns the dead letters. */
   async finish() {
     const { admin, name, jobs } = this;
-    await this.#poll("a lag of 0", async () => {
+    await this.#poll("the lag is 0", async () => {
       const offsets = await admin.describeShareGroupOffsets(name);
       return offsets.length === PARTITIONS && offsets.every(({ lag }) => lag === 0);
     });
@@ -184,7 +184,7 @@ class Queue {
     try {
       await consumer.assign([{ ...at, offset: "earliest" }]);
       const letters = [];
-      await this.#poll("the dead letters", async () => {
+      await this.#poll("the dead letters are read", async () => {
         for (const { value } of await consumer.poll(500)) letters.push(Buffer.from(value).toString());
         return letters.length >= end;
       });
@@ -195,9 +195,7 @@ class Queue {
   }
 
   async #poll(what, isDone) {
-    for (const deadline = Date.now() + PATIENCE_MS; !(await isDone()); await delay(200)) {
-      assert(Date.now() < deadline, `timed out waiting for ${what} (${this.#state()})`);
-    }
+    await until(() => `${what} (${this.#state()})`, isDone, { timeoutMs: PATIENCE_MS, intervalMs: 200 });
   }
 
   async close() {

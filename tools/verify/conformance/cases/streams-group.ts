@@ -165,13 +165,17 @@ async function expectExactCounts(
     Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition, offset: "earliest" })),
   );
   const seen = expected.map(() => 0);
-  for (const deadline = Date.now() + PATIENCE.timeoutMs; seen.some((count, word) => count < expected[word]!);) {
+  const isComplete = async () => {
     for (const instance of instances) instance.report();
-    assert(Date.now() < deadline, `the counts are ${seen.join()} instead of ${expected.join()}`);
     for (const { key, value } of await consumer.poll(500)) {
       const word = Number(String(key));
       assert.equal(Number(String(value)), ++seen[word]!, `the count of word ${word}`);
     }
-  }
+    return seen.every((count, word) => count >= expected[word]!);
+  };
+  await until(() => `the counts are ${expected.join()}; they are ${seen.join()}`, isComplete, {
+    ...PATIENCE,
+    intervalMs: 0,
+  });
   assert.deepEqual(seen, expected);
 }

@@ -2,6 +2,7 @@
 // reports.
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { holdsWithin } from "@moldau/e2e-support";
 import { assert } from "../harness.mjs";
 
 const moldau = fileURLToPath(new URL("../../../../apps/cli/bin/moldau.cjs", import.meta.url));
@@ -46,12 +47,8 @@ export function telemetryCases({ client, cluster, prefix, collector, create, run
           const { mark } = collector;
           const task = run({ op: "produceStream", topic, out: out("telemetry"), prefix: "t", pauseMs: 20 });
           task.finished.catch(() => undefined);
-          const deadline = Date.now() + patienceMs;
-          let seen = collector.metricsOf(software, mark);
-          while (seen.reports < 3 && Date.now() < deadline) {
-            await new Promise((resolve) => setTimeout(resolve, 200));
-            seen = collector.metricsOf(software, mark);
-          }
+          await holdsWithin(() => collector.metricsOf(software, mark).reports >= 3, patienceMs);
+          const seen = collector.metricsOf(software, mark);
           task.stop();
           await task.finished;
           assert(seen.reports >= 3, `${seen.reports} reports arrived within ${patienceMs / 1000} s`);

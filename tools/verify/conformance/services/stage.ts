@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
+import { holdsWithin } from "@moldau/e2e-support";
 import { launcher, type LocalCluster, startLocalCluster, until } from "../../../support/cluster";
 
 export interface StageOptions {
@@ -107,8 +107,7 @@ export class Stage {
       async stop(signal = "SIGTERM") {
         signalGroup(child, signal);
         // A shell ends at once, while the server that it has started still holds its port.
-        const deadlineMs = Date.now() + STOP_MS;
-        while (signalGroup(child, 0) && Date.now() < deadlineMs) await delay(20);
+        await holdsWithin(() => !signalGroup(child, 0), STOP_MS, 20);
         signalGroup(child, "SIGKILL");
         running.delete(child);
         await ended;

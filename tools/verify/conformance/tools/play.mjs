@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { holdsWithin } from "@moldau/e2e-support";
 import { normalise } from "./normalise.mjs";
 import { playStreamsMember } from "./streams-member.ts";
 
@@ -48,9 +49,10 @@ export async function play(steps, { runner, bootstrap, dir, say = () => undefine
       said = await finished;
       if (!step.takes) continue;
     } else {
-      const deadline = Date.now() + patienceMs;
-      do said = await runner.start(task).finished;
-      while (step.until?.some((pattern) => !new RegExp(pattern).test(said.stdout)) && Date.now() < deadline);
+      await holdsWithin(async () => {
+        said = await runner.start(task).finished;
+        return (step.until ?? []).every((pattern) => new RegExp(pattern).test(said.stdout));
+      }, patienceMs);
     }
     if (step.unrecorded) continue;
     const shown = step.takes ? running.get(step.stop).step : step;
