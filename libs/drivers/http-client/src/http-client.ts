@@ -54,7 +54,7 @@ export interface HttpSettings extends ExchangeOptions {
   agent?: AgentOptions;
 }
 
-const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
+export const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
 /** Shorter than the time after which Node's servers, S3 and common load balancers close an idle connection. */
 const IDLE_MS = 4000;
 

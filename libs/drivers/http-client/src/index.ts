@@ -1,3 +1,4 @@
+export * from "./fetch-text";
 export * from "./headers";
 export * from "./http-client";
 export { type Environment, hostOf, isLoopback, proxyOf, standardProxyOf } from "./proxies";

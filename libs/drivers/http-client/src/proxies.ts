@@ -33,7 +33,10 @@ export function proxyOf(url: URL, env: Environment): URL | undefined {
 
 /** The variables apply with Node's own switch, so that those meant for other programs do not divert internal requests. */
 export function standardProxyOf(url: URL): URL | undefined {
-  return process.env.NODE_USE_ENV_PROXY === "1" ? proxyOf(url, process.env) : undefined;
+  const { env, execArgv } = process;
+  const flag = "--use-env-proxy";
+  const isOn = env.NODE_USE_ENV_PROXY === "1" || execArgv.includes(flag) || env.NODE_OPTIONS?.includes(flag);
+  return isOn ? proxyOf(url, env) : undefined;
 }
 
 /** The header for the credentials in a URL, if it has any. */

@@ -46,10 +46,11 @@ async function statusOf(dataDir: string): Promise<Status> {
 }
 
 async function problemsOf(admin: string): Promise<string[]> {
+  const { fetchText } = await import("@moldau/http-client");
   try {
-    const response = await fetch(`${admin}/readyz`, { signal: AbortSignal.timeout(PROBE_MS) });
-    const text = await response.text();
-    return response.ok ? [] : text.trim().split("\n");
+    const url = new URL(`${admin}/readyz`);
+    const { status, text } = await fetchText({ method: "GET", url, timeoutMs: PROBE_MS, isDirect: true });
+    return status < 300 ? [] : text.trim().split("\n");
   } catch {
     return [`${admin} does not respond`];
   }

@@ -79,7 +79,7 @@ it.each([
   ["an error", { status: 500, text: "" }, /500/],
   ["a redirect", { status: 302, text: "" }, /redirect/],
   ["something else", { status: 200, text: "{}" }, /not a JSON web key set/],
-  ["too much", { status: 200, text: " ".repeat(1024 * 1024 + 1) }, /longer than/],
+  ["too much", { status: 200, text: " ".repeat(1024 * 1024 + 1) }, /more than 1048576 bytes/],
 ])("after %s it tries again; until then nobody is refused", async (_what, wrong, reason) => {
   const only = pair();
   answer = wrong;

@@ -90,8 +90,7 @@ export class TokenKeys {
       this.hasKeys();
     } catch (error) {
       nextMs = backoffMs({ firstMs: retryMs, maxMs: retryMsMax }, this.failures++, Math.random());
-      const { message, cause } = error as Error & { cause?: Error };
-      const reason = cause === undefined ? message : `${message}: ${cause.message}`;
+      const reason = (error as Error).message;
       log.warn({ url: url.href, reason }, "the keys that sign tokens cannot be fetched");
     }
     if (this.isStopped) return;
@@ -105,17 +104,17 @@ export class TokenKeys {
 
 async function textAt(url: URL): Promise<string> {
   if (url.protocol === "file:") return readFile(url, "utf8");
+  const { fetchText } = await import("@moldau/http-client");
+  const { status, text } = await fetchText({
+    method: "GET",
+    url,
+    timeoutMs: FETCH_MS_MAX,
+    responseBytesMax: BYTES_MAX,
+  });
+  if (status < 300) return text;
   // Redirects would lead to addresses that nobody has allowed.
-  const response = await fetch(url, { redirect: "error", signal: AbortSignal.timeout(FETCH_MS_MAX) });
-  if (!response.ok || response.body === null) throw new Error(`the response has status ${response.status}`);
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
-    bytes += chunk.length;
-    if (bytes > BYTES_MAX) throw new Error(`the response is longer than ${BYTES_MAX} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
+  const remedy = status < 400 ? `; redirects are not followed, so set ${KEY} to the final address` : "";
+  throw new Error(`the response has status ${status}${remedy}`);
 }
 
 const KEY = "sasl.oauthbearer.jwks.endpoint.url";

@@ -60,23 +60,37 @@ async function issue(
   url: string,
   { id, secret, scope }: { id: string; secret: string; scope: string | undefined },
 ): Promise<{ token: string; untilMs: number }> {
-  const basic = [id, secret].map((part) => encodeURIComponent(part)).join(":");
-  const response = await fetch(url, {
+  if (!URL.canParse(url)) throw new Error(`sasl.oauthbearer.token.endpoint.url: ${url} is not a URL`);
+  const { basicAuthorization, fetchText } = await import("@moldau/http-client");
+  const response = await fetchText({
     method: "POST",
-    headers: { authorization: `Basic ${Buffer.from(basic).toString("base64")}`, accept: "application/json" },
-    body: new URLSearchParams({ grant_type: "client_credentials", ...(scope === undefined ? {} : { scope }) }),
-    signal: AbortSignal.timeout(REQUEST_MS),
+    url: new URL(url),
+    headers: {
+      authorization: basicAuthorization(encodeURIComponent(id), encodeURIComponent(secret)),
+      accept: "application/json",
+      "content-type": "application/x-www-form-urlencoded;charset=UTF-8",
+    },
+    body: String(new URLSearchParams({ grant_type: "client_credentials", ...(scope === undefined ? {} : { scope }) })),
+    timeoutMs: REQUEST_MS,
+    followsRedirects: true,
   }).catch((error: Error) => {
-    const cause = error.cause instanceof Error ? error.cause.message : error.message;
-    throw new Error(`${url} does not respond: ${cause}`);
+    throw new Error(`${url} does not respond: ${error.message}`);
   });
-  const answer = (await response.json().catch(() => ({}))) as { access_token?: unknown; expires_in?: unknown };
-  if (!response.ok || typeof answer.access_token !== "string") {
+  const answer = fieldsOf(response.text);
+  if (response.status >= 300 || typeof answer.access_token !== "string") {
     const why = response.status === 401 || response.status === 400 ? "; check client id, secret and scope" : "";
     throw new Error(`${url} did not issue a token (HTTP ${response.status})${why}`);
   }
   const lifetimeMs = Number(answer.expires_in ?? 0) * 1000 * USED_PART;
   return { token: answer.access_token, untilMs: performance.now() + lifetimeMs };
+}
+
+function fieldsOf(json: string): { access_token?: unknown; expires_in?: unknown } {
+  try {
+    return (JSON.parse(json) as object | null) ?? {};
+  } catch {
+    return {};
+  }
 }
 
 /** Clusters for tests accept tokens that nobody signed. Source: OAuthBearerUnsecuredLoginCallbackHandler. */
