@@ -19,6 +19,8 @@ export * from "./java-hash";
 export * from "./java-options";
 export * from "./java-regex/java-pattern";
 export { PatternError } from "./java-regex/parse-pattern";
+export * from "./java-regex/posix-classes";
+export * from "./java-regex/re2-syntax";
 export * from "./job-queues";
 export * from "./kafka-error";
 export * from "./md5";

@@ -1,4 +1,5 @@
 // The character sets of java.util.regex. Source: Pattern, CharPredicates.
+import { POSIX_CLASSES } from "./posix-classes";
 
 /** A set of characters. Its argument is one code point. */
 export type CharacterSet = (character: string) => boolean;
@@ -46,21 +47,21 @@ export function lineTerminators(flags: Flags): CharacterSet {
 
 const cased = /[\p{Lowercase}\p{Uppercase}\p{Lt}]/u;
 
-/** The POSIX classes: for ASCII, and for the flag `U` or the prefix `Is`. */
-const posix: Readonly<Record<string, readonly [ascii: RegExp, unicode: RegExp]>> = {
-  lower: [/[a-z]/, /\p{Lowercase}/u],
-  upper: [/[A-Z]/, /\p{Uppercase}/u],
-  alpha: [/[A-Za-z]/, /\p{Alphabetic}/u],
-  digit: [/\d/, /\p{Nd}/u],
-  alnum: [/[A-Za-z\d]/, /[\p{Alphabetic}\p{Nd}]/u],
-  punct: [/[!-/:-@[-`{-~]/, /\p{P}/u],
-  graph: [/[!-~]/, /[^\p{Z}\p{Cc}\p{Cs}\p{Cn}]/u],
-  print: [/[ -~]/, /[^\p{Zl}\p{Zp}\p{Cc}\p{Cs}\p{Cn}]/u],
-  blank: [/[ \t]/, /[\p{Zs}\t]/u],
-  cntrl: [/[^ -~\x80-\u{10ffff}]/u, /\p{Cc}/u],
-  xdigit: [/[\dA-Fa-f]/, /[\p{Nd}\p{Hex_Digit}]/u],
-  space: [/[ \t-\r]/, /\p{White_Space}/u],
-  word: [/\w/, /[\p{Alphabetic}\p{M}\p{Nd}\p{Pc}\p{Join_Control}]/u],
+/** The POSIX classes: their exact names, and their sets with the flag `U` or the prefix `Is`. */
+const posix: Readonly<Record<string, readonly [name: string, unicode: RegExp]>> = {
+  lower: ["Lower", /\p{Lowercase}/u],
+  upper: ["Upper", /\p{Uppercase}/u],
+  alpha: ["Alpha", /\p{Alphabetic}/u],
+  digit: ["Digit", /\p{Nd}/u],
+  alnum: ["Alnum", /[\p{Alphabetic}\p{Nd}]/u],
+  punct: ["Punct", /\p{P}/u],
+  graph: ["Graph", /[^\p{Z}\p{Cc}\p{Cs}\p{Cn}]/u],
+  print: ["Print", /[^\p{Zl}\p{Zp}\p{Cc}\p{Cs}\p{Cn}]/u],
+  blank: ["Blank", /[\p{Zs}\t]/u],
+  cntrl: ["Cntrl", /\p{Cc}/u],
+  xdigit: ["XDigit", /[\p{Nd}\p{Hex_Digit}]/u],
+  space: ["Space", /\p{White_Space}/u],
+  word: ["Word", /[\p{Alphabetic}\p{M}\p{Nd}\p{Pc}\p{Join_Control}]/u],
 };
 
 /** Java's names, in lower case and without underscores, for sets that JavaScript names differently. */
@@ -91,7 +92,10 @@ const named: Readonly<Record<string, RegExp>> = {
 
 function posixSet(name: string, isUnicode: boolean, flags: Flags): CharacterSet {
   const ignoresCase = flags.includes("i") && (name === "lower" || name === "upper");
-  return setOf(ignoresCase ? (isUnicode ? cased : /[A-Za-z]/) : posix[name]![isUnicode ? 1 : 0]);
+  if (ignoresCase) return setOf(isUnicode ? cased : /[A-Za-z]/);
+  const [exactName, unicode] = posix[name]!;
+  if (isUnicode) return setOf(unicode);
+  return setOf(name === "word" ? /\w/ : new RegExp(`[${POSIX_CLASSES.get(exactName)!}]`));
 }
 
 /** The set of `\d`, `\w`, `\s`, `\h` or `\v`, or with a capital letter its complement; undefined for other letters. */

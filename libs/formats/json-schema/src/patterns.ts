@@ -1,3 +1,4 @@
+import { re2CompileCost } from "@moldau/base";
 import type { Budget } from "@moldau/schema-language";
 import { RE2JS, RE2JSException } from "re2js";
 
@@ -30,15 +31,8 @@ export class Patterns {
   }
 
   private compile(pattern: string): RE2JS | undefined {
-    // A counted repetition is compiled into copies; RE2 allows 1,000.
-    const copies = [...pattern.matchAll(/[{,](\d+),?\}/g)].reduce(
-      (product, [, count]) => product * (Number(count) || 1),
-      1,
-    );
-    this.budget.spend(pattern.length * (100 + 5 * Math.min(copies, 1000)));
-    // To ignore case, the compiler looks at every character of a range.
-    if (/\(\?[a-zA-Z]*i/.test(pattern))
-      this.budget.spend(50_000 * (pattern.match(/-(\\[ux]|[^\0-\x7f])/g)?.length ?? 0));
+    const { copies, wideRanges } = re2CompileCost(pattern);
+    this.budget.spend(pattern.length * (100 + 5 * copies) + 50_000 * wideRanges);
     try {
       return RE2JS.compile(RE2JS.translateRegExp(pattern));
     } catch (error) {

@@ -1,4 +1,5 @@
 // Parses ECMAScript's patterns, and the additions of Java that the registry accepts: possessive repeats, atomic groups, inline flags, \A, \z and \Q…\E.
+import { POSIX_CLASSES } from "@moldau/base";
 
 export type Term =
   /** Matches one character, or none if it is an assertion. The expression is sticky and has no repeats, so it takes constant time. */
@@ -26,19 +27,8 @@ export interface ParsedPattern {
 const escape =
   /\\(?:[pPux]\{[^}]*\}|u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}|u[\da-fA-F]{4}|x[\da-fA-F]{2}|c[A-Za-z]|0[0-7]{0,2}|[^])/uy;
 const javaAnchors: Record<string, string> = { A: "(?<![^])", z: "(?![^])", Z: "(?=\\n?(?![^]))" };
-/** As the content of a character class. Source: java.util.regex.Pattern. */
-const javaClasses = new Map([
-  ["Alnum", "0-9A-Za-z"],
-  ["Alpha", "A-Za-z"],
-  ["Blank", " \\t"],
-  ["Cntrl", "\\0-\\x1f\\x7f"],
-  ["Digit", "0-9"],
-  ["Graph", "!-~"],
-  ["Print", " -~"],
-  ["Punct", "!-/:-@\\[-`{-~"],
-  ["Space", " \\t-\\r"],
-  ["XDigit", "0-9A-Fa-f"],
-]);
+/** ECMAScript has properties of these names, and its meaning applies. */
+const ownProperties = ["ASCII", "Lower", "Upper"];
 
 /** @throws SyntaxError */
 export function parsePattern(source: string): ParsedPattern {
@@ -163,7 +153,7 @@ function literal(character: string): string {
 }
 
 function propertyOf(sign: string, name: string): string {
-  if (sign === "p" && javaClasses.has(name)) return javaClasses.get(name)!;
+  if (sign === "p" && POSIX_CLASSES.has(name) && !ownProperties.includes(name)) return POSIX_CLASSES.get(name)!;
   try {
     return new RegExp(`\\${sign}{${name}}`, "u").source;
   } catch {

@@ -1,4 +1,5 @@
 // Regular expressions in Java's syntax, run by RE2, which does not backtrack. It has no lookaround or backreferences.
+import { PatternError, re2CompileCost, toRe2Syntax } from "@moldau/base";
 import { excerpt, type Value, ValueError } from "@moldau/rows";
 import { RE2JS, RE2JSException } from "re2js";
 import { checkElements, checkLength } from "../../values/limits";
@@ -16,11 +17,9 @@ const SEARCH_STEPS_MAX = 20_000_000;
 type Matcher = ReturnType<RE2JS["matcher"]>;
 
 function compile(pattern: string): RE2JS {
-  // The compiler copies a counted repetition, and visits every character of a range to ignore case.
-  const copies = [...pattern.matchAll(/[{,](\d+),?\}/g)].reduce((product, [, n]) => product * (Number(n) || 1), 1);
-  const wideRanges = /\(\?[a-zA-Z]*i/.test(pattern) ? (pattern.match(/-(\\[ux]|\P{ASCII})/gu)?.length ?? 0) : 0;
+  const { copies, wideRanges } = re2CompileCost(pattern);
   const tooLarge = () => new ValueError(`the regular expression ${excerpt(pattern)} is too large`);
-  if (pattern.length > PATTERN_LENGTH_MAX || pattern.length * Math.min(copies, 1000) > 150_000 || wideRanges > 8) {
+  if (pattern.length > PATTERN_LENGTH_MAX || pattern.length * copies > 150_000 || wideRanges > 8) {
     throw tooLarge();
   }
   try {
@@ -28,30 +27,10 @@ function compile(pattern: string): RE2JS {
     if (program.programSize() > PROGRAM_SIZE_MAX) throw tooLarge();
     return program;
   } catch (error) {
+    if (error instanceof PatternError) throw new ValueError(`${excerpt(pattern)} ${error.message}`);
     if (!(error instanceof RE2JSException)) throw error;
     throw new ValueError(`${excerpt(pattern)} is not a supported regular expression (${error.message.slice(0, 200)})`);
   }
-}
-
-const POSIX_CLASS = /^(Alnum|Alpha|ASCII|Blank|Cntrl|Digit|Graph|Lower|Print|Punct|Space|Upper|XDigit)$/;
-const SYNTAX_TOKEN = /\\Q[^]*?(?:\\E|$)|\\u([\da-fA-F]{4})|\\[pP]\{(?:Is)?(\w+)\}|\\[^]|\[\^?\]?|\]|&&/g;
-
-/** Translates the escapes that differ, and rejects what RE2 would silently read as other characters of a class. */
-function toRe2Syntax(pattern: string): string {
-  let isInClass = false;
-  return pattern.replace(SYNTAX_TOKEN, (token, code?: string, className?: string) => {
-    if (code !== undefined) return `\\x{${code}}`;
-    if (className !== undefined) {
-      if (!POSIX_CLASS.test(className)) return `${token.slice(0, 2)}{${className}}`;
-      const posix = `[:${token[1] === "P" ? "^" : ""}${className.toLowerCase()}:]`;
-      return isInClass ? posix : `[${posix}]`;
-    }
-    if (isInClass && (token === "&&" || token.startsWith("["))) {
-      throw new ValueError(`${excerpt(pattern)} nests or intersects character classes, which is not supported`);
-    }
-    if (token.startsWith("[") || token === "]") isInClass = token !== "]";
-    return token;
-  });
 }
 
 /** Yields the same matcher once for each match. */
