@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import type { TextRequest } from "@moldau/http-client";
 import { type Read, unusable } from "./read";
 
 interface TokenSource {
@@ -61,8 +62,9 @@ async function issue(
   { id, secret, scope }: { id: string; secret: string; scope: string | undefined },
 ): Promise<{ token: string; untilMs: number }> {
   if (!URL.canParse(url)) throw new Error(`sasl.oauthbearer.token.endpoint.url: ${url} is not a URL`);
-  const { basicAuthorization, fetchText } = await import("@moldau/http-client");
-  const response = await fetchText({
+  const { basicAuthorization, fetchText, standardProxyOf } = await import("@moldau/http-client");
+  const send = standardProxyOf(new URL(url)) === undefined ? fetchAsApplication : fetchText;
+  const response = await send({
     method: "POST",
     url: new URL(url),
     headers: {
@@ -74,7 +76,8 @@ async function issue(
     timeoutMs: REQUEST_MS,
     followsRedirects: true,
   }).catch((error: Error) => {
-    throw new Error(`${url} does not respond: ${error.message}`);
+    const cause = error.cause instanceof Error ? error.cause.message : error.message;
+    throw new Error(`${url} does not respond: ${cause}`);
   });
   const answer = fieldsOf(response.text);
   if (response.status >= 300 || typeof answer.access_token !== "string") {
@@ -83,6 +86,12 @@ async function issue(
   }
   const lifetimeMs = Number(answer.expires_in ?? 0) * 1000 * USED_PART;
   return { token: answer.access_token, untilMs: performance.now() + lifetimeMs };
+}
+
+/** An application may have given the global `fetch` a dispatcher with its own proxy or CA. */
+async function fetchAsApplication({ url, method, headers, body }: TextRequest) {
+  const response = await fetch(url.href, { method, headers, body, signal: AbortSignal.timeout(REQUEST_MS) });
+  return { status: response.status, text: await response.text() };
 }
 
 function fieldsOf(json: string): { access_token?: unknown; expires_in?: unknown } {
