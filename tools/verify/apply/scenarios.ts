@@ -4,11 +4,20 @@ import { manifest, PASSWORD, type Project } from "./project";
 
 export function testKafkaResources(project: Project): void {
   const topic = (spec: object) => project.write("topic.yaml", manifest("KafkaTopic", "events", spec));
-  const config = { "cleanup.policy": "delete, compact", "min.cleanable.dirty.ratio": "0.50", "retention.ms": "9223372036854775807" };
+  const config = {
+    "cleanup.policy": "delete, compact",
+    "min.cleanable.dirty.ratio": "0.50",
+    "retention.ms": "9223372036854775807",
+  };
 
   test("one invalid resource prevents all changes", async () => {
     project.copyExamples("billing.yaml");
-    project.write("user.yaml", manifest("KafkaUser", "ada", { authentication: { type: "scram-sha-256", password: { valueFrom: { env: "PASSWORD" } } } }));
+    project.write(
+      "user.yaml",
+      manifest("KafkaUser", "ada", {
+        authentication: { type: "scram-sha-256", password: { valueFrom: { env: "PASSWORD" } } },
+      }),
+    );
     topic({ config: { "retention.mss": 1 } });
     await project.apply("", /topic.yaml:1: .*did you mean retention.ms\?\nNothing was changed/, 1);
     assert.doesNotMatch(await project.run("export"), /billing|invoices/);
@@ -32,16 +41,29 @@ export function testKafkaResources(project: Project): void {
     await project.run("diff -f files", /attempts: 8 -> 5[^]*the password is not/, 1);
     await project.apply("", /apply --allow-key-remap\n.*retention.ms.*apply --allow-data-loss/, 1);
     await project.apply("--allow-key-remap --allow-data-loss", /Applied 3 changes/);
-    assert.match(await project.assertSettled(), /partitions: 3\n {2}replicas: 2\n {2}config:\n {4}segment.ms: "3600000"\n---/);
+    assert.match(
+      await project.assertSettled(),
+      /partitions: 3\n {2}replicas: 2\n {2}config:\n {4}segment.ms: "3600000"\n---/,
+    );
     await project.apply("--owner other", /belongs to the owner default/, 1);
   });
 
   test("pruning deletes only what is owned", async () => {
     await project.run("acl add --user billing --producer --topic manual");
+    project.edit(
+      "billing.yaml",
+      "name: billing }",
+      'name: billing, annotations: { strimzi.io/pause-reconciliation: "true" } }',
+    );
+    project.edit("billing.yaml", "Read, Describe", "Read");
+    await project.apply("--prune", /No changes/);
     project.remove("billing.yaml", "user.yaml");
+    await project.apply("", /No changes/);
     topic({ replicas: 1 });
-    await project.apply("", /0 to delete/);
-    await project.apply("--prune", /topic invoices: its records are deleted/, 1);
+    assert.match(
+      await project.apply("--prune", /topic invoices: its records are deleted/, 1),
+      /events: with fewer replicas/,
+    );
     await project.apply("--prune --allow-data-loss", /deleted topic invoices/);
     const exported = await project.assertSettled();
     assert.match(exported, /dlq.invoices[^]*name: manual/);
@@ -52,18 +74,27 @@ export function testKafkaResources(project: Project): void {
 /** `sinkUrl` is a server of the test. */
 export function testServiceResources(project: Project, sinkUrl: () => string): void {
   const sink = (password: string, state: string) => {
-    const config = { topics: "events", "http.api.url": sinkUrl(), "auth.type": "BASIC", "connection.user": "a", "connection.password": password };
+    const config = {
+      topics: "events",
+      "http.api.url": sinkUrl(),
+      "auth.type": "BASIC",
+      "connection.user": "a",
+      "connection.password": password,
+    };
     project.write("sink.yaml", manifest("KafkaConnector", "sink", { class: "HttpSinkConnector", state, config }));
   };
 
   test("SQL is checked against topics and schemas that do not exist yet", async () => {
     project.copyExamples("orders.yaml", "order.avsc", "orders.sql");
     project.edit("orders.yaml", "replicas: 3", "replicas: 2");
-    project.write("a.sql", [
-      "INSERT INTO large_orders SELECT email, quantty FROM offers;",
-      "CREATE STREAM offers (email STRING, quantity INT, place point) WITH (kafka_topic='offers', partitions=2, value_format='JSON');",
-      "CREATE TYPE point AS STRUCT<x DOUBLE, `y` DECIMAL(4, 2)>;",
-    ].join("\n"));
+    project.write(
+      "a.sql",
+      [
+        "INSERT INTO large_orders SELECT email, quantty FROM offers;",
+        "CREATE STREAM offers (email STRING, quantity INT, place point) WITH (kafka_topic='offers', partitions=2, value_format='JSON');",
+        "CREATE TYPE point AS STRUCT<x DOUBLE, `y` DECIMAL(4, 2)>;",
+      ].join("\n"),
+    );
     sink(PASSWORD, "paused");
     await project.apply("", /a.sql:1: .*Did you mean QUANTITY\?\nNothing was changed/, 1);
     project.edit("a.sql", "quantty", "quantity");

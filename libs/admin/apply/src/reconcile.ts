@@ -1,6 +1,6 @@
 // The three steps of a run: observe and plan, check, execute. Only the last one writes.
 import { setTimeout as delay } from "node:timers/promises";
-import { countText } from "@moldau/base";
+import { countText, timerMs } from "@moldau/base";
 import { concurrently, type Target } from "./cluster/driver";
 import { type Plan, plan, type PlanInput, stageOf, undeclaredOf } from "./planner/plan";
 import {
@@ -15,7 +15,7 @@ import {
 import { isSame } from "./planner/values";
 import { about, ApplyError, Problems, type Warn } from "./problems";
 
-export type PlanOptions = Pick<PlanInput, "owner" | "prune" | "takeOver"> & { readonly warn: Warn };
+export type PlanOptions = Pick<PlanInput, "owner" | "paused" | "prune" | "takeOver"> & { readonly warn: Warn };
 
 export async function planChanges(declared: readonly Resource[], target: Target, options: PlanOptions): Promise<Plan> {
   const input = { ...options, declared, ownerships: await target.ownerships.read() };
@@ -119,6 +119,6 @@ async function readBack({ type, name, declared, differences }: Change, target: T
       throw new Error(
         `the cluster accepted the change${pending ? ` of ${pending.key}` : ""}, but does not report it yet`,
       );
-    await delay(pauseMs);
+    await delay(timerMs(pauseMs));
   }
 }

@@ -3,6 +3,7 @@ import { randomBytes, scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import { countText } from "@moldau/base";
 import { hasAuthorizer } from "./cluster/access";
+import { brokerCount } from "./cluster/brokers";
 import type { Connection } from "./cluster/connection";
 import { type Declarations, withoutDuplicates } from "./files/declarations";
 import { type Fields, keyOf, type Resource } from "./planner/resource";
@@ -22,7 +23,7 @@ export async function resolveResources(
   options: ResolveOptions,
 ): Promise<Resource[]> {
   const { admin, drivers } = connection;
-  const { clusterId, nodes } = await admin.describeCluster();
+  const { clusterId } = await admin.describeCluster();
   if ((options.clusterId ?? clusterId) !== clusterId) {
     throw new ApplyError([
       `the cluster's id is ${clusterId}, not ${options.clusterId}; check --bootstrap and the profile`,
@@ -33,7 +34,8 @@ export async function resolveResources(
   if (options.dev) {
     const skipsAcls = all.some(({ type }) => type === "acl") && !(await hasAuthorizer(admin));
     if (skipsAcls) options.warn("ACLs are skipped, because the cluster has no authorizer");
-    const limited = (fields: Fields = {}) => limitReplicas(fields, nodes.length, options.warn);
+    const brokers = await brokerCount(admin);
+    const limited = (fields: Fields = {}) => limitReplicas(fields, brokers, options.warn);
     all = all
       .filter(({ type }) => !(skipsAcls && type === "acl"))
       .map((each) =>

@@ -7,6 +7,7 @@ import type { AclFilter, Admin, ClientOptions, ScramMechanism } from "@moldau/cl
 import { aclName, aclOf, entityName, entityOf } from "../planner/names";
 import { type Change, fieldsFrom } from "../planner/resource";
 import { type Driver, ignoring, once, throwFirst } from "./driver";
+import { OWNERSHIP_TOPIC } from "./ownership-topic";
 
 export function credentialOf(name: string): { user: string; mechanism: ScramMechanism } {
   const at = name.lastIndexOf(" (");
@@ -37,7 +38,8 @@ export function userDriver(admin: Admin, { sasl }: ClientOptions): Driver {
         sasl &&
         "username" in sasl &&
         sasl.username === user &&
-        sasl.mechanism === mechanism &&
+        // Moldau checks a PLAIN password against the SCRAM credentials.
+        [mechanism, "PLAIN"].includes(sasl.mechanism) &&
         declared?.secret !== sasl.password
       ) {
         throw new Error(
@@ -98,7 +100,19 @@ export async function hasAuthorizer(admin: Admin): Promise<boolean> {
   );
 }
 
-export function aclDriver(admin: Admin): Driver {
+/** Whether the change takes away a permission that the rest of the run, or its repetition, may need. */
+function restricts({ name, action }: Change, user: string): boolean {
+  const { principal, permission, resourceType, resourceName, patternType, operation } = aclOf(name);
+  if (principal !== `User:${user}` || (action === "delete") !== (permission === "allow")) return false;
+  if (operation !== "read" && operation !== "write") return true;
+  const matches =
+    patternType === "prefixed"
+      ? OWNERSHIP_TOPIC.startsWith(resourceName)
+      : ["*", OWNERSHIP_TOPIC].includes(resourceName);
+  return resourceType === "topic" && matches;
+}
+
+export function aclDriver(admin: Admin, { sasl }: ClientOptions): Driver {
   const requireAlter = alterCheck(admin);
   const isEnabled = once(() => hasAuthorizer(admin));
   return {
@@ -108,7 +122,14 @@ export function aclDriver(admin: Admin): Driver {
         throw new Error("the cluster has no authorizer; enable one, or pass --dev to skip ACLs");
       return (await admin.describeAcls(aclOf(name) as AclFilter)).length > 0 ? { fields: {} } : undefined;
     },
-    check: requireAlter,
+    async check(change) {
+      await requireAlter();
+      if (sasl && "username" in sasl && restricts(change, sasl.username)) {
+        throw new Error(
+          "this command could lose a permission that it needs; run it as another user, or use moldau acl",
+        );
+      }
+    },
     async write({ name, action }) {
       if (action !== "delete") return throwFirst(await admin.createAcls([aclOf(name)]));
       throwFirst((await admin.deleteAcls([aclOf(name) as AclFilter])).flatMap((result) => [result, ...result.matches]));

@@ -55,7 +55,7 @@ export class Connection implements Target {
       group: groupDriver(admin),
       user: userDriver(admin, client),
       quota: quotaDriver(admin),
-      acl: aclDriver(admin),
+      acl: aclDriver(admin, client),
       schema: schemas,
       sql: new SqlDriver(apiOf("sql"), { declared, schemas, warn }),
       connector: connectorDriver(apiOf("connect"), warn),

@@ -3,9 +3,11 @@ import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createProducer, type Producer } from "@moldau/client";
 import { keyOf, type Ownership, RESOURCE_TYPES } from "../planner/resource";
 import { ApplyError, type Warn } from "../problems";
+import { brokerCount } from "./brokers";
 import { ignoring, once, type OwnershipStore } from "./driver";
 
-const topic = "_moldau-apply";
+export const OWNERSHIP_TOPIC = "_moldau-apply";
+const topic = OWNERSHIP_TOPIC;
 
 /** Ownership records as JSON in a compacted topic, which the first write creates. A lost record only prevents deletions. */
 export class OwnershipTopic implements OwnershipStore {
@@ -35,11 +37,19 @@ export class OwnershipTopic implements OwnershipStore {
   }
 
   private readonly create = once(async () => {
-    const replicationFactor = Math.min(3, (await this.admin.describeCluster()).nodes.length);
     const configs = { "cleanup.policy": "compact", "segment.bytes": String(16 * 1024 * 1024) };
-    await this.admin
-      .createTopic({ name: topic, partitions: 1, replicationFactor, configs })
-      .catch(ignoring(KafkaError.TOPIC_ALREADY_EXISTS));
+    for (let replicationFactor = Math.min(3, await brokerCount(this.admin)); ; replicationFactor--) {
+      try {
+        return await this.admin
+          .createTopic({ name: topic, partitions: 1, replicationFactor, configs })
+          .catch(ignoring(KafkaError.TOPIC_ALREADY_EXISTS));
+      } catch (error) {
+        if (replicationFactor <= 1 || !hasCode(error, KafkaError.INVALID_REPLICATION_FACTOR)) throw error;
+        this.warn(
+          `too few brokers can take replicas of ${topic}; add them later with moldau partition set-replication`,
+        );
+      }
+    }
   });
 
   private async readAll(): Promise<Map<string, Ownership>> {

@@ -40,6 +40,10 @@ export class SchemaDriver implements Driver {
     return {
       fields: fieldsFrom({ compatibility: await this.levelAt(configPath(subject)), schema }),
       needs: latest.references?.map((reference) => reference.subject),
+      warning:
+        !declared && latest.version > 1
+          ? `all versions up to ${latest.version} are soft-deleted, whoever has registered them`
+          : undefined,
       obstacle:
         match && !isCurrent
           ? `this is version ${match.version}, but the latest is ${latest.version}; declare that one, or remove the later versions with moldau schema delete`

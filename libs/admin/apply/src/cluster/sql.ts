@@ -45,6 +45,7 @@ export class SqlDriver implements Driver {
       initial: each.properties,
       needs: each.needs,
       at: placeOf(each),
+      document: scripts[each.script]!.document,
       isUnmanaged: scripts[each.script]!.isUnmanaged,
     }));
   }

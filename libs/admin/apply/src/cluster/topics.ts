@@ -1,10 +1,10 @@
-import { brokerLocations } from "@moldau/admin-kit";
 import { KafkaError, nearestName } from "@moldau/base";
 import type { Admin, ConfigEntry, TopicDescription } from "@moldau/client";
 import { topicConfigDefinitions } from "@moldau/config";
 import { isInternalTopic } from "../files/expand";
 import { withReplicaCount } from "../planner/replicas";
 import { type Change, fieldsFrom } from "../planner/resource";
+import { brokersForNewReplicas } from "./brokers";
 import { type Driver, ignoring, newValues, throwFirst } from "./driver";
 
 /** ConfigSource.DYNAMIC_TOPIC_CONFIG. */
@@ -30,9 +30,9 @@ export function topicDriver(admin: Admin): Driver {
   }
 
   async function setReplicas(topic: string, count: number, validateOnly: boolean): Promise<void> {
-    const brokers = await brokerLocations(admin);
+    const brokers = await brokersForNewReplicas(admin);
     if (count > brokers.length)
-      throw new Error(`${count} replicas need as many brokers, but the cluster has ${brokers.length}`);
+      throw new Error(`${count} replicas need as many brokers, but only ${brokers.length} can take replicas`);
     const { partitions } = (await admin.describeTopics([topic]))[0]!;
     if (validateOnly) {
       if ((await movesOf(topic)).length > 0)

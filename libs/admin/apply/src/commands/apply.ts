@@ -103,7 +103,7 @@ async function withPlan(session: Session, flags: ApplyFlags, use: (run: Run) => 
     const resources = await resolveResources(declarations, connection, { ...flags, warn });
     if (flags.prune && resources.length === 0)
       throw new ApplyError(["the input declares no resources, so --prune would delete everything"]);
-    const planAgain = () => planChanges(resources, connection, { ...flags, warn });
+    const planAgain = () => planChanges(resources, connection, { ...flags, paused: declarations.paused, warn });
     const plan = await planAgain();
     if (plan.retained.length > 0) warn(retainedText(plan));
     await use({ plan, planAgain, connection, warn });

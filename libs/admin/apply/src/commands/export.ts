@@ -48,7 +48,9 @@ export async function runExport(session: Session, words: readonly string[], flag
         const isAbsent =
           service && addresses.assumed.includes(service) && (!addresses.services[service] || statusOf(error) === 0);
         if (!isAbsent || named.length > 0)
-          throw new CliError(`cannot export the type ${type}: ${describeError(error)}`);
+          throw new CliError(
+            `cannot export the type ${type}: ${describeError(error)}. To leave it out, name the others, as in moldau export topics`,
+          );
         warn(
           `the type ${type} is left out, because no ${SERVICE_TITLES[service]} was found; ${addresses.remedy(service)}`,
         );

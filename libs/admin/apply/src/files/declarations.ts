@@ -12,6 +12,8 @@ import { Secrets, type SecretSources } from "./secrets";
 export interface Declarations {
   readonly resources: readonly Resource[];
   readonly scripts: readonly Script[];
+  /** The documents that an annotation excludes, each by its kind and name. */
+  readonly paused: readonly string[];
 }
 
 /** @throws ApplyError with the first problem of each document */
@@ -33,6 +35,7 @@ export function readDeclarations(files: readonly SourceFile[], options: SecretSo
       .filter(isMapping)
       .filter(({ kind }) => kind === "Secret"),
   );
+  const paused: string[] = [];
   const clusters = new Set<unknown>();
   let count = scripts.length;
   for (const raw of documents) {
@@ -47,12 +50,14 @@ export function readDeclarations(files: readonly SourceFile[], options: SecretSo
       const isPaused =
         String(annotations["strimzi.io/managed"]) === "false" ||
         String(annotations["strimzi.io/pause-reconciliation"]) === "true";
+      const name = `${kind} ${document.value.metadata.name}`;
+      if (isPaused) paused.push(name);
       for (const each of expand(kind, document, { secrets, warn })) {
         const isUnmanaged = isPaused || ("type" in each && each.type === "topic" && isInternalTopic(each.name));
         if (isUnmanaged)
           warn(`${placeText(raw.at())}: skipped, because ${isPaused ? "of its annotation" : "the topic is internal"}`);
-        if ("type" in each) resources.push({ ...each, isUnmanaged });
-        else scripts.push({ ...each, isUnmanaged });
+        if ("type" in each) resources.push({ ...each, isUnmanaged, document: name });
+        else scripts.push({ ...each, isUnmanaged, document: name });
       }
     });
   }
@@ -64,7 +69,7 @@ export function readDeclarations(files: readonly SourceFile[], options: SecretSo
     throw new ApplyError([
       "the input declares no resources; folders are searched for .yaml, .yml, .json and .sql files",
     ]);
-  return { resources: withoutDuplicates(resources), scripts };
+  return { resources: withoutDuplicates(resources), scripts, paused };
 }
 
 /** Equal declarations count once. */

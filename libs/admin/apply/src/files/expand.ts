@@ -12,6 +12,7 @@ import { readBeside, type Secrets } from "./secrets";
 export interface Script {
   readonly text: string;
   readonly at: Place;
+  readonly document?: string;
   readonly isUnmanaged?: boolean;
 }
 

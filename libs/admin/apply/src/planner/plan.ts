@@ -10,7 +10,7 @@ import {
   type ResourceName,
   STATE,
 } from "./resource";
-import { obstacleOfTopic, risksOfDeletion, risksOfTopic } from "./risks";
+import { obstacleOfTopic, risksOfDeletion, risksOfTopic, topicsInUse } from "./risks";
 import { DEFAULTS, isKept, isSame } from "./values";
 
 export interface PlanInput {
@@ -19,6 +19,8 @@ export interface PlanInput {
   readonly observed: ReadonlyMap<string, Observed>;
   readonly ownerships: ReadonlyMap<string, Ownership>;
   readonly owner: string;
+  /** Nothing that these documents have ever declared is pruned. */
+  readonly paused?: readonly string[];
   readonly prune?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
 }
@@ -36,20 +38,23 @@ export const SECRET = "(secret)";
 export function plan(input: PlanInput): Plan {
   const undeclared = undeclaredOf(input);
   const writes = input.declared.flatMap((resource) => (resource.isUnmanaged ? [] : (writeOf(resource, input) ?? [])));
-  const removals = input.prune ? undeclared.map((each) => removalOf(each, input.observed.get(keyOf(each)))) : [];
+  const inUse = topicsInUse(input.declared);
+  const removals = input.prune ? undeclared.map((each) => removalOf(each, input.observed.get(keyOf(each)), inUse)) : [];
   return {
     changes: [...inDependencyOrder(writes), ...inDependencyOrder(removals).reverse()],
     retained: input.prune ? [] : undeclared,
   };
 }
 
-export function undeclaredOf({ declared, ownerships, owner }: Omit<PlanInput, "observed">): Ownership[] {
+export function undeclaredOf({ declared, ownerships, owner, paused = [] }: Omit<PlanInput, "observed">): Ownership[] {
   const keys = new Set(declared.map(keyOf));
-  return [...ownerships.values()].filter((each) => each.owner === owner && !keys.has(keyOf(each)));
+  return [...ownerships.values()].filter(
+    (each) => each.owner === owner && !keys.has(keyOf(each)) && !paused.includes(each.document ?? ""),
+  );
 }
 
 function writeOf(declared: Resource, input: PlanInput): Change | undefined {
-  const { type, name, fingerprint } = declared;
+  const { type, name, fingerprint, document } = declared;
   const { owner } = input;
   const observed = input.observed.get(keyOf(declared));
   const stored = input.ownerships.get(keyOf(declared));
@@ -67,10 +72,15 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   if (observed?.hidesSecret && isNewSecret && differences.every(({ key }) => key === STATE)) {
     differences.push({ key: SECRET, from: undefined, to: undefined });
   }
-  const isRecorded = record?.owner === owner && !record.isPending && !isNewSecret && record.keys.join() === keys.join();
+  const isRecorded =
+    record?.owner === owner &&
+    record.document === document &&
+    !record.isPending &&
+    !isNewSecret &&
+    record.keys.join() === keys.join();
   if (isRecorded && differences.length === 0) return undefined;
   const isForeign = record !== undefined && record.owner !== owner && !input.takeOver;
-  const common = { type, name, owner, id: observed?.id };
+  const common = { type, name, owner, document, id: observed?.id };
   return {
     ...{ type, name, declared, observed, differences },
     action: observed === undefined ? "create" : differences.length > 0 ? "update" : "adopt",
@@ -85,12 +95,17 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   };
 }
 
-function removalOf(record: Ownership, observed: Observed | undefined): Change {
+function removalOf(record: Ownership, observed: Observed | undefined, inUse: ReadonlyMap<string, string>): Change {
   const { type, name } = record;
   const forget: Change = { type, name, observed, action: "forget", differences: [], risks: [] };
   if (observed === undefined || record.isPending || record.id !== observed.id) return forget;
   if (type !== "quota" && type !== "group")
-    return { ...forget, action: "delete", risks: risksOfDeletion(record, observed) };
+    return {
+      ...forget,
+      action: "delete",
+      risks: risksOfDeletion(record, observed),
+      obstacle: type === "topic" ? inUse.get(name) : undefined,
+    };
   // These are only sets of keys, some of which others may have set.
   const differences = record.keys
     .map((key) => ({ key, from: observed.fields[key], to: undefined }))

@@ -41,6 +41,8 @@ export interface Resource extends ResourceName {
   readonly fingerprint?: string | undefined;
   /** Where a generated password is saved. */
   readonly passwordFile?: string | undefined;
+  /** The kind and name of its document. */
+  readonly document?: string | undefined;
   /** An annotation excludes it from changes and from pruning. */
   readonly isUnmanaged?: boolean;
 }
@@ -64,6 +66,7 @@ export interface Observed {
 /** The stored record of who has applied a resource. Later releases read it, so it only gains fields. */
 export interface Ownership extends ResourceName {
   readonly owner: string;
+  readonly document?: string | undefined;
   /** The fields that are reset when the files no longer set them. */
   readonly keys: readonly string[];
   readonly id?: string | undefined;

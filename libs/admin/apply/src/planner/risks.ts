@@ -1,5 +1,5 @@
 // The changes that need consent, and those that are impossible.
-import type { Difference, Observed, ResourceName, Risk } from "./resource";
+import type { Difference, Observed, Resource, ResourceName, Risk } from "./resource";
 
 const loss = (reason: string): Risk => ({ consent: "data-loss", reason });
 
@@ -20,6 +20,14 @@ export function risksOfTopic(differences: readonly Difference[], { fields, inher
   const risks: Risk[] = [];
   if (Number(after("partitions")) > Number(before("partitions"))) {
     risks.push({ consent: "key-remap", reason: "with more partitions, producers send a key to another partition" });
+  }
+  if (
+    changed.has("replicas") &&
+    before("replicas")!
+      .split(",")
+      .some((count) => Number(after("replicas")) < Number(count))
+  ) {
+    risks.push(loss("with fewer replicas, the records survive fewer failures"));
   }
   const limits = {
     delete: ["retention.ms", "retention.bytes"],
@@ -45,4 +53,19 @@ export function risksOfTopic(differences: readonly Difference[], { fields, inher
 export function obstacleOfTopic(differences: readonly Difference[]): string | undefined {
   const fewer = differences.find(({ key, from, to }) => key === "partitions" && Number(to) < Number(from));
   return fewer && `partitions cannot be removed; declare ${fewer.from}, or use a new topic`;
+}
+
+/** Why each topic that a declared stream, table or connector names cannot be deleted. */
+export function topicsInUse(declared: readonly Resource[]): Map<string, string> {
+  const topicsOf = ({ type, fields }: Resource): string[] => {
+    if (type === "sql") return /\bKAFKA_TOPIC ?= ?'([^']+)'/.exec(fields.statement!)?.slice(1) ?? [];
+    return type === "connector" ? [fields.topics, fields.topic, fields["kafka.topic"]].join().split(/\s*,\s*/) : [];
+  };
+  return new Map(
+    declared.flatMap((user) =>
+      topicsOf(user).map(
+        (topic) => [topic, `${user.type} ${user.name} still uses it; declare the topic again, or remove both`] as const,
+      ),
+    ),
+  );
 }

@@ -29,7 +29,7 @@ export function isSame(
 function normalized(value: string): string {
   const text = value.trim();
   if (/^[+-]?\d+$/.test(text)) return String(BigInt(text));
-  if (/^[+-]?\d*\.\d*(e[+-]?\d+)?$/i.test(text)) return String(Number(text));
+  if (/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) return String(Number(text));
   if (/^(true|false)$/i.test(text)) return text.toLowerCase();
   return [...new Set(text.split(/\s*,\s*/))].sort().join();
 }

@@ -1,0 +1,34 @@
+import type { Admin } from "@moldau/client";
+import { withReplicaCount } from "../planner/replicas";
+import type { Change } from "../planner/resource";
+import { aclDriver, userDriver } from "./access";
+import { brokerCount, brokersForNewReplicas } from "./brokers";
+
+const admin = {
+  authorizedOperations: async () => ({ cluster: ["alter"] }),
+  describeNodes: async () => ({
+    nodes: [1, 2, 3, 4].map((nodeId) => ({
+      nodeId,
+      rack: null,
+      roles: ["broker"],
+      state: nodeId === 2 ? "down" : "up",
+    })),
+  }),
+  describeBalancer: async () => ({ brokers: [{ nodeId: 3, decommission: "draining" }] }),
+} as unknown as Admin;
+
+test("a broker that is down or draining counts, but gets no replica", async () => {
+  expect(await brokerCount(admin)).toBe(4);
+  expect(withReplicaCount([{ replicas: [1], isr: [1] }], 2, await brokersForNewReplicas(admin))).toEqual([[1, 4]]);
+});
+
+test("a run does not remove its own access", async () => {
+  const client = { bootstrap: [], sasl: { mechanism: "PLAIN", username: "ci", password: "x" } } as const;
+  const remove = (driver: typeof aclDriver, name: string) =>
+    driver(admin, client).check({ name, action: "delete" } as Change, []);
+  await expect(remove(userDriver, "ci (SCRAM-SHA-512)")).rejects.toThrow("another user");
+  await expect(remove(aclDriver, "allow User:ci all cluster literal kafka-cluster *")).rejects.toThrow("another user");
+  await expect(remove(aclDriver, "allow User:ci write topic prefixed _moldau *")).rejects.toThrow("another user");
+  await remove(aclDriver, "allow User:ci write topic literal orders *");
+  await remove(aclDriver, "allow User:app all cluster literal kafka-cluster *");
+});
