@@ -89,7 +89,7 @@ export class BalancerScenario {
     }
   }
 
-  private apply({ kind, pick, forMs }: BalancerEvent): void {
+  private apply({ kind, pick, forMs }: Omit<BalancerEvent, "atMs">): void {
     const { world } = this;
     const { brokers } = world;
     const broker = brokers[pick % brokers.length]!;
@@ -122,6 +122,7 @@ export class BalancerScenario {
         return this.interrupt(world.nodes.get(active.node)!, forMs / 2);
       }
       case "decommission":
+        this.later(200, () => this.apply({ kind: "create-topic", pick, forMs }));
         return this.decommission([...this.lost][pick % 4] ?? broker.nodeId, pick % 3 === 0 ? forMs : undefined);
       case "reassign": {
         const partitions = partitionsOf(this.checks.image);
