@@ -1,5 +1,6 @@
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
+import { mappedPages } from "../lmdb/mapped-pages";
 import { MirroredTable } from "../stores/mirrored-table";
 import { type Change, OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
@@ -36,6 +37,11 @@ const EXPIRED_KEYS_MIN = 10_000;
 let fileCount = 0;
 let policy = writePolicyOf(fileCount);
 
+function countFiles(change: number): void {
+  policy = writePolicyOf((fileCount += change));
+  mappedPages.mappingsMax = policy.mappingsMax;
+}
+
 export class OpenTaskState implements TaskState {
   readonly #stores = new Map<string, OverlayStore>();
   readonly #onDisk = new Map<string, OverlayStore>();
@@ -65,7 +71,7 @@ export class OpenTaskState implements TaskState {
       if (!changelog) this.#unlogged.push(store);
     }
     this.#offsets = filterOffsets(files?.offsets ?? new Map(), (name) => this.#onDisk.has(name));
-    if (files) policy = writePolicyOf(++fileCount);
+    if (files) countFiles(1);
     if (policy.isCrowded) this.#scheduleWrite();
   }
 
@@ -132,7 +138,7 @@ export class OpenTaskState implements TaskState {
       // Damaged state is rebuilt when the task is opened again.
       if (this.#files?.failure?.code !== "DAMAGED") throw error;
     } finally {
-      if (this.#files) policy = writePolicyOf(--fileCount);
+      if (this.#files) countFiles(-1);
       await this.#files?.close();
     }
   }

@@ -5,6 +5,8 @@ import { MAPPINGS_MAX } from "../lmdb/mapped-pages";
 export interface WritePolicy {
   /** Whether there are more files than can be open at once. */
   readonly isCrowded: boolean;
+  /** How many files stay open. */
+  readonly mappingsMax: number;
   readonly intervalMs: number;
   readonly unwrittenBytesMax: number;
   /** The size up to which a store is also kept on the heap. */
@@ -12,13 +14,22 @@ export interface WritePolicy {
 }
 
 const MIB = 2 ** 20;
-const FEW_FILES: WritePolicy = { isCrowded: false, intervalMs: 10_000, unwrittenBytesMax: 4 * MIB, mirrorBytesMax: 0 };
+/** Among so many files, an open one is rarely used again before it is closed, and only takes memory. */
+const MAPPINGS_AMONG_HUNDREDS = 8;
+const FEW_FILES: WritePolicy = {
+  isCrowded: false,
+  mappingsMax: MAPPINGS_MAX,
+  intervalMs: 10_000,
+  unwrittenBytesMax: 4 * MIB,
+  mirrorBytesMax: 0,
+};
 
 /** With many files, most writes must first open theirs, and all tasks share fixed budgets. */
 export function writePolicyOf(fileCount: number): WritePolicy {
   if (fileCount <= MAPPINGS_MAX) return FEW_FILES;
   return {
     isCrowded: true,
+    mappingsMax: fileCount > 4 * MAPPINGS_MAX ? MAPPINGS_AMONG_HUNDREDS : MAPPINGS_MAX,
     intervalMs: Math.min(60_000, Math.max(FEW_FILES.intervalMs, 50 * fileCount)),
     unwrittenBytesMax: (48 * MIB) / fileCount,
     mirrorBytesMax: (48 * MIB) / fileCount,

@@ -17,6 +17,7 @@ export const MAPPINGS_MAX = 32;
  * reports one figure for the process, so the allowances of all state directories add up.
  */
 export class MappedPages {
+  mappingsMax = MAPPINGS_MAX;
   readonly #mappings = new Set<Mapping>();
   readonly #measure: () => number;
   #bytesMax = 0;
@@ -32,9 +33,9 @@ export class MappedPages {
     this.#bytesMax += bytes;
   }
 
-  /** Call it outside of transactions. It may unmap the file that has been mapped the longest. */
+  /** Call it outside of transactions. It may unmap the files that have been mapped the longest. */
   add(mapping: Mapping): void {
-    if (this.#mappings.size >= MAPPINGS_MAX) this.#mappings.values().next().value!.unmap();
+    while (this.#mappings.size >= this.mappingsMax) this.#mappings.values().next().value!.unmap();
     if (this.#mappings.size === 0) this.#baselineBytes = this.#measure();
     this.#mappings.add(mapping);
   }
