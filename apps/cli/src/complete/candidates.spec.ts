@@ -15,6 +15,7 @@ it("completes commands and arguments at any position", () => {
     "create",
     "list",
     "describe",
+    "skew",
     "alter",
     "reassign",
     "redrive",

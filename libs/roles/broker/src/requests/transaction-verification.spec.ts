@@ -1,5 +1,6 @@
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { VerifyTransactionRequest } from "@moldau/contracts";
+import { LoopTurn } from "@moldau/host";
 import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
 import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
@@ -98,7 +99,10 @@ describe("a leader", () => {
     };
     // Partitions that are still being opened begin their appends one by one.
     await cluster.broker(1).describeProducers({ partitions: request.partitions }, noContext);
+    // On a busy machine, the request could use up its time slice between two partitions.
+    const slice = jest.spyOn(LoopTurn.prototype, "isOver").mockReturnValue(false);
     const reply = cluster.broker(1).append(request, noContext);
+    slice.mockRestore();
     await asked(1);
     expect(questions[0]!.partitions).toEqual([
       { topicId: topic, partition: 0 },
