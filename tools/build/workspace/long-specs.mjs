@@ -12,5 +12,5 @@ export const longSpecs = [
   "/tools/(build|generate|measure)/",
   "/tools/verify/(?!streams/|connect/transforms/)",
   // They make thousands of seeded runs, or repeat other specs under the rules of another file system.
-  "[/.](model|crash|simulation|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
+  "[/.](model|crash|simulation|count-work|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
 ];

@@ -16,15 +16,20 @@ export class EpochFile {
   readonly #io: LogIo;
   readonly #path: string;
   readonly #epochs: LeaderEpochs;
+  readonly #onUnsyncedName: () => void;
   readonly #save: Coalesced;
   /** Start offset of the first epoch that the file lacks; Infinity if it has all of them. */
   #unsavedFrom: number;
+  /** Whether the next write syncs the directory. A flush does that itself, once for all files. */
+  #syncsName = false;
 
   constructor(
     environment: Environment,
     io: LogIo,
     log: { path: string; epochs: LeaderEpochs; epochsUnsaved: boolean },
+    onUnsyncedName: () => void,
   ) {
+    this.#onUnsyncedName = onUnsyncedName;
     this.#environment = environment;
     this.#io = io;
     this.#path = log.path;
@@ -40,10 +45,11 @@ export class EpochFile {
   }
 
   save(): Promise<void> {
+    this.#syncsName = true;
     return this.#save.run();
   }
 
-  /** Resolves when the file has all epochs with batches. */
+  /** Resolves when the file has all epochs with batches. The caller syncs the directory. */
   saveIfDue(logEndOffset: number): Promise<void> {
     // An epoch without batches need not be written, but earlier ones may have some.
     return this.#unsavedFrom < logEndOffset ? this.#save.run() : this.#save.idle();
@@ -53,11 +59,14 @@ export class EpochFile {
     return this.#save.idle();
   }
 
-  #write(): Promise<void> {
+  async #write(): Promise<void> {
     this.#unsavedFrom = Infinity;
+    const syncDirectory = this.#syncsName;
+    this.#syncsName = false;
     const text = writeEpochs(this.#epochs.entries);
-    return this.#io.run("Writing the leader epochs", this.#path, () =>
-      replaceFile(this.#environment.disk, join(this.#path, LEADER_EPOCH_FILE), text),
+    await this.#io.run("Writing the leader epochs", this.#path, () =>
+      replaceFile(this.#environment.disk, join(this.#path, LEADER_EPOCH_FILE), text, { syncDirectory }),
     );
+    if (!syncDirectory) this.#onUnsyncedName();
   }
 }

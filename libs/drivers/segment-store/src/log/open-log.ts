@@ -72,7 +72,7 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
   const io = new LogIo(home, path);
   const bounds: LogBounds = { logStartOffset, logEndOffset, highWatermark };
   const tail = new TailOfLog(environment.tails);
-  const epochFile = new EpochFile(environment, io, loaded);
+  const epochFile = new EpochFile(environment, io, loaded, (): void => void (flusher.directoryDirty = true));
   const writer = new LogWriter(
     environment,
     {

@@ -127,7 +127,11 @@ export function emptyLog(
   log: { topic: string; partition: number; topicId: string; path: string; config: LogConfig },
 ): LoadedLog {
   return {
-    ...log,
+    topic: log.topic,
+    partition: log.partition,
+    topicId: log.topicId,
+    path: log.path,
+    config: log.config,
     segments: [Segment.fresh(log.path, 0, createdNow(environment, log.config))],
     epochs: new LeaderEpochs(),
     epochsUnsaved: false,

@@ -9,7 +9,7 @@ it("does a bounded amount of work for each partition that an event concerns, and
   for (const { fetched } of [work.create, work.kill, work.restart]) expect(fetched / partitions).toBeLessThan(15);
   expect(work.create.diskCalls / replicas).toBeLessThan(12);
   expect(work.create.syncs / replicas).toBeLessThan(1.2);
-  expect(work.restart.syncs / partitions).toBeLessThan(9);
+  expect(work.restart.syncs / partitions).toBeLessThan(8);
   for (const { syncs } of [work.idle, work.kill, work.delete]) expect(syncs).toBeLessThan(partitions / 2);
   expect(work.idle).toMatchObject({ fetched: 0, pushes: 0, metadata: 0 });
   expect(work.writeOne.fetched).toBe(0);
