@@ -24,3 +24,4 @@ export { OffsetIndex, type OffsetPosition } from "./files/offset-index";
 export { TimeIndex } from "./files/time-index";
 export type { TimestampMatch } from "./segment/timestamp-search";
 export { TransactionIndex, type AbortedTransaction } from "./files/transaction-index";
+export { LogPacer } from "./store/log-pacer";

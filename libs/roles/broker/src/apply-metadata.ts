@@ -10,6 +10,7 @@ import {
   type PartitionImage,
 } from "@moldau/metadata";
 import {
+  LogPacer,
   StorageError,
   type DirectoryStatus,
   type LogStore,
@@ -44,9 +45,6 @@ export interface MetadataApplierOptions {
   tiering: Tiering;
 }
 
-/** So many partitions are opened before other work gets the event loop. */
-const OPENED_AT_ONCE = 100;
-
 /**
  * Applies metadata changes to this broker: opens and deletes logs, leads or follows partitions, takes over topic configuration and
  * shard owners. The work is proportional to the change.
@@ -55,9 +53,7 @@ export class MetadataApplier {
   readonly #options: MetadataApplierOptions;
   readonly #host: PartitionHost;
   readonly #settings = new SharedSettings();
-  #opened = 0;
-  /** Partitions that are added now are opened after this. */
-  #openTurn: Promise<void> | undefined;
+  readonly #pacer = new LogPacer();
   /** How many logs are being created, by directory. */
   readonly #creating = new Map<string, number>();
   /** Logs that are being deleted, by partition: a new log of the same partition waits for it. */
@@ -193,20 +189,8 @@ export class MetadataApplier {
     }
   }
 
-  /** A topic may bring thousands of partitions: requests get the event loop between some of them. */
-  #whenMayOpen(): Promise<void> | undefined {
-    if (++this.#opened % OPENED_AT_ONCE === 0) {
-      const before = this.#openTurn;
-      this.#openTurn = (async () => {
-        await before;
-        await new Promise((resolve) => setImmediate(resolve));
-      })();
-    }
-    return this.#openTurn;
-  }
-
   async #open(topicId: Uuid, partition: number): Promise<void> {
-    await this.#whenMayOpen();
+    await this.#pacer.next();
     await this.#removing.get(keyOf(topicId, partition));
     const topic = this.#options.context.observer.image.topicsById.get(topicId)?.name;
     if (topic === undefined) return;

@@ -19,6 +19,7 @@ import { LogDirectory, type Checkpoints } from "./log-directory";
 import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
 import { PartitionLog } from "../log/partition-log";
 import { createLogDirectory, pathOfNewLog, readTopicName, writeTopicName } from "./log-names";
+import { LogPacer } from "./log-pacer";
 import type { LogStoreOptions } from "./log-store-options";
 import { StorageError } from "../storage-error";
 import { environmentOf } from "./store-environment";
@@ -60,6 +61,7 @@ export class LogStore {
   readonly #pending = new Map<string, Promise<unknown>>();
   /** The directories of logs that wait for their last writes before they are deleted. */
   readonly #retiring = new Set<string>();
+  readonly #pacer = new LogPacer();
   #closed = false;
 
   private constructor(options: LogStoreOptions) {
@@ -196,6 +198,7 @@ export class LogStore {
   async runRetention(nowMs: number): Promise<number> {
     let deleted = 0;
     for (const log of [...this.#byName.values(), ...this.#futures.all()]) {
+      await this.#pacer.next();
       deleted += (await this.#ignoringFailures(() => log.retentionStep(nowMs))) ?? 0;
     }
     return deleted;
@@ -420,6 +423,7 @@ export class LogStore {
 
   async #retire(directory: LogDirectory, log: PartitionLog, state: "delete" | "stray"): Promise<void> {
     this.#retiring.add(log.path);
+    await this.#pacer.next();
     await log.retire().finally(() => this.#retiring.delete(log.path));
     await setAsideAs(this.#environment, directory, log, { state, delayMs: log.config.fileDeleteDelayMs });
     this.#byName.delete(partitionDirectory(log.topic, log.partition));

@@ -78,3 +78,13 @@ it("deletes many logs durably with a few syncs", async () => {
   expect(syncsOf(disk) - before).toBeLessThan(LOGS / 2);
   expect([...(await openStore({ disk: disk.crash("onlySynced") })).store.logs()]).toEqual([]);
 });
+
+it("lets other work run while it deletes hundreds of logs", async () => {
+  const { store, disk } = await openStore();
+  const logs = await Promise.all(Array.from({ length: 300 }, (_, i) => createLog(store, smallSegments, i)));
+  disk.counts.clear();
+  const deleted = Promise.all(logs.map(({ partition }) => store.deleteLog(TOPIC_ID, partition)));
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(disk.counts.get("rename")).toBeLessThanOrEqual(100);
+  await deleted;
+});

@@ -22,6 +22,8 @@ import { ReadWait, type ReadEvents } from "../partitions/read-wait";
 const COORDINATOR = -2;
 /** One fetch begins at most this many downloads. Those of hundreds of partitions would evict each other from the cache. */
 const DOWNLOADS_MAX = 16;
+/** A slow disk may need longer for a thousand logs than a follower waits, and each repetition of that fetch would time out too. */
+const FOLLOWER_PASS_MS = 1_000;
 
 /** One look at all partitions of a request. */
 interface ReadPass {
@@ -46,6 +48,8 @@ interface ReadPass {
   /** Downloads from remote storage. The read may wait for them, but only while it has too few other records. */
   loading: Promise<void>[];
   call: CallContext;
+  /** Monotonic. */
+  startedMs: number;
 }
 
 /**
@@ -134,6 +138,7 @@ async function readAll(core: BrokerCore, request: ReadRequest, call: CallContext
     changes: [],
     loading: [],
     call,
+    startedMs: core.clock.monotonicMs(),
   };
   // Followers and coordinators are few, and clients wait for them: they are not limited.
   if (request.replicaId === -1) {
@@ -301,6 +306,10 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
   const { replica, log, generation } = hosted;
   const { leaderEpoch } = replica;
   const { fetchOffset } = asked;
+  if (request.replicaId >= 0 && pass.bytes > 0 && core.clock.monotonicMs() - pass.startedMs > FOLLOWER_PASS_MS) {
+    pass.urgent = true;
+    return result;
+  }
   const maxBytes = Math.min(asked.maxBytes, pass.maxBytes - pass.bytes);
   try {
     const isCommitted = request.replicaId === -1 && request.isolationLevel === 1;
