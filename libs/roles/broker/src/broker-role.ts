@@ -62,7 +62,7 @@ export function createBrokerRole(tiering: TieringOptions = {}): Role {
 async function startBroker(context: RoleContext, tieringOptions: TieringOptions): Promise<RunningRole> {
   const { config, clock, disk, incarnationId, observer, services, telemetry } = context;
   const directories = logDirectories(context);
-  const facts = await inspectDirectories(disk, directories);
+  let facts = await inspectDirectories(disk, directories);
   // If the configuration names another cluster than the directory does, opening the directory reports it.
   const clusterId = config.string("moldau.cluster.id") || facts.clusterId || (await joinedClusterId(context));
   const timers = new TimerWheel(clock);
@@ -77,6 +77,8 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   // Set when the logs are open; a directory may fail before.
   let running: BrokerParts | undefined = undefined;
   const store = await openStore(context, directories, clusterId, (event) => {
+    // Otherwise this broker would stay eligible to lead, and the complete replicas would truncate their logs to match.
+    if (event.type === "logsLost") facts = { clusterId, previousNodeEpoch: -1, previousIncarnationIds: [] };
     if (event.type === "directoryOffline") onDirectoryOffline(context, event.directory, running);
   });
 

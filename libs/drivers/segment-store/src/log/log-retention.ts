@@ -32,6 +32,8 @@ export async function deleteExpired(log: OpenLog, appends: LogAppends, nowMs: nu
 async function deleteFirst(log: OpenLog, appends: LogAppends, count: number, reason: RetentionReason): Promise<void> {
   const { bounds, epochs, segments, snapshots } = log;
   const before = segments.all;
+  log.io.throwIfRefused();
+  if (before[count]!.isNew) await segments.anchor(before[count]!);
   await appends.rollsHandled;
   if (before !== segments.all || isBusy(log)) return;
   const expired = segments.all.slice(0, count);

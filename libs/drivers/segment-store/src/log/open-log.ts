@@ -77,8 +77,7 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
     environment,
     {
       prepare: async (segment) => {
-        await segments.syncTransactions(segment);
-        await segment.createFiles(environment);
+        await segments.createFiles(segment);
         flusher.directoryDirty = true;
       },
       onWritten: () => undefined,

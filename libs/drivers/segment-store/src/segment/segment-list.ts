@@ -95,6 +95,23 @@ export class SegmentList {
     if (wroteAny) await this.#environment.disk.syncDirectory(this.#path);
   }
 
+  /** Creates the file of a new segment. Concurrent callers share that, since a second creation would truncate the first batch. */
+  createFiles(segment: Segment): Promise<void> {
+    return (segment.creation ??= this.syncTransactions(segment).then(() => segment.createFiles(this.#environment)));
+  }
+
+  /** Gives a segment a durable file before all earlier ones are deleted. Only its name then tells where the log continues. */
+  anchor(segment: Segment): Promise<void> {
+    const anchoring = this.#background.then(() =>
+      this.#io.run("Creating a segment", segment.logPath, async () => {
+        if (segment.isNew) await this.createFiles(segment);
+        await this.#environment.disk.syncDirectory(this.#path);
+      }),
+    );
+    this.#background = anchoring.catch(() => undefined);
+    return anchoring;
+  }
+
   /** Removes segments from the log at once. Their files are renamed in the background and deleted later. */
   remove(removed: readonly Segment[], kept: readonly Segment[]): Promise<void> {
     this.#all = kept;

@@ -77,6 +77,8 @@ export class Segment {
   bytesSinceIndexEntry = 0;
   /** It has no files yet. */
   isNew = false;
+  /** See `SegmentList.createFiles`. */
+  creation: Promise<void> | undefined;
   /** It was removed from the log. Readers check this after opening the file. */
   removed = false;
   /** Set while its files, made by compaction, do not have their final names yet. */

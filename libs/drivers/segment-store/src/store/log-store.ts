@@ -17,6 +17,7 @@ import { eachInParallel, FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogDirectory, type Checkpoints } from "./log-directory";
 import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
+import { type FoundDirectory, lostLogs } from "../recovery/lost-logs";
 import { PartitionLog } from "../log/partition-log";
 import { createLogDirectory, pathOfNewLog, readTopicName, writeTopicName } from "./log-names";
 import { LogPacer } from "./log-pacer";
@@ -296,15 +297,19 @@ export class LogStore {
   async #load(options: LogStoreOptions): Promise<void> {
     const startedMs = this.#environment.clock.monotonicMs();
     const jobs: { directory: LogDirectory; load: () => Promise<void>; path: string }[] = [];
+    const found = new Map<LogDirectory, FoundDirectory>();
     let loaded = 0;
     for (const directory of this.#directories) {
       await directory.guard("Reading the directory", directory.path, async () => {
         const cleanStop = await directory.hadCleanStop();
         const checkpoints = await directory.readCheckpoints();
+        const inTransit = new Set<string>();
+        found.set(directory, { path: directory.path, cleanStop, checkpoints, inTransit });
         for (const { name, isDirectory } of await this.#environment.disk.list(directory.path)) {
           if (!isDirectory || name === CLUSTER_METADATA_DIRECTORY) continue;
           const path = join(directory.path, name);
           const parsed = parsePartitionDirectory(name);
+          if (parsed && parsed.state !== "live") inTransit.add(partitionDirectory(parsed.topic, parsed.partition));
           if (parsed?.state === "live" || parsed?.state === "future") {
             const load = (): Promise<void> =>
               this.#loadOne(directory, { ...parsed, path, cleanStop, checkpoints }, options);
@@ -327,6 +332,8 @@ export class LogStore {
       this.#environment.emit({ type: "logLoaded", path, loaded, total: jobs.length, elapsedMs });
     });
     for (const directory of this.#directories) {
+      const logs = directory.offline ? [] : lostLogs(found.get(directory)!, this.#byName);
+      if (logs.length > 0) this.#environment.emit({ type: "logsLost", directory: directory.path, logs });
       await directory.guard("Opening the directory", directory.path, () => directory.forgetCleanStop());
     }
   }

@@ -109,6 +109,12 @@ function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void 
         "a log directory is offline, and so are the partitions in it",
       );
       break;
+    case "logsLost":
+      log.error(
+        { directory: event.directory, count: event.logs.length, first: event.logs.slice(0, 20) },
+        "logs are missing or shorter than their checkpoints; this broker registers as after a power failure, and copies the records from other replicas if there are any",
+      );
+      break;
     case "directoryFull":
       log.error(facts, "a log directory is full; it rejects writes until space is freed, and still serves reads");
       break;

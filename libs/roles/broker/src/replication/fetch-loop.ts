@@ -309,6 +309,10 @@ export class FetchLoop {
         { partition: hosted.name, diverging, from: bounds.logEndOffset, to: offset },
         "truncating a log where it diverges from the leader's",
       );
+      if (offset < bounds.highWatermark) {
+        const lost = { partition: hosted.name, leader: this.#leaderId, from: offset, to: bounds.highWatermark };
+        telemetry.log.warn(lost, "committed records are lost: the elected leader does not have them");
+      }
       await hosted.truncate(() => log.truncateTo(offset));
     });
   }
