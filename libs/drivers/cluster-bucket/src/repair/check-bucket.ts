@@ -99,10 +99,12 @@ async function checkCluster(check: BucketCheck): Promise<CheckedCluster | undefi
     keys.map(async (key) => ({ key, ...(await readStateCopy(store, key, { signal })) })),
   );
   const intact = copies.find((copy) => copy.ok)?.value;
-  const state =
-    intact && (await readState(store, pointer!, { encryptionKey: undefined, skipsCredentials: true, signal }));
+  const reading = intact && readState(store, pointer!, { encryptionKey: undefined, skipsCredentials: true, signal });
+  // The read fails if a controller has replaced the state and deleted the intact copy meanwhile.
+  await reading?.catch(() => undefined);
   if (((await store.getVersioned(OWNER_KEY, { signal }))?.version ?? null) !== former.version) return undefined;
-  if (!state) return checkWithoutState(check, former);
+  const state = await reading;
+  if (!intact || !state) return checkWithoutState(check, former);
 
   const owner = former.owner!;
   const damaged = copies.flatMap((copy) => (copy.ok ? [] : { key: copy.key, defect: copy.defect }));
