@@ -9,7 +9,8 @@ const root = join(__dirname, "../../..");
 test("the testkit applies files, also after a reset, and diff compares the cluster with an export", async () => {
   const cluster = await startCluster({ apply: join(root, "docs/examples/resources/billing.yaml"), direct: true });
   const env = { MOLDAU_BOOTSTRAP: cluster.bootstrap.join() };
-  const moldau = (...args: string[]) => promisify(execFile)(process.execPath, [join(root, "apps/cli/bin/moldau.cjs"), ...args], { env });
+  const moldau = (...args: string[]) =>
+    promisify(execFile)(process.execPath, [join(root, "apps/cli/bin/moldau.cjs"), ...args], { env });
   try {
     await cluster.reset();
     const { stdout } = await moldau("export");

@@ -42,7 +42,10 @@ export class Project {
   }
 
   start(line: string): Program {
-    return Program.node([launcher, ...this.flags, ...line.split(" ")], { cwd: this.directory, env: { HOME: this.directory, ...this.env } });
+    return Program.node([launcher, ...this.flags, ...line.split(" ")], {
+      cwd: this.directory,
+      env: { HOME: this.directory, ...this.env },
+    });
   }
 
   async run(line: string, prints = /^/, status = 0): Promise<string> {

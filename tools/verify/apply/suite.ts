@@ -14,7 +14,11 @@ Runs moldau apply, diff and export against real processes. The parts are secured
 const { positionals } = argumentsOf(USAGE, {}, ["secured", "kafka", "startup"]);
 const isChosen = (part: string) => positionals.length === 0 || positionals.includes(part);
 const directory = temporaryFolder("apply-test");
-const small = { "offsets.topic.num.partitions": 1, "offsets.topic.replication.factor": 1, "transaction.state.log.num.partitions": 1 };
+const small = {
+  "offsets.topic.num.partitions": 1,
+  "offsets.topic.replication.factor": 1,
+  "transaction.state.log.num.partitions": 1,
+};
 const clientFileOf = ({ data }: LocalCluster) => join(data, "security/admin/client.properties");
 
 async function connect(project: Project, cluster: LocalCluster): Promise<void> {
@@ -68,14 +72,22 @@ if (isChosen("startup")) {
   test("moldau up applies the examples, and the generated password works", async () => {
     const project = new Project(join(directory, "up"));
     const launch = (args: string[]) => Program.node([launcher, ...args], { env });
-    const cluster = await startLocalCluster({ args: ["--secure", "--apply", EXAMPLES], config: small, launch, readyTimeoutMs: 300_000 });
+    const cluster = await startLocalCluster({
+      args: ["--secure", "--apply", EXAMPLES],
+      config: small,
+      launch,
+      readyTimeoutMs: 300_000,
+    });
     try {
       await connect(project, cluster);
       project.copyExamples("");
       await project.run("diff --dev -f files");
       await project.run("export topics", created);
       const login = `username="billing" password="${readFileSync(join(cluster.data, "secrets/billing/password"), "utf8")}";`;
-      writeFileSync(project.path("billing.properties"), readFileSync(clientFileOf(cluster), "utf8").replace(/username.*/, login));
+      writeFileSync(
+        project.path("billing.properties"),
+        readFileSync(clientFileOf(cluster), "utf8").replace(/username.*/, login),
+      );
       project.flags = ["--command-config", project.path("billing.properties")];
       await project.run("consume orders -e");
       await project.run("consume first -e", /lacks a permission/, 1);
@@ -87,14 +99,17 @@ if (isChosen("startup")) {
   test("moldau server creates the topics of KAFKA_CREATE_TOPICS before it is ready", async () => {
     const project = new Project(join(directory, "server"));
     const [port, rpc, admin] = await freePorts(3);
-    project.write("node.properties", [
-      "node.id=1",
-      "process.roles=controller,broker,coordinator,gateway",
-      `controller.quorum.voters=1@127.0.0.1:${rpc}`,
-      `listeners=PLAINTEXT://127.0.0.1:${port},RPC://127.0.0.1:${rpc}`,
-      `moldau.admin.listener=127.0.0.1:${admin}`,
-      "log.dirs=data",
-    ].join("\n"));
+    project.write(
+      "node.properties",
+      [
+        "node.id=1",
+        "process.roles=controller,broker,coordinator,gateway",
+        `controller.quorum.voters=1@127.0.0.1:${rpc}`,
+        `listeners=PLAINTEXT://127.0.0.1:${port},RPC://127.0.0.1:${rpc}`,
+        `moldau.admin.listener=127.0.0.1:${admin}`,
+        "log.dirs=data",
+      ].join("\n"),
+    );
     Object.assign(project.env, env);
     const server = project.start("server --strict files/node.properties");
     try {

@@ -11,7 +11,11 @@ const VERSION = 7;
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;
 /** The other brokers may not have started yet. */
-const TRANSIENT: readonly number[] = [KafkaError.INVALID_REPLICATION_FACTOR, KafkaError.NOT_CONTROLLER, KafkaError.REQUEST_TIMED_OUT];
+const TRANSIENT: readonly number[] = [
+  KafkaError.INVALID_REPLICATION_FACTOR,
+  KafkaError.NOT_CONTROLLER,
+  KafkaError.REQUEST_TIMED_OUT,
+];
 
 /** Makes the gateway create the topics. It is ready after the first attempt, because the next node may wait for that. */
 export function withInitialTopics(role: Role): Role {
@@ -24,11 +28,15 @@ export function withInitialTopics(role: Role): Role {
       let pending = initialTopics(process.env, (text) => log.warn(text));
       let [wasAttempted, isStopped] = [false, false];
       const attempt = async (topic: InitialTopic): Promise<InitialTopic[]> => {
-        const { errorCode, errorMessage } = await create(topic, context).catch((error: Error) => ({ errorCode: KafkaError.NOT_CONTROLLER, errorMessage: error.message }));
+        const { errorCode, errorMessage } = await create(topic, context).catch((error: Error) => ({
+          errorCode: KafkaError.NOT_CONTROLLER,
+          errorMessage: error.message,
+        }));
         if (errorCode === KafkaError.NONE || errorCode === KafkaError.TOPIC_ALREADY_EXISTS) return [];
         const isRetried = TRANSIENT.includes(errorCode);
         const outcome = isRetried ? "will be retried" : "was not created";
-        if (!isRetried || !wasAttempted) log.warn(`${VARIABLE}: ${topic.name} ${outcome}: ${errorMessage ?? kafkaErrorName(errorCode)}`);
+        if (!isRetried || !wasAttempted)
+          log.warn(`${VARIABLE}: ${topic.name} ${outcome}: ${errorMessage ?? kafkaErrorName(errorCode)}`);
         return isRetried ? [topic] : [];
       };
       void (async () => {
@@ -40,7 +48,10 @@ export function withInitialTopics(role: Role): Role {
       })();
       return {
         ...running,
-        notReady: () => [...running.notReady(), ...(wasAttempted || pending.length === 0 ? [] : [`creating the topics of ${VARIABLE}`])],
+        notReady: () => [
+          ...running.notReady(),
+          ...(wasAttempted || pending.length === 0 ? [] : [`creating the topics of ${VARIABLE}`]),
+        ],
         stop() {
           isStopped = true;
           return running.stop();
@@ -50,15 +61,30 @@ export function withInitialTopics(role: Role): Role {
   };
 }
 
-async function create({ name, partitions, replicationFactor, configs }: InitialTopic, { peers, nodeId, observer }: RoleContext) {
+async function create(
+  { name, partitions, replicationFactor, configs }: InitialTopic,
+  { peers, nodeId, observer }: RoleContext,
+) {
   const writer = new Writer();
   const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }));
-  writeCreateTopicsRequest(writer, { topics: [{ name, numPartitions: partitions, replicationFactor, configs: entries }], timeoutMs: TIMEOUT_MS }, VERSION);
-  const sender = { clientId: "moldau-gateway", principal: NODE_PRINCIPAL, clientHost: "", listener: "", byDelegationToken: false };
-  const reply = await peers.controller().handle(
-    { apiKey: ApiKey.CreateTopics, apiVersion: VERSION, body: writer.toBytes(), targetNodeId: -1, ...sender },
-    { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId },
+  writeCreateTopicsRequest(
+    writer,
+    { topics: [{ name, numPartitions: partitions, replicationFactor, configs: entries }], timeoutMs: TIMEOUT_MS },
+    VERSION,
   );
+  const sender = {
+    clientId: "moldau-gateway",
+    principal: NODE_PRINCIPAL,
+    clientHost: "",
+    listener: "",
+    byDelegationToken: false,
+  };
+  const reply = await peers
+    .controller()
+    .handle(
+      { apiKey: ApiKey.CreateTopics, apiVersion: VERSION, body: writer.toBytes(), targetNodeId: -1, ...sender },
+      { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: nodeId },
+    );
   if (reply.errorCode) return { errorCode: reply.errorCode, errorMessage: null };
   if (reply.metadataOffset !== undefined) await observer.waitFor(reply.metadataOffset, TIMEOUT_MS);
   return readCreateTopicsResponse(new Reader(reply.body), VERSION).topics[0]!;

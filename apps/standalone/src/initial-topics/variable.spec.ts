@@ -11,5 +11,8 @@ test("entries may omit their numbers, and a wrong one is reported", () => {
 
 test("another separator allows two policies", () => {
   const env = { KAFKA_CREATE_TOPICS: "a:1:1:compact,delete\nb:1:1\n", KAFKA_CREATE_TOPICS_SEPARATOR: "$'\\n'" };
-  expect(initialTopics(env, jest.fn()).map(({ configs }) => configs)).toEqual([{ "cleanup.policy": "compact,delete" }, {}]);
+  expect(initialTopics(env, jest.fn()).map(({ configs }) => configs)).toEqual([
+    { "cleanup.policy": "compact,delete" },
+    {},
+  ]);
 });
