@@ -37,8 +37,8 @@ export type StoreEvent =
       baseOffsets: number[];
       reason: "behindCorruption" | "behindGap" | "belowLogStart";
     }
-  /** While the store opens: logs, as `topic-partition`, that are missing or shorter than their checkpoints. */
-  | { type: "logsLost"; directory: string; logs: string[] }
+  /** While the store opens: logs, as `topic-partition`, that are missing or shorter than their checkpoints, and those of them without any record. */
+  | { type: "logsLost"; directory: string; logs: string[]; emptied: string[] }
   | { type: "indexRebuilt"; path: string; defect: string }
   /** A directory was left as it is. */
   | { type: "directoryIgnored"; path: string; reason: "stray" | "notAPartition" }

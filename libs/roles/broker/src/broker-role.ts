@@ -30,7 +30,13 @@ import { forgetIncarnation, recordIncarnation, type SurvivingIncarnations } from
 import { IsrChanges } from "./replication/isr-changes";
 import { IsrGate } from "./replication/isr-gate";
 import { createListOffsets } from "./requests/list-offsets";
-import { type DirectoryFacts, inspectDirectories, logDirectories, openStore } from "./directories/log-directories";
+import {
+  type DirectoryFacts,
+  inspectDirectories,
+  logDirectories,
+  openStore,
+  withLostLogs,
+} from "./directories/log-directories";
 import { createDescribeLogDirs } from "./requests/describe-log-dirs";
 import { LoadReporter } from "./load-report";
 import { LogCleaner } from "./cleaner/log-cleaner";
@@ -78,15 +84,16 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   let running: BrokerParts | undefined = undefined;
   const store = await openStore(context, directories, clusterId, (event) => {
     // Otherwise this broker would stay eligible to lead, and the complete replicas would truncate their logs to match.
-    if (event.type === "logsLost") facts = { clusterId, previousNodeEpoch: -1, previousIncarnationIds: [] };
+    if (event.type === "logsLost") facts = withLostLogs(facts, event);
     if (event.type === "directoryOffline") onDirectoryOffline(context, event.directory, running);
   });
 
   await tiering.markDisks(directories);
   // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
+  // If it ends before it has reported lost logs, its next start counts as unclean, because the checkpoints may no longer show them.
   await recordRunningIncarnation(context, store, {
-    brokerEpoch: facts.previousNodeEpoch,
-    incarnationIds: [...facts.previousIncarnationIds, incarnationId],
+    brokerEpoch: facts.lostLogs ? -1 : facts.previousNodeEpoch,
+    incarnationIds: [...(facts.lostLogs ? [] : facts.previousIncarnationIds), incarnationId],
   });
   const registration = register(context, store, clusterId, facts);
   const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering });
@@ -196,12 +203,13 @@ function register(context: RoleContext, store: LogStore, clusterId: string, fact
       .directories()
       .filter(({ offline, directoryId }) => (offline === undefined) === working && directoryId !== undefined)
       .map(({ directoryId }) => directoryId!);
-  const { previousNodeEpoch, previousIncarnationIds } = facts;
+  const { previousNodeEpoch, previousIncarnationIds, lostLogs } = facts;
   return startNodeRegistration(context, "broker", {
     logDirs: idsOf(true),
     clusterId,
     previousNodeEpoch,
     previousIncarnationIds,
+    lostLogs,
     offlineLogDirs: () => idsOf(false),
     onRegistered: (brokerEpoch) =>
       void recordRunningIncarnation(context, store, { brokerEpoch, incarnationIds: [context.incarnationId] }),

@@ -1,7 +1,7 @@
 import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid } from "@moldau/base";
 import { type MetadataImage, type MetadataRecord, type NodeRegistration, record } from "@moldau/metadata";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
-import { partitionChangesAfterInSteps } from "../replicas/leadership";
+import { type LostLogs, partitionChangesAfterInSteps } from "../replicas/leadership";
 import { portOffsetConflict } from "./port-offsets";
 import type { NodeSessions } from "./sessions";
 import type { ControlSettings } from "../configuration/settings";
@@ -19,6 +19,7 @@ export interface RegistrationRequest {
   readonly previousNodeEpoch: number;
   /** Later incarnations that ended before they learned their epochs, and so lost no records either. */
   readonly previousIncarnationIds: readonly Uuid[];
+  readonly lostLogs?: LostLogs | undefined;
 }
 
 export interface RegistrationOutcome extends ApiError {
@@ -59,10 +60,11 @@ export function* registerNodeInSteps(
     }
     const clean =
       request.previousNodeEpoch === former.epoch || request.previousIncarnationIds.includes(former.incarnationId);
-    const { nodeId } = request;
+    const { nodeId, lostLogs } = request;
     for (const each of yield* partitionChangesAfterInSteps(image, settings, {
       kind: clean ? "inactive" : "unclean-shutdown",
       nodeId,
+      ...(clean && { lostLogs }),
     }))
       records.push(each);
   }

@@ -11,10 +11,16 @@ import {
 import { changePartition, type Election } from "./partition-change";
 import { type ControlSettings, configuredMinIsr, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
 
+/** Logs that have lost records although their broker stopped cleanly, as `topic-partition`. */
+export interface LostLogs {
+  readonly shortened: readonly string[];
+  readonly emptied: readonly string[];
+}
+
 /** A change of a node's state that can change leaders and ISRs. */
 export type NodeEvent =
   /** The node is fenced, shuts down, or has a new incarnation after a clean shutdown. */
-  | { kind: "inactive"; nodeId: NodeId }
+  | { kind: "inactive"; nodeId: NodeId; lostLogs?: LostLogs | undefined }
   /** The node is unregistered, or has a new incarnation after an unclean shutdown: it may have lost records. */
   | { kind: "unclean-shutdown"; nodeId: NodeId }
   /** The node may lead partitions again. */
@@ -55,16 +61,20 @@ export function* partitionChangesAfterInSteps(
 ): Steps<MetadataRecord[]> {
   const { nodeId } = event;
   const becomesActive = event.kind === "active";
-  const unclean = event.kind === "unclean-shutdown";
+  const lost = event.kind === "inactive" ? event.lostLogs : undefined;
+  const [shortened, emptied] = [new Set(lost?.shortened), new Set(lost?.emptied)];
   const elr = elrEnabled(image);
   const records: MetadataRecord[] = [];
   for (const topic of image.topicsById.values()) {
     yield;
     for (const partition of topic.partitions) {
+      const name = lost === undefined ? "" : `${topic.name}-${partition.partition}`;
+      const isEmptied = emptied.has(name);
+      const unclean = event.kind === "unclean-shutdown" || isEmptied || shortened.has(name);
       const touched = becomesActive
         ? partition.leader === NO_NODE
         : partition.isr.includes(nodeId) || partition.leader === nodeId || (unclean && partition.elr.includes(nodeId));
-      if (!touched) continue;
+      if (!touched && !isEmptied) continue;
       yield;
       const change = changePartition({
         topicId: topic.id,
@@ -76,6 +86,7 @@ export function* partitionChangesAfterInSteps(
         election: electionByConfig(image, settings, topic.name),
         targetIsr: becomesActive ? partition.isr : partition.isr.filter((each) => each !== nodeId),
         ...(unclean && { uncleanShutdown: [nodeId] }),
+        ...(isEmptied && { emptiedReplica: nodeId }),
       });
       if (change !== undefined) records.push(change);
     }

@@ -37,6 +37,8 @@ export interface PartitionChange {
   readonly directoryOf?: (nodeId: NodeId) => Uuid;
   /** Replicas that may have lost records. They leave the ELR too. */
   readonly uncleanShutdown?: readonly NodeId[];
+  /** A replica that has lost its whole log. Any other replica is a better last resort. */
+  readonly emptiedReplica?: NodeId;
   readonly targetRecoveryState?: number;
 }
 
@@ -179,7 +181,8 @@ function elect(change: PartitionChange, { isr, replicas }: Target, elr: readonly
   const online = replicas.find(mayLead);
   if (online !== undefined) return clean(online);
 
-  const [lastKnown, ...others] = partition.lastKnownElr;
+  const [lastKnown, ...others] =
+    change.emptiedReplica === undefined ? partition.lastKnownElr : lastKnownLeader(change, isr, NO_NODE);
   const noSafeLeader = isr.length === 0 && elr.length === 0;
   if (change.elrEnabled && noSafeLeader && lastKnown !== undefined && others.length === 0) {
     if (isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true };
@@ -199,8 +202,14 @@ function clean(leader: NodeId): Elected {
 function lastKnownLeader(change: PartitionChange, isr: readonly NodeId[], leader: NodeId): readonly NodeId[] {
   const { partition } = change;
   if (!change.elrEnabled || leader !== NO_NODE) return [];
-  if (isr.length === 0 && partition.leader !== NO_NODE) return [partition.leader];
-  return partition.lastKnownElr;
+  const known = isr.length === 0 && partition.leader !== NO_NODE ? [partition.leader] : partition.lastKnownElr;
+  if (known.length !== 1 || known[0] !== change.emptiedReplica) return known;
+  // The search begins after that replica, so that each gets its turn if several were emptied.
+  const { elr, replicas, adding } = partition;
+  const next = [...elr, ...replicas.slice(replicas.indexOf(known[0]!)), ...replicas].find(
+    (each) => each !== known[0] && !adding.includes(each),
+  );
+  return next === undefined ? known : [next];
 }
 
 function sameMembers<T>(a: readonly T[], b: readonly T[]): boolean {

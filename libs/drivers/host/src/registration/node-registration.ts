@@ -29,6 +29,8 @@ export interface NodeRegistrationOptions {
   previousNodeEpoch?: number;
   /** Starts that ended before they had an epoch. They lost no data either. */
   previousIncarnationIds?: readonly Uuid[];
+  /** The logs that have lost records nevertheless. */
+  lostLogs?: { shortened: string[]; emptied: string[] } | undefined;
   /** Called after each registration, also repeated ones. */
   onRegistered?(nodeEpoch: number): void;
   /** Log directories that have failed since the start. */
@@ -250,6 +252,7 @@ class Registration implements NodeRegistration {
         logDirs: [...(this.#options.logDirs ?? [])],
         previousNodeEpoch: this.#options.previousNodeEpoch ?? -1,
         previousIncarnationIds: [...(this.#options.previousIncarnationIds ?? [])],
+        lostLogs: this.#options.lostLogs,
         shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
       },
       this.#call(),

@@ -333,7 +333,8 @@ export class LogStore {
     });
     for (const directory of this.#directories) {
       const logs = directory.offline ? [] : lostLogs(found.get(directory)!, this.#byName);
-      if (logs.length > 0) this.#environment.emit({ type: "logsLost", directory: directory.path, logs });
+      const emptied = logs.filter((name) => !this.#byName.get(name)?.sizeBytes);
+      if (logs.length > 0) this.#environment.emit({ type: "logsLost", directory: directory.path, logs, emptied });
       await directory.guard("Opening the directory", directory.path, () => directory.forgetCleanStop());
     }
   }

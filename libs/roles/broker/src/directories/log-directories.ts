@@ -26,6 +26,18 @@ export interface DirectoryFacts {
   previousNodeEpoch: number;
   /** Later incarnations that were killed before they learned their epochs, and lost nothing either. */
   previousIncarnationIds: readonly Uuid[];
+  /** Known once the logs are open. */
+  lostLogs?: { shortened: string[]; emptied: string[] };
+}
+
+export function withLostLogs(
+  facts: DirectoryFacts,
+  { logs, emptied }: Extract<StoreEvent, { type: "logsLost" }>,
+): DirectoryFacts {
+  const before = facts.lostLogs ?? { shortened: [], emptied: [] };
+  const empty = new Set(emptied);
+  const shortened = before.shortened.concat(logs.filter((name) => !empty.has(name)));
+  return Object.assign({}, facts, { lostLogs: { shortened, emptied: before.emptied.concat(emptied) } });
 }
 
 /** `log.dirs`, else `log.dir`. */
@@ -112,7 +124,7 @@ function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void 
     case "logsLost":
       log.error(
         { directory: event.directory, count: event.logs.length, first: event.logs.slice(0, 20) },
-        "logs are missing or shorter than their checkpoints; this broker registers as after a power failure, and copies the records from other replicas if there are any",
+        "logs are missing or shorter than their checkpoints; other replicas lead these partitions if there are any, and this broker copies their records",
       );
       break;
     case "directoryFull":

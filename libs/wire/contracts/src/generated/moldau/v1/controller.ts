@@ -35,8 +35,19 @@ export interface RegisterNodeRequest {
   previousNodeEpoch: number;
   /** Later incarnations that ended before they learned their epochs, and lost no writes either. */
   previousIncarnationIds: string[];
+  /** The exceptions to the two fields above. */
+  lostLogs?:
+    | LostLogs
+    | undefined;
   /** The highest level of share.version that the node supports; absent in releases without share groups. */
   shareVersion?: number | undefined;
+}
+
+/** Logs that lack records which their checkpoints prove they had, as "topic-partition". */
+export interface LostLogs {
+  shortened: string[];
+  /** Missing or without any record. */
+  emptied: string[];
 }
 
 export interface RegisterNodeReply {
@@ -295,6 +306,7 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     logDirs: [],
     previousNodeEpoch: 0,
     previousIncarnationIds: [],
+    lostLogs: undefined,
     shareVersion: undefined,
   };
 }
@@ -327,6 +339,9 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     for (const v of message.previousIncarnationIds) {
       writer.uint32(74).string(v!);
+    }
+    if (message.lostLogs !== undefined) {
+      LostLogs.encode(message.lostLogs, writer.uint32(82).fork()).join();
     }
     if (message.shareVersion !== undefined) {
       writer.uint32(240).int32(message.shareVersion);
@@ -419,12 +434,77 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             message.previousIncarnationIds.push(reader.string());
             continue;
           }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.lostLogs = LostLogs.decode(reader, reader.uint32());
+            continue;
+          }
           case 30: {
             if (tag !== 240) {
               break;
             }
 
             message.shareVersion = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLostLogs(): LostLogs {
+  return { shortened: [], emptied: [] };
+}
+
+export const LostLogs: MessageFns<LostLogs> = {
+  encode(message: LostLogs, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.shortened) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.emptied) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LostLogs {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLostLogs();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.shortened.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.emptied.push(reader.string());
             continue;
           }
         }
