@@ -49,7 +49,7 @@ function keptApart(filter: RegExp, path: string): Plugin {
 
 const late = Object.keys(lateFolders) as (keyof typeof lateFolders)[];
 
-/** The libraries and the services use one copy of the client, which would otherwise be a third of the package. */
+/** The libraries, the services and the threads use one copy of the client, which would otherwise be a third of the package. */
 const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
 const embedded = { ...embeddedSources, plugins: [sharedClient, ...embeddedSources.plugins] };
 
@@ -157,10 +157,12 @@ async function main(): Promise<void> {
       {
         ...Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])),
         "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
-        ...Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])),
       },
       ".cjs",
     ),
+    bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs", {
+      plugins: [sharedClient],
+    }),
     bundleSources(libraries, ".js", embedded),
     bundleSources(Object.fromEntries(late.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
       apart: [],
@@ -169,6 +171,8 @@ async function main(): Promise<void> {
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
   ]);
+  // The serializers are both a library and loaded late, and their two bundles are equal.
+  writeFileSync(join(draft, "serdes.cjs"), 'module.exports = require("./serdes.js");\n');
   for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
   for (const [name, source] of Object.entries(libraries)) {
     writeFileSync(
