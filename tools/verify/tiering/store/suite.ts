@@ -17,14 +17,15 @@ async function keepsContract({ bucket, env }: MinioServer): Promise<string> {
         env,
         partBytes: PART_BYTES,
         checksum: "crc32c",
-        onRequest: ({ operation, outcome }) =>
-          void (outcome === "error" && failedRequests.push(`${name}: ${operation}`)),
+        // Only rejections count. With racing conditional writes, MinIO sometimes closes a connection without a response.
+        onRequest: ({ operation, outcome, receivedBytes }) =>
+          void (outcome === "error" && receivedBytes > 0 && failedRequests.push(`${name}: ${operation}`)),
       });
     const [store, other] = await Promise.all([open(), open()]);
     await check({ store, other, partBytes: PART_BYTES });
     for (const each of [store, other]) each.close();
   }
-  // A failed request would be a fallback to MD5.
+  // A rejected request would be a fallback to MD5.
   assert.deepEqual(failedRequests, []);
   return `${Object.keys(CONTRACT).length} checks`;
 }
