@@ -67,3 +67,10 @@ async function levelsToRaise(admin: Admin) {
     .filter(([name, { max }]) => name !== QUORUM_FEATURE && max > (levels.get(name) ?? 0))
     .map(([name, { max }]) => ({ name, level: max, type: "upgrade" as const }));
 }
+
+/** If so, the cluster's release has every feature level of this checkout, and finalizing changes nothing. */
+export async function hasShareGroups(bootstrap: readonly string[]): Promise<boolean> {
+  const admin = createAdmin({ bootstrap });
+  const { finalized } = await admin.describeFeatures().finally(() => admin.close());
+  return finalized.some(({ name, max }) => name === "share.version" && max > 0);
+}

@@ -15,7 +15,7 @@ import { type Phase, row, sendsWithin } from "../hostile/verdict";
 import { percentile } from "../verdicts/distribution";
 import { judge } from "../verdicts/judge";
 import { table } from "../verdicts/verdict";
-import { expectNoShareGroups, expectShareGroups, finalize } from "./finalize";
+import { expectNoShareGroups, expectShareGroups, finalize, hasShareGroups } from "./finalize";
 import { whyNoReplication } from "./mixed-replication";
 import { buildOlderRelease } from "./older-release";
 
@@ -40,6 +40,7 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
   const older = await buildOlderRelease(from, directory);
   for (const { name } of cluster.nodes) otherPrograms.set(name, older);
   await startCluster(run, topics, { "segment.ms": "20000" });
+  const raisesLevels = options.finalize && !(await hasShareGroups(cluster.bootstrap));
   const originMs = monotonicMs();
   const fleet = startClients(run, originMs);
   let current = "none";
@@ -83,14 +84,15 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
     const remaining = nodes.filter(({ name }) => otherPrograms.has(name));
     const last = remaining.find(({ role }) => role === "coordinator")!;
     for (const node of remaining) if (node !== last) await replace(node, "newer");
-    if ((await finalize(bootstrap)) === undefined) throw new Error(`finalized although ${last.name} is older`);
+    if (raisesLevels && (await finalize(bootstrap)) === undefined)
+      throw new Error(`finalized although ${last.name} is older`);
     await replace(last, "newer");
-    await expectNoShareGroups(bootstrap);
+    if (raisesLevels) await expectNoShareGroups(bootstrap);
     const rejection = await finalize(bootstrap);
     if (rejection !== undefined) throw new Error(`the upgrade was not finalized: ${rejection}`);
     await delay(settleMs);
     await expectShareGroups(bootstrap);
-    say("share groups were rejected until the upgrade was finalized, and worked afterwards");
+    if (raisesLevels) say("share groups were rejected until the upgrade was finalized, and worked afterwards");
   }
   current = "none";
   const outcome = await finalReads({ fleet, cluster, say });
