@@ -77,3 +77,7 @@ it("counts the whole log if all timestamps are older, and reports that", async (
 it("accepts an empty topic", async () => {
   expect(await examine("empty", [])).toMatchObject({ skew: { summary: "There are no records." }, keys: [] });
 });
+
+it("gives no advice on a single record", async () => {
+  expect((await examine("single", [{ key: "k" }])).summary).toBe("There are too few records to judge.");
+});

@@ -119,7 +119,8 @@ function adviceOn(top: HotKey | undefined, isThinned: boolean): string {
   if (isThinned)
     return "Compaction or retention has removed most of these records, so frequent keys are undercounted. Choose a shorter period.";
   if (top === undefined) return "The partition has no records in this period.";
-  if (top.share < DOMINANT_SHARE || top.records === 1)
+  if (top.share >= DOMINANT_SHARE && top.records === 1) return "There are too few records to judge.";
+  if (top.share < DOMINANT_SHARE)
     return "No single key dominates, so more partitions or another partitioner can spread these records.";
   if (top.record.key === null)
     return `${percentOf(top.share)} of the records have no key, so the producer chose their partition. Check its partitioner.`;

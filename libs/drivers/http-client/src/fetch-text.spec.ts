@@ -25,7 +25,7 @@ const post = { method: "POST", headers: { authorization: "secret", "content-type
 beforeAll(() => Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening"))));
 afterAll(() => servers.forEach((server) => server.close()));
 
-it.each([301, 302, 303, 307, 308])("follows status %i as fetch does, if it is told to", async (status) => {
+it.each([301, 302, 303, 307, 308])("follows status %i as fetch does, with followsRedirects", async (status) => {
   for (const location of ["/", at("/", 1).href]) {
     const url = at(`/${status}?${location}`);
     const expected = await (await fetch(url, post)).text();

@@ -70,9 +70,9 @@ it("renames a log that the cluster does not know to -stray, and deletes the log 
   for (const topic of [gone, again]) await append(1, topic, batch(["old"]));
   await cluster.stopBroker(1);
   for (const topicId of [gone, again]) cluster.apply([record("RemoveTopicRecord", { topicId })]);
-  const anew = cluster.createTopic("again", 1, [1]);
+  const recreated = cluster.createTopic("again", 1, [1]);
   await cluster.startBroker(1, [directory]);
-  expect(await append(1, anew, batch(["new"]))).toBe(0);
+  expect(await append(1, recreated, batch(["new"]))).toBe(0);
   await eventually(() => {
     const names = readdirSync(directory).filter((name) => name.startsWith("gone") || name.startsWith("again"));
     expect(names.map((name) => name.replace(/[0-9a-f]{32}/, "*")).sort()).toEqual([

@@ -42,7 +42,7 @@ export class SchemaDriver implements Driver {
       needs: latest.references?.map((reference) => reference.subject),
       warning:
         !declared && latest.version > 1
-          ? `all versions up to ${latest.version} are soft-deleted, whoever has registered them`
+          ? `all versions up to ${latest.version} are soft-deleted, including those that others registered`
           : undefined,
       obstacle:
         match && !isCurrent
