@@ -13,9 +13,12 @@ export interface FeatureRange {
 /** At level 1, every broker implements tiered storage, so topics may use it. */
 export const TIERING_FEATURE = "moldau.tiering.version";
 
+/** At level 1, every node implements mirrors, so none accepts a local write to a mirrored topic. */
+export const MIRROR_FEATURE = "moldau.mirror.version";
+
 /** Whether Apache Kafka does not know the feature. */
 export function isOwnFeature(name: string): boolean {
-  return name === SECURITY_FEATURE || name === TIERING_FEATURE;
+  return name === SECURITY_FEATURE || name === TIERING_FEATURE || name === MIRROR_FEATURE;
 }
 
 /** Level 1 enables streams groups (KIP-1071). */
@@ -39,4 +42,5 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   // Not one of Kafka's: Moldau 0.x nodes without access rights stop at the records that level 1 allows.
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
   [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],
+  [MIRROR_FEATURE, { min: 0, max: 1, initial: 1 }],
 ]);

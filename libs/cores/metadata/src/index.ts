@@ -12,12 +12,15 @@ export {
   clusterFeatures,
   type FeatureRange,
   isOwnFeature,
+  MIRROR_FEATURE,
   SHARE_FEATURE,
   STREAMS_FEATURE,
   TIERING_FEATURE,
 } from "./features";
 export * from "./image";
 export { emptyImage } from "./image-data";
+export type * from "./mirror-changes";
+export * from "./mirrors";
 export * from "./records";
 export * from "./retained-topics";
 export { commitPreparedChange } from "./prepared-change";

@@ -13,6 +13,7 @@ export {
 export { followDynamicConfig } from "./follow-dynamic-config";
 export { type HostOptions, type NodeSpec, type RunningHost, startHost, systemEnvironment } from "./host";
 export { LoopTurn, mapInTurns } from "./loop-turn";
+export * from "./mirror-agent";
 export { sortInTurns } from "./sort-in-turns";
 export { linkToParent, type FromChild, type FromParent, type ParentLink } from "./process/parent-link";
 export { seesOwnRegistration } from "./registration/own-registration";

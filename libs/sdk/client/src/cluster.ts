@@ -30,9 +30,9 @@ export interface NodeInfo {
 
 /**
  * The purpose of a connection. Answers arrive in the order of requests, so requests that wait at the broker (fetch, join) have a
- * connection of their own and do not delay others.
+ * connection of their own and do not delay others. Numbers are the connections of a `ProtocolClient`.
  */
-export type Lane = "main" | "fetch" | "group";
+export type Lane = "main" | "fetch" | "group" | number;
 
 export type CoordinatorOf = "group" | "transaction";
 const coordinatorTypes = { group: 0, transaction: 1 } as const;

@@ -4,6 +4,7 @@ export type * from "./api";
 export { KafkaClientError } from "./client-error";
 export { createConsumer } from "./consumer/create-consumer";
 export { createProducer, createTransactionalProducer } from "./producer/create-producer";
+export { createProtocolClient } from "./protocol-client";
 export { createShareConsumer } from "./share/create-share-consumer";
 export { createWorker } from "./share/create-worker";
 export { JobTimeoutError, RejectedJobError, RetryLaterError } from "./share/job-errors";

@@ -1,10 +1,13 @@
-// Moldau's tagged fields of DescribeCluster for health and the pipeline. Apache Kafka ignores them. Their data are JSON.
+// Moldau's tagged fields of DescribeCluster for health, the pipeline and mirrors. Apache Kafka ignores them. Their data are JSON.
 import type { TaggedField } from "./reader";
 
 /** `{ stages: boolean }` in a request, and a `PipelineDescription` in its response. */
 export const PIPELINE_TAG = 77_020;
 /** A `ServiceReport` in a request, and `true` in the response of a gateway that has stored it. */
 export const SERVICE_REPORT_TAG = 77_021;
+
+/** A `MirrorRequest` in a request, and a `MirrorResponse` in its response. */
+export const MIRROR_TAG = 77_022;
 
 export function jsonTag(tag: number, value: unknown): TaggedField {
   return { tag, data: new TextEncoder().encode(JSON.stringify(value)) };

@@ -42,6 +42,7 @@ const controller: Rules<typeof ControllerDefinition> = {
   assignReplicasToDirs: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
   allocateProducerIds: { callers: ["coordinator", "gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   divideQuotas: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
+  changeMirror: { callers: ["gateway"] },
   // Client calls name a user, which only a gateway has seen log in.
   handle: {
     callers: ["gateway", "controller"],
@@ -87,6 +88,9 @@ const broker: Rules<typeof BrokerDefinition> = {
   share: { callers: ["gateway"] },
   describeSharePartitions: { callers: ["coordinator"] },
   reportLoad: { callers: ["controller"] },
+  appendMirrored: { callers: ["gateway"] },
+  describeMirrored: { callers: ["gateway"] },
+  awaitMirrored: { callers: ["gateway"] },
 };
 
 /** The APIs of share state, which the leaders of share-partitions and the coordinators of share groups call. */

@@ -46,12 +46,15 @@ import {
   fenceProducer,
   listTransactions,
 } from "./transactions";
+import { mirror } from "./mirrors";
 import { createQueue, setQueuePaused } from "./queues";
 import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopics, listTopics } from "./topics";
 
 /** Creates an admin client. It connects with the first call; each call retries retriable errors within `timeoutMs`. */
-export const createAdmin: CreateAdmin = (options): Admin => {
-  const cluster = new Cluster({ traceparent: activeTraceparent, ...readOptions(options) });
+export const createAdmin: CreateAdmin = (options): Admin =>
+  adminOf(new Cluster({ traceparent: activeTraceparent, ...readOptions(options) }));
+
+export function adminOf(cluster: Cluster): Admin {
   return {
     describeCluster: () => describeCluster(cluster),
     describeNodes: () => describeNodes(cluster),
@@ -68,6 +71,7 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     listReassignments: () => listReassignments(cluster),
     describeBalancer: () => describeBalancer(cluster),
     decommissionBroker: (brokerId, { action = "start" } = {}) => decommissionBroker(cluster, { brokerId, action }),
+    mirror: (request) => mirror(cluster, request),
     describeConfigs: (resource) => describeConfigs(cluster, resource),
     topicConfigValues: (topics, key) => topicConfigValues(cluster, topics, key),
     alterConfigs: (resource, changes, options) => alterConfigs(cluster, resource, changes, options),
@@ -126,4 +130,4 @@ export const createAdmin: CreateAdmin = (options): Admin => {
     close: () => cluster.close(),
     [Symbol.asyncDispose]: () => cluster.close(),
   };
-};
+}

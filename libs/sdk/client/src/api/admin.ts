@@ -1,5 +1,12 @@
 // Public types for administration.
-import type { BalancerStatus, DecommissionResult, PipelineDescription, ServiceReport } from "@moldau/base";
+import type {
+  BalancerStatus,
+  DecommissionResult,
+  MirrorRequest,
+  MirrorResponse,
+  PipelineDescription,
+  ServiceReport,
+} from "@moldau/base";
 import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
 import type { IncomingRecord } from "./records";
@@ -294,6 +301,11 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
     brokerId: number,
     options?: { action?: "start" | "check" | "cancel" },
   ): Promise<DecommissionResult>;
+  /**
+   * Describes or changes the mirrors that copy other clusters to this one, as `moldau mirror` does. Describing needs
+   * Describe on the cluster, and everything else Alter. Apache Kafka and earlier releases give UNSUPPORTED_VERSION.
+   */
+  mirror(request: MirrorRequest): Promise<MirrorResponse>;
   /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
   unregisterController(controllerId: number): Promise<void>;
   /**

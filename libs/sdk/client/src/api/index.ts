@@ -15,6 +15,7 @@ export type * from "./handling";
 export type * from "./outcomes";
 export type * from "./partition-readers";
 export type * from "./producing";
+export type * from "./protocol-client";
 export type * from "./records";
 export type * from "./security";
 export type * from "./serialization";

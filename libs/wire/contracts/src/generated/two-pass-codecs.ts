@@ -73,7 +73,8 @@ function sizeAppendPartition(message: AppendPartition): number {
     numberFieldSize(message.leaderEpoch) +
     numberFieldSize(message.ownerEpoch) +
     bytesFieldSize(message.records) +
-    numberFieldSize(message.claimOffset);
+    numberFieldSize(message.claimOffset) +
+    optionalFieldSize(message.expectedEndOffset);
 }
 
 function writeAppendPartition(message: AppendPartition, target: Buffer, position: number): number {
@@ -83,6 +84,7 @@ function writeAppendPartition(message: AppendPartition, target: Buffer, position
   position = writeNumberField(target, position, 0x20, message.ownerEpoch);
   position = writeBytesField(target, position, 0x2a, message.records);
   position = writeNumberField(target, position, 0x30, message.claimOffset);
+  position = writeOptionalField(target, position, 0x38, message.expectedEndOffset);
   return position;
 }
 
@@ -94,6 +96,7 @@ function readAppendPartition(reader: WireReader): AppendPartition {
     ownerEpoch: 0,
     records: NO_BYTES,
     claimOffset: 0,
+    expectedEndOffset: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.topicId = reader.string();
@@ -102,6 +105,7 @@ function readAppendPartition(reader: WireReader): AppendPartition {
     else if (tag === 0x20) message.ownerEpoch = reader.int32();
     else if (tag === 0x2a) message.records = reader.view();
     else if (tag === 0x30) message.claimOffset = reader.int64();
+    else if (tag === 0x38) message.expectedEndOffset = reader.int64();
     else reader.skip(tag);
   }
   return message;

@@ -40,6 +40,8 @@ export interface AppendPartition {
    * a shard again with the same owner epoch; then only the latest claim is valid.
    */
   claimOffset: number;
+  /** For AppendMirrored: the log end offset from which the records were fetched. Any other one rejects them. */
+  expectedEndOffset?: number | undefined;
 }
 
 export interface AppendReply {
@@ -358,6 +360,97 @@ export interface ClaimReply {
   currentLeaderId: number;
 }
 
+export interface DescribeMirroredRequest {
+  partitions: MirroredPartitionQuery[];
+  /** Also returns the header of each log's last batch, which may need a read. */
+  includesLastBatch: boolean;
+  /** Offset of the caller's metadata. A broker that is behind does not describe its partitions. */
+  metadataOffset: number;
+}
+
+export interface MirroredPartitionQuery {
+  topicId: string;
+  partition: number;
+  report?:
+    | SourceReport
+    | undefined;
+  /** Waits at most this long for the high watermark to reach `awaited_offset`. */
+  maxWaitMs: number;
+  awaitedOffset: number;
+}
+
+/** What a fetch has shown of a source's partition whose log matches the local one. */
+export interface SourceReport {
+  /** The log start offset and the high watermark; -1 if the fetch failed. */
+  startOffset: number;
+  endOffset: number;
+  /** How long ago the source responded. */
+  ageMs: number;
+  /** Why the fetch failed; empty if it did not. */
+  problem: string;
+}
+
+export interface DescribeMirroredReply {
+  /** In the order of the request. */
+  partitions: MirroredPartitionState[];
+}
+
+export interface MirroredPartitionState {
+  errorCode: number;
+  logStartOffset: number;
+  logEndOffset: number;
+  highWatermark: number;
+  lastStableOffset: number;
+  /** Empty if the log is empty. */
+  lastBatchHeader: Uint8Array;
+  /** The last reported high watermark of the source; -1 if this leader has had no report. */
+  sourceEndOffset: number;
+  /** -1 if it is unknown. */
+  lagMs: number;
+  /** How long ago the partition last had all records of the source; -1 if this leader has not seen that. */
+  completeAgeMs: number;
+  bytesPerSecond: number;
+  problem: string;
+  /** For how long this leader has seen all new writes at the source, and those that this cluster has not forwarded. */
+  watchedMs: number;
+  writers: SourceWriter[];
+  /** Set when the control records that end the mirror are committed. */
+  end?: MirrorEnd | undefined;
+}
+
+export interface SourceWriter {
+  /** -1 for producers without idempotence. */
+  producerId: number;
+  isTransactional: boolean;
+  ageMs: number;
+}
+
+export interface MirrorEnd {
+  endOffset: number;
+  lastEpoch: number;
+  stableOffset: number;
+  abortedProducerIds: number[];
+}
+
+export interface AwaitMirroredRequest {
+  batches: ForwardedBatch[];
+  timeoutMs: number;
+}
+
+export interface ForwardedBatch {
+  topicId: string;
+  partition: number;
+  /** The offset that the source has acknowledged. */
+  baseOffset: number;
+  /** The header of the batch as it was sent. */
+  header: Uint8Array;
+}
+
+export interface AwaitMirroredReply {
+  /** In the order of the request. OFFSET_OUT_OF_RANGE: the mirror has ended before the batch, or has another one there. */
+  errorCodes: number[];
+}
+
 function createBaseAppendRequest(): AppendRequest {
   return {
     acks: 0,
@@ -479,7 +572,15 @@ export const AppendRequest: MessageFns<AppendRequest> = {
 };
 
 function createBaseAppendPartition(): AppendPartition {
-  return { topicId: "", partition: 0, leaderEpoch: 0, ownerEpoch: 0, records: new Uint8Array(0), claimOffset: 0 };
+  return {
+    topicId: "",
+    partition: 0,
+    leaderEpoch: 0,
+    ownerEpoch: 0,
+    records: new Uint8Array(0),
+    claimOffset: 0,
+    expectedEndOffset: undefined,
+  };
 }
 
 export const AppendPartition: MessageFns<AppendPartition> = {
@@ -501,6 +602,9 @@ export const AppendPartition: MessageFns<AppendPartition> = {
     }
     if (message.claimOffset !== 0) {
       writer.uint32(48).int64(message.claimOffset);
+    }
+    if (message.expectedEndOffset !== undefined) {
+      writer.uint32(56).int64(message.expectedEndOffset);
     }
     return writer;
   },
@@ -564,6 +668,14 @@ export const AppendPartition: MessageFns<AppendPartition> = {
             }
 
             message.claimOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.expectedEndOffset = longToNumber(reader.int64());
             continue;
           }
         }
@@ -3727,6 +3839,850 @@ export const ClaimReply: MessageFns<ClaimReply> = {
   },
 };
 
+function createBaseDescribeMirroredRequest(): DescribeMirroredRequest {
+  return { partitions: [], includesLastBatch: false, metadataOffset: 0 };
+}
+
+export const DescribeMirroredRequest: MessageFns<DescribeMirroredRequest> = {
+  encode(message: DescribeMirroredRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.partitions) {
+      MirroredPartitionQuery.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.includesLastBatch !== false) {
+      writer.uint32(16).bool(message.includesLastBatch);
+    }
+    if (message.metadataOffset !== 0) {
+      writer.uint32(24).int64(message.metadataOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DescribeMirroredRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDescribeMirroredRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.partitions.push(MirroredPartitionQuery.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.includesLastBatch = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMirroredPartitionQuery(): MirroredPartitionQuery {
+  return { topicId: "", partition: 0, report: undefined, maxWaitMs: 0, awaitedOffset: 0 };
+}
+
+export const MirroredPartitionQuery: MessageFns<MirroredPartitionQuery> = {
+  encode(message: MirroredPartitionQuery, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.report !== undefined) {
+      SourceReport.encode(message.report, writer.uint32(26).fork()).join();
+    }
+    if (message.maxWaitMs !== 0) {
+      writer.uint32(32).int32(message.maxWaitMs);
+    }
+    if (message.awaitedOffset !== 0) {
+      writer.uint32(40).int64(message.awaitedOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MirroredPartitionQuery {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMirroredPartitionQuery();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.report = SourceReport.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.maxWaitMs = reader.int32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.awaitedOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSourceReport(): SourceReport {
+  return { startOffset: 0, endOffset: 0, ageMs: 0, problem: "" };
+}
+
+export const SourceReport: MessageFns<SourceReport> = {
+  encode(message: SourceReport, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.startOffset !== 0) {
+      writer.uint32(8).int64(message.startOffset);
+    }
+    if (message.endOffset !== 0) {
+      writer.uint32(16).int64(message.endOffset);
+    }
+    if (message.ageMs !== 0) {
+      writer.uint32(24).int32(message.ageMs);
+    }
+    if (message.problem !== "") {
+      writer.uint32(34).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SourceReport {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSourceReport();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.startOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.endOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.ageMs = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.problem = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseDescribeMirroredReply(): DescribeMirroredReply {
+  return { partitions: [] };
+}
+
+export const DescribeMirroredReply: MessageFns<DescribeMirroredReply> = {
+  encode(message: DescribeMirroredReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.partitions) {
+      MirroredPartitionState.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DescribeMirroredReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDescribeMirroredReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.partitions.push(MirroredPartitionState.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMirroredPartitionState(): MirroredPartitionState {
+  return {
+    errorCode: 0,
+    logStartOffset: 0,
+    logEndOffset: 0,
+    highWatermark: 0,
+    lastStableOffset: 0,
+    lastBatchHeader: new Uint8Array(0),
+    sourceEndOffset: 0,
+    lagMs: 0,
+    completeAgeMs: 0,
+    bytesPerSecond: 0,
+    problem: "",
+    watchedMs: 0,
+    writers: [],
+    end: undefined,
+  };
+}
+
+export const MirroredPartitionState: MessageFns<MirroredPartitionState> = {
+  encode(message: MirroredPartitionState, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.logStartOffset !== 0) {
+      writer.uint32(16).int64(message.logStartOffset);
+    }
+    if (message.logEndOffset !== 0) {
+      writer.uint32(24).int64(message.logEndOffset);
+    }
+    if (message.highWatermark !== 0) {
+      writer.uint32(32).int64(message.highWatermark);
+    }
+    if (message.lastStableOffset !== 0) {
+      writer.uint32(40).int64(message.lastStableOffset);
+    }
+    if (message.lastBatchHeader.length !== 0) {
+      writer.uint32(50).bytes(message.lastBatchHeader);
+    }
+    if (message.sourceEndOffset !== 0) {
+      writer.uint32(56).int64(message.sourceEndOffset);
+    }
+    if (message.lagMs !== 0) {
+      writer.uint32(64).int64(message.lagMs);
+    }
+    if (message.completeAgeMs !== 0) {
+      writer.uint32(72).int64(message.completeAgeMs);
+    }
+    if (message.bytesPerSecond !== 0) {
+      writer.uint32(80).int64(message.bytesPerSecond);
+    }
+    if (message.problem !== "") {
+      writer.uint32(90).string(message.problem);
+    }
+    if (message.watchedMs !== 0) {
+      writer.uint32(96).int64(message.watchedMs);
+    }
+    for (const v of message.writers) {
+      SourceWriter.encode(v!, writer.uint32(106).fork()).join();
+    }
+    if (message.end !== undefined) {
+      MirrorEnd.encode(message.end, writer.uint32(114).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MirroredPartitionState {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMirroredPartitionState();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.logStartOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.logEndOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.highWatermark = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.lastStableOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.lastBatchHeader = reader.bytes();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.sourceEndOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.lagMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.completeAgeMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.bytesPerSecond = longToNumber(reader.int64());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.problem = reader.string();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.watchedMs = longToNumber(reader.int64());
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.writers.push(SourceWriter.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.end = MirrorEnd.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSourceWriter(): SourceWriter {
+  return { producerId: 0, isTransactional: false, ageMs: 0 };
+}
+
+export const SourceWriter: MessageFns<SourceWriter> = {
+  encode(message: SourceWriter, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.producerId !== 0) {
+      writer.uint32(8).int64(message.producerId);
+    }
+    if (message.isTransactional !== false) {
+      writer.uint32(16).bool(message.isTransactional);
+    }
+    if (message.ageMs !== 0) {
+      writer.uint32(24).int64(message.ageMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SourceWriter {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSourceWriter();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.producerId = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.isTransactional = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.ageMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMirrorEnd(): MirrorEnd {
+  return { endOffset: 0, lastEpoch: 0, stableOffset: 0, abortedProducerIds: [] };
+}
+
+export const MirrorEnd: MessageFns<MirrorEnd> = {
+  encode(message: MirrorEnd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.endOffset !== 0) {
+      writer.uint32(8).int64(message.endOffset);
+    }
+    if (message.lastEpoch !== 0) {
+      writer.uint32(16).int32(message.lastEpoch);
+    }
+    if (message.stableOffset !== 0) {
+      writer.uint32(24).int64(message.stableOffset);
+    }
+    if (message.abortedProducerIds.length !== 0) {
+      writer.uint32(34).fork();
+      for (const v of message.abortedProducerIds) {
+        writer.int64(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MirrorEnd {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMirrorEnd();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.endOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.lastEpoch = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.stableOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag === 32) {
+              message.abortedProducerIds.push(longToNumber(reader.int64()));
+
+              continue;
+            }
+
+            if (tag === 34) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.abortedProducerIds.push(longToNumber(reader.int64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAwaitMirroredRequest(): AwaitMirroredRequest {
+  return { batches: [], timeoutMs: 0 };
+}
+
+export const AwaitMirroredRequest: MessageFns<AwaitMirroredRequest> = {
+  encode(message: AwaitMirroredRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.batches) {
+      ForwardedBatch.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.timeoutMs !== 0) {
+      writer.uint32(16).int32(message.timeoutMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AwaitMirroredRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAwaitMirroredRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.batches.push(ForwardedBatch.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.timeoutMs = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseForwardedBatch(): ForwardedBatch {
+  return { topicId: "", partition: 0, baseOffset: 0, header: new Uint8Array(0) };
+}
+
+export const ForwardedBatch: MessageFns<ForwardedBatch> = {
+  encode(message: ForwardedBatch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.baseOffset !== 0) {
+      writer.uint32(24).int64(message.baseOffset);
+    }
+    if (message.header.length !== 0) {
+      writer.uint32(34).bytes(message.header);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ForwardedBatch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseForwardedBatch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.baseOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.header = reader.bytes();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAwaitMirroredReply(): AwaitMirroredReply {
+  return { errorCodes: [] };
+}
+
+export const AwaitMirroredReply: MessageFns<AwaitMirroredReply> = {
+  encode(message: AwaitMirroredReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCodes.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.errorCodes) {
+        writer.int32(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AwaitMirroredReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAwaitMirroredReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.errorCodes.push(reader.int32());
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.errorCodes.push(reader.int32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 /** Service of a storage broker. Append and Read carry records; libs/wire/contracts has codecs for them that do not copy these. */
 export type BrokerDefinition = typeof BrokerDefinition;
 export const BrokerDefinition = {
@@ -3856,6 +4812,33 @@ export const BrokerDefinition = {
       requestType: LoadRequest as typeof LoadRequest,
       requestStream: false,
       responseType: LoadReply as typeof LoadReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Appends batches of a mirror's source with their own offsets and leader epochs. */
+    appendMirrored: {
+      name: "AppendMirrored",
+      requestType: AppendRequest as typeof AppendRequest,
+      requestStream: false,
+      responseType: AppendReply as typeof AppendReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Returns the state of mirrored partitions, and receives what their fetchers know of the source. */
+    describeMirrored: {
+      name: "DescribeMirrored",
+      requestType: DescribeMirroredRequest as typeof DescribeMirroredRequest,
+      requestStream: false,
+      responseType: DescribeMirroredReply as typeof DescribeMirroredReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Returns when batches that a gateway has forwarded to a mirror's source are committed here. */
+    awaitMirrored: {
+      name: "AwaitMirrored",
+      requestType: AwaitMirroredRequest as typeof AwaitMirroredRequest,
+      requestStream: false,
+      responseType: AwaitMirroredReply as typeof AwaitMirroredReply,
       responseStream: false,
       options: {},
     },

@@ -40,7 +40,11 @@ export interface RegisterNodeRequest {
     | LostLogs
     | undefined;
   /** The highest level of share.version that the node supports; absent in releases without share groups. */
-  shareVersion?: number | undefined;
+  shareVersion?:
+    | number
+    | undefined;
+  /** The same for moldau.mirror.version. */
+  mirrorVersion?: number | undefined;
 }
 
 /** Logs that lack records which their checkpoints prove they had, as "topic-partition". */
@@ -188,6 +192,20 @@ export interface QuotaGrant {
   gateways: number;
 }
 
+export interface ChangeMirrorRequest {
+  name: string;
+  /** A `MirrorChange` (libs/cores/metadata) in JSON. */
+  change: string;
+}
+
+export interface ChangeMirrorReply {
+  errorCode: number;
+  errorMessage: string;
+  leaderId: number;
+  /** Metadata images show the outcome from this offset on. */
+  metadataOffset: number;
+}
+
 export interface WatchMetadataRequest {
   nodeId: number;
   /** First offset to send; 0 for a watcher without metadata. */
@@ -308,6 +326,7 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     previousIncarnationIds: [],
     lostLogs: undefined,
     shareVersion: undefined,
+    mirrorVersion: undefined,
   };
 }
 
@@ -345,6 +364,9 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     if (message.shareVersion !== undefined) {
       writer.uint32(240).int32(message.shareVersion);
+    }
+    if (message.mirrorVersion !== undefined) {
+      writer.uint32(248).int32(message.mirrorVersion);
     }
     return writer;
   },
@@ -448,6 +470,14 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             }
 
             message.shareVersion = reader.int32();
+            continue;
+          }
+          case 31: {
+            if (tag !== 248) {
+              break;
+            }
+
+            message.mirrorVersion = reader.int32();
             continue;
           }
         }
@@ -1953,6 +1983,142 @@ export const QuotaGrant: MessageFns<QuotaGrant> = {
   },
 };
 
+function createBaseChangeMirrorRequest(): ChangeMirrorRequest {
+  return { name: "", change: "" };
+}
+
+export const ChangeMirrorRequest: MessageFns<ChangeMirrorRequest> = {
+  encode(message: ChangeMirrorRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.change !== "") {
+      writer.uint32(18).string(message.change);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeMirrorRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeMirrorRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.change = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseChangeMirrorReply(): ChangeMirrorReply {
+  return { errorCode: 0, errorMessage: "", leaderId: 0, metadataOffset: 0 };
+}
+
+export const ChangeMirrorReply: MessageFns<ChangeMirrorReply> = {
+  encode(message: ChangeMirrorReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.errorMessage !== "") {
+      writer.uint32(18).string(message.errorMessage);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(24).int32(message.leaderId);
+    }
+    if (message.metadataOffset !== 0) {
+      writer.uint32(32).int64(message.metadataOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeMirrorReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeMirrorReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.errorMessage = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseWatchMetadataRequest(): WatchMetadataRequest {
   return { nodeId: 0, fromOffset: 0, clusterId: "" };
 }
@@ -2226,6 +2392,15 @@ export const ControllerDefinition = {
       requestType: DivideQuotasRequest as typeof DivideQuotasRequest,
       requestStream: false,
       responseType: DivideQuotasReply as typeof DivideQuotasReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Changes a mirror, for an administrator or as the source requires. */
+    changeMirror: {
+      name: "ChangeMirror",
+      requestType: ChangeMirrorRequest as typeof ChangeMirrorRequest,
+      requestStream: false,
+      responseType: ChangeMirrorReply as typeof ChangeMirrorReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,183 @@
+// What administrators and the cluster exchange about mirrors. Releases send these types as JSON, so they may only gain
+// optional fields.
+
+/** How to connect to the cluster that a mirror copies. */
+export interface MirrorSource {
+  /** `host:port` of some of its brokers. */
+  bootstrap: string[];
+  /** A Kafka client's settings for TLS and SASL. The cluster stores them, and never returns them. */
+  properties?: Record<string, string>;
+  /** The contents of the files that `properties` name, in base64, by path. Nodes read no file for a mirror. */
+  files?: Record<string, string>;
+}
+
+/** In the lists, `*` matches any text. */
+export interface MirrorOptions {
+  /** A topic whose name begins with `_` is matched only by a pattern that also begins with it. */
+  topics: string[];
+  excludedTopics: string[];
+  groups: string[];
+  excludedGroups: string[];
+  copiesAcls: boolean;
+  /** The topic of the source's schema registry; null if schemas are not copied. */
+  schemaTopic: string | null;
+  /** For the whole cluster; null for no limit. */
+  bytesPerSecondMax: number | null;
+}
+
+/**
+ * - `mirroring`: the topics are copied, and reject local writes.
+ * - `forwarding`: local writes go to the source, and return through the mirror.
+ * - `draining`: a promotion holds writes, until the source's last records are copied.
+ * - `promoted`, `failed-over`: this cluster owns the topics.
+ */
+export type MirrorPhase = "mirroring" | "forwarding" | "draining" | "promoted" | "failed-over";
+
+export interface NewMirror {
+  name: string;
+  source: MirrorSource;
+  options?: Partial<MirrorOptions>;
+  /** The source has taken its topics over from this cluster, which now follows it. */
+  isFailback?: boolean;
+}
+
+export type MirrorRequest =
+  /** All mirrors without `name`. */
+  | { action: "describe"; name?: string; includesPartitions?: boolean }
+  | ({ action: "preview" | "create" } & NewMirror)
+  | { action: "update"; name: string; source?: MirrorSource; options?: Partial<MirrorOptions> }
+  /** `resume` also retries stopped partitions. */
+  | { action: "pause" | "resume" | "cutover" | "cancel-cutover"; name: string }
+  /**
+   * Begins a promotion, or joins the one in progress. It needs `quietMs` without a write at the source that this cluster
+   * has not forwarded. `isForced` omits that check, and those of groups and uncopied topics.
+   */
+  | { action: "promote"; name: string; quietMs?: number; isForced?: boolean }
+  /** With `topics`, the mirror continues for the others. */
+  | { action: "failover"; name: string; topics?: string[] }
+  /** Deletes the local topic, and copies it again. */
+  | { action: "resync"; name: string; topic: string }
+  /** A mirror that still has topics is deleted only with `deletesTopics`. */
+  | { action: "delete"; name: string; deletesTopics?: boolean };
+
+/** `describe` returns `mirrors` with all matches, `preview` and `create` also `preview`, and the others the changed mirror. */
+export interface MirrorResponse {
+  mirrors: MirrorStatus[];
+  preview?: MirrorPreview;
+}
+
+/** A complete sentence about one subject, with the remedy if there is one. */
+export interface MirrorNote {
+  /** A `problem` prevents the mirror's creation, or its promotion. */
+  level: "info" | "warning" | "problem";
+  kind: "source" | "permission" | "topic" | "config" | "group" | "acl" | "user" | "schema" | "write";
+  /** The name of the topic, group or user; empty if there is none. */
+  subject: string;
+  message: string;
+}
+
+export interface MirrorPreview {
+  sourceClusterId: string;
+  topics: {
+    name: string;
+    partitions: number;
+    /** The sum of the partitions' offset ranges. */
+    records: number;
+    /** Null if the source does not report it to this user. */
+    bytes: number | null;
+  }[];
+  groups: string[];
+  acls: number;
+  notes: MirrorNote[];
+}
+
+export interface MirrorStatus {
+  name: string;
+  bootstrap: string[];
+  sourceClusterId: string;
+  options: MirrorOptions;
+  phase: MirrorPhase;
+  isPaused: boolean;
+  isFailback: boolean;
+  createdMs: number;
+  /** When this cluster took the topics over. */
+  endedMs?: number;
+  /** The latest promotion. */
+  promotion?: {
+    id: string;
+    state: "checking" | "draining" | "declined" | "done";
+    /** Why it was declined. */
+    reasons: string[];
+    /** How long writes were held. */
+    pauseMs?: number;
+  };
+  /** Sums over the topics that are still mirrored; null while the lag of a partition is unknown. */
+  lagRecords: number | null;
+  /** The largest lag of a partition. */
+  lagSeconds: number | null;
+  bytesPerSecond: number;
+  topics: MirroredTopicStatus[];
+  groups: { groupId: string; state: MirroredGroupState }[];
+  notes: MirrorNote[];
+}
+
+/**
+ * - `saving`: before a failback, records that only this cluster has are copied to another topic.
+ * - `copying`: it follows the source.
+ * - `sealing`: the leaders end the source's transactions. Local writes are accepted.
+ * - `owned`: it is an ordinary topic.
+ */
+export type MirroredTopicState = "saving" | "copying" | "sealing" | "owned";
+
+/**
+ * - `following`: the group belongs to the source. Its offsets are copied, and it cannot run here.
+ * - `moving`: its final offsets are being copied.
+ * - `moved`: it runs here.
+ * - `local`: this cluster has a group of its own with that id, which is left alone.
+ */
+export type MirroredGroupState = "following" | "moving" | "moved" | "local";
+
+export interface MirroredTopicStatus {
+  name: string;
+  sourceTopicId: string;
+  state: MirroredTopicState;
+  partitionCount: number;
+  lagRecords: number | null;
+  lagSeconds: number | null;
+  /** Without `includesPartitions`, only those with `stop` or `problem`. */
+  partitions: MirroredPartitionStatus[];
+}
+
+export interface MirroredPartitionStatus {
+  partition: number;
+  /** The high watermark here, and the last known one of the source; null if unknown. */
+  endOffset: number | null;
+  sourceEndOffset: number | null;
+  /** For how long the source may have had records that are not here; null if unknown. */
+  lagSeconds: number | null;
+  stop?: MirrorStop;
+  /** A failure that the mirror retries. */
+  problem?: string;
+  handover?: MirrorHandover;
+}
+
+/** Why a partition is not copied any more. Its records stay. */
+export interface MirrorStop {
+  kind: "diverged" | "expired" | "recreated" | "deleted" | "unreadable" | "missed-deletions";
+  message: string;
+}
+
+/** Where this cluster took a partition over. */
+export interface MirrorHandover {
+  /** Exclusive: the end of the source's records. */
+  endOffset: number;
+  /** The source's leader epoch of the last of them; -1 if there is none. */
+  lastEpoch: number;
+  /** The first offset of the transactions that were open, and have been aborted; `endOffset` if there were none. */
+  stableOffset: number;
+  /** The producers of these transactions, as far as they are known. */
+  abortedProducerIds: number[];
+  /** The source's end and the lag, when they were last known. */
+  sourceEndOffset: number | null;
+  lagSeconds: number | null;
+}

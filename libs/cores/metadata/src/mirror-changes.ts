@@ -1,0 +1,85 @@
+// The changes of mirrors that gateways request from the controller. They are sent as JSON, so they may only gain optional fields.
+import type {
+  MirroredGroupState,
+  MirrorHandover,
+  MirrorNote,
+  MirrorOptions,
+  MirrorSource,
+  MirrorStop,
+  Uuid,
+} from "@moldau/base";
+import type { AclEntry } from "./accounts";
+import type { MirrorTask } from "./mirrors";
+
+/** A topic as the source has it. */
+export interface SourceTopic {
+  readonly name: string;
+  readonly sourceTopicId: Uuid;
+  readonly replicationFactor: number;
+  /** By partition. */
+  readonly leaderEpochs: readonly number[];
+  readonly configs: Record<string, string>;
+}
+
+/** Changes that an administrator requests. */
+export type MirrorCommand =
+  | {
+      readonly kind: "create";
+      readonly source: MirrorSource;
+      readonly sourceClusterId: string;
+      readonly options: MirrorOptions;
+      readonly isFailback: boolean;
+    }
+  | { readonly kind: "update"; readonly source?: MirrorSource; readonly options?: Partial<MirrorOptions> }
+  | { readonly kind: "pause" | "resume" | "cutover" | "cancel-cutover" }
+  | { readonly kind: "promote"; readonly quietMs: number; readonly isForced: boolean }
+  | { readonly kind: "failover"; readonly topics?: readonly string[] }
+  | { readonly kind: "delete"; readonly deletesTopics: boolean };
+
+/** Changes of a mirror's topics. */
+export type MirrorTopicChange =
+  /** `replaces` is the id of the local topic with that name, which is deleted with its records. */
+  | { readonly kind: "add-topic"; readonly topic: SourceTopic; readonly replaces?: Uuid }
+  /** Adds partitions, and applies the settings that have changed at the source. */
+  | { readonly kind: "follow-topic"; readonly topicId: Uuid; readonly topic: SourceTopic }
+  /** For a failback: a local topic rejects writes from now on. */
+  | { readonly kind: "freeze-topic"; readonly topicId: Uuid; readonly sourceTopicId: Uuid }
+  /** Creates the topic for the records of a frozen topic that the source lacks. */
+  | { readonly kind: "add-saved-topic"; readonly topicId: Uuid }
+  | { readonly kind: "seal-saved-topic"; readonly topicId: Uuid }
+  /** A frozen topic that has no such records continues where it ends. */
+  | { readonly kind: "adopt-topic"; readonly topicId: Uuid }
+  | { readonly kind: "complete-at"; readonly topicId: Uuid; readonly completeAtMs: number }
+  /** Raises the partitions' leader epochs above `epoch`. */
+  | { readonly kind: "raise-epochs"; readonly partitions: readonly (PartitionRef & { readonly epoch: number })[] }
+  | { readonly kind: "stop"; readonly partitions: readonly (PartitionRef & { readonly stop: MirrorStop })[] }
+  /** All partitions of a sealing topic have their control record. `handovers` is by partition. */
+  | { readonly kind: "own-topic"; readonly topicId: Uuid; readonly handovers: readonly MirrorHandover[] };
+
+export interface GroupTransition {
+  readonly groupId: string;
+  /** The version that the caller has seen; absent for a new group. Another version rejects the whole change. */
+  readonly version?: number | undefined;
+  /** Absent to forget the group. */
+  readonly state?: MirroredGroupState | undefined;
+  readonly isShareGroup: boolean;
+}
+
+export type MirrorAcl = Omit<AclEntry, "id">;
+
+export type MirrorChange =
+  | MirrorCommand
+  | MirrorTopicChange
+  /** The steps of a promotion. Each is rejected unless that promotion is in the state before it. */
+  | { readonly kind: "drain"; readonly promotionId: string }
+  | { readonly kind: "take-over"; readonly promotionId: string; readonly pauseMs: number }
+  | { readonly kind: "decline"; readonly promotionId: string; readonly reasons: readonly string[] }
+  | { readonly kind: "notes"; readonly task: MirrorTask; readonly notes: readonly MirrorNote[] }
+  | { readonly kind: "groups"; readonly transitions: readonly GroupTransition[] }
+  /** `removed` has ids of ACLs that this mirror has created. */
+  | { readonly kind: "acls"; readonly added: readonly MirrorAcl[]; readonly removed: readonly Uuid[] };
+
+interface PartitionRef {
+  readonly topicId: Uuid;
+  readonly partition: number;
+}

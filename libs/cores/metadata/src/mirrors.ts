@@ -1,0 +1,297 @@
+/**
+ * The state of mirrors. It is stored as the configuration of a resource type that Kafka does not have, so no request for
+ * configurations can read or change it. Each topic, group and ACL is a resource of its own, because a change copies all
+ * values of its resource.
+ */
+import type {
+  MirroredGroupState,
+  MirroredTopicState,
+  MirrorHandover,
+  MirrorNote,
+  MirrorOptions,
+  MirrorPhase,
+  MirrorSource,
+  MirrorStatus,
+  MirrorStop,
+  Uuid,
+} from "@moldau/base";
+import type { MetadataImage, TopicImage } from "./image";
+import { type MetadataRecord, record } from "./records";
+
+export const MIRROR_RESOURCE_TYPE = 102;
+
+/** The prefixes of the resources' names. */
+export const MirrorResource = {
+  /** Has credentials, which no tool may print. */
+  source: "source:",
+  notes: "notes:",
+  topic: "topic:",
+  group: "group:",
+  acl: "acl:",
+} as const;
+
+const MIRRORS = "mirrors";
+const PRODUCER_IDS = "producer-ids";
+/** A value has at most 32,767 bytes, and a character at most three. */
+const PART_LENGTH = 10_000;
+
+type Configs = Pick<MetadataImage, "configs">;
+
+export interface Mirror {
+  readonly name: string;
+  /** Changes with the source's settings, so that gateways connect again. */
+  readonly connectionId: Uuid;
+  readonly bootstrap: readonly string[];
+  readonly sourceClusterId: string;
+  readonly options: MirrorOptions;
+  readonly phase: MirrorPhase;
+  readonly isPaused: boolean;
+  readonly isFailback: boolean;
+  readonly createdMs: number;
+  readonly endedMs?: number;
+  readonly promotion?: Promotion;
+}
+
+export type Promotion = NonNullable<MirrorStatus["promotion"]> & {
+  readonly quietMs: number;
+  readonly isForced: boolean;
+  /** The phase to which a declined promotion returns. */
+  readonly from: "mirroring" | "forwarding";
+};
+
+/** It stays when its mirror is deleted, because a failback needs the handovers. */
+export interface MirroredTopic {
+  readonly mirror: string;
+  readonly sourceClusterId: string;
+  /** The zero UUID if the source has no topic ids. */
+  readonly sourceTopicId: Uuid;
+  readonly state: MirroredTopicState;
+  /** From `sealing` on: identifies the control records that end the mirror in the partitions. */
+  readonly sealId?: number;
+  /** Set if the topic receives the records that a failback saves from this local topic. */
+  readonly savedFrom?: Uuid;
+  /** A time at which the topic had all records of the source, or at which the copy began. */
+  readonly completeAtMs: number;
+}
+
+export interface MirroredGroup {
+  readonly mirror: string;
+  readonly state: MirroredGroupState;
+  readonly isShareGroup: boolean;
+  /** Changes with each transition, so that a delayed one is rejected. */
+  readonly version: number;
+}
+
+/** Whether the source still owns the mirror's topics. */
+export function isFollowing({ phase }: Pick<Mirror, "phase">): boolean {
+  return phase !== "promoted" && phase !== "failed-over";
+}
+
+/** Whether the topic rejects local writes. */
+export function isReadOnly(topic: MirroredTopic | undefined): boolean {
+  return topic?.state === "copying" || topic?.state === "saving";
+}
+
+/** Parses the values of a resource once. The result is the same object until they change. */
+function parser<T>(parse: (values: ReadonlyMap<string, string>) => T): (image: Configs, resource: string) => T {
+  const parsed = new WeakMap<object, T>();
+  return (image, resource) => {
+    const values = image.configs(MIRROR_RESOURCE_TYPE, resource);
+    if (!parsed.has(values)) parsed.set(values, parse(values));
+    return parsed.get(values)!;
+  };
+}
+
+function json<T>(text: string | undefined): T | undefined {
+  return text === undefined ? undefined : (JSON.parse(text) as T);
+}
+
+function valueRecord(resourceName: string, name: string, value: unknown): MetadataRecord {
+  const text = value === undefined ? null : JSON.stringify(value);
+  return record("ConfigRecord", { resourceType: MIRROR_RESOURCE_TYPE, resourceName, name, value: text });
+}
+
+/** Replaces a value of any length, which is stored in parts. Undefined removes it. */
+function longValueRecords(image: Configs, resourceName: string, key: string, value: unknown): MetadataRecord[] {
+  // Escaped, so that no part ends within a surrogate pair.
+  const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16)}`;
+  const text = value === undefined ? "" : JSON.stringify(value).replace(/[\ud800-\udfff]/g, escape);
+  const values = image.configs(MIRROR_RESOURCE_TYPE, resourceName);
+  const records: MetadataRecord[] = [];
+  for (let i = 0; i * PART_LENGTH < text.length || values.has(`${key}.${i}`); i++) {
+    const name = `${key}.${i}`;
+    const part = text.slice(i * PART_LENGTH, (i + 1) * PART_LENGTH) || null;
+    if (part === values.get(name)) continue;
+    records.push(record("ConfigRecord", { resourceType: MIRROR_RESOURCE_TYPE, resourceName, name, value: part }));
+  }
+  return records;
+}
+
+function longValue<T>(image: Configs, resource: string, key: string): T | undefined {
+  const values = image.configs(MIRROR_RESOURCE_TYPE, resource);
+  let text = "";
+  for (let i = 0; values.has(`${key}.${i}`); i++) text += values.get(`${key}.${i}`);
+  return json<T>(text || undefined);
+}
+
+/** The names of the resources with this prefix, without it. The cost grows with all configured resources. */
+function* namesOf(image: MetadataImage, prefix: string): Generator<string, void> {
+  for (const { type, name } of image.configuredResources()) {
+    if (type === MIRROR_RESOURCE_TYPE && name.startsWith(prefix)) yield name.slice(prefix.length);
+  }
+}
+
+/** Removes a whole resource. */
+export function forgetMirrorResource(image: Configs, resource: string): MetadataRecord[] {
+  return [...image.configs(MIRROR_RESOURCE_TYPE, resource).keys()].map((key) => valueRecord(resource, key, undefined));
+}
+
+// ---- mirrors -----------------------------------------------------------------------------------------------------------
+
+const parseMirrors = parser((values) => new Map([...values].map(([name, text]) => [name, json<Mirror>(text)!])));
+
+/** By name. The result is the same object until a mirror changes. */
+export function mirrorsOf(image: Configs): ReadonlyMap<string, Mirror> {
+  return parseMirrors(image, MIRRORS);
+}
+
+export function mirrorRecord(name: string, mirror: Mirror | undefined): MetadataRecord {
+  return valueRecord(MIRRORS, name, mirror);
+}
+
+export function mirrorSourceOf(image: Configs, name: string): MirrorSource | undefined {
+  return longValue(image, MirrorResource.source + name, "part");
+}
+
+export function mirrorSourceRecords(image: Configs, name: string, source: MirrorSource): MetadataRecord[] {
+  return longValueRecords(image, MirrorResource.source + name, "part", source);
+}
+
+/** Each periodic task of a mirror has its own list of notes. */
+export const MIRROR_TASKS = ["source", "topics", "groups", "acls", "schemas", "handover"] as const;
+export type MirrorTask = (typeof MIRROR_TASKS)[number];
+
+export function mirrorNotesOf(image: Configs, name: string, task: MirrorTask): MirrorNote[] {
+  return longValue(image, MirrorResource.notes + name, task) ?? [];
+}
+
+export function mirrorNotesRecords(
+  image: Configs,
+  { name, task, notes }: { name: string; task: MirrorTask; notes: readonly MirrorNote[] },
+): MetadataRecord[] {
+  return longValueRecords(image, MirrorResource.notes + name, task, notes.length > 0 ? notes : undefined);
+}
+
+// ---- producer ids ------------------------------------------------------------------------------------------------------
+
+/** The size of the range of ids that a cluster with mirrors gives to its producers. */
+export const OWN_PRODUCER_IDS = 2 ** 36;
+
+/** Where that range begins; 0 until the first mirror is created. */
+export function firstOwnProducerId(image: Configs): number {
+  return Number(image.configs(MIRROR_RESOURCE_TYPE, PRODUCER_IDS).get("first") ?? 0);
+}
+
+export function firstOwnProducerIdRecord(first: number): MetadataRecord {
+  return valueRecord(PRODUCER_IDS, "first", first);
+}
+
+export function isOwnProducerId(image: Configs, producerId: number): boolean {
+  const first = firstOwnProducerId(image);
+  return producerId >= first && producerId < first + OWN_PRODUCER_IDS;
+}
+
+// ---- topics ------------------------------------------------------------------------------------------------------------
+
+const parseTopic = parser((values) => json<MirroredTopic>(values.get("state")));
+
+export function mirroredTopicOf(image: Configs, topicId: Uuid): MirroredTopic | undefined {
+  return parseTopic(image, MirrorResource.topic + topicId);
+}
+
+export function mirroredTopicRecord(topicId: Uuid, topic: MirroredTopic): MetadataRecord {
+  return valueRecord(MirrorResource.topic + topicId, "state", topic);
+}
+
+export interface TopicOfMirror {
+  readonly topic: TopicImage;
+  readonly mirrored: MirroredTopic;
+}
+
+/** The topics of a mirror, including those that this cluster has taken over. */
+export function topicsOfMirror(image: MetadataImage, name: string): TopicOfMirror[] {
+  return [...namesOf(image, MirrorResource.topic)].flatMap((id) => {
+    const topic = image.topicsById.get(id);
+    const mirrored = mirroredTopicOf(image, id);
+    return topic !== undefined && mirrored?.mirror === name ? [{ topic, mirrored }] : [];
+  });
+}
+
+/** The source's settings of a topic when they were last copied. Only later changes replace local ones. */
+export function copiedConfigsOf(image: Configs, topicId: Uuid): Record<string, string> {
+  return longValue(image, MirrorResource.topic + topicId, "configs") ?? {};
+}
+
+export function copiedConfigsRecords(image: Configs, topicId: Uuid, configs: Record<string, string>): MetadataRecord[] {
+  return longValueRecords(image, MirrorResource.topic + topicId, "configs", configs);
+}
+
+interface PartitionRef {
+  readonly topicId: Uuid;
+  readonly partition: number;
+}
+
+export function mirrorStopOf(image: Configs, { topicId, partition }: PartitionRef): MirrorStop | undefined {
+  return json(image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.topic + topicId).get(`stop.${partition}`));
+}
+
+export function mirrorStopRecord({ topicId, partition }: PartitionRef, stop: MirrorStop | undefined): MetadataRecord {
+  return valueRecord(MirrorResource.topic + topicId, `stop.${partition}`, stop);
+}
+
+export function handoverOf(image: Configs, { topicId, partition }: PartitionRef): MirrorHandover | undefined {
+  return json(image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.topic + topicId).get(`end.${partition}`));
+}
+
+export function handoverRecord({ topicId, partition }: PartitionRef, handover: MirrorHandover): MetadataRecord {
+  return valueRecord(MirrorResource.topic + topicId, `end.${partition}`, handover);
+}
+
+// ---- groups and ACLs ---------------------------------------------------------------------------------------------------
+
+const parseGroup = parser((values) => [...values.values()].map((text) => json<MirroredGroup>(text)!));
+
+/** What each mirror knows about a group. Several mirrors of one source may copy offsets of the same group. */
+export function mirroredGroupOf(image: Configs, groupId: string): readonly MirroredGroup[] {
+  return parseGroup(image, MirrorResource.group + groupId);
+}
+
+export function mirroredGroupRecord(
+  { name, groupId }: { name: string; groupId: string },
+  group: MirroredGroup | undefined,
+): MetadataRecord {
+  return valueRecord(MirrorResource.group + groupId, name, group);
+}
+
+/** By group id. */
+export function groupsOfMirror(image: MetadataImage, name: string): Map<string, MirroredGroup> {
+  const groups = new Map<string, MirroredGroup>();
+  for (const groupId of namesOf(image, MirrorResource.group)) {
+    const group = mirroredGroupOf(image, groupId).find(({ mirror }) => mirror === name);
+    if (group !== undefined) groups.set(groupId, group);
+  }
+  return groups;
+}
+
+/** The ids of the ACLs that a mirror has created. Some may have been deleted since. */
+export function aclsOfMirror(image: MetadataImage, name: string): Uuid[] {
+  return [...namesOf(image, MirrorResource.acl)].filter((id) => mirrorsOfAcl(image, id).includes(name));
+}
+
+export function mirrorsOfAcl(image: Configs, aclId: Uuid): string[] {
+  return [...image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.acl + aclId).keys()];
+}
+
+export function mirroredAclRecord({ name, aclId }: { name: string; aclId: Uuid }, isCopied: boolean): MetadataRecord {
+  return valueRecord(MirrorResource.acl + aclId, name, isCopied || undefined);
+}

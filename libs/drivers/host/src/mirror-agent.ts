@@ -1,0 +1,52 @@
+// The contract between a gateway and the agent that runs its part of the mirrors. The agent is a Kafka client, which a
+// role must not import, so the app supplies it.
+import type { KafkaErrorCode, MirrorResponse, Uuid } from "@moldau/base";
+import type { AppendResult } from "@moldau/contracts";
+import type { RoleContext } from "./role";
+
+export type LoadMirrorAgent = () => Promise<{ startMirrorAgent: (host: MirrorAgentHost) => MirrorAgent }>;
+
+export interface MirrorAgentHost {
+  readonly context: RoleContext;
+  /** Handles a request frame of Kafka's protocol in this gateway, with the permissions of a node. */
+  request(frame: Uint8Array): Promise<Uint8Array>;
+}
+
+/** The client id of those requests. */
+export const MIRROR_CLIENT_ID = "moldau-mirror";
+
+export interface ForwardedWrite {
+  readonly topicId: Uuid;
+  readonly partition: number;
+  readonly records: Uint8Array;
+}
+
+export interface ForwardOptions {
+  /** Writes with the same number keep their order. */
+  readonly channel: number;
+  readonly timeoutMs: number;
+}
+
+export type MirrorOutcome = { response: MirrorResponse } | { errorCode: KafkaErrorCode; errorMessage: string };
+
+/** The calls for requests of groups. None rejects. */
+export interface MirroredGroups {
+  /**
+   * Moves a group here if it has no members at its source. Resolves with whether it may run here, after `waitMs` at
+   * most.
+   */
+  admit(groupId: string, options: { waitMs: number; signal: AbortSignal }): Promise<boolean>;
+  /** Copies the offsets of a group that follows its source now, unless that takes long. */
+  refresh(groupId: string): Promise<void>;
+  /** Copies the offsets of a group that has moved here to its source, unless that takes long. */
+  writeBack(groupId: string): Promise<void>;
+}
+
+export interface MirrorAgent {
+  /** Handles an administrator's request, which the gateway has authorized but not validated. */
+  handle(request: unknown): Promise<MirrorOutcome>;
+  /** Writes batches to their sources. A result without an error means that the batch is committed here too. */
+  forward(writes: readonly ForwardedWrite[], options: ForwardOptions): Promise<AppendResult[]>;
+  readonly groups: MirroredGroups;
+  stop(): Promise<void>;
+}

@@ -1,0 +1,38 @@
+import type { ProtocolCall } from "@moldau/client";
+import {
+  ApiKey,
+  apis,
+  type Reader,
+  readDescribeConfigsResponse,
+  readFetchResponse,
+  readListOffsetsResponse,
+  readMetadataResponse,
+  readProduceResponse,
+  writeDescribeConfigsRequest,
+  writeFetchRequest,
+  writeListOffsetsRequest,
+  writeMetadataRequest,
+  writeProduceRequest,
+  type Writer,
+} from "@moldau/protocol";
+
+/** `versions` narrows those that the codecs support. */
+export function callOf<Q, S>(
+  key: number,
+  write: (writer: Writer, message: Q, version: number) => void,
+  read: (reader: Reader, version: number) => S,
+  versions: { min?: number; max?: number } = {},
+): ProtocolCall<Q, S> {
+  const api = apis.get(key)!;
+  return { key, name: api.name, ...api.versions, ...versions, write, read };
+}
+
+export const calls = {
+  produce: callOf(ApiKey.Produce, writeProduceRequest, readProduceResponse, { min: 3 }),
+  // Earlier versions convert batches to an older format.
+  fetch: callOf(ApiKey.Fetch, writeFetchRequest, readFetchResponse, { min: 4 }),
+  listOffsets: callOf(ApiKey.ListOffsets, writeListOffsetsRequest, readListOffsetsResponse, { min: 2 }),
+  // Earlier versions create the topics that they name.
+  metadata: callOf(ApiKey.Metadata, writeMetadataRequest, readMetadataResponse, { min: 4 }),
+  describeConfigs: callOf(ApiKey.DescribeConfigs, writeDescribeConfigsRequest, readDescribeConfigsResponse, { min: 1 }),
+};
