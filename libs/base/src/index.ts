@@ -24,6 +24,7 @@ export * from "./java-regex/re2-syntax";
 export * from "./job-queues";
 export * from "./kafka-error";
 export * from "./md5";
+export * from "./mirror-properties";
 export * from "./mirrors";
 export * from "./murmur2";
 export * from "./packed-rows";

@@ -1,4 +1,5 @@
 export * from "./connection/client-file";
+export * from "./connection/mirror-source";
 export * from "./connection/profiles";
 export * from "./connection/properties";
 export * from "./connection/registry-target";

@@ -1,1 +1,2 @@
 export * from "./selection";
+export * from "./acl-plan";

@@ -6,7 +6,7 @@ export {
   issueCertificate,
 } from "./authority";
 export { Credentials, type CredentialsOptions } from "./credentials";
-export { type PemCredentials } from "./secure-context";
+export { type PemCredentials, pemOf } from "./secure-context";
 export { distinguishedName } from "./distinguished-name";
 export { type CertificateSummary } from "./key-entry";
 export { pemText, type StoreFormat, storeFormatOf } from "./store-format";

@@ -37,7 +37,7 @@ export async function openKeyStore(
     throw new TlsError(`${KEYSTORE} and ssl.keystore.key are both set; remove one of them`);
   }
   const where = `${KEYSTORE}=${location}`;
-  const { bytes, format } = await readStore(keyStoreFiles(location), where);
+  const { bytes, format } = storeOf(settings.content ?? (await readFiles(keyStoreFiles(location), where)), where);
   if (format === "PEM") {
     if (password) throw new TlsError(noStorePassword(where));
     const text = pemText(bytes);
@@ -61,23 +61,22 @@ export async function openKeyStore(
 }
 
 /** Reads the trusted certificates; there is at least one. Rejects with a TlsError. */
-export async function openTrustStore({
-  location,
-  certificates,
-  password,
-}: TrustStoreSettings): Promise<X509Certificate[]> {
+export async function openTrustStore(settings: TrustStoreSettings): Promise<X509Certificate[]> {
+  const { location, content, certificates, password } = settings;
   if (location !== undefined && certificates !== undefined) {
     throw new TlsError(`${TRUSTSTORE} and ssl.truststore.certificates are both set; remove one of them`);
   }
   const where = location === undefined ? "ssl.truststore.certificates" : `${TRUSTSTORE}=${location}`;
   const trusted =
-    location === undefined ? certificatesFromPem(certificates!, where) : await trustedIn(location, password, where);
+    location === undefined
+      ? certificatesFromPem(certificates!, where)
+      : await trustedIn(content ?? (await readFiles([location], where)), password, where);
   if (trusted.length === 0) throw new TlsError(`${where}: it contains no trusted certificate`);
   return trusted;
 }
 
-async function trustedIn(location: string, password: string | undefined, where: string): Promise<X509Certificate[]> {
-  const { bytes, format } = await readStore([location], where);
+async function trustedIn(content: Buffer, password: string | undefined, where: string): Promise<X509Certificate[]> {
+  const { bytes, format } = storeOf(content, where);
   if (format === "PEM") return certificatesFromPem(pemText(bytes), where);
   const { keys, trusted } = await openStore(bytes, { store: password }, { where, kind: "truststore", format });
   // As in Java, beside a key only its own certificate is trusted, not the authority that issued it.
@@ -123,11 +122,10 @@ function noStorePassword(where: string): string {
   );
 }
 
-async function readStore(files: readonly string[], where: string): Promise<{ bytes: Buffer; format: StoreFormat }> {
-  let bytes: Buffer;
+async function readFiles(files: readonly string[], where: string): Promise<Buffer> {
   try {
     const parts = await Promise.all(files.map((file) => readFile(file)));
-    bytes = parts.length === 1 ? parts[0]! : Buffer.from(parts.join("\n"));
+    return parts.length === 1 ? parts[0]! : Buffer.from(parts.join("\n"));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const cause =
@@ -140,6 +138,9 @@ async function readStore(files: readonly string[], where: string): Promise<{ byt
             : message;
     throw new TlsError(`${where}: ${cause}`);
   }
+}
+
+function storeOf(bytes: Buffer, where: string): { bytes: Buffer; format: StoreFormat } {
   const format = storeFormatOf(bytes);
   if (format === undefined) {
     const cause = bytes.length === 0 ? "the file is empty" : "it is not PEM, PKCS12, JKS or JCEKS";

@@ -1,6 +1,8 @@
 /** A private key with its certificates: a file, whose content tells its format, or PEM text (KIP-651). */
 export interface KeyStoreSettings {
   location?: string | undefined;
+  /** The bytes of the file at `location`, which is then not read. */
+  content?: Buffer | undefined;
   password?: string | undefined;
   key?: string | undefined;
   certificateChain?: string | undefined;
@@ -12,6 +14,8 @@ export interface KeyStoreSettings {
 /** The certificates that are trusted: a file, or PEM text. */
 export interface TrustStoreSettings {
   location?: string | undefined;
+  /** The bytes of the file at `location`, which is then not read. */
+  content?: Buffer | undefined;
   password?: string | undefined;
   certificates?: string | undefined;
 }

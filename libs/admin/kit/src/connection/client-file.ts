@@ -9,7 +9,10 @@ export async function readClientFile(path: string, terminal: Terminal): Promise<
 }
 
 /** If a reference cannot be replaced, the providers stay in the result, so that the client reports the cause when it needs the setting. */
-export function withProvidedValues(settings: ReadonlyMap<string, string>, { env }: Terminal): Map<string, string> {
+export function withProvidedValues(
+  settings: ReadonlyMap<string, string>,
+  { env }: Pick<Terminal, "env">,
+): Map<string, string> {
   const readFile = (path: string) => readFileSync(path, "utf8");
   const { values, problems } = provideSettings(settings, { env, readFile, resolvePath: resolve });
   return problems.size === 0 ? values : new Map([...settings, ...values]);

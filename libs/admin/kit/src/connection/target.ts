@@ -51,7 +51,7 @@ export async function targetOf(flags: TargetFlags, terminal: Terminal): Promise<
 /** Reads a properties file of a Java client or of librdkafka. Rejects with a usage error for what cannot be done here. */
 export async function readSettings(
   properties: string | ReadonlyMap<string, string>,
-  terminal: Terminal,
+  terminal: Pick<Terminal, "env" | "readFile">,
 ): Promise<Partial<ClientOptions>> {
   const { optionsFromProperties } = await import("@moldau/client");
   try {
@@ -62,7 +62,7 @@ export async function readSettings(
 }
 
 /** The file that KAFKA_OPTS names for Kafka's tools. */
-async function loginFile({ env, readFile }: Terminal): Promise<string | undefined> {
+export async function loginFile({ env, readFile }: Pick<Terminal, "env" | "readFile">): Promise<string | undefined> {
   const path = systemProperty(env.KAFKA_OPTS ?? "", JAAS_FILE_PROPERTY);
   return path ? readFile(/^file:\//.test(path) ? fileURLToPath(path) : path.replace(/^file:/, "")) : undefined;
 }

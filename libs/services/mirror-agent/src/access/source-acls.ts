@@ -1,0 +1,114 @@
+import { countText, KafkaError, kafkaErrorName, type MirrorNote, type MirrorOptions } from "@moldau/base";
+import { accountsProblem, type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
+import { aclPrefixOf, type AclScope, type AclVerdict, aclVerdict } from "@moldau/mirror";
+import { ApiKey, readDescribeAclsResponse, writeDescribeAclsRequest } from "@moldau/protocol";
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, wordOfCode } from "@moldau/security";
+import { callOf } from "../calls";
+import type { LocalCluster } from "../local-cluster";
+import { MirrorError } from "../mirror-error";
+import type { Source } from "../source/source";
+import { missingAccounts } from "./missing-accounts";
+import { grantRemedy, noteAbout } from "./notes";
+
+// Version 0 omits prefixed ACLs.
+const describeAcls = callOf(ApiKey.DescribeAcls, writeDescribeAclsRequest, readDescribeAclsResponse, { min: 1 });
+const ALL_ACLS = {
+  resourceTypeFilter: AclResourceType.ANY,
+  resourceNameFilter: null,
+  patternTypeFilter: AclPatternType.ANY,
+  principalFilter: null,
+  hostFilter: null,
+  operation: AclOperation.ANY,
+  permissionType: AclPermission.ANY,
+};
+
+export interface SourceAcls {
+  /** The ACLs that this cluster should have; undefined if they are unknown, or cannot be copied. */
+  readonly wanted: readonly MirrorAcl[] | undefined;
+  readonly notes: MirrorNote[];
+}
+
+/** Changes nothing. Rejects if the source does not respond. */
+export async function readSourceAcls(
+  local: LocalCluster,
+  source: Source,
+  mirror: { name: string; options: MirrorOptions },
+): Promise<SourceAcls> {
+  const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
+  const hasAuthorizer = local.context.config.string("authorizer.class.name") !== "";
+  const without = (level: MirrorNote["level"], message: string, kind: MirrorNote["kind"] = "acl"): SourceAcls => {
+    return { wanted: undefined, notes: [{ level, kind, subject: "", message }] };
+  };
+  if (errorCode === KafkaError.SECURITY_DISABLED) {
+    if (!hasAuthorizer) return { wanted: undefined, notes: [] };
+    return without(
+      "warning",
+      "The source has no authorizer, so it has no ACLs to copy. This cluster has one: give the applications their permissions with moldau acl add.",
+    );
+  }
+  if (errorCode === KafkaError.CLUSTER_AUTHORIZATION_FAILED) {
+    const cause = "ACLs are not copied, because the mirror's user lacks Describe on the source's cluster.";
+    return without("warning", `${cause} ${grantRemedy(source, ["Describe"], "cluster")}`, "permission");
+  }
+  if (errorCode !== KafkaError.NONE) {
+    throw new MirrorError(`The source did not list its ACLs: ${kafkaErrorName(errorCode)}.`);
+  }
+  const scope = scopeOf(local, mirror);
+  const sorted: Record<AclVerdict, MirrorAcl[]> = { copied: [], unselected: [], administrative: [], invalid: [] };
+  for (const { resourceType, resourceName, patternType, acls } of resources) {
+    for (const { principal, host, operation, permissionType } of acls) {
+      const acl = { resourceType, resourceName, patternType, principal, host, operation, permissionType };
+      sorted[aclVerdict(acl, scope)].push(acl);
+    }
+  }
+  if (!hasAuthorizer) {
+    return without(
+      "warning",
+      "The source has an authorizer, but this cluster has none, so ACLs are not copied and every client may read the mirrored topics. Set authorizer.class.name here, or pass --no-acls.",
+    );
+  }
+  const problem = accountsProblem(local.image);
+  if (problem !== undefined) return without("warning", `ACLs are not copied. ${problem}`);
+  const notes = [
+    ...skippedNotes(sorted),
+    ...widerNotes(sorted.copied, scope),
+    ...(await missingAccounts(local, source, sorted.copied)),
+  ];
+  return { wanted: sorted.copied, notes };
+}
+
+function scopeOf({ image }: LocalCluster, { name, options }: { name: string; options: MirrorOptions }): AclScope {
+  const mirroredTopics = new Set(topicsOfMirror(image, name).map(({ topic }) => topic.name));
+  const localTopics = new Set([...image.topicsByName.keys()].filter((topic) => !mirroredTopics.has(topic)));
+  return { options, mirroredTopics, localTopics };
+}
+
+function skippedNotes({ unselected, administrative, invalid }: Record<AclVerdict, MirrorAcl[]>): MirrorNote[] {
+  const skipped = (acls: MirrorAcl[], level: MirrorNote["level"], reason: string) =>
+    noteAbout(acls.map(textOf).sort(), { level, kind: "acl" }, (list) => {
+      return `The mirror skips ${countText(acls.length, "ACL")} ${reason}: ${list}.`;
+    }).map((note) => ({ ...note, subject: "" }));
+  return [
+    ...skipped(invalid, "warning", "that this cluster does not support"),
+    ...skipped(administrative, "info", "for administering the source"),
+    ...skipped(unselected, "info", "of topics and groups that it does not copy"),
+  ];
+}
+
+function textOf(acl: MirrorAcl): string {
+  const permission = acl.permissionType === AclPermission.DENY ? "deny" : "allow";
+  const name = acl.resourceName + (acl.patternType === AclPatternType.PREFIXED ? "*" : "");
+  const resource = `${wordOfCode(AclResourceType, acl.resourceType)}:${name}`;
+  return `${permission} ${acl.principal} ${wordOfCode(AclOperation, acl.operation)} on ${resource}`;
+}
+
+/** An ACL for a prefix or for `*` cannot be limited to the mirror's topics. */
+function widerNotes(copied: readonly MirrorAcl[], { options, localTopics }: AclScope): MirrorNote[] {
+  const ofTopics = copied.filter(({ resourceType }) => resourceType === AclResourceType.TOPIC);
+  const prefixes = [...new Set(ofTopics.flatMap((acl) => aclPrefixOf(acl) ?? []))];
+  const isOwn = (name: string) => !name.startsWith("__") && name !== options.schemaTopic;
+  const covered = [...localTopics].filter((name) => isOwn(name) && prefixes.some((each) => name.startsWith(each)));
+  return noteAbout(covered.sort(), { level: "warning", kind: "acl" }, (names) => {
+    return `The source's ACLs for a prefix or for * also apply to topics of this cluster that the mirror does not copy: ${names}. Review them with moldau acl list, or pass --no-acls.`;
+  });
+}

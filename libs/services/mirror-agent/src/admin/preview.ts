@@ -1,0 +1,105 @@
+import { KafkaError, type MirrorNote, type MirrorOptions, type MirrorPreview } from "@moldau/base";
+import { selectsTopic } from "@moldau/mirror";
+import { noteAbout } from "../access/notes";
+import { readSourceAcls } from "../access/source-acls";
+import { listSourceGroups } from "../groups";
+import type { LocalCluster } from "../local-cluster";
+import { messageOf } from "../mirror-error";
+import { schemaNotes } from "../schemas/follow-schemas";
+import type { Source, TopicAtSource } from "../source/source";
+import { planFailback } from "../supervise/failback-plan";
+import { readSourceTopics } from "../supervise/source-topics";
+import { permissionNotes } from "./preview-permissions";
+import { conflictNotes, measureTopics, replicationNotes, unmatchedNotes } from "./preview-topics";
+
+const LEVELS: readonly MirrorNote["level"][] = ["problem", "warning", "info"];
+
+interface Wanted {
+  name: string;
+  options: MirrorOptions;
+  isFailback: boolean;
+}
+
+/** What a mirror would copy, and what prevents it. It changes nothing in either cluster. */
+export async function previewMirror(local: LocalCluster, source: Source, wanted: Wanted): Promise<MirrorPreview> {
+  const rejected = (message: string): MirrorPreview => {
+    const notes: MirrorNote[] = [{ level: "problem", kind: "source", subject: "", message }];
+    return { sourceClusterId: source.clusterId, topics: [], groups: [], acls: 0, notes };
+  };
+  let all: TopicAtSource[];
+  try {
+    all = await source.refresh(null);
+  } catch (error) {
+    return rejected(
+      `This cluster cannot connect to the source: ${causeOf(error)}. Check --source and --source-config. The connection is made by this cluster's gateways.`,
+    );
+  }
+  if (source.clusterId === local.image.clusterId) {
+    return rejected(`The source has this cluster's id, ${source.clusterId}. Name another cluster with --source.`);
+  }
+  const topics = all
+    .filter(
+      ({ name, errorCode }) =>
+        errorCode !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION && selectsTopic(wanted.options, name),
+    )
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  return examine(local, source, wanted, topics);
+}
+
+async function examine(
+  local: LocalCluster,
+  source: Source,
+  wanted: Wanted,
+  topics: readonly TopicAtSource[],
+): Promise<MirrorPreview> {
+  const { options, isFailback } = wanted;
+  const names = topics.map(({ name }) => name);
+  const preview: MirrorPreview = { sourceClusterId: source.clusterId, topics: [], groups: [], acls: 0, notes: [] };
+  /** A check that fails becomes a note of this level, so that the others are still reported. */
+  const check = (what: string, level: MirrorNote["level"], run: () => Promise<MirrorNote[]>) =>
+    run().catch((error: unknown): MirrorNote[] => {
+      return [{ level, kind: "source", subject: "", message: `The ${what} could not be checked: ${causeOf(error)}.` }];
+    });
+  const notes = await Promise.all([
+    check("topic names", "problem", () => unmatchedNotes(source, options, names)),
+    check("local topics", "problem", () => conflictNotes(local, wanted, names)),
+    check("failback", "problem", async () => (isFailback ? (await planFailback(local, source, options)).notes : [])),
+    check("permissions", "warning", () => permissionNotes(source, options, names)),
+    check("sizes", "warning", async () => {
+      const measured = await measureTopics(source, topics);
+      preview.topics = measured.topics;
+      return [...measured.notes, ...replicationNotes(local, topics)];
+    }),
+    check("topics' settings", "warning", async () => (await readSourceTopics(source, local, names)).notes),
+    check("groups", "warning", async () => {
+      const listed = await listSourceGroups(source, options, names);
+      preview.groups = listed.groups;
+      return listed.notes;
+    }),
+    check("ACLs", "warning", async () => {
+      const acls = options.copiesAcls ? await readSourceAcls(local, source, wanted) : undefined;
+      preview.acls = acls?.wanted?.length ?? 0;
+      return acls?.notes ?? [];
+    }),
+    check("schemas", "warning", () => schemaNotes(local, source, options)),
+    check("transactional producers", "info", () => transactionNotes(source, names)),
+  ]);
+  return { ...preview, notes: notes.flat().sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)) };
+}
+
+/** The source lists only the ids that the user may describe, and names topics only for open transactions. */
+async function transactionNotes(source: Source, topics: readonly string[]): Promise<MirrorNote[]> {
+  if (topics.length === 0) return [];
+  const ids = (await source.admin.listTransactions()).map(({ transactionalId }) => transactionalId);
+  return noteAbout(ids, { level: "warning", kind: "write" }, (list) => {
+    return `The source has transactional producers: ${list}. Their records are copied, but their writes cannot be forwarded. If they write to mirrored topics, stop them before the promotion, and start them here after it.`;
+  });
+}
+
+/** The client names its own options before Kafka's keys, and only the keys can be set for a mirror. */
+function causeOf(error: unknown): string {
+  return messageOf(error)
+    .replace(/omit `\w+` \(([^)]*)\)/, "set $1")
+    .replace(/`[\w.]+`(?: and `[\w.]+`)? \(([^)]*)\)/g, "$1")
+    .replace(/\.$/, "");
+}

@@ -1,0 +1,38 @@
+// Schemas keep their ids because the registry's topic is mirrored like any other. This file reports what prevents that.
+import { KafkaError, type MirrorNote, type MirrorOptions } from "@moldau/base";
+import { selectsTopic } from "@moldau/mirror";
+import { grantRemedy } from "../access/notes";
+import type { LocalCluster } from "../local-cluster";
+import type { Session, Task } from "../session";
+import type { Source } from "../source/source";
+
+export { mayReplaceSchemaTopic } from "./local-schemas";
+
+export function followSchemas(session: Session): Task {
+  return () => schemaNotes(session.local, session.source, session.mirror.options);
+}
+
+export async function schemaNotes(local: LocalCluster, source: Source, options: MirrorOptions): Promise<MirrorNote[]> {
+  const name = options.schemaTopic;
+  if (name === null || !selectsTopic(options, name)) return [];
+  const note = (level: MirrorNote["level"], message: string): MirrorNote[] => [
+    { level, kind: "schema", subject: name, message },
+  ];
+  const [topic] = await source.refresh([name]);
+  if (topic?.errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED) {
+    const remedy = grantRemedy(source, ["Read", "DescribeConfigs"], { type: "topic", names: [name] });
+    return note("warning", `Schemas are not copied, because the mirror's user may not read ${name}. ${remedy}`);
+  }
+  if (topic?.errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION) {
+    return note(
+      "info",
+      `The source has no topic ${name}, so no schemas are copied. If its registry uses another topic, name it with --schema-topic. If the registry is hosted, as in Confluent Cloud, register its schemas here with their ids in IMPORT mode.`,
+    );
+  }
+  const own = local.context.config.string("moldau.schema.topic");
+  if (own === name) return [];
+  return note(
+    "warning",
+    `The schemas are copied to ${name}, but this cluster reads schemas from ${own}. Set the brokers' moldau.schema.topic and the registry's kafkastore.topic to ${name}.`,
+  );
+}
