@@ -4,6 +4,7 @@ import {
   BALANCER_PROFILE,
   describeFaults,
   minimise,
+  MIRROR_PROFILE,
   profiles,
   QUEUE_PROFILE,
   RECOVERY_PROFILE,
@@ -13,7 +14,7 @@ import { Summary } from "./summary";
 import type { Done, Job } from "./worker";
 import { bundleSimulation, Worker } from "./workers";
 
-const PROFILES = [...Object.keys(profiles), BALANCER_PROFILE, QUEUE_PROFILE, RECOVERY_PROFILE];
+const PROFILES = [...Object.keys(profiles), BALANCER_PROFILE, MIRROR_PROFILE, QUEUE_PROFILE, RECOVERY_PROFILE];
 const HELP = `Runs clusters of real roles in virtual time, over a network and disks that fail, under seeds.
 
   npm run simulate -- --seeds 1000 --from 1        seeds 1 to 1000, on all cores

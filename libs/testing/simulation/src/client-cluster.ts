@@ -1,11 +1,8 @@
 // A cluster in virtual time for programs that use the real `moldau/client`. Their sockets end at the simulated gateway.
-import crypto from "node:crypto";
-import { EventEmitter } from "node:events";
-import net from "node:net";
-import timers from "node:timers/promises";
 import { SeededRandom } from "@moldau/base";
-import { KafkaPorts, type KafkaSocket } from "./network/kafka-ports";
+import { KafkaPorts } from "./network/kafka-ports";
 import { Network } from "./network/network";
+import { replaceClientModules, type SocketOptions, VirtualSocket } from "./network/virtual-socket";
 import { SimulatedProcess } from "./node/process";
 import { type NodeRole, SimulatedNode } from "./node/simulated-node";
 import { replaceGlobals } from "./time/virtual-globals";
@@ -17,64 +14,6 @@ const NODE_IDS = { broker: 1, coordinator: 101, controller: 201, gateway: 301 } 
 /** A standalone gateway opens a port for each broker above its own. */
 const GATEWAY_PORTS = 1_000;
 const FIRST_CLIENT = 901;
-/** Without a cost, a loop that polls the clock would never end. */
-const ITERATION_MS = 0.2;
-
-interface SocketOptions {
-  readonly port: number;
-  readonly onread: { buffer(): Uint8Array; callback(bytes: number): boolean };
-}
-
-/** The part of `net.Socket` that the client uses. */
-class VirtualSocket extends EventEmitter {
-  private connection: KafkaSocket | undefined;
-  private unsent = Buffer.alloc(0);
-
-  constructor(
-    ports: KafkaPorts,
-    process: SimulatedProcess,
-    { port, onread }: SocketOptions,
-    private readonly transmit: (arrive: () => void) => void,
-  ) {
-    super();
-    const onResponse = (frame: Uint8Array): void => {
-      const bytes = Buffer.concat([Buffer.alloc(4), frame]);
-      bytes.writeInt32BE(frame.length);
-      for (let at = 0; at < bytes.length && this.connection;) {
-        const count = bytes.copy(onread.buffer(), 0, at);
-        at += count;
-        onread.callback(count);
-      }
-    };
-    this.connection = ports.connect(port, { process, onResponse, onClose: () => this.emit("close") });
-    setTimeout(() => this.emit(this.connection ? "connect" : "close"));
-  }
-
-  write(chunk: Uint8Array, written?: () => void): void {
-    this.unsent = Buffer.concat([this.unsent, chunk]);
-    if (this.unsent.length < 4 || this.unsent.length < 4 + this.unsent.readInt32BE()) return;
-    const { connection, unsent } = this;
-    this.transmit(() => connection?.request(unsent.subarray(4)));
-    this.unsent = Buffer.alloc(0);
-    written?.();
-  }
-
-  destroy(): void {
-    const { connection } = this;
-    this.transmit(() => connection?.hangUp());
-    this.connection = undefined;
-  }
-
-  setKeepAlive(): void {}
-  cork(): void {}
-  uncork(): void {}
-}
-
-function replace(module: object, replacements: Record<string, unknown>): () => void {
-  const before = Object.entries(module).filter(([name]) => name in replacements);
-  Object.assign(module, replacements);
-  return () => void Object.assign(module, Object.fromEntries(before));
-}
 
 /** At most 100 brokers and 50 gateways. Without standalone gateways, each broker has its own. */
 export interface ClusterSize {
@@ -135,7 +74,10 @@ export class ClientCluster {
   /** Runs `main` in a client process when the cluster is ready. Rejects with the first error that any process does not handle. */
   async run<T>(main: () => Promise<T>, timeoutMs: number): Promise<T> {
     const { time, errors } = this;
-    const restores = [replaceGlobals(time, this.random), ...this.replaceModules()];
+    const restores = [
+      replaceGlobals(time, this.random),
+      replaceClientModules(time, this.random, (options) => this.connect(options)),
+    ];
     const onEscaped = (error: unknown): void => void errors.push(error);
     process.on("unhandledRejection", onEscaped);
     try {
@@ -184,31 +126,11 @@ export class ClientCluster {
     this.time.after(afterMs, () => node.start());
   }
 
-  private replaceModules(): (() => void)[] {
-    const { time, random, ports, clients } = this;
-    const sleep = (ms: number, value?: unknown, { signal }: { signal?: AbortSignal } = {}) =>
-      new Promise((resolve, reject) => {
-        const abort = (): void => reject(new DOMException("The operation was aborted", "AbortError"));
-        if (signal?.aborted) return abort();
-        signal?.addEventListener("abort", abort);
-        time.after(Math.max(ms, ITERATION_MS), () => {
-          signal?.removeEventListener("abort", abort);
-          resolve(value);
-        });
-      });
-    return [
-      replace(timers, { setTimeout: sleep, setImmediate: () => sleep(0) }),
-      replace(net, {
-        connect: (options: SocketOptions) => {
-          const owner = time.current;
-          const transmit = (arrive: () => void): void => void (this.held.get(owner)?.push(arrive) ?? arrive());
-          return new VirtualSocket(ports, clients.get(owner)!, options, transmit);
-        },
-      }),
-      replace(crypto, {
-        randomUUID: () => "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replace(/x/g, () => random.below(16).toString(16)),
-        randomInt: (a: number, b = 0) => Math.min(a, b) + Math.floor(random.next() * Math.abs(a - b)),
-      }),
-    ];
+  private connect(options: SocketOptions): VirtualSocket {
+    const owner = this.time.current;
+    return new VirtualSocket(this.ports, this.clients.get(owner)!, options, {
+      toServer: (arrive) => void (this.held.get(owner)?.push(arrive) ?? arrive()),
+      toClient: (arrive) => arrive(),
+    });
   }
 }

@@ -2,6 +2,8 @@ export { BALANCER_PROFILE } from "./balancer/balancer-plan";
 export type { BalancerInvariant } from "./balancer/move-checks";
 export { ClientCluster } from "./client-cluster";
 export { minimise } from "./minimise";
+export { MIRROR_PROFILE } from "./mirror/mirror-plan";
+export type { MirrorInvariant } from "./mirror/model";
 export { drawPlan, profiles, type Plan } from "./plan";
 export type { QueueInvariant } from "./queue/queue-model";
 export { QUEUE_PROFILE } from "./queue/queue-plan";

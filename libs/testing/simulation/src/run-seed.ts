@@ -7,6 +7,8 @@ import { BalancerScenario } from "./balancer/balancer-scenario";
 import { nameOf } from "./clients/client";
 import type { Consumer } from "./clients/consumer";
 import { KafkaProducer } from "./clients/kafka-producer";
+import { describeMirrorEvent, drawMirrorPlan, MIRROR_PROFILE } from "./mirror/mirror-plan";
+import { runMirror } from "./mirror/run-mirror";
 import { storedLog } from "./node/disk-logs";
 import { drawPlan } from "./plan";
 import { drawQueuePlan, QUEUE_PROFILE } from "./queue/queue-plan";
@@ -68,8 +70,8 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
         invariant: "escaped-error",
         message: error instanceof Error ? error.stack! : String(error),
       }));
-    if (options.profile === RECOVERY_PROFILE) {
-      const result = await runRecovery(seed, time, options);
+    if (options.profile === RECOVERY_PROFILE || options.profile === MIRROR_PROFILE) {
+      const result = await (options.profile === MIRROR_PROFILE ? runMirror : runRecovery)(seed, time, options);
       const violations = [...result.violations, ...escapes()];
       return { ...result, seed, violations, steps: time.steps, virtualMs: time.nowMs, ackedMs: [], chaosFromMs: 0 };
     }
@@ -96,6 +98,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
 /** The faults of a seed, as `RunOptions.only` numbers them. */
 export function describeFaults(seed: number, profile: string): string[] {
   if (profile === RECOVERY_PROFILE) return drawEvents(seed).map(describeEvent);
+  if (profile === MIRROR_PROFILE) return drawMirrorPlan(seed).events.map(describeMirrorEvent);
   if (profile === BALANCER_PROFILE) return drawBalancerPlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
   if (profile !== QUEUE_PROFILE) return drawPlan(seed, profile).schedule.map(describeFault);
   return drawQueuePlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
