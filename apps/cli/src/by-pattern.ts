@@ -49,7 +49,7 @@ function compile(pattern: string): RegExp {
   }
 }
 
-async function confirms({ terminal }: Session, question: string): Promise<boolean> {
+export async function confirms({ terminal }: Session, question: string): Promise<boolean> {
   await terminal.notes.write(question);
   for await (const line of splitLines(terminal.input.chunks(), Buffer.from("\n"))) {
     return /^y(es)?$/i.test(Buffer.from(line).toString().trim());

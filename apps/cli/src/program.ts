@@ -23,6 +23,7 @@ import { groupCreateQueue, groupPauseAndResume } from "./commands/group-queue";
 import { groupResetOffsets } from "./commands/group-reset-offsets";
 import { groupWatch } from "./commands/group-watch";
 import { kafkaToolsCommand } from "./commands/kafka-tools";
+import { mirrorCommands } from "./commands/mirror";
 import { partitionCommands } from "./commands/partition";
 import { profileCommands } from "./commands/profile";
 import { produce } from "./commands/produce";
@@ -135,6 +136,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   applyCommands(program, session);
   backupCommands(program, session);
   restoreCommand(program, session);
+  mirrorCommands(program, session);
   doctor(program, session);
   trace(program, session);
   const schema = program

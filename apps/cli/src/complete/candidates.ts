@@ -9,7 +9,7 @@ export interface Candidate {
 }
 
 /** Candidates that come from the cluster or a table, determined by the placeholder in the command's definition. */
-export type Source = "topics" | "groups" | "subjects" | "config-keys" | "profiles";
+export type Source = "topics" | "groups" | "mirrors" | "subjects" | "config-keys" | "profiles";
 
 export interface Completion {
   candidates: Candidate[];
@@ -108,6 +108,8 @@ function sourceOf(placeholder: string): Source | undefined {
       return "topics";
     case "group":
       return "groups";
+    case "mirror":
+      return "mirrors";
     case "subject":
       return "subjects";
     case "profile":

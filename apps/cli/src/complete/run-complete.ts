@@ -36,6 +36,10 @@ async function fromSource({ source, target }: Completion, terminal: Terminal): P
           .filter(({ internal }) => !internal)
           .map(({ name, partitions }) => ({ word: name, meaning: plural(partitions, "partition") })),
       );
+    case "mirrors":
+      return ask(terminal, target, async (admin) =>
+        (await admin.mirror({ action: "describe" })).mirrors.map(({ name, phase }) => ({ word: name, meaning: phase })),
+      );
     case "subjects":
       return inTime(() => subjectsOf(terminal, target));
     case "groups":

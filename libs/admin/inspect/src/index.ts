@@ -4,6 +4,18 @@ export { assessHealth, checksOfSilentCluster, examineHealth, type Health, type H
 export { fixOf } from "./health-checks";
 export { logDirsOf, readHealthFacts } from "./health-facts";
 export { readHotKeys } from "./hot-keys";
+export {
+  type CopiedShares,
+  hasEnded,
+  isBehind,
+  isMirrored,
+  type MirrorSample,
+  readCopiedShares,
+  retriedFailuresOf,
+  secondsToCatchUp,
+  SMALL_LAG_SECONDS,
+  stoppedPartitionsOf,
+} from "./mirror-progress";
 export { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
 export {
   type DeadLetterSummary,

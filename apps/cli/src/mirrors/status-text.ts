@@ -1,0 +1,155 @@
+import { fields, plural, printable, showSeconds, showTime } from "@moldau/admin-kit";
+import type { MirroredGroupState, MirrorPhase, MirrorStatus } from "@moldau/base";
+import {
+  type CopiedShares,
+  hasEnded,
+  isBehind,
+  isMirrored,
+  partitionName,
+  retriedFailuresOf,
+  stoppedPartitionsOf,
+} from "@moldau/inspect";
+import { bytes } from "../terminal/progress";
+import { rateLimitText } from "./mirror-options";
+import { lagText, namesText, nextStep, notesText, paragraphs, phaseText, safeTable, secondsCell } from "./words";
+
+export interface MirrorReport {
+  mirror: MirrorStatus;
+  shares: CopiedShares;
+  /** Null if the lag is small, or not shrinking. */
+  secondsLeft: number | null;
+}
+
+const PHASES: Record<MirrorPhase, string> = {
+  mirroring: "the topics reject local writes",
+  forwarding: "local writes go to the source",
+  draining: "a promotion is holding writes",
+  promoted: "this cluster owns the topics",
+  "failed-over": "this cluster owns the topics",
+};
+const GROUP_STATES: Record<MirroredGroupState, string> = {
+  following: "Groups at the source",
+  moving: "Groups that are moving",
+  moved: "Groups that have moved",
+  local: "Groups of this cluster",
+};
+
+const percent = (share: number): string => `${Math.floor(100 * share)} %`;
+
+export function listText(mirrors: readonly MirrorStatus[]): Promise<string> {
+  return safeTable(
+    ["MIRROR", "SOURCE", "PHASE", "TOPICS", "LAG", "LAG RECORDS", "STOPPED"],
+    mirrors.map((mirror) => [
+      mirror.name,
+      mirror.bootstrap.join(),
+      phaseText(mirror),
+      mirror.topics.length,
+      hasEnded(mirror) ? undefined : secondsCell(mirror.lagSeconds),
+      hasEnded(mirror) ? undefined : (mirror.lagRecords ?? undefined),
+      stoppedPartitionsOf(mirror).length,
+    ]),
+  );
+}
+
+export async function statusText(report: MirrorReport, { partitions }: { partitions?: boolean }): Promise<string> {
+  const { mirror } = report;
+  const groups = Object.entries(GROUP_STATES).flatMap(([state, label]) => {
+    const ids = mirror.groups.filter((group) => group.state === state).map(({ groupId }) => groupId);
+    return ids.length === 0 ? [] : [[label, namesText(ids)] as const];
+  });
+  return paragraphs(
+    fields(summaryOf(report).map(([label, value]) => [label, printable(value)])),
+    mirror.topics.length > 0 && (await (partitions ? partitionsText(mirror) : topicsText(report))),
+    groups.length > 0 && fields(groups),
+    [...failureLines(mirror), notesText(mirror.notes)].filter(Boolean).join("\n"),
+    `Next: ${nextStep(mirror)}`,
+  );
+}
+
+/** The line that `--watch` and `--wait` repeat. */
+export function progressLine(report: MirrorReport): string {
+  const { mirror } = report;
+  const words = [mirror.name, phaseText(mirror), plural(mirror.topics.length, "topic")];
+  if (!hasEnded(mirror)) words.push(`lag ${lagText(mirror)}`, `${bytes(mirror.bytesPerSecond)}/s`);
+  const stopped = stoppedPartitionsOf(mirror).length;
+  const [failure] = retriedFailuresOf(mirror).keys();
+  const remarks = [progressText(report), stopped > 0 && `${stopped} stopped`, failure && `retrying: ${failure}`];
+  return printable([...words, ...remarks.filter(Boolean)].join("  "));
+}
+
+function progressText({ mirror, shares, secondsLeft }: MirrorReport): string {
+  if (hasEnded(mirror) || !isBehind(mirror)) return "";
+  const copied = shares.mirror !== null && `${percent(shares.mirror)} copied`;
+  return [copied, secondsLeft !== null && `about ${showSeconds(Math.ceil(secondsLeft))} left`]
+    .filter(Boolean)
+    .join(", ");
+}
+
+function summaryOf(report: MirrorReport): [label: string, value: string][] {
+  const { mirror } = report;
+  const { options, promotion, endedMs } = mirror;
+  const selection = (included: string[], excluded: string[]) =>
+    (included.join(" ") || "none") + (excluded.length > 0 ? ` except ${excluded.join(" ")}` : "");
+  const copies = [
+    `topics ${selection(options.topics, options.excludedTopics)}`,
+    `groups ${selection(options.groups, options.excludedGroups)}`,
+    options.copiesAcls && "ACLs",
+    options.schemaTopic !== null && `schemas in ${options.schemaTopic}`,
+  ];
+  const limit = options.bytesPerSecondMax === null ? "" : ` (limit ${rateLimitText(options.bytesPerSecondMax)})`;
+  const whileCopying = (text: string) => (hasEnded(mirror) ? "" : text);
+  const pairs: [string, string][] = [
+    ["Mirror", mirror.isFailback ? `${mirror.name} (failback)` : mirror.name],
+    ["Source", `${mirror.bootstrap.join()} (cluster ${mirror.sourceClusterId})`],
+    ["Phase", `${phaseText(mirror)} (${PHASES[mirror.phase]})`],
+    ["Since", endedMs === undefined ? "" : `${showTime(endedMs)} UTC`],
+    ["Copies", whileCopying(copies.filter(Boolean).join("; "))],
+    ["Lag", whileCopying(lagText(mirror))],
+    ["Rate", whileCopying(`${bytes(mirror.bytesPerSecond)}/s${limit}`)],
+    ["Progress", progressText(report)],
+    ["Promotion", whileCopying([promotion?.state, promotion?.reasons.join(" ")].filter(Boolean).join(": "))],
+  ];
+  return pairs.filter(([, value]) => value !== "");
+}
+
+function topicsText({ mirror, shares }: MirrorReport): Promise<string> {
+  const hasShares = shares.topics.size > 0;
+  return safeTable(
+    ["TOPIC", "STATE", "PARTITIONS", "LAG", "LAG RECORDS", ...(hasShares ? ["COPIED"] : [])],
+    mirror.topics.map((topic) => {
+      const stopped = isMirrored(topic) ? topic.partitions.filter(({ stop }) => stop).length : 0;
+      const share = shares.topics.get(topic.name);
+      return [
+        topic.name,
+        stopped > 0 ? `${topic.state}, ${stopped} stopped` : topic.state,
+        topic.partitionCount,
+        isMirrored(topic) ? secondsCell(topic.lagSeconds) : undefined,
+        isMirrored(topic) ? (topic.lagRecords ?? undefined) : undefined,
+        ...(hasShares ? [share === undefined ? undefined : percent(share)] : []),
+      ];
+    }),
+  );
+}
+
+/** A partition that this cluster has taken over shows the figures of that moment. */
+function partitionsText({ topics }: MirrorStatus): Promise<string> {
+  return safeTable(
+    ["TOPIC", "PARTITION", "STATE", "COPIED TO", "SOURCE END", "LAG"],
+    topics.flatMap((topic) =>
+      topic.partitions.map((each) => {
+        const { endOffset, sourceEndOffset, lagSeconds } = each.handover ?? each;
+        const failure = each.stop ? "stopped" : each.problem && "retrying";
+        const state = (isMirrored(topic) && failure) || topic.state;
+        const offsets = [endOffset ?? undefined, sourceEndOffset ?? undefined];
+        return [topic.name, each.partition, state, ...offsets, secondsCell(lagSeconds)];
+      }),
+    ),
+  );
+}
+
+function failureLines(mirror: MirrorStatus): string[] {
+  return [
+    ...stoppedPartitionsOf(mirror).map((stop) => `stopped: ${partitionName(stop)} (${stop.kind}): ${stop.message}`),
+    ...[...retriedFailuresOf(mirror)].map(([problem, names]) => `retrying: ${namesText(names)}: ${problem}`),
+  ].map(printable);
+}

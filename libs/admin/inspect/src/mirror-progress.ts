@@ -1,0 +1,79 @@
+// How far a mirror is from its source. The cluster reports only the present lag, so an estimate needs two samples.
+import type { MirroredTopicStatus, MirrorStatus, MirrorStop } from "@moldau/base";
+import type { Admin } from "@moldau/client";
+import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
+
+/** A mirror that keeps up with its source stays below this lag. */
+export const SMALL_LAG_SECONDS = 2;
+
+type Lag = Pick<MirrorStatus, "lagRecords" | "lagSeconds">;
+
+export interface MirrorSample {
+  mirror: Lag;
+  atMs: number;
+}
+
+/** From 0 to 1. Only a mirror or topic that is behind has a share. */
+export interface CopiedShares {
+  mirror: number | null;
+  topics: ReadonlyMap<string, number>;
+}
+
+export function hasEnded({ phase }: Pick<MirrorStatus, "phase">): boolean {
+  return phase === "promoted" || phase === "failed-over";
+}
+
+export function isMirrored({ state }: Pick<MirroredTopicStatus, "state">): boolean {
+  return state === "copying" || state === "saving";
+}
+
+export function isBehind({ lagRecords, lagSeconds }: Lag): boolean {
+  return (lagRecords ?? 0) > 0 && (lagSeconds ?? Infinity) > SMALL_LAG_SECONDS;
+}
+
+export function stoppedPartitionsOf({ topics }: MirrorStatus): (TopicPartition & MirrorStop)[] {
+  return topics
+    .filter(isMirrored)
+    .flatMap(({ name, partitions }) =>
+      partitions.flatMap(({ partition, stop }) => (stop ? [{ topic: name, partition, ...stop }] : [])),
+    );
+}
+
+/** The partitions whose failure the mirror retries, by failure. A source that is down gives all of them the same one. */
+export function retriedFailuresOf({ topics }: MirrorStatus): Map<string, string[]> {
+  const failures = new Map<string, string[]>();
+  for (const { name, partitions } of topics.filter(isMirrored)) {
+    for (const { partition, problem, stop } of partitions) {
+      if (!problem || stop) continue;
+      if (!failures.has(problem)) failures.set(problem, []);
+      failures.get(problem)!.push(partitionName({ topic: name, partition }));
+    }
+  }
+  return failures;
+}
+
+/** Null unless the lag has shrunk between the samples. */
+export function secondsToCatchUp(before: MirrorSample, after: MirrorSample): number | null {
+  const [from, to] = [before.mirror.lagRecords, after.mirror.lagRecords];
+  if (from === null || to === null || to >= from) return null;
+  return ((after.atMs - before.atMs) / 1000) * (to / (from - to));
+}
+
+/** Compares the local offset ranges with the lag. There are no shares if the caller may not describe the topics. */
+export async function readCopiedShares(admin: Admin, mirror: MirrorStatus): Promise<CopiedShares> {
+  const topics = isBehind(mirror) ? mirror.topics.filter(isMirrored) : [];
+  const partitionsOf = ({ name, partitionCount }: MirroredTopicStatus) =>
+    Array.from({ length: partitionCount }, (_, partition) => ({ topic: name, partition }));
+  const all = topics.flatMap(partitionsOf);
+  const [first, end] = await Promise.all([firstOffsetsWhereKnown(admin, all), endOffsetsWhereKnown(admin, all)]);
+  const shares = new Map<string, number>();
+  if (first.size === 0 || end.size === 0) return { mirror: null, topics: shares };
+  let total = 0;
+  for (const topic of topics) {
+    const names = partitionsOf(topic).map(partitionName);
+    const copied = names.reduce((sum, name) => sum + Math.max(0, (end.get(name) ?? 0) - (first.get(name) ?? 0)), 0);
+    total += copied;
+    if (isBehind(topic)) shares.set(topic.name, copied / (copied + topic.lagRecords!));
+  }
+  return { mirror: total / (total + mirror.lagRecords!), topics: shares };
+}
