@@ -40,6 +40,8 @@ export class Source {
   private constructor(
     readonly client: ProtocolClient,
     clusterId: string,
+    /** The name with which the mirror authenticates, if its settings have one. */
+    readonly user: string | undefined,
   ) {
     this.clusterId = clusterId;
   }
@@ -49,7 +51,9 @@ export class Source {
     const settings = await connectionSettingsOf(source);
     const { bootstrap } = source;
     const options = { ...settings, bootstrap, clientId: MIRROR_CLIENT_ID, timeoutMs: SOURCE_TIMEOUT_MS };
-    return new Source(createProtocolClient(options), clusterId);
+    const { sasl } = settings;
+    const user = sasl && "username" in sasl && !sasl.delegationToken ? sasl.username : undefined;
+    return new Source(createProtocolClient(options), clusterId, user);
   }
 
   get admin(): Admin {
