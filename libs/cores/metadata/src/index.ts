@@ -20,6 +20,7 @@ export {
 export * from "./image";
 export { emptyImage } from "./image-data";
 export type * from "./mirror-changes";
+export * from "./mirrored-groups";
 export * from "./mirrors";
 export * from "./records";
 export * from "./retained-topics";

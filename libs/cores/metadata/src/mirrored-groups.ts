@@ -1,0 +1,39 @@
+// What gateways and coordinators conclude from the state of a mirrored group.
+import type { MetadataImage } from "./image";
+import { isFollowing, type MirroredGroup, mirroredGroupOf, mirrorsOf } from "./mirrors";
+
+type Configs = Pick<MetadataImage, "configs">;
+
+export const GROUP_COPY_CLIENT_PREFIX = "moldau-mirror-copy:";
+
+/** The entries of a group in mirrors that still follow their source. */
+export function activeMirroredGroupOf(image: Configs, groupId: string): readonly MirroredGroup[] {
+  const mirrors = mirrorsOf(image);
+  if (mirrors.size === 0) return [];
+  return mirroredGroupOf(image, groupId).filter(({ mirror: name }) => {
+    const mirror = mirrors.get(name);
+    return mirror !== undefined && isFollowing(mirror);
+  });
+}
+
+/** Whether the group may not run in this cluster. */
+export function belongsToSource({ state }: MirroredGroup): boolean {
+  return state === "following" || state === "moving";
+}
+
+/** The client id of a request that copies offsets. It is valid until the group's next transition. */
+export function groupCopyClientId({ mirror, version }: MirroredGroup): string {
+  return `${GROUP_COPY_CLIENT_PREFIX}${mirror}:${version}`;
+}
+
+/** A time before which the retention of a group's offsets does not begin, because the source had them until then. */
+export function offsetsMirroredUntilMs(image: Configs, groupId: string): number | undefined {
+  const mirrors = mirrorsOf(image);
+  if (mirrors.size === 0) return undefined;
+  const times = mirroredGroupOf(image, groupId).flatMap((group) => {
+    const mirror = mirrors.get(group.mirror);
+    if (mirror === undefined || !belongsToSource(group)) return [];
+    return isFollowing(mirror) ? Infinity : (mirror.endedMs ?? []);
+  });
+  return times.length === 0 ? undefined : Math.max(...times);
+}

@@ -1,0 +1,62 @@
+// Which offsets of a group are written to the other cluster.
+
+/** A committed offset, or the start offset of a share group. */
+export interface GroupOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  /** Kafka Streams keeps a task's stream time in it. */
+  readonly metadata: string;
+}
+
+type Offsets = readonly GroupOffset[];
+
+export function offsetKeyOf({ topic, partition }: Pick<GroupOffset, "topic" | "partition">): string {
+  return `${topic}-${partition}`;
+}
+
+function lookUpIn(offsets: Offsets): (of: GroupOffset) => GroupOffset | undefined {
+  const byKey = new Map(offsets.map((each) => [offsetKeyOf(each), each]));
+  return (of) => byKey.get(offsetKeyOf(of));
+}
+
+/** The offsets that `present` lacks, or has with another value. */
+export function changedOffsets(wanted: Offsets, { present }: { present: Offsets }): GroupOffset[] {
+  const find = lookUpIn(present);
+  return wanted.filter((each) => find(each)?.offset !== each.offset || find(each)?.metadata !== each.metadata);
+}
+
+/** The offsets that are greater than those in `than`, or that it lacks. */
+export function laterOffsets(offsets: Offsets, { than }: { than: Offsets }): GroupOffset[] {
+  const find = lookUpIn(than);
+  return offsets.filter((each) => each.offset > (find(each)?.offset ?? -1));
+}
+
+/** The offsets of partitions for which `wanted` has none. */
+export function surplusOffsets(present: Offsets, { wanted }: { wanted: Offsets }): GroupOffset[] {
+  const find = lookUpIn(wanted);
+  return present.filter((each) => find(each) === undefined);
+}
+
+/**
+ * Limits offsets to the local high watermarks: after a failover, a greater offset would skip the records that producers
+ * write next. A partition whose high watermark is unknown is omitted. `ahead` has the offsets that were limited or omitted.
+ */
+export function capOffsets(
+  offsets: Offsets,
+  highWatermarkOf: (offset: GroupOffset) => number | undefined,
+): { capped: GroupOffset[]; ahead: GroupOffset[] } {
+  const capped: GroupOffset[] = [];
+  const ahead: GroupOffset[] = [];
+  for (const each of offsets) {
+    const end = highWatermarkOf(each);
+    if (end !== undefined) capped.push(each.offset <= end ? each : { ...each, offset: end });
+    if (end === undefined || each.offset > end) ahead.push(each);
+  }
+  return { capped, ahead };
+}
+
+/** Whether Kafka Streams names an internal topic of this application like that. */
+export function isStateTopicOf(groupId: string, { topic }: { topic: string }): boolean {
+  return topic.startsWith(`${groupId}-`) && (topic.endsWith("-changelog") || topic.endsWith("-repartition"));
+}

@@ -1,0 +1,54 @@
+/**
+ * To which side a mirrored group belongs. It belongs to the side on which it has members, and the source wins.
+ *
+ * - unknown -> following: the source uses it on mirrored topics.
+ * - unknown -> local: so does the source, but this cluster has a group of its own with that id.
+ * - unknown -> moved: it has started here on mirrored topics during a cut-over, and may go back.
+ * - local -> following: this cluster's group has been deleted. In a failback, it only has to be empty.
+ * - following -> moving -> moved: a client uses it here while it is empty at the source. The client's gateway decides.
+ * - moving -> following: the move has failed or was abandoned.
+ * - moved -> following: it runs at the source again, or has no members and no offsets here.
+ * - following, local, moved -> unknown: nothing is left to copy or to protect.
+ */
+import type { MirroredGroupState } from "@moldau/base";
+
+export interface GroupFacts {
+  readonly state: MirroredGroupState | undefined;
+  readonly source: {
+    /** It has offsets or assignments in mirrored topics. */
+    readonly usesMirror: boolean;
+    readonly hasMembers: boolean;
+    /** Since the group moved, offsets that are beyond the local ones were committed there. */
+    readonly hasAdvanced: boolean;
+  };
+  readonly local: { readonly hasMembers: boolean; readonly hasOffsets: boolean; readonly hasMirroredOffsets: boolean };
+  /** Another mirror of the same source has created the local group. */
+  readonly isOfOtherMirror: boolean;
+  /** It has been `moving` for longer than a move takes. */
+  readonly isAbandoned: boolean;
+  readonly isFailback: boolean;
+  readonly isForwarding: boolean;
+}
+
+/** Undefined if the mirror needs no entry for the group. */
+export function nextGroupState(facts: GroupFacts): MirroredGroupState | undefined {
+  const { state, source, local } = facts;
+  switch (state) {
+    case undefined:
+    case "local": {
+      if (!source.usesMirror) return facts.isForwarding && local.hasMirroredOffsets ? "moved" : undefined;
+      const isOwn = local.hasMembers || (local.hasOffsets && !facts.isFailback);
+      return isOwn && !facts.isOfOtherMirror ? "local" : "following";
+    }
+    case "following":
+      // Copied offsets are deleted first. Otherwise they would look like those of a local group.
+      return source.usesMirror || local.hasMirroredOffsets ? "following" : undefined;
+    case "moving":
+      return facts.isAbandoned ? "following" : "moving";
+    case "moved":
+      if (source.hasMembers) return "following";
+      if (local.hasMembers) return "moved";
+      if (local.hasMirroredOffsets) return source.hasAdvanced ? "following" : "moved";
+      return source.usesMirror ? "following" : undefined;
+  }
+}
