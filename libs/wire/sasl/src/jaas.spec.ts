@@ -42,6 +42,7 @@ it.each([
   ["  required user_a=hidden;", /expected `required` after/],
   ["a.B user_a=hidden;", /expected `required` after/],
   ["a.B required user_a;", /expected = after user_a/],
+  ["a.B required user_a=well hidden;", /expected = after the word that follows the value of user_a/],
   ['a.B required user_a="hidden"', /expected a semicolon at the end/],
   ["a.B required\nuser_a=3;", /line 2: expected a value for user_a, in quotes/],
   ["a.B { user_a=hidden;", /expected `required` after/],

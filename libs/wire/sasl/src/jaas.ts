@@ -63,9 +63,13 @@ function readModule(tokens: Tokens): JaasModule {
   const flag = tokens.expect("`required` after the login module's class", "word");
   if (!flags.has(flag.toLowerCase())) throw tokens.error("`required` after the login module's class");
   const options = new Map<string, string>();
+  let previous: string | undefined;
   while (tokens.peek().kind !== ";") {
     const key = tokens.expect("a semicolon at the end of the login module", "word", "quoted");
-    tokens.expect(`= after ${key}`, "=");
+    // The word may be the rest of a password that contains a space or a quote.
+    const shown = previous === undefined ? key : `the word that follows the value of ${previous}`;
+    tokens.expect(`= after ${shown}`, "=");
+    previous = key;
     options.set(key, tokens.expect(`a value for ${key}, in quotes`, "quoted", "word"));
   }
   tokens.take();
