@@ -2,7 +2,16 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { imageOf, type MetadataRecord, packEntry, record, recordsOf, writeMetadataRecord } from "@moldau/metadata";
+import {
+  emptyImage,
+  imageOf,
+  type MetadataRecord,
+  mirrorSourceRecords,
+  packEntry,
+  record,
+  recordsOf,
+  writeMetadataRecord,
+} from "@moldau/metadata";
 import { dumpFiles } from "./dump/dump-files";
 import { parseDumpArguments } from "./dump/dump-command";
 import { metadataJson } from "./dump/record-printers";
@@ -72,6 +81,23 @@ it("exports and prints no secrets", () => {
     '"data":{"resourceType":4,"resourceName":"1","name":"listener.name.out.ssl.keystore.password","value":"(redacted)"}}',
     '"data":{"resourceType":4,"resourceName":"1","name":"num.io.threads","value":"3"}}',
   ]);
+});
+
+it("shows nothing of a mirror's source", () => {
+  const source = { bootstrap: ["old:9092"], properties: { "sasl.password": "the secret" } };
+  const kept = mirrorSourceRecords(emptyImage(), "old", source);
+  expect(metadataJson(writeMetadataRecord(kept[0]!))).toContain('"name":"part.0","value":"(redacted)"');
+  const exported = Buffer.from(kafkaSnapshotOf(imageOf(kept, { offset: 1, epoch: 1 }), 0));
+  expect(exported.includes("source:old")).toBe(false);
+  const file = join(dir, "00000000000000000001-0000000001.checkpoint");
+  writeFileSync(file, "");
+  const payload = packEntry(kept.map(writeMetadataRecord));
+  for (const flag of ["--print-data-log", "--cluster-metadata-decoder"]) {
+    const options = parseDumpArguments([flag, "--files", file], "dump")!;
+    const lines = dumpFiles(options, () => ({ kind: "snapshot", offset: 1, epoch: 1, voters: [], payload }));
+    const printed = [...lines].map(({ text }) => text).join();
+    expect([printed.includes("source:old"), printed.includes("the secret")]).toEqual([true, false]);
+  }
 });
 
 describe("a controller's directory", () => {

@@ -5,6 +5,7 @@ import {
   applyRecords,
   BALANCER_RESOURCE_TYPE,
   BUCKET_RESOURCE_TYPE,
+  MIRROR_RESOURCE_TYPE,
   emptyImage,
   imageOf,
   type MetadataImage,
@@ -35,7 +36,7 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 
 function isOwn(record: MetadataRecord): boolean {
   if (record.name === "ConfigRecord")
-    return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE].includes(record.value.resourceType);
+    return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE, MIRROR_RESOURCE_TYPE].includes(record.value.resourceType);
   return OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && isOwnFeature(record.value.name));
 }
 

@@ -1,5 +1,11 @@
 import { isSecretKey } from "@moldau/config";
-import { ConfigResourceType, type MetadataRecord } from "@moldau/metadata";
+import {
+  ConfigResourceType,
+  isMirrorSource,
+  type MetadataRecord,
+  readMetadataRecord,
+  writeMetadataRecord,
+} from "@moldau/metadata";
 import type { FieldJson } from "@moldau/protocol";
 
 const REDACTED = "(redacted)";
@@ -12,8 +18,19 @@ export function withoutSecrets(record: MetadataRecord): MetadataRecord {
     const value = { ...record.value, salt: NOTHING, storedKey: NOTHING, serverKey: NOTHING };
     return { name: record.name, value };
   }
-  if (record.name !== "ConfigRecord" || !isSecretConfig(record.value)) return record;
+  if (record.name !== "ConfigRecord" || record.value.value === null || !isSecretConfig(record.value)) return record;
   return { name: record.name, value: { ...record.value, value: REDACTED } };
+}
+
+/** The same for a framed record, which may be printed as text. One that cannot be read is returned unchanged. */
+export function bytesWithoutSecrets(bytes: Uint8Array): Uint8Array {
+  try {
+    const record = readMetadataRecord(bytes);
+    const shown = withoutSecrets(record);
+    return shown === record ? bytes : writeMetadataRecord(shown);
+  } catch {
+    return bytes;
+  }
 }
 
 /** The same for a record that is printed. Kafka's tool prints these fields. Source: RecordRedactor, which Kafka uses for its logs. */
@@ -25,9 +42,12 @@ export const secretsAsJson: FieldJson = (field, value, owner) => {
 
 interface ConfigFields {
   readonly resourceType?: number;
+  readonly resourceName?: string;
   readonly name?: string;
 }
 
-function isSecretConfig({ resourceType, name }: ConfigFields): boolean {
-  return resourceType === ConfigResourceType.BROKER && isSecretKey(name ?? "");
+function isSecretConfig(fields: ConfigFields): boolean {
+  return (
+    isMirrorSource(fields) || (fields.resourceType === ConfigResourceType.BROKER && isSecretKey(fields.name ?? ""))
+  );
 }

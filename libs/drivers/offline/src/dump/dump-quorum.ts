@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 import { unpackEntry } from "@moldau/metadata";
 import type { QuorumFile } from "../quorum-file";
+import { bytesWithoutSecrets } from "../secrets";
 import type { DumpOptions } from "./dump-options";
 import { type DumpLine, out } from "./lines";
 
@@ -28,7 +29,7 @@ function* records(offset: number, payload: Uint8Array, options: DumpOptions): Ge
   for (const value of unpackEntry(payload)) {
     let text = options.skipRecordMetadata ? "|" : `| offset: ${offset} valueSize: ${value.length}`;
     if (options.printDataLog) {
-      const { payload: shown } = options.printer({ offset, key: null, value });
+      const { payload: shown } = options.printer({ offset, key: null, value: bytesWithoutSecrets(value) });
       if (shown !== undefined) text += ` payload: ${shown}`;
     }
     yield out(text);
