@@ -127,6 +127,7 @@ async function planRestore(
   const findings = await settleWorkloads(image, { byTopic, reports }, closing);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,
+    isReadOnly: settings.hasOverlay,
     topicDefaults: settings.topicDefaults,
     nowMs: closing.nowMs,
     foundOf(topicId, partition) {

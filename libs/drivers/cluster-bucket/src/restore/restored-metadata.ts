@@ -3,6 +3,9 @@ import { NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   clusterFeatures,
   ConfigResourceType,
+  firstOwnProducerId,
+  isMirrorSource,
+  isOwnProducerId,
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
@@ -11,6 +14,7 @@ import {
   recordsOf,
 } from "@moldau/metadata";
 import { BucketError } from "../bucket-error";
+import { restoredMirrors } from "./restored-mirrors";
 import { protectRetention, type RetainedPartition, type RetentionTarget } from "./restored-retention";
 
 /**
@@ -40,6 +44,7 @@ export interface FoundPartition extends RetainedPartition {
 export interface RestoredMetadataOptions extends RetentionTarget {
   /** Empty: the replicas stay on brokers with the same ids. */
   readonly brokers: readonly NodeId[];
+  readonly isReadOnly?: boolean;
   foundOf(this: void, topicId: Uuid, partition: number): FoundPartition;
 }
 
@@ -56,7 +61,7 @@ export function checkFeatures(former: MetadataImage): void {
 /** The records have no cluster id and no nodes. A partition gets its leader when the broker of its first replica registers. */
 export function restoredMetadata(
   former: MetadataImage,
-  { brokers, foundOf, ...target }: RestoredMetadataOptions,
+  { brokers, foundOf, isReadOnly = false, ...target }: RestoredMetadataOptions,
 ): { records: MetadataRecord[]; brokers: NodeId[]; notes: string[] } {
   const formerBrokers = brokersOf(former);
   const keepsPlacement = brokers.length === 0 || formerBrokers.every((id) => brokers.includes(id));
@@ -82,7 +87,9 @@ export function restoredMetadata(
         if (replicas.length < wanted.length) {
           notes.add(`The replication factor was reduced to ${brokers.length}, the number of brokers.`);
         }
-        nextProducerId = Math.max(nextProducerId, found.producerId + 1);
+        // Mirrored batches have the ids of other clusters, which must not move this cluster out of its own range.
+        if (firstOwnProducerId(former) === 0 || isOwnProducerId(former, found.producerId))
+          nextProducerId = Math.max(nextProducerId, found.producerId + 1);
         const epoch = Math.max(leaderEpoch, found.leaderEpoch) + EPOCH_MARGIN;
         records.push(partitionRecord({ topicId, partitionId, replicas, leaderEpoch: epoch }, found));
         break;
@@ -97,7 +104,7 @@ export function restoredMetadata(
         const { resourceType, resourceName, name } = each.value;
         const isOfOneBroker = resourceType === ConfigResourceType.BROKER && resourceName !== "";
         if (isOfOneBroker && !keepsPlacement) notes.add(`The dynamic settings of broker ${resourceName} were skipped.`);
-        else if (!THROTTLED_REPLICAS.test(name)) records.push(each);
+        else if (!THROTTLED_REPLICAS.test(name) && !isMirrorSource(each.value)) records.push(each);
         break;
       }
       default:
@@ -122,6 +129,9 @@ export function restoredMetadata(
       notes.add(`The topic ${resourceName} gets ${POLICY}=compact, because the bucket has it as a compacted topic.`);
     }
   }
+  const mirrors = restoredMirrors(former, { isReadOnly });
+  records.push(...mirrors.records);
+  for (const note of mirrors.notes) notes.add(note);
   nextProducerId += PRODUCER_ID_MARGIN;
   records.push(record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId }));
   return { records, brokers: keepsPlacement ? formerBrokers : [...brokers], notes: [...notes] };

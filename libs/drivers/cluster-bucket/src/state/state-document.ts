@@ -7,6 +7,7 @@ import {
   type BucketClaim,
   bucketTermOf,
   ConfigResourceType,
+  isMirrorSource,
   type MetadataImage,
   type MetadataRecord,
   packEntry,
@@ -198,6 +199,7 @@ function isState({ name, value }: MetadataRecord): boolean {
 }
 
 function hasCredentials({ name, value }: MetadataRecord): boolean {
+  if (name === "ConfigRecord" && isMirrorSource(value)) return true;
   if (name === "ConfigRecord") return value.resourceType === ConfigResourceType.BROKER && isSecretKey(value.name);
   return name === "UserScramCredentialRecord" || name === "DelegationTokenRecord";
 }

@@ -152,7 +152,7 @@ export class StateUploads {
     if (this.hasWarned) return;
     this.hasWarned = true;
     this.options.log.warn(
-      `${ENCRYPTION_KEY} is not set, so users, delegation tokens and secret broker settings are not uploaded, ` +
+      `${ENCRYPTION_KEY} is not set, so users, delegation tokens, secret broker settings and the sources of mirrors are not uploaded, ` +
         "and a restore from the bucket would lack them",
     );
   }
