@@ -28,12 +28,15 @@ export interface SourceAcls {
   readonly notes: MirrorNote[];
 }
 
+interface AclsOfMirror {
+  readonly name: string;
+  readonly options: MirrorOptions;
+  /** For a preview: the topics that the mirror would take, even if this cluster has them now. */
+  readonly topics?: readonly string[];
+}
+
 /** Changes nothing. Rejects if the source does not respond. */
-export async function readSourceAcls(
-  local: LocalCluster,
-  source: Source,
-  mirror: { name: string; options: MirrorOptions },
-): Promise<SourceAcls> {
+export async function readSourceAcls(local: LocalCluster, source: Source, mirror: AclsOfMirror): Promise<SourceAcls> {
   const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
   const hasAuthorizer = local.context.config.string("authorizer.class.name") !== "";
   const without = (level: MirrorNote["level"], message: string, kind: MirrorNote["kind"] = "acl"): SourceAcls => {
@@ -77,8 +80,8 @@ export async function readSourceAcls(
   return { wanted: sorted.copied, notes };
 }
 
-function scopeOf({ image }: LocalCluster, { name, options }: { name: string; options: MirrorOptions }): AclScope {
-  const mirroredTopics = new Set(topicsOfMirror(image, name).map(({ topic }) => topic.name));
+function scopeOf({ image }: LocalCluster, { name, options, topics = [] }: AclsOfMirror): AclScope {
+  const mirroredTopics = new Set([...topics, ...topicsOfMirror(image, name).map(({ topic }) => topic.name)]);
   const localTopics = new Set([...image.topicsByName.keys()].filter((topic) => !mirroredTopics.has(topic)));
   return { options, mirroredTopics, localTopics };
 }

@@ -1,5 +1,6 @@
-import { KafkaError, type MirrorNote, type MirrorOptions, type MirrorPreview } from "@moldau/base";
+import { countText, KafkaError, type MirrorNote, type MirrorOptions, type MirrorPreview } from "@moldau/base";
 import { selectsTopic } from "@moldau/mirror";
+import { missingAccounts } from "../access/missing-accounts";
 import { noteAbout } from "../access/notes";
 import { readSourceAcls } from "../access/source-acls";
 import { listSourceGroups } from "../groups";
@@ -77,14 +78,23 @@ async function examine(
       return listed.notes;
     }),
     check("ACLs", "warning", async () => {
-      const acls = options.copiesAcls ? await readSourceAcls(local, source, wanted) : undefined;
+      const acls = options.copiesAcls ? await readSourceAcls(local, source, { topics: names, ...wanted }) : undefined;
       preview.acls = acls?.wanted?.length ?? 0;
-      return acls?.notes ?? [];
+      // Applications need their accounts even if no ACL is copied.
+      return [...(acls?.notes ?? []), ...(acls?.wanted ? [] : await missingAccounts(local, source, []))];
     }),
+    check("quotas", "info", () => quotaNotes(source)),
     check("schemas", "warning", () => schemaNotes(local, source, options)),
     check("transactional producers", "info", () => transactionNotes(source, names)),
   ]);
   return { ...preview, notes: notes.flat().sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)) };
+}
+
+/** The request needs DescribeConfigs on the cluster, which a mirror does not need otherwise. */
+async function quotaNotes(source: Source): Promise<MirrorNote[]> {
+  const { length } = await source.admin.describeClientQuotas({}).catch(() => []);
+  const message = `The source has ${countText(length, "client quota")}. Quotas are not copied; set them here with moldau quota set.`;
+  return length === 0 ? [] : [{ level: "info", kind: "config", subject: "", message }];
 }
 
 /** The source lists only the ids that the user may describe, and names topics only for open transactions. */

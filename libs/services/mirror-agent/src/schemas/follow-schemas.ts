@@ -8,6 +8,9 @@ import type { Source } from "../source/source";
 
 export { mayReplaceSchemaTopic } from "./local-schemas";
 
+/** The keys with which serializers encrypt fields. */
+const KEY_TOPIC = "_dek_registry_keys";
+
 export function followSchemas(session: Session): Task {
   return () => schemaNotes(session.local, session.source, session.mirror.options);
 }
@@ -18,7 +21,8 @@ export async function schemaNotes(local: LocalCluster, source: Source, options: 
   const note = (level: MirrorNote["level"], message: string): MirrorNote[] => [
     { level, kind: "schema", subject: name, message },
   ];
-  const [topic] = await source.refresh([name]);
+  const found = await source.refresh([name, KEY_TOPIC]);
+  const topic = found.find((each) => each.name === name);
   if (topic?.errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED) {
     const remedy = grantRemedy(source, ["Read", "DescribeConfigs"], { type: "topic", names: [name] });
     return note("warning", `Schemas are not copied, because the mirror's user may not read ${name}. ${remedy}`);
@@ -30,9 +34,11 @@ export async function schemaNotes(local: LocalCluster, source: Source, options: 
     );
   }
   const own = local.context.config.string("moldau.schema.topic");
-  if (own === name) return [];
-  return note(
-    "warning",
-    `The schemas are copied to ${name}, but this cluster reads schemas from ${own}. Set the brokers' moldau.schema.topic and the registry's kafkastore.topic to ${name}.`,
-  );
+  const hasKeys = found.some((each) => each.name === KEY_TOPIC && each.errorCode === KafkaError.NONE);
+  const elsewhere = `The schemas are copied to ${name}, but this cluster reads schemas from ${own}. Set the brokers' moldau.schema.topic and the registry's kafkastore.topic to ${name}.`;
+  const withoutKeys = `The source's registry keeps encryption keys in ${KEY_TOPIC}, which is not copied. If schemas have encryption rules, add --topic ${KEY_TOPIC}.`;
+  return [
+    ...(own === name ? [] : note("warning", elsewhere)),
+    ...(hasKeys && !selectsTopic(options, KEY_TOPIC) ? note("info", withoutKeys) : []),
+  ];
 }

@@ -11,8 +11,10 @@ const TOKEN_URL = "sasl.oauthbearer.token.endpoint.url";
  * Settings with which the client reads no file: all certificates and keys are PEM text.
  * @throws MirrorError with INVALID_CONFIG, whose message has no secret
  */
-export async function connectionSettingsOf({ properties = {}, files = {} }: MirrorSource): Promise<ConnectionSettings> {
+export async function connectionSettingsOf(source: MirrorSource): Promise<ConnectionSettings> {
+  const { bootstrap, properties = {}, files = {} } = source;
   try {
+    if (bootstrap.length === 0) throw new Error("the restore has omitted them; set them with moldau mirror update");
     checkProperties(properties);
     const own = new Map(Object.entries(properties).filter(([key]) => isMirrorConnectionKey(key)));
     const { tls, sasl } = await optionsFromProperties(own, { env: {} });
