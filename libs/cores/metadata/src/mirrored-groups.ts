@@ -1,6 +1,6 @@
 // What gateways and coordinators conclude from the state of a mirrored group.
 import type { MetadataImage } from "./image";
-import { isFollowing, type MirroredGroup, mirroredGroupOf, mirrorsOf } from "./mirrors";
+import { isFollowing, type Mirror, type MirroredGroup, mirroredGroupOf, mirrorsOf } from "./mirrors";
 
 type Configs = Pick<MetadataImage, "configs">;
 
@@ -19,6 +19,16 @@ export function activeMirroredGroupOf(image: Configs, groupId: string): readonly
 /** Whether the group may not run in this cluster. */
 export function belongsToSource({ state }: MirroredGroup): boolean {
   return state === "following" || state === "moving";
+}
+
+/** Whether some mirror keeps the group from running in this cluster. */
+export function isGroupHeld(image: Configs, groupId: string): boolean {
+  return activeMirroredGroupOf(image, groupId).some(belongsToSource);
+}
+
+/** Whether the commits of groups that have moved are written to the source, so that the groups can go back. */
+export function writesOffsetsBack({ phase, promotion }: Mirror): boolean {
+  return phase === "forwarding" || (phase === "draining" && promotion?.from === "forwarding");
 }
 
 /** The client id of a request that copies offsets. It is valid until the group's next transition. */

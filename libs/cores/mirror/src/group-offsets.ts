@@ -27,7 +27,7 @@ export function changedOffsets(wanted: Offsets, { present }: { present: Offsets 
 }
 
 /** The offsets that are greater than those in `than`, or that it lacks. */
-export function laterOffsets(offsets: Offsets, { than }: { than: Offsets }): GroupOffset[] {
+function laterOffsets(offsets: Offsets, { than }: { than: Offsets }): GroupOffset[] {
   const find = lookUpIn(than);
   return offsets.filter((each) => each.offset > (find(each)?.offset ?? -1));
 }
@@ -50,10 +50,34 @@ export function capOffsets(
   const ahead: GroupOffset[] = [];
   for (const each of offsets) {
     const end = highWatermarkOf(each);
-    if (end !== undefined) capped.push(each.offset <= end ? each : { ...each, offset: end });
+    if (end !== undefined) capped.push({ ...each, offset: Math.min(each.offset, end) });
     if (end === undefined || each.offset > end) ahead.push(each);
   }
   return { capped, ahead };
+}
+
+/** The offsets of a group that has moved, in both clusters. */
+export interface OffsetsOfBoth {
+  readonly source: Offsets;
+  readonly local: Offsets;
+}
+
+/**
+ * Compares two observations of a group that has moved. One is not enough: an offset that is greater at the source may
+ * have been committed there, or reset here.
+ */
+export function compareMovedOffsets(
+  now: OffsetsOfBoth,
+  { before }: { before: OffsetsOfBoth | undefined },
+): { hasSourceAdvanced: boolean; unwritten: GroupOffset[] } {
+  if (before === undefined) return { hasSourceAdvanced: false, unwritten: [] };
+  const committedAtSource = changedOffsets(now.source, { present: before.source });
+  const wasReset = laterOffsets(before.local, { than: now.local }).length > 0;
+  return {
+    hasSourceAdvanced: !wasReset && laterOffsets(committedAtSource, { than: now.local }).length > 0,
+    // While gateways write each commit to the source, a periodic write could replace a newer one.
+    unwritten: committedAtSource.length > 0 ? [] : laterOffsets(now.local, { than: now.source }),
+  };
 }
 
 /** Whether Kafka Streams names an internal topic of this application like that. */

@@ -36,7 +36,8 @@ export function nextGroupState(facts: GroupFacts): MirroredGroupState | undefine
   switch (state) {
     case undefined:
     case "local": {
-      if (!source.usesMirror) return facts.isForwarding && local.hasMirroredOffsets ? "moved" : undefined;
+      const hasStartedHere = facts.isForwarding && local.hasMirroredOffsets && !source.hasMembers;
+      if (!source.usesMirror) return hasStartedHere ? "moved" : undefined;
       const isOwn = local.hasMembers || (local.hasOffsets && !facts.isFailback);
       return isOwn && !facts.isOfOtherMirror ? "local" : "following";
     }
@@ -46,7 +47,7 @@ export function nextGroupState(facts: GroupFacts): MirroredGroupState | undefine
     case "moving":
       return facts.isAbandoned ? "following" : "moving";
     case "moved":
-      if (source.hasMembers) return "following";
+      if (source.hasMembers && source.usesMirror) return "following";
       if (local.hasMembers) return "moved";
       if (local.hasMirroredOffsets) return source.hasAdvanced ? "following" : "moved";
       return source.usesMirror ? "following" : undefined;

@@ -15,6 +15,8 @@ export interface GroupOverrides {
   readonly shareSessionTimeoutMs?: number | undefined;
   readonly shareHeartbeatIntervalMs?: number | undefined;
   readonly streams?: Partial<StreamsSettings>;
+  /** The retention of the group's offsets begins at this time or later. */
+  readonly offsetsKeptSinceMs?: number | undefined;
 }
 
 /** Sorted names of the topics that match the whole expression, or why it is refused, as a message for the client. */

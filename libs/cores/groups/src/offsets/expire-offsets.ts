@@ -53,6 +53,7 @@ function expireOffsetsOf(
   const baseMs = type.retentionStartOf(group);
   if (baseMs === undefined) return "some left";
   const isSubscribedTo = type.subscriptionOf(group);
+  const { offsetsKeptSinceMs = -Infinity } = state.cluster.overrides(groupId);
   let left = state.pending.hasTransactions(groupId);
   for (const [topic, partitions] of state.offsetsOf(groupId)) {
     if (isSubscribedTo(topic)) {
@@ -62,7 +63,7 @@ function expireOffsetsOf(
     for (const [partition, committed] of partitions) {
       const expired =
         committed.expireTimestampMs === -1
-          ? step.nowMs - baseMs(committed) >= state.config.offsetsRetentionMs
+          ? step.nowMs - Math.max(baseMs(committed), offsetsKeptSinceMs) >= state.config.offsetsRetentionMs
           : step.nowMs >= committed.expireTimestampMs;
       if (!expired || state.pending.has(groupId, topic, partition)) left = true;
       else if (step.recordCount >= TOMBSTONES_PER_STEP) return "full";

@@ -7,6 +7,7 @@ import {
   readJoinGroupRequest,
   writeJoinGroupResponse,
 } from "@moldau/protocol";
+import { isHeldByMirror } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   callerOf,
@@ -28,6 +29,11 @@ export const joinGroup: ApiHandler = async (call, context, signal) => {
     const protocolName = noName(call.apiVersion);
     const refused = { errorCode: GROUP_AUTHORIZATION_FAILED, generationId: -1, protocolName };
     return encode(call, writeJoinGroupResponse, refused);
+  }
+  if (isHeldByMirror(context, body.groupId)) {
+    // kafkajs restarts its consumer after COORDINATOR_LOAD_IN_PROGRESS, but repeats the request after this error.
+    const held = { errorCode: KafkaError.NOT_COORDINATOR, generationId: -1, protocolName: noName(call.apiVersion) };
+    return encode(call, writeJoinGroupResponse, held);
   }
   const caller = callerOf(call);
   const newMemberId = `${body.groupInstanceId ?? caller.clientId}-${hyphenated(randomUuid(random))}`;

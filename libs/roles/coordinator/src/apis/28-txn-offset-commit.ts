@@ -13,6 +13,7 @@ import {
   writeTxnOffsetCommitResponse,
 } from "@moldau/protocol";
 import { PeerUnavailable } from "@moldau/rpc";
+import { mirrorErrorOfCommit } from "../groups/mirror-gate";
 import {
   type ApiContext,
   type ApiHandler,
@@ -61,7 +62,7 @@ export const txnOffsetCommit: ApiHandler = async (call, context, signal) => {
     },
     textOf: ({ committedMetadata }) => Buffer.byteLength(committedMetadata ?? ""),
     async decide(topics) {
-      const answer = await commit({ ...body, topics }, call.apiVersion, context, signal);
+      const answer = await commit({ ...body, topics }, call, context, signal);
       return typeof answer === "number" ? forVersion(answer, call.apiVersion) : answer;
     },
   });
@@ -77,11 +78,12 @@ function refusalOf(call: KafkaCall, context: ApiContext, body: TxnOffsetCommitRe
 /** Returns the error codes of the partitions, or one for all of them. */
 async function commit(
   body: TxnOffsetCommitRequest,
-  apiVersion: number,
+  call: KafkaCall,
   context: ApiContext,
   signal: AbortSignal | undefined,
 ): Promise<AnsweredTopics | KafkaErrorCode> {
   const { groupId, producerId, producerEpoch } = body;
+  const { apiVersion } = call;
   if (groupId === "") return KafkaError.INVALID_GROUP_ID;
   // Taken before the check, so that a marker that is written in between is noticed.
   const guarded = await context.shards.ask(groupId, "guardTransaction", { producerId, producerEpoch }, signal);
@@ -91,6 +93,8 @@ async function commit(
     const refusal = await verify(body, adds, context, signal);
     if (refusal !== NONE) return refusal;
   }
+  const held = mirrorErrorOfCommit(call, context, { groupId, generation: body.generationId });
+  if (held !== NONE) return held;
   const ask = { body, apiVersion, guard: guarded.reply.guard };
   const answer = await context.shards.ask(groupId, "commitTransactionalOffsets", ask, signal);
   if ("refused" in answer) return answer.refused;

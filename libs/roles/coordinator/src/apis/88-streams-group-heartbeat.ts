@@ -6,6 +6,7 @@ import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base"
 import { shortenText, StatusCode, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
 import { readStreamsGroupHeartbeatRequest, writeStreamsGroupHeartbeatResponse } from "@moldau/protocol";
+import { mirrorErrorOfHeartbeat } from "../groups/mirror-gate";
 import { createStreamsTopics } from "../groups/create-streams-topics";
 import {
   type ApiHandler,
@@ -41,6 +42,8 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   const problem = topicsProblem(topics);
   if (problem !== undefined) return reject(KafkaError.STREAMS_INVALID_TOPOLOGY, problem);
   if (!topics.every(topicRights(call, context, DESCRIBE))) return reject(TOPIC_AUTHORIZATION_FAILED);
+  const held = mirrorErrorOfHeartbeat(context, body);
+  if (held !== KafkaError.NONE) return reject(held);
 
   const answer = await context.shards.ask(body.groupId, "streamsHeartbeat", { caller: callerOf(call), body }, signal);
   if ("refused" in answer) return reject(answer.refused);

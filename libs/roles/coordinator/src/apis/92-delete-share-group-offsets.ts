@@ -1,6 +1,7 @@
 /** DeleteShareGroupOffsets, version 0 (KIP-932): deletes an empty group's state for whole topics. */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { readDeleteShareGroupOffsetsRequest, writeDeleteShareGroupOffsetsResponse } from "@moldau/protocol";
+import { mirrorErrorOfCopy } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   decode,
@@ -19,6 +20,8 @@ export const deleteShareGroupOffsets: ApiHandler = async (call, context) => {
   const reject = (errorCode: number) => encode(call, writeDeleteShareGroupOffsetsResponse, { errorCode });
   if (!mayUseGroup(call, context, DELETE, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
   if (groupId === "") return reject(KafkaError.INVALID_GROUP_ID);
+  const stale = mirrorErrorOfCopy(call, context, groupId);
+  if (stale !== KafkaError.NONE) return reject(stale);
   const mayRead = topicRights(call, context, READ);
   const asked = topics.map(({ topicName }) => {
     const isAllowed = mayRead(topicName);

@@ -7,7 +7,13 @@ import {
   type TopicRacks,
   topicRacksOf,
 } from "@moldau/groups";
-import type { MetadataDelta, MetadataImage, PartitionImage, TopicImage } from "@moldau/metadata";
+import {
+  type MetadataDelta,
+  type MetadataImage,
+  offsetsMirroredUntilMs,
+  type PartitionImage,
+  type TopicImage,
+} from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
 import type { Matcher } from "../expressions/matcher";
 import { TopicExpressions } from "../expressions/topic-expressions";
@@ -104,6 +110,7 @@ export class ClusterTopics implements ClusterView {
       shareSessionTimeoutMs: numberOf(configs.get("share.session.timeout.ms")),
       shareHeartbeatIntervalMs: numberOf(configs.get("share.heartbeat.interval.ms")),
       streams: streamsOverridesOf(configs),
+      offsetsKeptSinceMs: offsetsMirroredUntilMs(this.image(), groupId),
     };
   }
 

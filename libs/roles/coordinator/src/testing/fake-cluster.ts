@@ -275,6 +275,7 @@ export class FakeCoordinator {
     },
     request: NoInfer<Q>,
     signal?: AbortSignal,
+    sender: Partial<Pick<KafkaCall, "clientId" | "principal">> = {},
   ): Promise<R> {
     const writer = new Writer();
     api.write(writer, request, api.version);
@@ -288,6 +289,7 @@ export class FakeCoordinator {
       body: writer.toBytes(),
       targetNodeId: -1,
       byDelegationToken: false,
+      ...sender,
     };
     const answer = await this.service.handle(call, { traceparent: "", deadlineMs: 0, callerNodeId: 301, signal });
     if (answer.errorCode) throw new Error(kafkaErrorName(answer.errorCode));

@@ -1,0 +1,137 @@
+// What a gateway does for the requests of groups while a mirror follows its source.
+import { BoundedMap } from "@moldau/base";
+import type { MirroredGroups } from "@moldau/host";
+import { isFollowing, isGroupHeld, writesOffsetsBack } from "@moldau/metadata";
+import { selectsGroup } from "@moldau/mirror";
+import { within } from "@moldau/timers";
+import type { LocalCluster } from "../local-cluster";
+import { messageOf } from "../mirror-error";
+import type { Session } from "../session";
+import { copyOffsets, entryOf, mirroredTopicsOf, readHighWatermarks } from "./copy-offsets";
+import { GroupReview } from "./group-review";
+import { localOffsetsOf } from "./local-groups";
+import { moveGroup } from "./move-group";
+import { GroupRuns, pause } from "./scheduling";
+import { offsetsAt, writeOffsetsAt } from "./source-groups";
+
+/** How long a request that can succeed without the source waits for it. */
+const SOURCE_WAIT_MS = 1_000;
+const MOVE_PAUSE_MS = 300;
+/** A group that the source does not have is looked up, and a failure is logged, at most once in this time. */
+const REPEAT_MS = 30_000;
+const REMEMBERED_MAX = 10_000;
+
+type Sessions = () => Promise<Session[]>;
+
+export function createMirroredGroups(local: LocalCluster, sessions: Sessions): MirroredGroups {
+  return new GroupRequests(local, sessions);
+}
+
+class GroupRequests implements MirroredGroups {
+  readonly #lastTimesMs = new BoundedMap<string, number>(REMEMBERED_MAX);
+  readonly #lookUps = this.#runsOf("the source was not checked for a group", lookUp);
+  readonly #refreshes = this.#runsOf("offsets of a group were not refreshed", refresh);
+  readonly #writeBacks = this.#runsOf("offsets of a group were not written to the source", writeBack);
+  readonly #moves = new GroupRuns(async (groupId) => {
+    await this.#atSources(groupId, "group cannot move to this cluster yet", moveGroup);
+    if (isGroupHeld(this.local.image, groupId)) await pause(MOVE_PAUSE_MS);
+  });
+
+  constructor(
+    private readonly local: LocalCluster,
+    private readonly sessions: Sessions,
+  ) {}
+
+  async admit(groupId: string, { waitMs, signal }: { waitMs: number; signal: AbortSignal }): Promise<boolean> {
+    const { clock } = this.local.context;
+    const deadlineMs = clock.monotonicMs() + waitMs;
+    const isHeld = () => isGroupHeld(this.local.image, groupId);
+    if (!isHeld()) {
+      await this.#briefly(groupId, this.#lookUps, (session) => {
+        const state = entryOf(session, groupId)?.state;
+        return state === "moved" || (state === undefined && this.#isDue(`${session.name}:${groupId}`));
+      });
+    }
+    // The waits are short, because a failover or another gateway may release the group while the source is silent.
+    while (isHeld() && !signal.aborted && clock.monotonicMs() < deadlineMs) {
+      await within(MOVE_PAUSE_MS, this.#moves.join(groupId), undefined);
+    }
+    return !isHeld();
+  }
+
+  refresh(groupId: string): Promise<void> {
+    return this.#briefly(groupId, this.#refreshes, (session) => entryOf(session, groupId)?.state === "following");
+  }
+
+  writeBack(groupId: string): Promise<void> {
+    return this.#briefly(groupId, this.#writeBacks, (session) => entryOf(session, groupId)?.state === "moved");
+  }
+
+  /** Begins a run if some mirror needs it, and waits for it unless the source is known to be unreachable. */
+  async #briefly(groupId: string, runs: GroupRuns, needs: (session: Session) => boolean): Promise<void> {
+    const run = async () => {
+      const concerned = (await this.#sessionsOf(groupId)).filter(needs);
+      if (concerned.length === 0) return;
+      const done = runs.fresh(groupId);
+      if (concerned.some(({ source }) => source.isReachable)) await done;
+    };
+    await within(SOURCE_WAIT_MS, run(), undefined);
+  }
+
+  #runsOf(failure: string, work: Work): GroupRuns {
+    return new GroupRuns((groupId) => this.#atSources(groupId, failure, work));
+  }
+
+  async #atSources(groupId: string, failure: string, work: Work): Promise<void> {
+    const attempt = async (session: Session) => {
+      const reason = await work(session, groupId).catch(messageOf);
+      if (typeof reason !== "string" || session.signal.aborted || !this.#isDue(`${failure}:${groupId}`)) return;
+      this.local.context.telemetry.log.info({ mirror: session.name, group: groupId, reason }, failure);
+    };
+    await Promise.all((await this.#sessionsOf(groupId)).map(attempt));
+  }
+
+  /** A mirror whose session cannot be opened reports that in its status. */
+  async #sessionsOf(groupId: string): Promise<Session[]> {
+    const all = await this.sessions().catch((): Session[] => []);
+    return all.filter(({ mirror }) => isFollowing(mirror) && selectsGroup(mirror.options, groupId));
+  }
+
+  #isDue(key: string): boolean {
+    const nowMs = this.local.context.clock.monotonicMs();
+    const isDue = nowMs - (this.#lastTimesMs.get(key) ?? -Infinity) >= REPEAT_MS;
+    if (isDue) this.#lastTimesMs.set(key, nowMs);
+    return isDue;
+  }
+}
+
+/** Resolves with a reason if it has not succeeded. */
+type Work = (session: Session, groupId: string) => Promise<string | undefined | void>;
+
+function lookUp(session: Session, groupId: string): Promise<void> {
+  return new GroupReview(session).one(groupId);
+}
+
+async function refresh(session: Session, groupId: string): Promise<void> {
+  const entry = entryOf(session, groupId);
+  if (entry?.state !== "following") return;
+  const { source, local } = session;
+  const group = { groupId, isShareGroup: entry.isShareGroup };
+  const isMirrored = mirroredTopicsOf(session);
+  const [there, here] = await Promise.all([offsetsAt(source, group), localOffsetsOf(local, group), source.refresh([])]);
+  const wanted = there.filter(({ topic }) => isMirrored(topic));
+  const present = here.filter(({ topic }) => isMirrored(topic));
+  const highWatermarkOf = await readHighWatermarks(session, wanted);
+  await copyOffsets(session, { groupId, entry, wanted, present, highWatermarkOf });
+}
+
+async function writeBack(session: Session, groupId: string): Promise<void> {
+  const entry = entryOf(session, groupId);
+  if (entry?.state !== "moved" || !writesOffsetsBack(session.mirror)) return;
+  const { source, local } = session;
+  const group = { groupId, isShareGroup: entry.isShareGroup };
+  const isMirrored = mirroredTopicsOf(session);
+  await source.refresh([]);
+  const offsets = (await localOffsetsOf(local, group)).filter(({ topic }) => isMirrored(topic));
+  await writeOffsetsAt(source, group, offsets);
+}

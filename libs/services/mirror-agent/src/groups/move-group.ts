@@ -1,0 +1,83 @@
+// Moves a group from the source to this cluster: following -> moving -> moved.
+import type { MirroredGroupState } from "@moldau/base";
+import { belongsToSource, type MirroredGroup } from "@moldau/metadata";
+import { type GroupOffset, isStateTopicOf, offsetKeyOf } from "@moldau/mirror";
+import { someOf } from "../access/notes";
+import type { Session } from "../session";
+import type { SourcePartition } from "../source/source";
+import {
+  awaitedOffsets,
+  copyOffsets,
+  entryOf,
+  type HighWatermarks,
+  mirroredTopicsOf,
+  readHighWatermarks,
+  sourceEndsOf,
+} from "./copy-offsets";
+import { localOffsetsOf } from "./local-groups";
+import { readGroupAt } from "./source-groups";
+
+type Readiness = { obstacle: string } | { wanted: readonly GroupOffset[]; highWatermarkOf: HighWatermarks };
+
+/**
+ * One attempt, which resolves with what prevents the move, if anything does. Several gateways may complete the same
+ * move, so one that has crashed delays no other.
+ */
+export async function moveGroup(session: Session, groupId: string): Promise<string | undefined> {
+  let entry = entryOf(session, groupId);
+  if (entry === undefined || !belongsToSource(entry)) return undefined;
+  if (entry.state === "following") {
+    // A group may wait for hours, and its attempts must not fill the metadata log.
+    const readiness = await examine(session, groupId);
+    if ("obstacle" in readiness) return readiness.obstacle;
+    entry = await change(session, { groupId, entry }, "moving");
+  }
+  const readiness = await examine(session, groupId);
+  if ("obstacle" in readiness) {
+    await change(session, { groupId, entry }, "following");
+    return readiness.obstacle;
+  }
+  const isMirrored = mirroredTopicsOf(session);
+  const all = await localOffsetsOf(session.local, { groupId, isShareGroup: entry.isShareGroup });
+  await copyOffsets(session, { groupId, entry, present: all.filter(({ topic }) => isMirrored(topic)), ...readiness });
+  await change(session, { groupId, entry }, "moved");
+  session.local.context.telemetry.log.info({ mirror: session.name, group: groupId }, "group has moved to this cluster");
+  return undefined;
+}
+
+async function examine(session: Session, groupId: string): Promise<Readiness> {
+  const { source } = session;
+  const isMirrored = mirroredTopicsOf(session);
+  // The request for metadata verifies the cluster id.
+  const [group] = await Promise.all([
+    readGroupAt(source, groupId, { isMirrored, requireStable: true }),
+    source.refresh([]),
+  ]);
+  if (group.hasMembers) return { obstacle: "it has members at the source" };
+  // Kafka Streams restores its state from these topics, so they must have all that was written before the last commit.
+  const state = statePartitionsOf(session, groupId).filter(({ topic }) => isMirrored(topic));
+  const stateEnds = await sourceEndsOf(session, state);
+  const highWatermarkOf = await readHighWatermarks(session, [...group.offsets, ...state]);
+  const behind = [
+    ...(await awaitedOffsets(session, group.offsets, highWatermarkOf)),
+    ...state.filter((each, i) => (highWatermarkOf(each) ?? -1) < (stateEnds[i] ?? Infinity)),
+  ];
+  if (behind.length > 0) return { obstacle: `the mirror has not copied enough of ${someOf(behind.map(offsetKeyOf))}` };
+  return { wanted: group.offsets, highWatermarkOf };
+}
+
+function statePartitionsOf({ local }: Session, groupId: string): SourcePartition[] {
+  return [...local.image.topicsByName.values()]
+    .filter(({ name }) => isStateTopicOf(groupId, { topic: name }))
+    .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
+}
+
+async function change(
+  { local, name }: Session,
+  { groupId, entry }: { groupId: string; entry: MirroredGroup },
+  state: MirroredGroupState,
+): Promise<MirroredGroup> {
+  const { version, isShareGroup } = entry;
+  await local.change(name, { kind: "groups", transitions: [{ groupId, version, isShareGroup, state }] });
+  return { ...entry, state, version: version + 1 };
+}
