@@ -181,6 +181,6 @@ function obstacleOf(mirror: MirrorStatus): string | undefined {
   const prefix = `mirror ${mirror.name} cannot catch up`;
   if (stopped > 0) return `${prefix}: it has ${plural(stopped, "stopped partition")}`;
   if (mirror.isPaused) return `${prefix}: it is paused`;
-  const problem = mirror.notes.find(({ level, kind }) => level === "problem" && kind === "topic");
+  const problem = mirror.notes.find(({ level, kind }) => level === "problem" && ["topic", "permission"].includes(kind));
   return problem && `${prefix}: ${problem.message}`;
 }

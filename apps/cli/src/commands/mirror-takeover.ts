@@ -58,6 +58,7 @@ export function mirrorPromote(parent: Command, session: Session): void {
 
 async function promote(session: Session, admin: Admin, name: string, flags: PromoteFlags): Promise<void> {
   let mirror = await describeMirror(admin, name);
+  const earlierId = mirror.promotion?.id;
   if (mirror.phase !== "promoted") {
     await confirm(
       session,
@@ -68,6 +69,7 @@ async function promote(session: Session, admin: Admin, name: string, flags: Prom
   }
   const interrupted = session.terminal.interrupted();
   const id = mirror.promotion?.id;
+  const staleUntilMs = session.terminal.nowMs() + session.settings().timeoutMs;
   let shown: string | undefined;
   while (mirror.phase !== "promoted") {
     const { promotion } = mirror;
@@ -85,7 +87,10 @@ async function promote(session: Session, admin: Admin, name: string, flags: Prom
     }
     await session.terminal.sleep(POLL_MS, interrupted);
     if (interrupted.aborted) return reportInterruption(session, "promotion");
-    mirror = await describeMirror(admin, name);
+    const latest = await describeMirror(admin, name);
+    // Another gateway may not have learned of this promotion yet.
+    const isStale = earlierId !== id && latest.promotion?.id === earlierId && !hasEnded(latest);
+    if (!isStale || session.terminal.nowMs() >= staleUntilMs) mirror = latest;
   }
   const owned = await untilOwned(session, admin, { name, interrupted });
   if (owned === undefined) return reportInterruption(session, "promotion");

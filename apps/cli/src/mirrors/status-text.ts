@@ -72,7 +72,8 @@ export function progressLine(report: MirrorReport): string {
   const words = [mirror.name, phaseText(mirror), plural(mirror.topics.length, "topic")];
   if (!hasEnded(mirror)) words.push(`lag ${lagText(mirror)}`, `${bytes(mirror.bytesPerSecond)}/s`);
   const stopped = stoppedPartitionsOf(mirror).length;
-  const [failure] = retriedFailuresOf(mirror).keys();
+  const ofSource = mirror.notes.find(({ kind, level }) => kind === "source" && level === "problem");
+  const [failure = hasEnded(mirror) ? undefined : ofSource?.message] = retriedFailuresOf(mirror).keys();
   const remarks = [progressText(report), stopped > 0 && `${stopped} stopped`, failure && `retrying: ${failure}`];
   return printable([...words, ...remarks.filter(Boolean)].join("  "));
 }

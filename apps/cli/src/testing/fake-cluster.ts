@@ -1,5 +1,12 @@
 // A cluster in memory behind the client's interface: enough behaviour for the commands' specs, without network and timers.
-import { type HealthFinding, KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
+import {
+  type HealthFinding,
+  KafkaError,
+  kafkaErrorName,
+  type KafkaErrorCode,
+  type MirrorRequest,
+  type MirrorResponse,
+} from "@moldau/base";
 import type {
   ActiveProducer,
   Admin,
@@ -51,6 +58,8 @@ const BYTES_OF_A_RECORD = 1_000;
 
 export class FakeCluster {
   balancer: Awaited<ReturnType<Admin["describeBalancer"]>>;
+  /** Responds to the requests of `moldau mirror`. */
+  onMirror: (request: MirrorRequest) => MirrorResponse = () => ({ mirrors: [] });
   /** What the cluster reports about its pipeline. */
   findings: HealthFinding[] = [];
   readonly topics = new Map<string, FakeTopic>();
@@ -207,6 +216,7 @@ export class FakeCluster {
         ]);
         return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
+      mirror: async (request) => this.onMirror(request),
       describeBalancer: async () => this.balancer,
       decommissionBroker: () => Promise.reject(new Error("this cluster has no balancer")),
       describePipeline: async () => ({
