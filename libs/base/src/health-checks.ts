@@ -24,6 +24,7 @@ export const HEALTH_CHECKS = [
   "streams",
   "queues",
   "consumers",
+  "mirrors",
 ] as const;
 
 export type HealthCheckName = (typeof HEALTH_CHECKS)[number];

@@ -94,6 +94,6 @@ export function* hiddenTopicFindings({ pipeline, logDirs = [], topics, nodes }: 
   yield finding(lacksBroker ? "unreachable" : "unsupported")("replication", message);
 }
 
-function listed(names: readonly string[]): string {
+export function listed(names: readonly string[]): string {
   return names.length <= 5 ? names.join(", ") : `${names.slice(0, 5).join(", ")} and ${names.length - 5} more`;
 }

@@ -72,6 +72,7 @@ const TEXTS: Readonly<Record<HealthCheckName, CheckTexts>> = {
   ),
   queues: working("queue", "start or add workers; moldau group describe NAME shows the jobs"),
   consumers: working("consumer group", "moldau group describe NAME shows the members and the lag of each partition"),
+  mirrors: working("mirror", "moldau mirror status NAME shows the causes and the next step"),
 };
 
 /** The worst first. */

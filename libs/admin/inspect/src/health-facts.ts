@@ -6,6 +6,7 @@ import {
   type HealthCheckName,
   type HealthFinding,
   KafkaError,
+  type MirrorStatus,
   type PipelineDescription,
 } from "@moldau/base";
 import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
@@ -31,6 +32,8 @@ export interface HealthFacts {
   logDirs?: readonly BrokerLogDirs[];
   stuckDeadLetters?: readonly StuckDeadLetters[];
   balancer?: BalancerStatus | undefined;
+  /** An error if the cluster has mirrors, but has not described them. */
+  mirrors?: readonly MirrorStatus[] | Error;
   /** What the cluster has found itself. */
   pipeline?: Pick<PipelineDescription, "findings" | "counts" | "hiddenPartitions"> | undefined;
   /** The checks whose requests have failed, or are not supported. */
@@ -62,6 +65,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
     gaps.push(
       ...findingsFor(PIPELINE_CHECKS, "unsupported", "this cluster does not report on its processes and pipelines"),
     );
+  const mirrors = pipeline?.counts.mirrors ? await readMirrors(admin) : [];
   const lacking = topics.filter((topic) => topic.partitions.some(({ isr, replicas }) => isr.length < replicas.length));
   const values = await admin
     .topicConfigValues(
@@ -86,9 +90,17 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
     logDirs: logDirs.flatMap((each) => each ?? []),
     stuckDeadLetters: await responseWithin(DETAILS_WAIT_MS, findStuckDeadLetters(admin, topics)).catch(() => []),
     balancer: await responseWithin(DETAILS_WAIT_MS, admin.describeBalancer()).catch(() => undefined),
+    mirrors,
     pipeline,
     gaps,
   };
+}
+
+function readMirrors(admin: Admin): Promise<MirrorStatus[] | Error> {
+  return responseWithin(BROKER_WAIT_MS, admin.mirror({ action: "describe" })).then(
+    ({ mirrors }) => mirrors,
+    (error: Error) => error,
+  );
 }
 
 /** Empty if the broker does not respond, or this user may not describe the cluster. */

@@ -5,6 +5,7 @@ import { type ClusterFigures, figuresOf } from "./cluster-figures";
 import { diskFindings, hiddenTopicFindings, outages, weaknesses } from "./cluster-findings";
 import { type CheckCounts, checksOf, findingsFor, worstFirst } from "./health-checks";
 import { type HealthFacts, readHealthFacts } from "./health-facts";
+import { mirrorFindings } from "./mirror-findings";
 import { partitionStorageOf } from "./tiered-storage";
 
 export interface Health extends ClusterFigures {
@@ -49,7 +50,12 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...unmetExpectations(facts, figures, options),
     ...(facts.gaps ?? []),
   ];
-  const others = [...diskFindings(facts), ...balancerFindings(facts.balancer), ...(facts.pipeline?.findings ?? [])];
+  const others = [
+    ...diskFindings(facts),
+    ...balancerFindings(facts.balancer),
+    ...findingsOfMirrors(facts),
+    ...(facts.pipeline?.findings ?? []),
+  ];
   const isInScope = ({ check }: HealthFinding) =>
     options.scope !== "cluster" || options.services?.includes(check as ServiceKind);
   const decisive = worstFirst([...ofCluster, ...others.filter(isInScope)]).filter(({ level }) => level in VERDICTS);
@@ -72,6 +78,11 @@ export function checksOfSilentCluster(missingRoles: readonly ("broker" | "gatewa
     [...missing, ...findingsFor(HEALTH_CHECKS, "unreachable", "the cluster does not respond to clients")],
     {},
   );
+}
+
+function findingsOfMirrors({ mirrors = [] }: HealthFacts): HealthFinding[] {
+  if (!("message" in mirrors)) return mirrorFindings(mirrors);
+  return findingsFor(["mirrors"], "unreachable", `the mirrors cannot be examined: ${mirrors.message}`);
 }
 
 function* unmetExpectations(

@@ -51,3 +51,4 @@ export {
   storageProblemsOf,
   totalStorageOf,
 } from "./tiered-storage";
+export { mirrorFindings } from "./mirror-findings";

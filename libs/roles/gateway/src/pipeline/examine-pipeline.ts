@@ -10,7 +10,7 @@ import {
   SERVICE_KINDS,
 } from "@moldau/base";
 import type { GatheredFacts } from "@moldau/host";
-import { ConfigResourceType, type MetadataImage, type TopicImage } from "@moldau/metadata";
+import { ConfigResourceType, type MetadataImage, mirrorsOf, type TopicImage } from "@moldau/metadata";
 import { clientStages } from "./client-stages";
 import { groupStage } from "./group-stages";
 import { serviceStages } from "./service-stages";
@@ -68,6 +68,7 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
 
   const counts: Pipeline["counts"] = {
     certificates: facts.certificateDays.length,
+    mirrors: mirrorsOf(image).size,
     replication: sumOf([...image.topicsByName.values()], ({ partitions }) => partitions.length),
   };
   for (const { check } of owners) if (check) counts[check] = (counts[check] ?? 0) + 1;

@@ -3,6 +3,7 @@ import { isActive } from "@moldau/metadata";
 import type { GaugeReading } from "@moldau/telemetry";
 import { ClientTraffic } from "./client-traffic";
 import { examinePipeline, type Pipeline } from "./examine-pipeline";
+import { mirrorProblemReadings } from "./mirror-problems";
 import { ServiceReports } from "./service-reports";
 
 /** Bounds how often callers can make all processes compute their facts. */
@@ -35,6 +36,12 @@ export class PipelineMonitor {
       "Above 0 for each finding about a service, query, connector, group or node, as of the previous scrape. The two gateways with the lowest ids report it.",
       ["check", "subject", "level"],
       () => this.scrape(),
+    );
+    telemetry.metrics.gauge(
+      "moldau_mirror_problems",
+      "Notes of a mirror that need an administrator. The kind is source if the mirror cannot use its source, and late-write for writes at the source after a promotion or failover.",
+      ["mirror", "kind"],
+      () => mirrorProblemReadings(this.context.observer.image),
     );
   }
 

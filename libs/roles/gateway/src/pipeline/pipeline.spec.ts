@@ -1,6 +1,6 @@
 import type { ServiceReport, WorkloadReport } from "@moldau/base";
 import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
-import type { MetadataImage } from "@moldau/metadata";
+import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
 import { examinePipeline } from "./examine-pipeline";
 import { isServiceReport, ServiceReports } from "./service-reports";
@@ -25,7 +25,7 @@ function examine({ gateway, leader = 1, config = {}, describes, missing = [], ..
       [2, { nodeId: 2, roles: ["gateway"], ...gateway }],
     ]),
     topicsByName: new Map(TOPICS.map((name) => [name, { name, partitions }])),
-    configs: () => new Map(Object.entries(config)),
+    configs: (type: number) => new Map(type === ConfigResourceType.GROUP ? Object.entries(config) : []),
   } as unknown as MetadataImage;
   return visiblePipeline(examinePipeline({ missing, ...mergeFacts([facts]) }, image), image, {
     requester: { principal: "User:ada", host: "" },

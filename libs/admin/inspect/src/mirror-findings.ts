@@ -1,0 +1,57 @@
+import { countText, durationText, type HealthFinding, type MirrorNote, type MirrorStatus } from "@moldau/base";
+import { listed } from "./cluster-findings";
+import { hasEnded, isBehind, retriedFailuresOf, stoppedPartitionsOf } from "./mirror-progress";
+import { partitionName } from "./offsets";
+
+/** The same as in the alert MoldauMirrorBehind. */
+const LAG_WARNING_SECONDS = 60;
+/** A change of leader, here or at the source, is retried for a few seconds. */
+const RETRY_SECONDS = 15;
+
+type Finding = [level: "degraded" | "warning", predicate: string];
+
+export function mirrorFindings(mirrors: readonly MirrorStatus[]): HealthFinding[] {
+  return mirrors.flatMap((mirror) =>
+    Array.from(hasEnded(mirror) ? afterTakeover(mirror) : whileCopying(mirror), ([level, predicate]) => ({
+      check: "mirrors" as const,
+      level,
+      subject: mirror.name,
+      // The source chooses a part of the text.
+      message: `mirror ${mirror.name} ${predicate}`.replace(/\p{Cc}+/gu, " "),
+    })),
+  );
+}
+
+/** The source may be gone by now, so only its writes matter. */
+function* afterTakeover({ notes }: MirrorStatus): Generator<Finding> {
+  const writes = notes.filter(({ kind, level }) => kind === "write" && level !== "info");
+  if (writes.length > 0) yield ["degraded", `has ended, but its source has later writes: ${quoted(writes)}`];
+}
+
+function* whileCopying(mirror: MirrorStatus): Generator<Finding> {
+  const stopped = stoppedPartitionsOf(mirror);
+  if (stopped.length > 0) {
+    const names = listed(stopped.map((each) => `${partitionName(each)} (${each.kind})`));
+    yield ["degraded", `has ${countText(stopped.length, "stopped partition")}: ${names}`];
+  }
+  if (mirror.isPaused) return yield ["warning", "is paused"];
+  const problems = mirror.notes.filter(({ level }) => level === "problem");
+  const ofSource = problems.filter(({ kind }) => kind === "source");
+  // Every other failure would be a consequence.
+  if (ofSource.length > 0) return yield ["degraded", `cannot use its source: ${quoted(ofSource)}`];
+  if (problems.length > 0) yield ["degraded", `has a problem: ${quoted(problems)}`];
+  const lagSeconds = mirror.lagSeconds ?? Infinity;
+  const [failure] = retriedFailuresOf(mirror);
+  if (failure && lagSeconds > RETRY_SECONDS) {
+    const [cause, names] = failure;
+    const level = mirror.lagSeconds === null ? "warning" : "degraded";
+    yield [level, `cannot copy ${listed(names)}: ${cause.replace(/\.$/, "")}`];
+  } else if (stopped.length === 0 && isBehind(mirror) && Number.isFinite(lagSeconds)) {
+    if (lagSeconds > LAG_WARNING_SECONDS) yield ["warning", `is ${durationText(1000 * lagSeconds)} behind its source`];
+  }
+}
+
+/** The first note; `moldau mirror status` has all. */
+function quoted([first, ...others]: readonly MirrorNote[]): string {
+  return first!.message.replace(/\.$/, "") + (others.length > 0 ? ` (and ${others.length} more)` : "");
+}
