@@ -14,6 +14,7 @@ import { consumerReads } from "./pages/consumers";
 import { groupReads, groupWrites } from "./pages/groups";
 import { balancerReads } from "./pages/balancer";
 import { healthReads } from "./pages/health";
+import { mirrorReads } from "./pages/mirrors";
 import type { Readers, Writers } from "./pages/page";
 import { settingReads, settingWrites } from "./pages/settings";
 import { skewReads } from "./pages/skew";
@@ -35,6 +36,7 @@ const reads: Readers = {
   ...clusterReads,
   ...healthReads,
   ...balancerReads,
+  ...mirrorReads,
   ...pipelineReads,
   ...topicReads,
   ...skewReads,

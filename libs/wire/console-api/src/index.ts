@@ -1,6 +1,7 @@
 export * from "./acl-words";
 export type * from "./balancer";
 export type * from "./connect";
+export type * from "./mirrors";
 export type * from "./pipeline";
 export * from "./process";
 export * from "./quantities";

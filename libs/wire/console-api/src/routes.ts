@@ -1,6 +1,7 @@
 // The routes below /console/api/.
 import type { Balancer, BalancerMoveRow } from "./balancer";
 import type * as Connect from "./connect";
+import type * as Mirrors from "./mirrors";
 import type { Pipeline, PipelineQuery } from "./pipeline";
 import type { LoadSample } from "./process";
 import type * as Records from "./records";
@@ -38,6 +39,13 @@ export interface Reads {
   /** Null if the active controller has no balancer. */
   balancer: Route<object, Balancer | null>;
   "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;
+  mirrors: Route<PageQuery, Page<Mirrors.MirrorRow>>;
+  mirror: Route<{ mirror: string }, Mirrors.Mirror>;
+  /** Those with stopped partitions come first, then those that are behind. */
+  "mirror-topics": Route<PageQuery & { mirror: string }, Page<Mirrors.MirroredTopicRow>>;
+  "mirror-failures": Route<PageQuery & { mirror: string }, Page<Mirrors.MirrorFailureRow>>;
+  "mirror-groups": Route<PageQuery & { mirror: string }, Page<Mirrors.MirroredGroupRow>>;
+  "mirror-notes": Route<PageQuery & { mirror: string }, Page<Mirrors.MirrorNoteRow>>;
   topics: Route<PageQuery & { sort?: string; internal?: boolean }, Page<View.TopicRow>>;
   topic: Route<{ topic: string }, View.Topic>;
   partitions: Route<PageQuery & { topic: string }, Page<View.PartitionRow>>;

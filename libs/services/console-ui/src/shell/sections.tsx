@@ -4,6 +4,7 @@ import { BalancerPage } from "../pages/balancer";
 import { ConfigurationPage } from "../pages/configs";
 import { ConnectorsSection } from "../pages/connect/connectors";
 import { GroupPage, GroupsPage } from "../pages/groups";
+import { MirrorPage, MirrorsPage } from "../pages/mirrors";
 import { NodePage, NodesPage } from "../pages/nodes";
 import { OverviewPage } from "../pages/overview";
 import { PipelinePage } from "../pages/pipeline/pipeline";
@@ -80,6 +81,13 @@ export const sections: readonly Section[] = [
     key: "b",
     icon: "M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3",
     page: () => <BalancerPage />,
+  },
+  {
+    path: "mirrors",
+    title: "Mirrors",
+    key: "m",
+    icon: "M10 2.5v15M7 5.5v9H2.5zM13 5.5v9h4.5z",
+    page: (name, tab) => (name ? <MirrorPage mirror={name} tab={tab} /> : <MirrorsPage />),
   },
   {
     path: "traces",

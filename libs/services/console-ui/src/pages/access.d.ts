@@ -1,0 +1,3 @@
+export declare function AccessPage({ tab }: {
+    tab: string | undefined;
+}): import("preact").JSX.Element;

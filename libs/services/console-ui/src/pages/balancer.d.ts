@@ -1,0 +1,1 @@
+export declare function BalancerPage(): import("preact").JSX.Element;

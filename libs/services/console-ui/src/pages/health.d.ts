@@ -1,0 +1,1 @@
+export declare function HealthBanner(): import("preact").JSX.Element;

@@ -1,0 +1,1 @@
+export declare function OverviewPage(): import("preact").JSX.Element;

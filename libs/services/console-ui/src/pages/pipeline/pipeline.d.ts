@@ -1,0 +1,1 @@
+export declare function PipelinePage(): import("preact").JSX.Element;

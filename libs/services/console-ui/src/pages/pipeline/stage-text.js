@@ -1,0 +1,36 @@
+import { href } from "../../state/route";
+import { visible } from "../../text/layout";
+import { byteRate, perSecond } from "../../text/units";
+export const STATE_TONES = {
+    failed: "bad",
+    stuck: "bad",
+    behind: "warn",
+};
+const SERVICES = {
+    registry: "Schema registry",
+    "rest-proxy": "REST proxy",
+    sql: "SQL server",
+    connect: "Connect",
+};
+export function nameOf({ kind, name }) {
+    return (kind === "service" && SERVICES[name]) || visible(name);
+}
+export function titleOf(owner) {
+    return owner.kind === "service"
+        ? nameOf(owner)
+        : `${owner.kind === "streams" ? "streams application" : owner.kind} ${nameOf(owner)}`;
+}
+export function rateOf({ kind, rate }) {
+    return rate === 0 ? "idle" : kind === "consumer" ? byteRate(rate) : perSecond(rate);
+}
+/** Undefined for a stage that has no page of its own. */
+export function pageOf({ kind, name }) {
+    if (kind === "topic")
+        return href(["topics", name]);
+    if (kind === "connector")
+        return href(["connectors", name]);
+    if (kind === "query")
+        return href(["sql", "queries"], { q: name, query: name });
+    return ["streams", "queue", "group"].includes(kind) ? href(["groups", name]) : undefined;
+}
+//# sourceMappingURL=stage-text.js.map

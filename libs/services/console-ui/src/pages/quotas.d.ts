@@ -1,0 +1,1 @@
+export declare function QuotasPage(): import("preact").JSX.Element;

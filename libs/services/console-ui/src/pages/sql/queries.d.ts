@@ -1,0 +1,1 @@
+export declare function Queries(): import("preact").JSX.Element;

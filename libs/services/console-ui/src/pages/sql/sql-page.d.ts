@@ -1,0 +1,3 @@
+export declare function SqlPage({ tab }: {
+    tab: string | undefined;
+}): import("preact").JSX.Element;

@@ -1,0 +1,1 @@
+export declare function Workbench(): import("preact").JSX.Element;

@@ -1,0 +1,1 @@
+export declare function Login(): import("preact").JSX.Element;

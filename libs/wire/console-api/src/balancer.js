@@ -1,0 +1,1 @@
+//# sourceMappingURL=balancer.js.map

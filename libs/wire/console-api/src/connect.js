@@ -1,0 +1,2 @@
+// The Connect pages.
+//# sourceMappingURL=connect.js.map

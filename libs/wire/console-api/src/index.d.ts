@@ -1,0 +1,14 @@
+export * from "./acl-words";
+export type * from "./balancer";
+export type * from "./connect";
+export type * from "./mirrors";
+export type * from "./pipeline";
+export * from "./process";
+export * from "./quantities";
+export * from "./records";
+export type * from "./routes";
+export * from "./schemas";
+export * from "./search-pattern";
+export * from "./sql";
+export type * from "./views";
+export type * from "./skew";

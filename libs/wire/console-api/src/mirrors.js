@@ -1,0 +1,1 @@
+//# sourceMappingURL=mirrors.js.map

@@ -1,0 +1,25 @@
+/** A stage as a gateway describes it; libs/base/src/pipeline.ts explains the fields. */
+export interface PipelineStage extends Record<"id" | "name" | "detail", string>, Record<"rate" | "lagSeconds" | "errors", number | null>, Record<"reads" | "writes" | "internalTopics" | "internalGroups", string[]> {
+    kind: "producer" | "topic" | "query" | "streams" | "connector" | "queue" | "group" | "consumer" | "service";
+    state: "ok" | "paused" | "behind" | "unknown" | "stuck" | "failed";
+    problem: string | null;
+}
+export interface PipelineQuery {
+    /** Only what lies before and after this topic. */
+    topic?: string;
+    /** Only the stages whose name contains this text, with what lies before and after them. */
+    q?: string;
+}
+export interface Pipeline {
+    /** A bounded selection. `reads` and `writes` name only topics that are in it. */
+    stages: (PipelineStage & {
+        omitted: number;
+    })[];
+    /** The number of stages that match the query. */
+    total: number;
+    /** Topics that nothing reads or writes, and that are therefore not drawn. */
+    unusedTopics: number;
+    omitsClients: boolean;
+}
+/** The query, connector, application or service to which an internal topic or group belongs. */
+export type Owner = Pick<PipelineStage, "kind" | "name">;

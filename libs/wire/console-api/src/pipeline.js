@@ -1,0 +1,2 @@
+// The page with the pipeline's graph.
+//# sourceMappingURL=pipeline.js.map

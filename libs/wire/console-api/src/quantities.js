@@ -1,0 +1,57 @@
+// Durations and sizes as people write them. The console displays them exactly, so it accepts whatever it displays.
+const UNLIMITED = "no limit";
+const durations = [
+    [86400000n, "d", "day", "days"],
+    [3600000n, "h", "hour", "hours"],
+    [60000n, "min", "m", "minute", "minutes"],
+    [1000n, "s", "sec", "second", "seconds"],
+    [1n, "ms"],
+];
+const sizes = [
+    ...["P", "T", "G", "M", "K"].flatMap((prefix, i) => [
+        [1024n ** BigInt(5 - i), `${prefix}iB`, `${prefix}i`],
+        [1000n ** BigInt(5 - i), prefix === "K" ? "kB" : `${prefix}B`],
+    ]),
+    [1n, "B", "byte", "bytes"],
+];
+const bases = { ms: 1n, seconds: 1000n, minutes: 60000n, hours: 3600000n, bytes: 1n };
+const scalesOf = (unit) => (unit === "bytes" ? sizes : durations);
+/** `7 d`, `1 GiB` or `no limit`. Undefined if no larger unit expresses the value exactly. */
+export function printQuantity(value, { unit, unlimited }) {
+    if (value === unlimited)
+        return UNLIMITED;
+    if (unit === null || !/^[1-9]\d*$/.test(value))
+        return undefined;
+    const amount = BigInt(value) * bases[unit];
+    const [factor, name] = scalesOf(unit).find(([factor]) => amount % factor === 0n);
+    return factor === bases[unit] || amount / factor >= 100000n ? undefined : `${amount / factor} ${name}`;
+}
+/** The plain number for `3d`, `1h 30min`, `1.5 GiB`, `no limit` or a plain number. Other kinds of values are kept. */
+export function parseQuantity(typed, { unit, unlimited }) {
+    const text = typed.trim().toLowerCase();
+    if (unlimited !== null && text === UNLIMITED)
+        return { value: unlimited };
+    if (unit === null || /^[+-]?\d+$/.test(text))
+        return { value: typed };
+    const terms = [...text.matchAll(/(\d{1,20})(?:\.(\d{1,9}))? ?([a-z]+) ?/gy)];
+    const examples = unit === "bytes" ? "500 MB or 1 GiB" : "90 s, 12 h or 3 d";
+    const unknown = { problem: `"${typed}" is neither a number of ${unit} nor a value like ${examples}` };
+    if (text === "" || terms.map(([term]) => term).join("") !== text)
+        return unknown;
+    if (unit !== "bytes" && /\d ?M(?![a-zA-Z])/.test(typed)) {
+        return { problem: `M in "${typed}" can mean minutes or months; write min, or a number of days such as 30 d` };
+    }
+    // Billionths keep decimal fractions exact.
+    let billionths = 0n;
+    for (const [, whole, fraction = "", name] of terms) {
+        const scale = scalesOf(unit).find(([, ...names]) => names.some((each) => each.toLowerCase() === name));
+        if (scale === undefined)
+            return unknown;
+        billionths += BigInt(whole + fraction.padEnd(9, "0")) * scale[0];
+    }
+    const divisor = 1000000000n * bases[unit];
+    if (billionths % divisor !== 0n)
+        return { problem: `"${typed}" is not a whole number of ${unit}` };
+    return { value: String(billionths / divisor) };
+}
+//# sourceMappingURL=quantities.js.map

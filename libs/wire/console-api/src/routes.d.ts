@@ -1,0 +1,246 @@
+import type { Balancer, BalancerMoveRow } from "./balancer";
+import type * as Connect from "./connect";
+import type * as Mirrors from "./mirrors";
+import type { Pipeline, PipelineQuery } from "./pipeline";
+import type { LoadSample } from "./process";
+import type * as Records from "./records";
+import type * as Registry from "./schemas";
+import type { HotKeys, SkewQuery, SkewRow } from "./skew";
+import type { QueryRow, SqlCatalog } from "./sql";
+import type * as View from "./views";
+export interface PageQuery {
+    /** Only rows that contain this text, whatever its case. */
+    q?: string;
+    /** From 1. */
+    page?: number;
+    size?: number;
+}
+export interface Page<Row> {
+    rows: Row[];
+    /** Rows on all pages. */
+    total: number;
+    page: number;
+    size: number;
+}
+type Route<Request, Response> = {
+    request: Request;
+    response: Response;
+};
+/** GET, with parameters in the query. */
+export interface Reads {
+    health: Route<object, View.Health>;
+    pipeline: Route<PipelineQuery, Pipeline>;
+    load: Route<{
+        node?: number;
+    }, LoadSample[]>;
+    /** Null for a cluster without tiered storage. */
+    "object-store": Route<object, View.ObjectStore | null>;
+    nodes: Route<PageQuery, Page<View.NodeRow>>;
+    /** Null if the active controller has no balancer. */
+    balancer: Route<object, Balancer | null>;
+    "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;
+    mirrors: Route<PageQuery, Page<Mirrors.MirrorRow>>;
+    mirror: Route<{
+        mirror: string;
+    }, Mirrors.Mirror>;
+    /** Those with stopped partitions come first, then those that are behind. */
+    "mirror-topics": Route<PageQuery & {
+        mirror: string;
+    }, Page<Mirrors.MirroredTopicRow>>;
+    "mirror-failures": Route<PageQuery & {
+        mirror: string;
+    }, Page<Mirrors.MirrorFailureRow>>;
+    "mirror-groups": Route<PageQuery & {
+        mirror: string;
+    }, Page<Mirrors.MirroredGroupRow>>;
+    "mirror-notes": Route<PageQuery & {
+        mirror: string;
+    }, Page<Mirrors.MirrorNoteRow>>;
+    topics: Route<PageQuery & {
+        sort?: string;
+        internal?: boolean;
+    }, Page<View.TopicRow>>;
+    topic: Route<{
+        topic: string;
+    }, View.Topic>;
+    partitions: Route<PageQuery & {
+        topic: string;
+    }, Page<View.PartitionRow>>;
+    skew: Route<PageQuery & SkewQuery, Page<SkewRow> & {
+        summary: string;
+    }>;
+    "hot-keys": Route<SkewQuery & {
+        partition: number;
+    }, HotKeys>;
+    /** The groups that read the topic, with their lag in that topic. */
+    consumers: Route<PageQuery & {
+        topic: string;
+    }, Page<View.GroupRow>>;
+    record: Route<Records.RecordPlace & {
+        topic: string;
+        format: Records.WantedFormat;
+    }, Records.RecordDetail>;
+    /** The whole record, in formats that preserve its content when it is produced again. */
+    "record-draft": Route<Records.RecordPlace & {
+        topic: string;
+    }, Records.RecordDraft>;
+    "replay-preview": Route<Pick<Records.ReplayRequest, "topic" | "group">, Records.Replayed>;
+    groups: Route<PageQuery & {
+        sort?: string;
+        internal?: boolean;
+    }, Page<View.GroupRow>>;
+    group: Route<{
+        group: string;
+    }, View.Group>;
+    offsets: Route<PageQuery & {
+        group: string;
+    }, Page<View.OffsetRow>>;
+    members: Route<PageQuery & {
+        group: string;
+    }, Page<View.MemberRow>>;
+    "reset-preview": Route<View.ResetQuery, View.ResetRow[]>;
+    configs: Route<PageQuery & View.ConfigResource, Page<View.ConfigRow>>;
+    /** The keys that can be set on topics, or for all brokers. */
+    "config-keys": Route<{
+        type: "topic" | "broker";
+    }, View.ConfigKey[]>;
+    quotas: Route<PageQuery, Page<View.QuotaRow>>;
+    users: Route<PageQuery, Page<View.UserRow>>;
+    acls: Route<PageQuery, Page<View.AclRow>>;
+    subjects: Route<PageQuery, Page<Registry.SubjectRow>>;
+    schema: Route<{
+        subject: string;
+        version?: number;
+    }, Registry.Schema>;
+    "schema-example": Route<{
+        subject: string;
+        version?: number;
+        message?: string;
+    }, Registry.SchemaExample>;
+    "schema-comparison": Route<{
+        subject: string;
+        before: number;
+        after: number;
+    }, Registry.SchemaComparison>;
+    /** Without a subject, the registry's default. */
+    compatibility: Route<{
+        subject?: string;
+    }, Registry.Compatibility>;
+    traces: Route<PageQuery & {
+        sample?: boolean;
+        topic?: string;
+        query?: string;
+        connector?: string;
+    }, Page<View.TraceRow> & Pick<View.Trace, "problems">>;
+    trace: Route<{
+        id: string;
+    }, View.Trace>;
+    "sql-catalog": Route<object, SqlCatalog>;
+    queries: Route<PageQuery, Page<QueryRow>>;
+    connectors: Route<PageQuery, Page<Connect.ConnectorRow>>;
+    connector: Route<{
+        name: string;
+    }, Connect.Connector>;
+    "connector-plugins": Route<object, Connect.ConnectorPlugin[]>;
+    "connector-keys": Route<{
+        className: string;
+    }, Connect.ConnectorKey[]>;
+}
+/** POST, with this body. They run a connector's code or control it, so they need `Session.whyCannotRun` to be null. */
+export interface Runs {
+    "validate-connector": Route<{
+        config: Connect.ConnectorConfig;
+    }, Connect.ConnectorKey[]>;
+    "dry-run-connector": Route<{
+        config: Connect.ConnectorConfig;
+    }, Connect.DryRun>;
+    /** A new connector does not replace one with the same name. */
+    "save-connector": Route<{
+        config: Connect.ConnectorConfig;
+        isNew: boolean;
+    }, void>;
+    "control-connector": Route<{
+        name: string;
+        action: Connect.ConnectorAction;
+    }, void>;
+}
+/** POST, with this body. They change nothing, so a read-only console serves them. */
+export interface Lookups {
+    tail: Route<Records.TailRequest, Records.TailResponse>;
+    /** `GET download?ticket=…` then returns the records as JSON lines, once. */
+    download: Route<Records.Selection, {
+        ticket: string;
+    }>;
+    "check-schema": Route<Registry.NewSchema, Registry.SchemaCheck>;
+}
+/** POST, with this body. They need `moldau.console.writes`. Null removes. */
+export interface Writes {
+    produce: Route<Records.RecordDraft & {
+        topic: string;
+        partition?: number;
+    }, Records.RecordPlace>;
+    replay: Route<Records.ReplayRequest, Records.Replayed>;
+    "create-topic": Route<View.NewTopic, void>;
+    /** `count` is the new total. */
+    "add-partitions": Route<{
+        topic: string;
+        count: number;
+    }, void>;
+    "empty-topic": Route<{
+        topic: string;
+    }, void>;
+    "delete-topic": Route<{
+        topic: string;
+    }, void>;
+    "register-schema": Route<Registry.NewSchema, {
+        version: number;
+    }>;
+    "set-compatibility": Route<{
+        subject?: string;
+        level: string | null;
+    }, void>;
+    /** The rows of a preview. Rejected if the group has committed since. */
+    reset: Route<{
+        group: string;
+        offsets: View.ResetRow[];
+        isShift?: boolean;
+    }, void>;
+    /** A duration or a size may have a unit. */
+    config: Route<View.ConfigResource & {
+        key: string;
+        value: string | null;
+    }, void>;
+    quota: Route<Omit<View.QuotaRow, "value"> & {
+        value: number | null;
+    }, void>;
+    user: Route<{
+        user: string;
+        mechanism: string;
+        password: string | null;
+    }, void>;
+    "add-acl": Route<View.AclRow, void>;
+    "remove-acl": Route<View.AclRow, void>;
+}
+/** GET session. */
+export interface Session {
+    hasLogins: boolean;
+    /** Null before a login. */
+    user: string | null;
+    allowsWrites: boolean;
+    /** Why this console runs neither SQL statements nor connectors; null if it runs them. */
+    whyCannotRun: string | null;
+    /** Whether SQL statements that change nothing may run in spite of `whyCannotRun`. */
+    mayQuery: boolean;
+}
+/** POST login; the answer is `{ session }`, to be sent in the header `Moldau-Session`. */
+export type Login = {
+    user: string;
+    password: string;
+} | {
+    token: string;
+};
+/** The body of each refusal, and the last line of a search that failed. */
+export interface Failure {
+    message: string;
+}
+export {};

@@ -1,0 +1,1 @@
+//# sourceMappingURL=skew.js.map

@@ -1,0 +1,89 @@
+/** The number of rows that a result keeps. A pull query stops there, and a push query drops its oldest rows. */
+export declare const RESULT_ROWS_MAX = 500;
+/** POST sql; the response consists of lines of `ScriptEvent`. Closing the connection stops the script. */
+export interface ScriptRequest {
+    script: string;
+    /** The initial value of `auto.offset.reset`. */
+    offsetReset: "earliest" | "latest";
+}
+/** A part of the script, in UTF-16 code units; `end` is exclusive. */
+export interface TextRange {
+    start: number;
+    end: number;
+}
+export interface ResultColumn {
+    name: string;
+    /** Absent in a listing. */
+    type?: string;
+}
+export interface ResultRow {
+    /** A row replaces the earlier row with the same id, which is its key in a changing table. */
+    id: string;
+    /** Text, so that numbers keep their digits. */
+    cells: (string | null)[];
+    isDeleted?: boolean;
+}
+/** `list`: a result that finishes. `stream` and `table`: push queries that append rows, or replace them. */
+export type ResultKind = "list" | "stream" | "table";
+export type ScriptEvent = 
+/** The following events belong to this statement. */
+{
+    type: "statement";
+    at: TextRange;
+} | {
+    type: "message" | "warning" | "text";
+    text: string;
+} | {
+    type: "columns";
+    kind: ResultKind;
+    columns: ResultColumn[];
+}
+/** `count` includes the rows that later rows have displaced. */
+ | {
+    type: "rows";
+    rows: ResultRow[];
+    count: number;
+} | {
+    type: "heartbeat";
+}
+/** One of these two is the last line. */
+ | {
+    type: "error";
+    text: string;
+    at?: TextRange;
+} | {
+    type: "end";
+};
+/** The names for completion. Each is quoted if a statement needs that. */
+export interface SqlCatalog {
+    sources: {
+        name: string;
+        kind: "stream" | "table" | "topic";
+        columns: {
+            name: string;
+            type: string;
+        }[];
+    }[];
+    functions: string[];
+    queries: string[];
+}
+export interface QueryTopic {
+    name: string;
+    /** The stream or table through which the query uses the topic. */
+    source: string;
+    kind: "stream" | "table";
+}
+/** A persistent query. */
+export interface QueryRow {
+    id: string;
+    statement: string;
+    reads: QueryTopic[];
+    writes: QueryTopic;
+    state: string;
+    error: string | null;
+    /** Input records per second. */
+    rate: number;
+    /** Input offsets that remain to be read. */
+    lag: number;
+    failedRecords: number;
+}

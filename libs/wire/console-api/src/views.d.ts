@@ -1,0 +1,235 @@
+import type { Owner } from "./pipeline";
+import type { KnownNode, ProcessReport, RemoteLog, TieringReport, TopicLoad } from "./process";
+import type { Measure } from "./quantities";
+export interface Health {
+    status: "healthy" | "degraded" | "unhealthy" | "unknown";
+    sentence: string;
+    /** Further problems and warnings, the worst first. */
+    others: string[];
+    checks: HealthCheck[];
+}
+export interface HealthCheck {
+    name: string;
+    status: "unhealthy" | "degraded" | "unknown" | "warning" | "ok" | "unused";
+    summary: string;
+}
+export interface NodeRow extends Omit<KnownNode, "state"> {
+    state: KnownNode["state"] | "silent";
+    process: (Pick<ProcessReport, "version" | "uptimeSeconds" | "memoryBytes" | "disk"> & {
+        busy: number | null;
+    }) | null;
+}
+export interface TopicRow {
+    name: string;
+    /** Only in lists. */
+    owner?: Owner;
+    partitions: number;
+    replicas: number;
+    offline: number;
+    underReplicated: number;
+    /** Offsets between start and end; compaction and transactions make the records fewer. */
+    records: number | null;
+    load: TopicLoad | null;
+    /** Null for a topic that is not in the object store. */
+    remote: RemoteLog | null;
+}
+/** Summed over the brokers; the lag in seconds is the largest. */
+export type ObjectStore = RemoteLog & Omit<TieringReport, "topics">;
+export interface Topic extends TopicRow {
+    /** The user's permissions on the topic, in the words of `aclOperations`. */
+    operations: string[];
+    /** The values are those of the topic's configuration. */
+    policy: {
+        cleanup: string[];
+        retentionMs: string;
+        retentionBytes: string;
+    } | null;
+}
+export interface NewTopic {
+    topic: string;
+    /** Absent: the cluster's default. */
+    partitions?: number;
+    replicas?: number;
+    /** Durations and sizes may have units. */
+    configs: {
+        key: string;
+        value: string;
+    }[];
+}
+export interface PartitionRow {
+    partition: number;
+    leader: number;
+    replicas: number[];
+    isr: number[];
+    start: number | null;
+    end: number | null;
+}
+export interface Lag {
+    lag: number | null;
+    /** Age of the oldest record that is not committed. */
+    lagSeconds: number | null;
+}
+export type GroupKind = "consumer" | "share" | "streams";
+/** The jobs of a share group. */
+export interface Queue {
+    waiting: number | null;
+    running: number | null;
+    /** They wait for their retry backoff or the delivery delay. */
+    delayed: number | null;
+    /** They have failed, and their dead letters are not written yet. */
+    deadLettersPending: number | null;
+    /** `records` counts the letters that were not replayed. */
+    deadLetters: {
+        topic: string;
+        records: number | null;
+    } | null;
+    /** Why the failed jobs cannot be counted, or why dead letters cannot be written. */
+    deadLetterProblem: string | null;
+}
+export interface Subtopology {
+    id: string;
+    /** Source topics, and the repartition topics that it reads. */
+    inputs: string[];
+    repartitionSinks: string[];
+    changelogs: string[];
+}
+export interface GroupRow extends Lag {
+    id: string;
+    /** Only in lists. */
+    owner?: Owner;
+    kind: GroupKind;
+    state: string;
+    members: number | null;
+    /** The first hundred. */
+    topics: string[];
+}
+export interface Group extends GroupRow {
+    type: string;
+    assignor: string;
+    coordinator: number;
+    queue: Queue | null;
+    /** Of a streams group. */
+    topology: Subtopology[] | null;
+    /** Newest first. */
+    rebalances: Rebalance[];
+}
+export interface Rebalance {
+    startedAtMs: number;
+    reason: string;
+    generation: number | null;
+    /** Null while it lasts. */
+    tookMs: number | null;
+    slowest: {
+        memberId: string;
+        tookMs: number;
+    } | null;
+    removed: readonly string[];
+}
+/** For a share group, `committed` is the start offset. */
+export interface OffsetRow extends Lag, Partial<Pick<Queue, "waiting" | "running" | "delayed">> {
+    topic: string;
+    partition: number;
+    committed: number | null;
+    end: number | null;
+    clientId: string | null;
+}
+export interface MemberRow {
+    memberId: string;
+    instanceId: string | null;
+    clientId: string;
+    host: string;
+    partitions: number;
+    assignment: string;
+    /** Of a streams group's member, such as "active 0_0, 0_1; standby 0_2". */
+    tasks: string | null;
+}
+export interface ResetQuery {
+    group: string;
+    /** Absent: all topics with committed offsets. */
+    topic?: string;
+    partition?: number;
+    to: "earliest" | "latest" | "time" | "offset" | "shift";
+    /** The timestamp in ms, the offset, or the number of records. */
+    value?: number;
+}
+export interface ResetRow {
+    topic: string;
+    partition: number;
+    before: number | null;
+    after: number;
+    /** The target was outside of the log. */
+    clamped: boolean;
+}
+export interface ConfigResource {
+    type: "topic" | "broker" | "group";
+    /** For all brokers, empty. */
+    name: string;
+}
+/** What the field for a configuration key offers. */
+export interface ConfigKey extends Measure {
+    key: string;
+    /** Empty if the key has no fixed set of values. */
+    allowed: string[];
+    /** Several of the allowed values may be combined, with commas. */
+    isList: boolean;
+    min: number | null;
+    max: number | null;
+    isSecret: boolean;
+    documentation: string;
+}
+export interface ConfigRow extends ConfigKey {
+    value: string | null;
+    source: string;
+    /** Set on this resource itself, so that it can be removed here. */
+    isOwn: boolean;
+    isReadOnly: boolean;
+}
+export interface QuotaRow {
+    /** Null is the default entity. */
+    entity: {
+        user?: string | null;
+        clientId?: string | null;
+        ip?: string | null;
+    };
+    key: string;
+    value: number;
+}
+export interface UserRow {
+    user: string;
+    mechanism: string;
+    iterations: number;
+}
+export type AclRow = Record<"principal" | "permission" | "operation" | "resourceType" | "patternType" | "resourceName" | "host", string>;
+export interface TraceRow {
+    id: string;
+    request: string;
+    /** Its topic or group. */
+    subject: string;
+    topics: string[];
+    queries: string[];
+    connectors: string[];
+    clientId: string;
+    startMs: number;
+    /** Without waiting for records that did not exist yet. */
+    workMs: number;
+    slowest: string;
+    error: string | null;
+}
+export interface Trace extends TraceRow {
+    /** Why spans may be missing. */
+    problems: string[];
+    durationMs: number;
+    parts: {
+        label: string;
+        place: string;
+        depth: number;
+        /** Since the start of the trace. */
+        atMs: number;
+        durationMs: number;
+        isSlowest: boolean;
+        /** The time between two spans, such as a record's wait in a topic. */
+        isWait: boolean;
+        error: string | null;
+        attributes: Readonly<Record<string, string | number | boolean>>;
+    }[];
+}
