@@ -1,3 +1,0 @@
-export declare function AccessPage({ tab }: {
-    tab: string | undefined;
-}): import("preact").JSX.Element;

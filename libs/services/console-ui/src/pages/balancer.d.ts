@@ -1,1 +1,0 @@
-export declare function BalancerPage(): import("preact").JSX.Element;

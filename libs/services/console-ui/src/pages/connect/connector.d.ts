@@ -1,4 +1,0 @@
-export declare function ConnectorPage({ name, tab }: {
-    name: string;
-    tab: string | undefined;
-}): import("preact").JSX.Element;

@@ -1,1 +1,0 @@
-export declare function HealthBanner(): import("preact").JSX.Element;

@@ -1,1 +1,0 @@
-export declare function OverviewPage(): import("preact").JSX.Element;

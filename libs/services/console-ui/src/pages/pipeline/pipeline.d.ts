@@ -1,1 +1,0 @@
-export declare function PipelinePage(): import("preact").JSX.Element;

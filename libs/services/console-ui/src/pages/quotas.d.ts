@@ -1,1 +1,0 @@
-export declare function QuotasPage(): import("preact").JSX.Element;

@@ -1,1 +1,0 @@
-export declare function Queries(): import("preact").JSX.Element;

@@ -1,1 +1,0 @@
-export declare function Workbench(): import("preact").JSX.Element;

@@ -1,4 +1,0 @@
-export declare function Skew({ topic, whyNoRead }: {
-    topic: string;
-    whyNoRead: string | undefined;
-}): import("preact").JSX.Element;

@@ -1,1 +1,0 @@
-export declare function Login(): import("preact").JSX.Element;

@@ -1,1 +1,0 @@
-//# sourceMappingURL=balancer.js.map

@@ -1,2 +1,0 @@
-// The Connect pages.
-//# sourceMappingURL=connect.js.map

@@ -1,1 +1,0 @@
-//# sourceMappingURL=mirrors.js.map

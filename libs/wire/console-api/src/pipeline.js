@@ -1,2 +1,0 @@
-// The page with the pipeline's graph.
-//# sourceMappingURL=pipeline.js.map

@@ -1,1 +1,0 @@
-//# sourceMappingURL=skew.js.map
