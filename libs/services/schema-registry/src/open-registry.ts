@@ -35,13 +35,13 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     forwarder.close();
     throw error;
   });
-  const { election, schemas } = store;
+  const { election } = store;
   const dispatcher = new Dispatcher(store, forwarder);
   const hasLeader = (): boolean => election.leader !== undefined;
   metrics.gauge("is_leader", "1 in the node that writes.", () => Number(election.isLeader));
   metrics.gauge("has_leader", "1 while this node knows a leader.", () => Number(hasLeader()));
-  metrics.gauge("subjects", "Subjects, soft-deleted ones included.", () => schemas.counts.subjects);
-  metrics.gauge("schemas", "Registered schema ids.", () => schemas.counts.schemas);
+  metrics.gauge("subjects", "Subjects, soft-deleted ones included.", () => store.schemas.counts.subjects);
+  metrics.gauge("schemas", "Registered schema ids.", () => store.schemas.counts.schemas);
   metrics.counter("elections_total", "Elections in which this node took part.", () => election.term);
   metrics.counter(
     "forwarded_total",

@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import {
   changeOf,
@@ -31,14 +31,20 @@ const codes: Readonly<Record<StoreFailure, number>> = {
 /** Gives the failures of the store Confluent's error codes. */
 export const createError: CreateError = (failure, message) => new RegistryError(codes[failure], message);
 
+/** A change was rejected because the topic follows another cluster. */
+class MirroredError extends RegistryError {}
+
 /** A node's copy of the schemas and encryption keys, and the only way to change them. */
 export class RegistryStore {
-  readonly schemas: RegisteredSchemas;
+  /** Another object when a mirror has replaced the topic. */
+  schemas: RegisteredSchemas;
   readonly keys = new RegisteredKeys();
   private topics!: TopicStore<TopicKind>;
   /** Versions that a late write of a former leader has overwritten, by the key of that record. */
   private readonly repairs = new Map<string, { subject: string; version: number }>();
   private isLoaded = false;
+  private retry: NodeJS.Timeout | undefined;
+  private hasReportedMirror = false;
 
   private constructor(readonly settings: NodeSettings) {
     this.schemas = new RegisteredSchemas(settings.defaults);
@@ -52,7 +58,11 @@ export class RegistryStore {
       url: advertisedUrl(settings.url),
       protocol: registryElection,
       topics: {
-        schemas: { name: settings.topic, apply: (record) => store.applySchema(record) },
+        schemas: {
+          name: settings.topic,
+          apply: (record) => store.applySchema(record),
+          onReplaced: () => store.forgetSchemas(),
+        },
         keys: { name: settings.keyTopic, apply: (record) => void store.keys.apply(record), isLazy: true },
       },
       createError,
@@ -87,11 +97,43 @@ export class RegistryStore {
 
   /** For decisions that depend on each other: no other change runs between them. @throws NotLeader */
   exclusively<Result>(work: (commit: Commit) => Promise<Result>, kind: TopicKind = "schemas"): Promise<Result> {
-    return this.topics.change(kind, (write) => work(({ result, writes }) => write(writes).then(() => result)));
+    return this.topics
+      .change(kind, (write) => work(({ result, writes }) => write(writes).then(() => result)))
+      .catch((error: unknown) => {
+        throw hasCode(error, KafkaError.POLICY_VIOLATION) ? this.mirroredError(kind) : error;
+      });
+  }
+
+  /** For a node that cannot write, and so cannot find out by trying. It needs Describe on the cluster. */
+  async rejectIfMirrored(): Promise<void> {
+    const { mirrors } = await this.admin.mirror({ action: "describe" }).catch(() => ({ mirrors: [] }));
+    const topics = mirrors.flatMap((mirror) => mirror.topics);
+    if (topics.some(({ name, state }) => name === this.settings.topic && state === "copying"))
+      throw this.mirroredError("schemas");
   }
 
   close(): Promise<void> {
+    clearTimeout(this.retry);
     return this.topics.close();
+  }
+
+  private mirroredError(kind: TopicKind): RegistryError {
+    const topic = kind === "schemas" ? this.settings.topic : this.settings.keyTopic;
+    return new MirroredError(
+      Code.notPermitted,
+      `the registry is read-only, because a mirror copies ${topic} from another cluster; make the change in that cluster's registry, or run moldau mirror promote first`,
+    );
+  }
+
+  private forgetSchemas(): void {
+    this.schemas = new RegisteredSchemas(this.settings.defaults);
+    this.repairs.clear();
+    this.renewLeaderNote();
+  }
+
+  /** A mirror removes this leader's URL from the topic, or replaces it with that of the source's leader. */
+  private renewLeaderNote(): void {
+    if (this.isLoaded && this.settings.requiresAuthentication && this.election.isLeader) this.writeLeaderRecordsLater();
   }
 
   private applySchema(record: TopicRecord): boolean {
@@ -100,6 +142,7 @@ export class RegistryStore {
     });
     if (change === undefined) return false;
     this.repairs.delete(record.key);
+    if (change.type === "note" && this.isLoaded && change.note.leader !== this.election.url) this.renewLeaderNote();
     if (this.schemas.apply(change) || change.type !== "schema") return true;
     // Compaction would keep this record instead of the accepted one. Conflicts from before the start are left to the
     // operator.
@@ -112,8 +155,9 @@ export class RegistryStore {
 
   /** Writes pending repairs, and the leader's URL, which proves to followers that it may write to the topic. */
   private writeLeaderRecords(): void {
-    const { schemas, settings, election } = this;
+    const { settings, election } = this;
     const decide = (): Decision<undefined> => {
+      const { schemas } = this;
       const writes = [...this.repairs].map(([key, place]) => ({
         key,
         value: schemaRecord(place, schemas.get(place.subject, place.version, { deleted: true }) ?? null).value,
@@ -123,8 +167,18 @@ export class RegistryStore {
     };
     this.change(decide).catch((error: Error) => {
       if (election.leader !== election.url) return;
-      settings.log("warn", `cannot write to ${settings.topic}, and will retry: ${error.message}`);
-      setTimeout(() => this.writeLeaderRecords(), timerMs(settings.sessionTimeoutMs)).unref();
+      const isMirrored = error instanceof MirroredError;
+      if (!isMirrored) settings.log("warn", `cannot write to ${settings.topic}, and will retry: ${error.message}`);
+      else if (!this.hasReportedMirror) settings.log("info", error.message);
+      this.hasReportedMirror = isMirrored;
+      this.writeLeaderRecordsLater();
     });
+  }
+
+  private writeLeaderRecordsLater(): void {
+    this.retry ??= setTimeout(() => {
+      this.retry = undefined;
+      this.writeLeaderRecords();
+    }, timerMs(this.settings.sessionTimeoutMs)).unref();
   }
 }

@@ -32,6 +32,10 @@ export interface CompactedTopicOptions extends TopicLayout {
   readonly apply: (record: StoredRecord, offset: number) => boolean | void;
   /** Called after `apply` has seen a batch of records. */
   readonly onApplied?: (() => void) | undefined;
+  /**
+   * For a topic that a mirror may replace. It must discard the state, which `apply` then builds from the new topic.
+   */
+  readonly onReplaced?: (() => void) | undefined;
   readonly client: ClientOptions;
   /** For a topic that others write in transactions. Default: read_uncommitted. */
   readonly isolation?: "read_committed" | undefined;
@@ -54,12 +58,15 @@ export class CompactedTopic {
   /** Rejects when the topic can no longer be read. */
   readonly ended: Promise<void>;
   private readonly partitions: readonly { topic: string; partition: number }[];
-  private readonly consumer: Consumer;
+  private consumer: Consumer;
   private readonly createError: CreateError;
   private readonly progress = new Condition();
   private producer: Producer | undefined;
   /** The offset of the next record, by partition. */
   private readonly positions: number[];
+  /** Known only with `onReplaced`, after the first records. */
+  private topicId: string | undefined;
+  private replacements = 0;
   private applied = 0;
   private skipped = 0;
   private isEnded = false;
@@ -73,7 +80,7 @@ export class CompactedTopic {
     this.partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: options.name, partition }));
     this.positions = this.partitions.map(() => 0);
     this.createError = options.createError ?? createHttpError;
-    this.consumer = createConsumer({ ...options.client, offsetReset: "none", isolation: options.isolation });
+    this.consumer = this.newConsumer();
     this.ended = this.follow().finally(() => {
       this.isEnded = true;
       this.progress.notify();
@@ -100,9 +107,12 @@ export class CompactedTopic {
     if (this.nextCatchUp !== undefined) return this.nextCatchUp;
     this.nextCatchUp = this.lastCatchUp.then(async () => {
       this.nextCatchUp = undefined;
-      const ends = await this.options.admin.listOffsets(this.partitions, "latest");
-      for (const { topic, partition } of this.partitions)
-        await this.reach(partition, ends.get(`${topic}-${partition}`)!);
+      for (let seen = -1; seen !== this.replacements;) {
+        seen = this.replacements;
+        const ends = await this.options.admin.listOffsets(this.partitions, "latest");
+        for (const { topic, partition } of this.partitions)
+          await this.reach(partition, ends.get(`${topic}-${partition}`)!, seen);
+      }
     });
     this.lastCatchUp = this.nextCatchUp.catch(() => undefined);
     return this.nextCatchUp;
@@ -146,8 +156,10 @@ export class CompactedTopic {
     }
   }
 
-  private async reach(partition: number, offset: number): Promise<void> {
-    const position = (): number => this.positions[partition] ?? Infinity;
+  /** It also resolves if the topic is replaced, because the new one may never have that offset. */
+  private async reach(partition: number, offset: number, replacements = this.replacements): Promise<void> {
+    const position = (): number =>
+      replacements === this.replacements ? (this.positions[partition] ?? Infinity) : Infinity;
     while (position() < offset) {
       const before = position();
       await this.progress.until(() => position() > before || this.isEnded, STALL_MS);
@@ -157,8 +169,17 @@ export class CompactedTopic {
     }
   }
 
+  private newConsumer(): Consumer {
+    const { client, isolation } = this.options;
+    return createConsumer({ ...client, offsetReset: "none", isolation });
+  }
+
+  private assign(): Promise<void> {
+    return this.consumer.assign(this.partitions.map((partition) => ({ ...partition, offset: "earliest" })));
+  }
+
   private async follow(): Promise<void> {
-    await this.consumer.assign(this.partitions.map((partition) => ({ ...partition, offset: "earliest" })));
+    await this.assign();
     while (!this.isEnded) {
       try {
         await this.poll();
@@ -174,6 +195,7 @@ export class CompactedTopic {
   private async poll(): Promise<void> {
     const { name, apply, onApplied, log } = this.options;
     const records = await this.consumer.poll(POLL_MS);
+    if (this.options.onReplaced !== undefined && (await this.isReplaced(records))) return this.startOver();
     for (const { key, value, timestampMs, offset } of records) {
       try {
         const record = { key: decoder.decode(key ?? undefined), value: value && decoder.decode(value), timestampMs };
@@ -188,5 +210,30 @@ export class CompactedTopic {
     }
     if (records.length > 0) onApplied?.();
     this.progress.notify();
+  }
+
+  /** The consumer continues at the start of a new topic without reporting it, and that start may be at any offset. */
+  private async isReplaced(records: readonly { partition: number; offset: number }[]): Promise<boolean> {
+    const { admin, name } = this.options;
+    const places = [...records, ...this.consumer.assignment().map((each) => ({ ...each, offset: each.position }))];
+    if (places.some(({ partition, offset }) => offset >= 0 && offset < this.positions[partition]!)) return true;
+    if (records.length === 0) return false;
+    // If this fails, the next records cause another attempt.
+    const [topic] = await admin.describeTopics([name]).catch(() => []);
+    this.topicId ??= topic?.topicId;
+    return topic !== undefined && topic.topicId !== this.topicId;
+  }
+
+  private async startOver(): Promise<void> {
+    if (this.isEnded) return;
+    const { consumer, options } = this;
+    options.log("info", `the topic ${options.name} has been replaced, and is read from its start`);
+    this.consumer = this.newConsumer();
+    this.topicId = undefined;
+    this.positions.fill(0);
+    this.replacements++;
+    options.onReplaced!();
+    this.progress.notify();
+    await Promise.all([this.assign(), consumer.close().catch(() => undefined)]);
   }
 }

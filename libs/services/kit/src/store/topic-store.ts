@@ -4,7 +4,7 @@ import { Condition } from "./condition";
 import { type CreateError, createHttpError, NotLeader } from "./failures";
 import { type ElectionOptions, LeaderElection } from "./leader-election";
 
-export interface StoreTopic extends Pick<CompactedTopicOptions, "name" | "apply"> {
+export interface StoreTopic extends Pick<CompactedTopicOptions, "name" | "apply" | "onReplaced"> {
   /** The topic is created and read at its first use, instead of when the store opens. */
   readonly isLazy?: boolean;
 }
@@ -36,6 +36,9 @@ export class TopicStore<Key extends string> {
   private readonly topics = new Map<Key, Promise<CompactedTopic>>();
   /** For each topic, the term in which this node, as the leader, read it to its end. */
   private readonly caughtUpIn = new Map<Key, number>();
+  /** The topics whose latest records this node wrote. Any other topic with `onReplaced` may be following a mirror. */
+  private readonly written = new Set<Key>();
+  private writing: Key | undefined;
   private readonly refreshed = new Condition();
   private isDisconnected = false;
   private lastChange: Promise<unknown> = Promise.resolve();
@@ -70,7 +73,7 @@ export class TopicStore<Key extends string> {
 
   /** Call before a read. Resolves when the state has all acknowledged changes, or when the cluster does not respond. */
   async refresh(key: Key): Promise<void> {
-    if (this.isCaughtUpLeader(key)) return;
+    if (this.isCaughtUpLeader(key) && !this.mayBeMirrored(key)) return;
     const topic = await this.topic(key);
     if (this.isDisconnected) return;
     let isDone = false;
@@ -116,10 +119,14 @@ export class TopicStore<Key extends string> {
     return this.election.isLeader && this.caughtUpIn.get(key) === this.election.term;
   }
 
+  private mayBeMirrored(key: Key): boolean {
+    return this.options.topics[key].onReplaced !== undefined && !this.written.has(key);
+  }
+
   private async catchUpAsLeader(key: Key): Promise<CompactedTopic> {
     const topic = await this.topic(key);
     const { isLeader, term } = this.election;
-    if (isLeader && !this.isCaughtUpLeader(key)) {
+    if (isLeader && (!this.isCaughtUpLeader(key) || this.mayBeMirrored(key))) {
       await topic.catchUp();
       this.caughtUpIn.set(key, term);
     }
@@ -130,12 +137,17 @@ export class TopicStore<Key extends string> {
   private async writeAsLeader(key: Key, write: Write, records: readonly StoredRecord[]): Promise<void> {
     if (records.length === 0) return;
     if (!this.election.isLeader) throw this.createError("noLeader", "the leader is changing; try again");
+    this.writing = key;
     try {
       await write(records);
+      this.written.add(key);
     } catch (error) {
       // The records may have been written despite the error.
       this.caughtUpIn.delete(key);
+      this.written.delete(key);
       throw error;
+    } finally {
+      this.writing = undefined;
     }
   }
 
@@ -146,7 +158,18 @@ export class TopicStore<Key extends string> {
       const { admin, createError } = this;
       // Retries end with the session, after which another node may be the leader.
       const shared = { client, admin, replicationFactor, log, createError, writeTimeoutMs: sessionTimeoutMs };
-      opened = CompactedTopic.open({ ...shared, ...topics[key] });
+      const { onReplaced } = topics[key];
+      opened = CompactedTopic.open({
+        ...shared,
+        ...topics[key],
+        onApplied: () => void (this.writing === key || this.written.delete(key)),
+        onReplaced:
+          onReplaced &&
+          (() => {
+            this.written.delete(key);
+            onReplaced();
+          }),
+      });
       this.topics.set(key, opened);
       opened.then(
         ({ ended }) => ended.catch(this.fail),

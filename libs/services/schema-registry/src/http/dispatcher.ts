@@ -6,6 +6,7 @@ import {
   type Forwarder,
   HttpError,
   LeaderForwarder,
+  NotLeader,
   type Authenticator,
   PermissionCache,
   readBody,
@@ -75,6 +76,12 @@ export class Dispatcher {
       if (route.permission !== "authenticated") await permissions.require(route.permission, [ctx.subject]);
       try {
         return await route.handle(ctx);
+      } catch (error) {
+        // While a mirror copies the topic, no leader can write its URL there, and so none is trusted.
+        const { leader } = this.store.election;
+        if (error instanceof NotLeader && leader !== undefined && this.whyUntrusted(leader) !== undefined)
+          await this.store.rejectIfMirrored();
+        throw error;
       } finally {
         if (ctx.hasChanged) {
           const names = Object.values({ ...ctx.params, context: "", subject: ctx.subject });

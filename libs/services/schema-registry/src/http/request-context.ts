@@ -30,7 +30,6 @@ export const route = (
 
 /** A request, in the registry's terms. */
 export class RequestContext {
-  readonly schemas: RegisteredSchemas;
   readonly params: Exchange["params"];
   readonly query: URLSearchParams;
   /** The context of a path that begins with /contexts/NAME, as the prefix of its subjects. */
@@ -47,11 +46,14 @@ export class RequestContext {
     private readonly bytes: Buffer | undefined,
     private readonly alias: RegistryRoute["alias"],
   ) {
-    this.schemas = store.schemas;
     this.params = params;
     this.query = query;
     this.scope = scopeNamed(params["context"] ?? ".");
     this.subject = this.subjectNamed(params["subject"] ?? "");
+  }
+
+  get schemas(): RegisteredSchemas {
+    return this.store.schemas;
   }
 
   /** Like the store's method, but notes for the audit log whether a record was written. */
