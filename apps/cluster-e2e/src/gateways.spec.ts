@@ -16,10 +16,10 @@ import {
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
-import { gatewayRole } from "@moldau/roles-gateway";
+import { createGatewayRole } from "@moldau/roles-gateway";
 import { createTestTelemetry } from "@moldau/telemetry";
 
-const roles = [controllerRole, brokerRole, coordinatorRole, gatewayRole];
+const roles = [controllerRole, brokerRole, coordinatorRole, createGatewayRole()];
 const dataDir = mkdtempSync(join(tmpdir(), "moldau-gateways-"));
 const hosts = new Set<RunningHost>();
 

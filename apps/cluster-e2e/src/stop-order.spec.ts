@@ -7,7 +7,7 @@ import { chooseFreePorts, type ClusterShape, planTopology, type Role, startHost 
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
-import { gatewayRole } from "@moldau/roles-gateway";
+import { createGatewayRole } from "@moldau/roles-gateway";
 import { createTestTelemetry } from "@moldau/telemetry";
 
 const dataDir = mkdtempSync(join(tmpdir(), "moldau-stop-"));
@@ -26,7 +26,7 @@ it("a node with several roles serves clients until its leaders and shards have m
       return { ...running, drain: noting("drain"), stop: noting("stop") };
     },
   });
-  const roles = [controllerRole, brokerRole, coordinatorRole, gatewayRole].map(watched);
+  const roles = [controllerRole, brokerRole, coordinatorRole, createGatewayRole()].map(watched);
   const counts = { controllers: 1, brokers: 1, coordinators: 1, gateways: 1 };
   const shape = await chooseFreePorts<ClusterShape>({
     split: false,

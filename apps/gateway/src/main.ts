@@ -1,10 +1,10 @@
 import { runMain, serverCommand } from "@moldau/host";
-import { gatewayRole } from "@moldau/roles-gateway";
+import { createGatewayRole } from "@moldau/roles-gateway";
 
 runMain("moldau-gateway", () =>
   serverCommand(process.argv.slice(2), {
     program: "moldau-gateway",
-    roles: [gatewayRole],
+    roles: [createGatewayRole({ loadMirrorAgent: () => import("@moldau/mirror-agent") })],
     defaultRoles: ["gateway"],
     console: () => import("@moldau/console"),
   }),

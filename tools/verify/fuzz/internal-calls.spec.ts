@@ -18,14 +18,14 @@ import { apis, Writer } from "@moldau/protocol";
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
-import { gatewayRole } from "@moldau/roles-gateway";
+import { createGatewayRole } from "@moldau/roles-gateway";
 import { implementationOf, type Method, methodsOf, noContext, type Peers, type ServiceDefinition } from "@moldau/rpc";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { Bytes } from "./bytes";
 import { protobufFields } from "./protobuf-message";
 import { FrameRandom } from "./random";
 
-const roles: readonly Role[] = [controllerRole, brokerRole, coordinatorRole, gatewayRole];
+const roles: readonly Role[] = [controllerRole, brokerRole, coordinatorRole, createGatewayRole()];
 const MESSAGES = 60;
 const PATIENCE_MS = 30;
 

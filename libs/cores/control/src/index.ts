@@ -31,3 +31,4 @@ export * from "./balancing/cluster-load";
 export * from "./balancing/decommission";
 export * from "./balancing/execute-plan";
 export * from "./balancing/move-progress";
+export { changeMirror } from "./mirrors/change-mirror";

@@ -5,6 +5,7 @@ export { PartitionReplica } from "./partition-replica";
 export * from "./producers";
 export type { Assignment, InSync, IsrResponse, IsrProposal, ReplicaState, Transition } from "./replica-state";
 export type { FollowerProgress } from "./follower-progress";
+export type { Seal } from "./seal";
 export * from "./sequence";
 export type { AbortedTransaction } from "./transactions";
 export * from "./truncation";

@@ -31,6 +31,7 @@ import type {
   ReadBounds,
   ReaderKind,
 } from "./steps";
+import type { Seal } from "./seal";
 import type { AbortedTransaction } from "./transactions";
 import { divergence } from "./truncation";
 
@@ -102,6 +103,9 @@ export class PartitionReplica {
   }
   get producers(): Producers {
     return this.#producerState.producers;
+  }
+  get seal(): Seal | undefined {
+    return this.#producerState.seal;
   }
   /** min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. */
   get effectiveMinIsr(): number {
@@ -311,6 +315,16 @@ export class PartitionReplica {
     const aborted = this.#producerState.apply(header, marker, nowMs);
     const waitId = this.#log.wait(acks, this.#log.assignedEnd);
     return { kind: "write", baseOffset, leaderEpoch: this.#state.leaderEpoch, waitId, aborted };
+  }
+
+  /** A batch that the leader writes unchanged and unchecked, at or above its assigned end: one of a mirror's source, or a seal. */
+  appendMirrored(
+    header: BatchHeader,
+    marker: ControlMarker | undefined,
+    nowMs: number,
+  ): { aborted?: AbortedTransaction } {
+    this.#log.assign(header);
+    return { aborted: this.#producerState.apply(header, marker, nowMs) };
   }
 
   /** Begins the verification of a client's transactional batch, if it needs one; see `ProducerState.beginVerification`. */

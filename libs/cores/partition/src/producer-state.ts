@@ -1,6 +1,13 @@
-import { isControl, isTransactional, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
+import {
+  isControl,
+  isTransactional,
+  isTransactionMarker,
+  type BatchHeader,
+  type ControlMarker,
+} from "@moldau/record-batch";
 import { CLAIM_ENTRY_ID, OwnerFence } from "./owner-fence";
 import { Producers, type MarkerVerdict, type ProducerSnapshotEntry, type SequenceVerdict } from "./producers";
+import { entryOfSeal, type Seal, sealAfter, sealOfEntries } from "./seal";
 import type { AppendCandidate } from "./steps";
 import { Transactions, type AbortedTransaction } from "./transactions";
 import { Verifications } from "./verifications";
@@ -16,20 +23,23 @@ const LATE_TRANSACTION_BUFFER_MS = 5 * 60_000;
 export class ProducerState {
   readonly producers = new Producers();
   readonly owners = new OwnerFence();
+  /** The latest one. */
+  seal: Seal | undefined;
   readonly #transactions = new Transactions();
   readonly #verifications = new Verifications();
 
-  /** The entries for a snapshot: the producers, and the claim if this is a coordinator shard. */
+  /** The entries for a snapshot: the producers, the claim of a coordinator shard, and the seal of a former mirror. */
   export(): ProducerSnapshotEntry[] {
-    const claim = this.owners.export();
-    return claim ? [claim, ...this.producers.export()] : this.producers.export();
+    const others = [this.owners.export(), this.seal && entryOfSeal(this.seal)].filter((entry) => entry !== undefined);
+    return [...others, ...this.producers.export()];
   }
 
   /** Replaces the state by a snapshot's. */
   import(entries: readonly ProducerSnapshotEntry[], nowMs: number): void {
     const isClaim = ({ producerId }: ProducerSnapshotEntry) => producerId === CLAIM_ENTRY_ID;
     this.owners.import(entries.find(isClaim));
-    const ofProducers = entries.filter((entry) => !isClaim(entry));
+    this.seal = sealOfEntries(entries);
+    const ofProducers = entries.filter(({ producerId }) => producerId >= 0);
     this.producers.import(ofProducers, nowMs);
     this.#transactions.clear();
     this.#verifications.clear();
@@ -47,7 +57,7 @@ export class ProducerState {
   /** Decides about a producer's batch or marker, without changing the state. */
   check(ask: AppendCandidate): SequenceVerdict | MarkerVerdict {
     const { header, marker } = ask;
-    if (marker && marker.kind !== "claim") return this.producers.checkMarker(marker, ask.transactionVersion ?? 0);
+    if (isTransactionMarker(marker)) return this.producers.checkMarker(marker, ask.transactionVersion ?? 0);
     const ofCoordinator = ask.ownerEpoch >= 0;
     const verdict = ofCoordinator ? this.producers.checkOfCoordinator(header) : this.producers.check(header);
     if (verdict.kind !== "new") return verdict;
@@ -64,6 +74,12 @@ export class ProducerState {
   apply(header: BatchHeader, marker: ControlMarker | undefined, nowMs: number): AbortedTransaction | undefined {
     if (marker?.kind === "claim") {
       this.owners.note(marker, { offset: header.baseOffset, timestamp: header.maxTimestamp });
+      return undefined;
+    }
+    if (marker?.kind === "seal") {
+      this.producers.keepOnly((producerId) => producerId >= marker.firstKeptId && producerId < marker.endKeptId);
+      const firstOpenOffset = this.producers.openTransactions()[0]?.firstOffset;
+      this.seal = sealAfter(this.seal, { sealId: marker.sealId, offset: header.baseOffset, firstOpenOffset });
       return undefined;
     }
     if (marker || isTransactional(header.attributes)) this.#verifications.forget(header.producerId);

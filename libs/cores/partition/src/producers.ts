@@ -1,5 +1,5 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { isTransactional, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
+import { isTransactional, type BatchHeader, type TransactionMarker } from "@moldau/record-batch";
 import { addToSequence, follows, MAX_SEQUENCE } from "./sequence";
 
 /**
@@ -236,6 +236,13 @@ export class Producers {
     return forgotten;
   }
 
+  /** Forgets the producers that `isKept` does not accept, except those with an open transaction. */
+  keepOnly(isKept: (producerId: number) => boolean): void {
+    for (const [producerId, { transactionStart }] of this.#producers) {
+      if (transactionStart < 0 && !isKept(producerId)) this.#own().delete(producerId);
+    }
+  }
+
   /** The entries for a snapshot file. */
   export(): ProducerSnapshotEntry[] {
     return [...this.#producers].map(([producerId, producer]) => {
@@ -309,8 +316,6 @@ export class Producers {
     return producer;
   }
 }
-
-export type TransactionMarker = Extract<ControlMarker, { kind: "commit" | "abort" }>;
 
 /** -1 for batches without a sequence, which coordinators write. */
 function lastSequenceOf({ baseSequence, lastOffsetDelta }: BatchHeader): number {

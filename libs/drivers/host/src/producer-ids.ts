@@ -1,3 +1,4 @@
+import { firstOwnProducerId } from "@moldau/metadata";
 import type { RoleContext } from "./role";
 
 /** A range of producer ids that the controller has allocated to this process. */
@@ -15,11 +16,15 @@ export class ProducerIds {
   private end = 0;
   private refill: Promise<void> | undefined;
 
-  constructor(private readonly allocate: () => Promise<ProducerIdBlock>) {}
+  /** `lowest`: a block below this id is discarded. The first mirror raises it. */
+  constructor(
+    private readonly allocate: () => Promise<ProducerIdBlock>,
+    private readonly lowest: () => number = () => 0,
+  ) {}
 
   /** Returns a unique producer id. Rejects if the controller cannot be reached. */
   async take(): Promise<number> {
-    while (this.next >= this.end) {
+    while (this.next >= this.end || this.next < this.lowest()) {
       // One request to the controller serves every producer that waits.
       this.refill ??= this.allocate()
         .then(({ first, count }) => {
@@ -34,12 +39,14 @@ export class ProducerIds {
 }
 
 /** Producer ids for a role, allocated by the active controller. */
-export function startProducerIds({ peers, nodeId }: Pick<RoleContext, "peers" | "nodeId">): ProducerIds {
-  return new ProducerIds(async () => {
+export function startProducerIds(context: Pick<RoleContext, "peers" | "nodeId" | "observer">): ProducerIds {
+  const { peers, nodeId, observer } = context;
+  const allocate = async () => {
     const reply = await peers
       .controller()
       .allocateProducerIds({ nodeId, nodeEpoch: -1 }, { traceparent: "", deadlineMs: 10_000, callerNodeId: nodeId });
     if (reply.errorCode !== 0) throw new Error(`the controller returned no producer ids: error ${reply.errorCode}`);
     return { first: reply.firstProducerId, count: reply.count };
-  });
+  };
+  return new ProducerIds(allocate, () => firstOwnProducerId(observer.image));
 }

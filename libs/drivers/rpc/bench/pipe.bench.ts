@@ -38,6 +38,9 @@ function implementation(): Broker {
     share: refuse,
     describeSharePartitions: refuse,
     reportLoad: refuse,
+    appendMirrored: refuse,
+    describeMirrored: refuse,
+    awaitMirrored: refuse,
   };
 }
 

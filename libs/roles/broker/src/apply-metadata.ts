@@ -4,9 +4,13 @@ import {
   BUCKET_RESOURCE_TYPE,
   ConfigResourceType,
   isActive,
+  isReadOnly,
   LeaderRecoveryState,
   type MetadataDelta,
   type MetadataImage,
+  MIRROR_RESOURCE_TYPE,
+  mirroredTopicOf,
+  MirrorResource,
   type PartitionImage,
 } from "@moldau/metadata";
 import {
@@ -20,6 +24,8 @@ import {
 import type { BrokerMetrics } from "./broker-metrics";
 import type { DirectoryAssignments } from "./directories/directory-assignments";
 import type { DirectoryMoves } from "./directories/directory-moves";
+import { withoutRetention } from "./mirroring/local-access";
+import { beginOwnEpoch, followMirroredTopic } from "./mirroring/take-over";
 import { HostedPartition, type PartitionHost } from "./partitions/hosted-partition";
 import type { IsrChanges } from "./replication/isr-changes";
 import type { Partitions } from "./partitions/partitions";
@@ -96,11 +102,14 @@ export class MetadataApplier {
     const { config, observer } = this.#options.context;
     const configured = observer.image.configs(TOPIC, topic);
     const defaults = config.topicDefaults();
-    return this.#settings.of(withUploadInterval(topic, { configured, defaults }), defaults, {
+    const settings = this.#settings.of(withUploadInterval(topic, { configured, defaults }), defaults, {
       replicaLagTimeMaxMs: config.number("replica.lag.time.max.ms"),
       producerIdExpirationMs: config.number("producer.id.expiration.ms"),
       maxDecompressedBatchBytes: config.number("moldau.max.decompressed.batch.bytes"),
     });
+    const topicId = observer.image.topicsByName.get(topic)?.id;
+    const isMirrored = topicId !== undefined && isReadOnly(mirroredTopicOf(observer.image, topicId));
+    return isMirrored ? withoutRetention(settings) : settings;
   }
 
   #apply(delta: MetadataDelta, image: MetadataImage): void {
@@ -110,7 +119,11 @@ export class MetadataApplier {
       if (topic.kind === "deleted") this.#deleteTopic(topic.id, topic.name, image);
       else for (const partition of topic.partitions) this.#applyPartition(topic.id, partition);
     }
-    for (const { type, name } of delta.configs) if (type === TOPIC) this.#configure(name, image);
+    for (const { type, name } of delta.configs) {
+      if (type === TOPIC) this.#configure(image.topicsByName.get(name)?.id);
+      if (type === MIRROR_RESOURCE_TYPE && name.startsWith(MirrorResource.topic))
+        this.#configure(name.slice(MirrorResource.topic.length));
+    }
     // The grace period of a deleted topic may have ended.
     if (delta.configs.some(({ type, name }) => type === BUCKET_RESOURCE_TYPE && name !== ""))
       this.#options.tiering.noteDeletedTopic();
@@ -335,11 +348,12 @@ export class MetadataApplier {
           fetchers.unfollow(hosted);
           const { epochStartOffset } = transition;
           log.debug({ partition: hosted.name, leaderEpoch, epochStartOffset, isr }, "leading");
-          hosted.log.assignEpoch(leaderEpoch, epochStartOffset);
+          this.#beginOwnEpoch(hosted);
           break;
         }
         case "became-follower":
           log.debug({ partition: hosted.name, leaderEpoch, leaderId }, "following");
+          hosted.mirror?.forgetLeadership();
           if (leaderId !== NO_NODE) tiering.noteFollowing(hosted);
           fetchers.follow(hosted, leaderId, leaderEpoch);
           break;
@@ -362,8 +376,7 @@ export class MetadataApplier {
     if (owner) hosted.replica.grantOwner(owner.ownerEpoch);
   }
 
-  #configure(topic: string, image: MetadataImage): void {
-    const id = image.topicsByName.get(topic)?.id;
+  #configure(id: Uuid | undefined): void {
     if (id === undefined) return;
     for (const hosted of this.#options.partitions.ofTopic(id)) this.#reconfigure(hosted);
   }
@@ -374,7 +387,14 @@ export class MetadataApplier {
     hosted.log.config = settings.log;
     hosted.replica.configure(settings.partition, this.#options.context.clock.nowMs());
     hosted.settle();
+    if (followMirroredTopic(hosted, this.#options.context.observer.image))
+      hosted.step(() => this.#beginOwnEpoch(hosted));
     if (this.#options.tiering.noteSettings(hosted)) this.#assign(hosted);
+  }
+
+  #beginOwnEpoch(hosted: HostedPartition): void {
+    const { clock, config, observer } = this.#options.context;
+    beginOwnEpoch({ clock, fsync: config.string("moldau.durability") === "fsync" }, hosted, observer.image);
   }
 
   #deleteTopic(topicId: Uuid, topic: string, image: MetadataImage): void {

@@ -19,6 +19,7 @@ export interface BrokerMetrics {
   isrExpands: Cell;
   streamPushes: Cell;
   streamFallbacks(reason: string): Cell;
+  mirroredBytes(mirror: string): Cell;
   forgetTopic(topic: string): void;
 }
 
@@ -52,12 +53,18 @@ export function brokerMetrics(metrics: Metrics): BrokerMetrics {
     "Times that a follower on this broker went back from a replication stream to fetching.",
     ["reason"],
   );
+  const mirrored = metrics.counter(
+    "moldau_mirror_copied_bytes_total",
+    "Bytes that leaders on this broker have received from a mirror's source.",
+    ["mirror"],
+  );
   const cells = new Map<string, TopicCells>();
   return {
     isrShrinks: shrinks.cell(),
     isrExpands: expands.cell(),
     streamPushes: pushes.cell(),
     streamFallbacks: (reason) => fallbacks.cell(reason),
+    mirroredBytes: (mirror) => mirrored.cell(mirror),
     ofTopic(topic) {
       let found = cells.get(topic);
       if (!found) {

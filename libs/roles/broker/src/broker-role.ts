@@ -40,6 +40,10 @@ import {
 import { createDescribeLogDirs } from "./requests/describe-log-dirs";
 import { LoadReporter } from "./load-report";
 import { LogCleaner } from "./cleaner/log-cleaner";
+import { createAppendMirrored } from "./mirroring/append-mirrored";
+import { createAwaitMirrored } from "./mirroring/await-mirrored";
+import { createDescribeMirrored } from "./mirroring/describe-mirrored";
+import { mirrorGauges } from "./mirroring/mirror-gauges";
 import { partitionGauges } from "./partition-gauges";
 import { Partitions } from "./partitions/partitions";
 import { createRead } from "./requests/read";
@@ -291,7 +295,7 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
 }
 
 /** Returns how to remove them. */
-function registerGauges({ clock, config, disk, telemetry }: RoleContext, parts: BrokerParts): () => void {
+function registerGauges({ clock, config, disk, observer, telemetry }: RoleContext, parts: BrokerParts): () => void {
   const { cleaner, partitions, fetchers, store } = parts;
   const nowMs = () => clock.nowMs();
   const stopCleanerGauges = cleanerGauges(telemetry.metrics, { cleaner, nowMs });
@@ -303,7 +307,9 @@ function registerGauges({ clock, config, disk, telemetry }: RoleContext, parts: 
     transactionTimeoutMaxMs,
   });
   const stopDirectoryGauges = directoryGauges(telemetry.metrics, { store, disk });
+  const stopMirrorGauges = mirrorGauges(telemetry.metrics, { partitions, observer, clock });
   return () => {
+    stopMirrorGauges();
     stopDirectoryGauges();
     stopPartitionGauges();
     stopCleanerGauges();
@@ -358,6 +364,9 @@ function brokerService(
     share: (request, call) => shares.share(request, call),
     describeSharePartitions: (request) => shares.describe(request),
     reportLoad: (request) => core.load.report(request),
+    appendMirrored: createAppendMirrored(core),
+    describeMirrored: createDescribeMirrored(core),
+    awaitMirrored: createAwaitMirrored(core),
   };
 }
 

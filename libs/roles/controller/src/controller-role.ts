@@ -34,6 +34,7 @@ import { nodeServices } from "./nodes/node-services";
 import { sharedMachine } from "./nodes/voter-machines";
 import { type Quorum, QuorumStorageError, startQuorum, VoterChanges } from "./quorum";
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
+import { mirrorChanges } from "./change-mirror";
 import { quotaDivision } from "./quota-shares";
 import { startSnapshots } from "./metadata/snapshots";
 import { reportUncleanElections } from "./unclean-elections";
@@ -365,6 +366,7 @@ function controllerService(
         throw error;
       }
     },
+    changeMirror: mirrorChanges(handling, quorum, log),
     divideQuotas: quotaDivision(quorum, clock),
     watchMetadata: (request, { signal }) => watchMetadata(source, request, signal),
   };

@@ -1,6 +1,7 @@
 import { formatAddress, type NodeId } from "@moldau/base";
 import {
   advertisedEndpoints,
+  type LoadMirrorAgent,
   type NodeRegistration,
   type Role,
   type RoleContext,
@@ -42,6 +43,7 @@ import { type NodeAddresses, nodeAddresses, type OpenListener } from "./connecti
 import type { NodePorts } from "./connections/node-ports";
 import { startupGate, type StartupGate } from "./connections/startup-gate";
 import { checkProxiedListeners } from "./connections/trusted-proxies";
+import { agentHost } from "./mirrors/agent-host";
 import { ClusterQuotas } from "./quotas/cluster-quotas";
 import { RequestMetrics } from "./requests/request-metrics";
 import { handleApiVersions, pipelineOf } from "./requests/served-apis";
@@ -52,25 +54,27 @@ const stopGraceMs = 1_500;
 /** What is stored with a connection. */
 type Session = Omit<Origin, "signal" | "memory" | "channel"> & ClientSession;
 
-type CreateServer = typeof createKafkaServer;
+export interface GatewayOptions {
+  /** Another transport than TCP for the clients, such as a simulated network. */
+  readonly createServer?: typeof createKafkaServer;
+  /** Without it, the gateway cannot run mirrors. */
+  readonly loadMirrorAgent?: LoadMirrorAgent;
+}
 
 /** The role that serves Kafka clients. */
-export const gatewayRole: Role = createGatewayRole(createKafkaServer);
-
-/** The role with another transport than TCP for its clients, such as a simulated network. */
-export function createGatewayRole(createServer: CreateServer): Role {
-  return { name: "gateway", start: (context) => startListeners(context, createServer) };
+export function createGatewayRole(options: GatewayOptions = {}): Role {
+  return { name: "gateway", start: (context) => startListeners(context, options) };
 }
 
 /** Serves clients, and administrators at the listeners of controllers; a node that is only a controller has no others. */
-async function startListeners(context: RoleContext, createServer: CreateServer): Promise<RunningRole> {
+async function startListeners(context: RoleContext, options: GatewayOptions): Promise<RunningRole> {
   checkListenerNames(context.config.atStart, (message) => context.telemetry.log.warn(message));
   checkProxiedListeners(context.config.atStart);
   const controllers = controllerListeners(context.config);
-  if (controllers.length === 0) return startGateway(context, createServer);
+  if (controllers.length === 0) return startGateway(context, options);
   const forControllers = await startControllerGateway(context, controllers);
   if (!hasClientListener(context.config)) return forControllers;
-  const forClients = await startGateway(context, createServer).catch(async (error: unknown) => {
+  const forClients = await startGateway(context, options).catch(async (error: unknown) => {
     await forControllers.stop();
     throw error;
   });
@@ -82,8 +86,9 @@ async function startListeners(context: RoleContext, createServer: CreateServer):
   };
 }
 
-async function startGateway(context: RoleContext, createServer: CreateServer): Promise<RunningRole> {
+async function startGateway(context: RoleContext, options: GatewayOptions): Promise<RunningRole> {
   const { config, observer, telemetry } = context;
+  const { createServer = createKafkaServer, loadMirrorAgent } = options;
   const [listener, ...others] = clientListeners(config);
   const [shared, ...further] = sharedListeners(config, (message) => telemetry.log.warn(message));
   const addresses = new Map<string, NodeAddresses>();
@@ -177,6 +182,8 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
   const registration = startNodeRegistration(context, "gateway", { endpoints: [...endpoints, ...forRoles] });
   registerGauges(context, gateway);
   gateway.pipeline.start();
+  if (loadMirrorAgent)
+    gateway.mirrors.start(async () => (await loadMirrorAgent()).startMirrorAgent(agentHost(gateway, metrics)));
   const clusterQuotas = new ClusterQuotas(context, quotaShares);
   const times = stopTimes(config);
 
@@ -208,6 +215,7 @@ async function startGateway(context: RoleContext, createServer: CreateServer): P
       gate.stop();
       registration?.stop();
       await server.close(stopGraceMs);
+      await gateway.mirrors.stop();
       records.stop();
       authenticator.stop();
       gateway.audit?.stop();

@@ -14,6 +14,7 @@ import { FetchSessions } from "./fetch-sessions";
 import { CoordinatorResets } from "./handover/coordinator-resets";
 import { Redirects } from "./handover/redirects";
 import { countLiveNodes } from "./live-nodes";
+import { Mirrors } from "./mirrors/mirrors";
 import { NodeDescriptions } from "./node-descriptions";
 import { PipelineMonitor } from "./pipeline/pipeline-monitor";
 import { CallAudit } from "./requests/call-audit";
@@ -31,6 +32,7 @@ export class Gateway {
   /** Undefined without a receiver for clients' own metrics. */
   readonly clientMetrics: ClientMetrics | undefined;
   readonly pipeline: PipelineMonitor;
+  readonly mirrors: Mirrors;
   readonly quotas: ClientQuotas;
   readonly budgets: RequestBudgets;
   readonly sentFromFiles: Cell;
@@ -64,6 +66,7 @@ export class Gateway {
     );
     this.shareSessions = new ShareSessions(context);
     this.pipeline = new PipelineMonitor(context);
+    this.mirrors = new Mirrors(context);
     this.quotas = new ClientQuotas(context.config, context.clock, quotaShares);
     this.rackTraffic = new RackTraffic(context);
     this.appendLinger = policy.kind === "self" ? undefined : new AppendLinger(context.config);

@@ -1,1 +1,1 @@
-export { createGatewayRole, gatewayRole } from "./gateway-role";
+export { createGatewayRole } from "./gateway-role";

@@ -1,1 +1,1 @@
-export {};
+export { startMirrorAgent } from "./agent";

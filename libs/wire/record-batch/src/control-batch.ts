@@ -1,18 +1,35 @@
 import { isControl, type BatchHeader } from "./batch-header";
 import { buildBatch } from "./build-batch";
 import { CorruptBatchError } from "./corrupt-batch-error";
-import { readInt16, readInt32, writeInt16, writeInt32 } from "./integers";
+import { readInt16, readInt32, readInt64, writeInt16, writeInt32, writeInt64 } from "./integers";
 import { cursorOf } from "./read-records";
 
 /**
- * The type in a control record's key. 0 and 1 are Kafka's transaction markers (KIP-98). 100 is Moldau's own: a coordinator's
- * claim of its shard, up to which it replays the log. Kafka's readers skip unknown control types.
+ * The type in a control record's key. 0 and 1 are Kafka's transaction markers (KIP-98). The others are Moldau's. 100 is a coordinator's
+ * claim of its shard, up to which it replays the log. 101 is a seal, which ends the records of a mirror's source. Kafka's readers
+ * skip unknown control types.
  */
-export const ControlType = { abort: 0, commit: 1, claim: 100 } as const;
+export const ControlType = { abort: 0, commit: 1, claim: 100, seal: 101 } as const;
 
 export type ControlMarker =
   | { kind: "commit" | "abort"; producerId: number; producerEpoch: number; coordinatorEpoch: number }
-  | { kind: "claim"; ownerId: number; ownerEpoch: number };
+  | { kind: "claim"; ownerId: number; ownerEpoch: number }
+  /** The partition forgets all producers except those with ids from `firstKeptId` up to, but excluding, `endKeptId`. */
+  | { kind: "seal"; sealId: number; firstKeptId: number; endKeptId: number };
+
+export type TransactionMarker = Extract<ControlMarker, { kind: "commit" | "abort" }>;
+
+export function isTransactionMarker(marker: ControlMarker | undefined): marker is TransactionMarker {
+  return marker?.kind === "commit" || marker?.kind === "abort";
+}
+
+/** The size of each type's value, with its version. */
+const VALUE_BYTES: ReadonlyMap<number, number> = new Map([
+  [ControlType.abort, 6],
+  [ControlType.commit, 6],
+  [ControlType.claim, 10],
+  [ControlType.seal, 22],
+]);
 
 export interface ControlBatchDraft {
   marker: ControlMarker;
@@ -22,7 +39,7 @@ export interface ControlBatchDraft {
   partitionLeaderEpoch?: number;
 }
 
-/** A batch with one control record. Transaction markers are transactional batches with the producer's id; a claim has no producer. */
+/** A batch with one control record. Transaction markers are transactional batches with the producer's id; the others have no producer. */
 export function buildControlBatch({
   marker,
   timestamp,
@@ -31,19 +48,20 @@ export function buildControlBatch({
 }: ControlBatchDraft): Uint8Array {
   const key = new Uint8Array(4);
   writeInt16(key, 2, ControlType[marker.kind]);
-  let value: Uint8Array;
+  const value = new Uint8Array(VALUE_BYTES.get(ControlType[marker.kind])!);
   if (marker.kind === "claim") {
-    value = new Uint8Array(10);
     writeInt32(value, 2, marker.ownerId);
     writeInt32(value, 6, marker.ownerEpoch);
+  } else if (marker.kind === "seal") {
+    writeInt32(value, 2, marker.sealId);
+    writeInt64(value, 6, marker.firstKeptId);
+    writeInt64(value, 14, marker.endKeptId);
   } else {
-    value = new Uint8Array(6);
     writeInt32(value, 2, marker.coordinatorEpoch);
   }
-  const ofProducer =
-    marker.kind === "claim"
-      ? {}
-      : { transactional: true, producerId: marker.producerId, producerEpoch: marker.producerEpoch };
+  const ofProducer = isTransactionMarker(marker)
+    ? { transactional: true, producerId: marker.producerId, producerEpoch: marker.producerEpoch }
+    : {};
   return buildBatch({
     records: [{ key, value, timestamp }],
     control: true,
@@ -65,12 +83,16 @@ export function readControlMarker(bytes: Uint8Array, position: number, header: B
   const value = cursor.value();
   if (!key || key.length < 4) throw new CorruptBatchError("a control record without a type");
   const type = readInt16(key, 2);
-  const minimum = type === ControlType.claim ? 10 : 6;
-  if (type !== ControlType.claim && type !== ControlType.commit && type !== ControlType.abort) return undefined;
+  const minimum = VALUE_BYTES.get(type);
+  if (minimum === undefined) return undefined;
   if (!value || value.length < minimum)
     throw new CorruptBatchError(`a control record of type ${type} without its value`);
   if (type === ControlType.claim)
     return { kind: "claim", ownerId: readInt32(value, 2), ownerEpoch: readInt32(value, 6) };
+  if (type === ControlType.seal) {
+    const sealId = readInt32(value, 2);
+    return { kind: "seal", sealId, firstKeptId: readInt64(value, 6), endKeptId: readInt64(value, 14) };
+  }
   return {
     kind: type === ControlType.commit ? "commit" : "abort",
     producerId: header.producerId,

@@ -28,19 +28,19 @@ export function* createAclsInSteps(
   newUuid: NewUuid,
 ): Steps<Decision<ApiError[]>> {
   const tooOld = securityTooOld(image);
-  const asked = new Set(creations.map(contentKey));
+  const asked = new Set(creations.map(aclContentKey));
   const existing = new Set<string>();
   let compared = 0;
   for (const acl of image.acls.values()) {
     if (++compared % ACLS_PER_STEP === 0) yield;
-    const key = contentKey(acl);
+    const key = aclContentKey(acl);
     if (asked.has(key)) existing.add(key);
   }
   const written = new WrittenRecords();
   const create = (acl: AclBinding): ApiError | undefined => {
     const problem = aclProblem(acl);
     if (problem !== undefined) return invalid(problem);
-    const key = contentKey(acl);
+    const key = aclContentKey(acl);
     if (existing.has(key)) return undefined;
     if (written.all.length === RECORDS_PER_REQUEST_MAX) {
       return tooMany(`Excessively large request: at most ${RECORDS_PER_REQUEST_MAX} ACLs are created at once.`);
@@ -106,7 +106,7 @@ export function deleteAcls(...request: Parameters<typeof deleteAclsInSteps>): De
 }
 
 /** The same for ACLs that differ only in their ids. Strings of requests may contain any character, so their lengths are part of it. */
-function contentKey(acl: AclBinding): string {
+export function aclContentKey(acl: AclBinding): string {
   const { resourceType, resourceName, patternType, principal, host, operation, permissionType } = acl;
   const numbers = [resourceType, patternType, operation, permissionType, resourceName.length, principal.length];
   return `${numbers.join()},${resourceName}${principal}${host}`;

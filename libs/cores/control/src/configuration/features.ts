@@ -1,9 +1,11 @@
 import { atOnce, KafkaError, type Steps, type Uuid } from "@moldau/base";
 import {
   clusterFeatures,
+  firstOwnProducerId,
   isOwnFeature,
   type MetadataImage,
   type MetadataRecord,
+  MIRROR_FEATURE,
   record,
   SECURITY_FEATURE,
   TIERING_FEATURE,
@@ -109,6 +111,9 @@ export function* updateFeaturesInSteps(
       return refuse(
         "It cannot be lowered: topics may have records in remote storage, which older releases cannot read.",
       );
+    }
+    if (level < current && feature === MIRROR_FEATURE && firstOwnProducerId(image) > 0) {
+      return refuse("It cannot be lowered: topics may have been mirrored, which older releases do not support.");
     }
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };

@@ -12,6 +12,7 @@ import {
   quotaExceeded,
   RECORDS_PER_REQUEST_MAX,
 } from "../decision";
+import { mirroredTopicError } from "../mirrors/mirrored-topic-guard";
 import { isActiveBroker } from "../replicas/leadership";
 import { AclOperation } from "@moldau/security";
 import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
@@ -79,6 +80,8 @@ function* addPartitions(
   if (topic === undefined) {
     return apiError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic-partition.");
   }
+  const isMirrored = mirroredTopicError(image, topic.id);
+  if (isMirrored !== undefined) return isMirrored;
   const existing = topic.partitions.length;
   if (count === existing) {
     return apiError(KafkaError.INVALID_PARTITIONS, `Topic already has ${existing} partition(s).`);

@@ -1,10 +1,17 @@
 import { atOnce, KafkaError, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
-import { type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import {
+  forgetMirrorResource,
+  type MetadataImage,
+  type MetadataRecord,
+  MirrorResource,
+  record,
+} from "@moldau/metadata";
 import type { DeleteTopicsRequest } from "@moldau/protocol";
 import { type AdmitPartitions, type ApiError, apiError, type Decision, noError, quotaExceeded } from "../decision";
 import { AclOperation } from "@moldau/security";
 import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
 import type { ControlSettings } from "../configuration/settings";
+import { mirroredTopicError } from "../mirrors/mirrored-topic-guard";
 
 const { DELETE, DESCRIBE } = AclOperation;
 
@@ -92,7 +99,10 @@ export function* deleteTopicsInSteps(
       const message = "The provided topic name maps to an ID that was already supplied.";
       return { name: topic.name, topicId: topic.id, ...apiError(KafkaError.INVALID_REQUEST, message) };
     }
+    const isMirrored = mirroredTopicError(image, topic.id);
+    if (isMirrored !== undefined) return { name: topic.name, topicId: topic.id, ...isMirrored };
     if (!admit(topic.partitions.length)) return { name: topic.name, topicId: topic.id, ...quotaExceeded };
+    for (const each of forgetMirrorResource(image, MirrorResource.topic + topic.id)) records.push(each);
     records.push(record("RemoveTopicRecord", { topicId: topic.id }));
     return { name: topic.name, topicId: topic.id, ...noError };
   }

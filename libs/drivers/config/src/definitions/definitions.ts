@@ -1,6 +1,7 @@
 import { accessRows } from "./access-definitions";
 import { absentBrokerRows, absentGroupRows } from "./absent-feature-definitions";
 import { balancerRows } from "./balancer-definitions";
+import { mirrorRows } from "./mirror-definitions";
 import { brokerClusterRows } from "./broker-cluster-definitions";
 import { brokerGroupRows } from "./broker-group-definitions";
 import { brokerLogRows } from "./broker-log-definitions";
@@ -46,6 +47,7 @@ export const brokerConfigDefinitions: ConfigDefinitions = table(
   absentBrokerRows,
   accessRows,
   balancerRows,
+  mirrorRows,
   brokerClusterRows,
   brokerGroupRows,
   brokerLogRows,

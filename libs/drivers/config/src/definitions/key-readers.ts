@@ -79,6 +79,7 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "moldau.advertise",
     "moldau.connection.",
     "moldau.gateway.",
+    "moldau.mirror.",
     "moldau.login.",
     "moldau.proxy.",
     "moldau.quota.",

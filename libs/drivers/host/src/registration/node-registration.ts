@@ -4,6 +4,7 @@ import type { Endpoint } from "@moldau/contracts";
 import {
   clusterFeatures,
   BROKERS_ONLY_MARKER,
+  MIRROR_FEATURE,
   PLACEMENT_MARKER,
   portOffsetMarker,
   SHARE_FEATURE,
@@ -254,6 +255,7 @@ class Registration implements NodeRegistration {
         previousIncarnationIds: [...(this.#options.previousIncarnationIds ?? [])],
         lostLogs: this.#options.lostLogs,
         shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
+        mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
       },
       this.#call(),
     );

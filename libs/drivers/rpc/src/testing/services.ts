@@ -18,6 +18,9 @@ export function broker(methods: Partial<Service<typeof BrokerDefinition>>): Serv
     share: unused,
     describeSharePartitions: unused,
     reportLoad: unused,
+    appendMirrored: unused,
+    describeMirrored: unused,
+    awaitMirrored: unused,
     ...methods,
   };
 }
@@ -32,6 +35,7 @@ export function controller(
     assignReplicasToDirs: unused,
     allocateProducerIds: unused,
     divideQuotas: unused,
+    changeMirror: unused,
     handle: unused,
 
     watchMetadata() {

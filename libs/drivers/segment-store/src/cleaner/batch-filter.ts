@@ -1,4 +1,11 @@
-import { emptiedBatch, hasDeleteHorizon, isControl, readControlMarker, type BatchHeader } from "@moldau/record-batch";
+import {
+  emptiedBatch,
+  hasDeleteHorizon,
+  isControl,
+  isTransactionMarker,
+  readControlMarker,
+  type BatchHeader,
+} from "@moldau/record-batch";
 import type { AbortedTransaction } from "../files/transaction-index";
 import { whenDone, type BatchOpener } from "./batch-opener";
 import type { CleanedTransactions, ControlKind } from "./cleaned-transactions";
@@ -39,7 +46,7 @@ const NOTHING = { kept: "nothing", recordsKept: 0 } as const;
 export function controlKindOf(bytes: Uint8Array, at: number, header: BatchHeader): ControlKind {
   if (header.recordCount === 0) return "empty";
   const marker = readControlMarker(bytes, at, header);
-  return marker === undefined || marker.kind === "claim" ? "other" : marker.kind;
+  return isTransactionMarker(marker) ? marker.kind : "other";
 }
 
 /**

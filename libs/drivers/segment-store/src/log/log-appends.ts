@@ -48,7 +48,10 @@ export class LogAppends {
     const reason = rollReason(active.rollState(config.segmentIndexBytes), candidate, rollLimits(config), nowMs);
     // The batches of a compacted log arrive with gaps. Recovery would take a gap between two segments for a lost write.
     if (reason) active = this.roll(candidate.offsetFits ? bounds.logEndOffset : baseOffset, reason);
-    if (part.leaderEpoch > (log.epochs.latest()?.epoch ?? -1)) log.epochFile.assign(part.leaderEpoch, baseOffset);
+    const latest = log.epochs.latest();
+    // An epoch without batches gives way: a mirror's batches have lower epochs than its leaders.
+    if (part.leaderEpoch > (latest?.epoch ?? -1) || latest?.startOffset === bounds.logEndOffset)
+      log.epochFile.assign(part.leaderEpoch, baseOffset);
     const position = active.accept(part, config.indexIntervalBytes);
     active.modifiedMs = nowMs;
     bounds.logEndOffset = lastOffset + 1;

@@ -2,6 +2,7 @@ import {
   CorruptBatchError,
   isControl,
   isTransactional,
+  isTransactionMarker,
   readControlMarker,
   type BatchHeader,
 } from "@moldau/record-batch";
@@ -21,7 +22,7 @@ export function endOfTransaction({
   if (!isControl(header.attributes) || header.producerId < 0 || at + header.sizeBytes > bytes.length) return undefined;
   try {
     const marker = readControlMarker(bytes, at, header);
-    return marker?.kind === "claim" ? undefined : marker?.kind;
+    return isTransactionMarker(marker) ? marker.kind : undefined;
   } catch (error) {
     if (error instanceof CorruptBatchError) return undefined;
     throw error;

@@ -6,6 +6,7 @@ import { loadProducers, ProducerSnapshots } from "./producer-snapshots";
 import { WaitLists } from "./read-wait";
 import type { TracedAppends } from "./traced-appends";
 import type { TopicCells } from "../broker-metrics";
+import type { MirroredPartition } from "../mirroring/mirrored-partition";
 import type { PushedBatch } from "../replication/stream/pushed-batch";
 import type { RemoteLog } from "../tiering/remote-log";
 import type { TopicSettings } from "./topic-settings";
@@ -69,6 +70,8 @@ export class HostedPartition {
   settings: TopicSettings;
   /** Set while this broker leads a tiered partition. */
   remote: RemoteLog | undefined;
+  /** Set if the topic belongs to a mirror. */
+  mirror: MirroredPartition | undefined;
   /** Sampled appends that followers still have to fetch. */
   traced: TracedAppends | undefined;
   /** By producer id, while a coordinator verifies its transaction: the batches that wait behind the one in question. */

@@ -1,4 +1,5 @@
 import { KafkaError, type KafkaErrorCode, type NodeId, type Uuid } from "@moldau/base";
+import { isReadOnly } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { HostedPartition } from "./hosted-partition";
 import type { TimerWheel } from "../timer-wheel";
@@ -70,10 +71,14 @@ export class Partitions {
    */
   whenReadyToLead(address: Address, nodeId: NodeId, metadataOffset: number): Promise<void> | undefined {
     const hosted = this.get(address.topicId, address.partition);
-    if (hosted?.replica.isLeader && !hosted.isBusy) return undefined;
+    if (hosted?.replica.isLeader && !hosted.isBusy && hosted.mirror === undefined) return undefined;
     const isBehind = () => {
       const { image } = this.#observer;
-      return image.offset < metadataOffset && image.partition(address.topicId, address.partition)?.leader !== nodeId;
+      if (image.offset >= metadataOffset) return false;
+      // The caller may know of a mirror's promotion.
+      return (
+        isReadOnly(hosted?.mirror?.topic) || image.partition(address.topicId, address.partition)?.leader !== nodeId
+      );
     };
     return isBehind() ? this.#whenReady([address], isBehind) : this.whenReady([address]);
   }

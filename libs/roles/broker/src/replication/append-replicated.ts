@@ -72,14 +72,14 @@ function restartAtBatch(
   return hosted.whenIdle();
 }
 
-interface ReplicatedBatch {
+export interface ReplicatedBatch {
   bytes: Uint8Array;
   header: BatchHeader;
   marker: ControlMarker | undefined;
 }
 
 /** Adds the batches to `batches`. Returns false at the first corrupt one: any later batch would leave a gap in the log. */
-function readIntact(records: readonly Uint8Array[], batches: ReplicatedBatch[]): boolean {
+export function readIntact(records: readonly Uint8Array[], batches: ReplicatedBatch[]): boolean {
   try {
     for (const chunk of records) {
       for (const { header, position } of batchesOf(chunk)) {

@@ -24,6 +24,7 @@ import type { PartitionLog } from "@moldau/segment-store";
 import { type Span, startChildSpan } from "@moldau/telemetry";
 import type { BrokerCore } from "../broker-core";
 import { hasSpaceFor } from "../directories/disk-space";
+import { localAppendOutcome } from "../mirroring/local-access";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
 import { PushedBatch } from "../replication/stream/pushed-batch";
@@ -382,9 +383,11 @@ export function appendBatch(
     finish(refusalOf(error));
     return undefined;
   }
-  const tooLarge = terms.internal ? undefined : sizeRejection(bytes.length, settings);
-  if (tooLarge) {
-    finish(tooLarge);
+  const unwritten =
+    (hosted.mirror && localAppendOutcome(core, hosted, { header, metadataOffset: terms.metadataOffset })) ??
+    (terms.internal ? undefined : sizeRejection(bytes.length, settings));
+  if (unwritten) {
+    finish(unwritten);
     return undefined;
   }
   const logAppendTimeMs = settings.logAppendTime ? nowMs : undefined;

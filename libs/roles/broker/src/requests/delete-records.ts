@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { DeleteRecordsPartition, DeleteRecordsReply, DeleteRecordsRequest } from "@moldau/contracts";
 import { mapInTurns, within } from "@moldau/host";
-import { isInternalTopic } from "@moldau/metadata";
+import { isInternalTopic, isReadOnly } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
 
@@ -31,7 +31,7 @@ async function deleteOne(
   const { replica, settings } = hosted;
   const error = replica.checkLeader(-1);
   if (error !== KafkaError.NONE) return answer(error);
-  if (!settings.deletes) return answer(KafkaError.POLICY_VIOLATION);
+  if (!settings.deletes || isReadOnly(hosted.mirror?.topic)) return answer(KafkaError.POLICY_VIOLATION);
   const offset = asked.offset === -1 ? replica.highWatermark : asked.offset;
   if (offset < 0 || offset > replica.highWatermark) return answer(KafkaError.OFFSET_OUT_OF_RANGE);
   if (settings.tier.isTiered) {

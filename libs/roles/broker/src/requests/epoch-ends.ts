@@ -3,6 +3,7 @@ import type { EpochEndsReply, EpochEndsRequest } from "@moldau/contracts";
 import { mapInTurns } from "@moldau/host";
 import { endOfEpoch } from "@moldau/tiering";
 import type { BrokerCore } from "../broker-core";
+import { endOfEpochIn } from "../mirroring/local-access";
 
 /** OffsetForLeaderEpoch: the end offset of the largest epoch that is not above the requested one (KIP-101, KIP-279). */
 export function createEpochEnds(core: BrokerCore): (request: EpochEndsRequest) => Promise<EpochEndsReply> {
@@ -18,7 +19,7 @@ export function createEpochEnds(core: BrokerCore): (request: EpochEndsRequest) =
         if (errorCode !== KafkaError.NONE) return { ...none, errorCode };
         const manifest = hosted.remote?.manifest;
         const { epoch, endOffset } =
-          (manifest && endOfEpoch(manifest, asked.leaderEpoch)) ?? hosted.log.endOffsetForEpoch(asked.leaderEpoch);
+          (manifest && endOfEpoch(manifest, asked.leaderEpoch)) ?? endOfEpochIn(hosted, asked.leaderEpoch);
         return { topicId, partition, errorCode, leaderEpoch: epoch, endOffset };
       }),
     };

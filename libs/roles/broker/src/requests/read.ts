@@ -14,6 +14,7 @@ import { StorageError } from "@moldau/segment-store";
 import { startChildSpan } from "@moldau/telemetry";
 import { leaderHint } from "./append";
 import type { BrokerCore } from "../broker-core";
+import { endOfEpochIn, isStillToCopy } from "../mirroring/local-access";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { readLog } from "../partitions/read-log";
 import { ReadWait, type ReadEvents } from "../partitions/read-wait";
@@ -214,8 +215,8 @@ function mayReadFromFollower({ replicaId, rackId }: ReadRequest): boolean {
 
 /** Whether the log has the offset, and a follower's log is the same as this one up to there. */
 function checkOffset(one: PartitionRead): StepResult {
-  const { request, asked, pass, result, hosted } = one;
-  const { replica, log } = hosted;
+  const { core, request, asked, pass, result, hosted } = one;
+  const { replica } = hosted;
   const { fetchOffset } = asked;
   setBounds(one);
   if (request.replicaId < 0 && hosted.isRemote(fetchOffset)) return undefined;
@@ -223,7 +224,7 @@ function checkOffset(one: PartitionRead): StepResult {
   if (mustRestartFromBucket(one)) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
   if (asked.lastFetchedEpoch >= 0) {
     const { lastFetchedEpoch } = asked;
-    const diverging = divergence({ lastFetchedEpoch, fetchOffset }, log.endOffsetForEpoch(lastFetchedEpoch));
+    const diverging = divergence({ lastFetchedEpoch, fetchOffset }, endOfEpochIn(hosted, lastFetchedEpoch));
     if (diverging && diverging.endOffset < 0) return refuse(one, KafkaError.OFFSET_OUT_OF_RANGE);
     if (diverging) {
       result.divergingEpoch = diverging.epoch;
@@ -233,7 +234,8 @@ function checkOffset(one: PartitionRead): StepResult {
     }
   }
   const outOfRange = replica.checkOffset(fetchOffset);
-  return outOfRange === KafkaError.NONE ? undefined : refuse(one, outOfRange);
+  if (outOfRange === KafkaError.NONE) return undefined;
+  return request.replicaId === -1 && isStillToCopy(core, hosted, fetchOffset) ? undefined : refuse(one, outOfRange);
 }
 
 /**

@@ -1,6 +1,14 @@
 import type { RegisterNodeRequest } from "@moldau/contracts";
 import type { Decision } from "@moldau/control";
-import { type MetadataImage, record, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC, STREAMS_FEATURE } from "@moldau/metadata";
+import {
+  firstOwnProducerId,
+  type MetadataImage,
+  MIRROR_FEATURE,
+  record,
+  SHARE_FEATURE,
+  SHARE_GROUP_STATE_TOPIC,
+  STREAMS_FEATURE,
+} from "@moldau/metadata";
 
 type Registering = Pick<RegisterNodeRequest, "nodeId" | "shareVersion">;
 
@@ -33,4 +41,19 @@ export function admitOlderNode(image: MetadataImage, node: Registering): Decisio
  */
 export function lacksStreamsGroups({ features }: MetadataImage, { shareVersion = 0 }: Registering): boolean {
   return shareVersion === 0 && (features.get(STREAMS_FEATURE) ?? 0) > 0;
+}
+
+/** Whether the node's release would accept local writes to mirrored topics, and ignore the records that end a mirror. */
+export function lacksMirrors({ features }: MetadataImage, { mirrorVersion = 0 }: RegisterNodeRequest): boolean {
+  return mirrorVersion < (features.get(MIRROR_FEATURE) ?? 0);
+}
+
+/** Admits such a node, and disables mirrors, unless the cluster has had one. Then the reply is why it is rejected. */
+export function admitNodeWithoutMirrors(image: MetadataImage, nodeId: number): Decision<string | undefined> {
+  if (firstOwnProducerId(image) > 0)
+    return {
+      records: [],
+      reply: `The cluster uses mirrors (${MIRROR_FEATURE} 1), so node ${nodeId} must be upgraded.`,
+    };
+  return { records: [record("FeatureLevelRecord", { name: MIRROR_FEATURE, featureLevel: 0 })], reply: undefined };
 }

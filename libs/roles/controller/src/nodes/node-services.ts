@@ -17,7 +17,13 @@ import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
 import type { LastHeartbeats } from "./older-releases";
-import { admitOlderNode, isOlderNode, lacksStreamsGroups } from "./admit-older-node";
+import {
+  admitNodeWithoutMirrors,
+  admitOlderNode,
+  isOlderNode,
+  lacksMirrors,
+  lacksStreamsGroups,
+} from "./admit-older-node";
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
@@ -66,7 +72,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
         async () => {
           const { nodeId, roles } = request;
           const isOlder = isOlderNode(metadata.image, request) || lacksStreamsGroups(metadata.image, request);
-          const tooOld = isOlder ? await admitOlder(request) : undefined;
+          const withoutMirrors = lacksMirrors(metadata.image, request)
+            ? await queue.decide((image) => admitNodeWithoutMirrors(image, nodeId))
+            : undefined;
+          const tooOld = withoutMirrors?.reply ?? (isOlder ? await admitOlder(request) : undefined);
           const { reply, offset } =
             tooOld === undefined
               ? await queue.decide((image) =>

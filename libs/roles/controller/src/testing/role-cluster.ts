@@ -17,6 +17,7 @@ import {
   imageOf,
   type MetadataImage,
   readMetadataRecord,
+  MIRROR_FEATURE,
   SHARE_FEATURE,
 } from "@moldau/metadata";
 import { apis, Reader, Writer } from "@moldau/protocol";
@@ -227,6 +228,7 @@ export async function join(
       previousNodeEpoch: -1,
       previousIncarnationIds: [],
       shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
+      mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
     },
     noContext,
   );

@@ -6,6 +6,7 @@ import {
   isControl,
   isTransactional,
   lastOffset,
+  isTransactionMarker,
   readControlMarker,
   recordsOf,
 } from "@moldau/record-batch";
@@ -91,7 +92,7 @@ export function readShardBatches<Entry>(
 function readEnd(bytes: Uint8Array, position: number, header: BatchHeader): EndOfTransaction | undefined {
   // Compaction keeps the last batch of a producer even if it is empty.
   const marker = header.recordCount === 0 ? undefined : readControlMarker(bytes, position, header);
-  if (marker === undefined || marker.kind === "claim") return undefined;
+  if (!isTransactionMarker(marker)) return undefined;
   const { kind, producerId, producerEpoch, coordinatorEpoch } = marker;
   return { producerId, producerEpoch, coordinatorEpoch, commit: kind === "commit" };
 }

@@ -80,6 +80,9 @@ export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Se
     share: unused,
     describeSharePartitions: unused,
     reportLoad: unused,
+    appendMirrored: unused,
+    describeMirrored: unused,
+    awaitMirrored: unused,
     deleteRecords({ partitions: asked, internal }) {
       expect(internal).toBe(true);
       const { topicId, partition, offset } = asked[0]!;

@@ -36,8 +36,8 @@ const NO_RECORDS = new Uint8Array(0);
 const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
 
 /**
- * Connections whose large request is being split over several event-loop iterations. Their next requests wait until its records
- * are sent on, since the requests of one connection must keep their order.
+ * Connections whose large request is being split over several event-loop iterations, or is held for a mirror's promotion.
+ * Their next requests wait until its records are sent on, since the requests of one connection must keep their order.
  */
 const beingSplit = new WeakMap<object, Promise<void>>();
 
@@ -72,6 +72,11 @@ async function appendToLeaders(call: Call, gateway: Gateway, request: ProduceReq
   const { client } = call;
   const isUnauthorized = isUnauthorizedTransaction(call, gateway, request);
   while (beingSplit.has(client)) await beingSplit.get(client);
+  const held = gateway.mirrors.holdOf(request)?.then(() => void beingSplit.delete(client));
+  if (held !== undefined) {
+    beingSplit.set(client, held);
+    await held;
+  }
   const { image } = gateway;
   const byId = givesTopicIds(call);
   const order = (client.appendOrder ??= new AppendOrder());

@@ -1,11 +1,13 @@
 /**
  * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. Moldau's
  * own client can ask for the nodes of all roles, which needs Describe on the cluster, and for the pipeline with its
- * health. The HTTP services report their state, which needs Read on their group. KIPs: 700, 919, 1073.
+ * health, and manage mirrors. The HTTP services report their state, which needs Read on their group.
+ * KIPs: 700, 919, 1073.
  */
 import { KafkaError } from "@moldau/base";
 import {
   jsonTag,
+  MIRROR_TAG,
   nodesTag,
   PIPELINE_TAG,
   readJsonTag,
@@ -21,6 +23,7 @@ import { type ResponseFrame, encodeResponse, type Call, decode } from "../reques
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
+import { handleMirrorRequest, MIRROR_REQUEST_BYTES_MAX } from "../mirrors/mirror-requests";
 import { isServiceReport, REPORT_BYTES_MAX } from "../pipeline/service-reports";
 import { visiblePipeline } from "../pipeline/visible-pipeline";
 import { controllerNodeId } from "./03-metadata";
@@ -49,6 +52,11 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
   const report = readJsonTag(request.unknownTags, SERVICE_REPORT_TAG, REPORT_BYTES_MAX);
   if (report !== undefined)
     return encodeResponse(call, writeDescribeClusterResponse, receiveReport(call, gateway, report));
+  const ofMirrors = readJsonTag(request.unknownTags, MIRROR_TAG, MIRROR_REQUEST_BYTES_MAX);
+  if (ofMirrors !== undefined)
+    return handleMirrorRequest(call, gateway, ofMirrors).then((fields) =>
+      encodeResponse(call, writeDescribeClusterResponse, fields),
+    );
   const query = readJsonTag(request.unknownTags, PIPELINE_TAG, QUERY_BYTES_MAX) as { stages?: unknown } | undefined;
   if (query) return describePipeline(call, gateway, query.stages === true);
   const { image } = gateway;

@@ -13,6 +13,11 @@ import { groupByNode, leaderAfter } from "./routes";
 /** How long a rejection waits for the metadata by which the broker is no longer the leader. */
 const METADATA_WAIT_MS = 250;
 
+/** The leader epoch of a batch that goes to a mirror's source. It orders the batches when that begins or ends. */
+const FORWARDED = -2;
+/** A client with acks=1 may send a timeout of 0. */
+const FORWARD_MS_MIN = 5_000;
+
 /** The records of a Produce request for one partition. */
 export interface PartitionAppend {
   readonly append: AppendPartition;
@@ -43,6 +48,7 @@ export class PartitionAppends {
    */
   async deliver(items: readonly PartitionAppend[]): Promise<readonly PartitionAppend[]> {
     try {
+      if (this.gateway.mirrors.areFollowing) for (const item of items) this.#routeToSource(item);
       await this.#sendInOrder(items);
       if (!items.some(hasFailed)) {
         // Only then: after a timeout the append may still be in the log's queue and read this memory.
@@ -78,6 +84,11 @@ export class PartitionAppends {
     const state = this.gateway.image.partition(item.append.topicId, item.append.partition);
     item.leaderId = state?.leader ?? -1;
     item.leaderEpoch = state?.leaderEpoch ?? -1;
+    this.#routeToSource(item);
+  }
+
+  #routeToSource(item: PartitionAppend): void {
+    if (this.gateway.mirrors.forwards(item.append.topicId)) item.leaderEpoch = FORWARDED;
   }
 
   /** Sends the items that have no result to their leaders, except for those whose predecessor has failed. */
@@ -92,11 +103,23 @@ export class PartitionAppends {
     this.order.progress();
     const leaderId = items[0]?.leaderId ?? -1;
     const haveOneLeader =
-      leaderId >= 0 && items.every((item) => item.result === undefined && item.leaderId === leaderId);
+      leaderId >= 0 &&
+      items.every((item) => item.result === undefined && item.leaderId === leaderId && !isForwarded(item));
     if (haveOneLeader) return this.#append(leaderId, items);
     const open = items.filter((item) => item.result === undefined);
-    const byLeader = groupByNode(open, (item) => item.leaderId);
-    return Promise.all([...byLeader].map(([nodeId, own]) => this.#append(nodeId, own)));
+    const byLeader = groupByNode(open, (item) => (isForwarded(item) ? FORWARDED : item.leaderId));
+    return Promise.all(
+      [...byLeader].map(([nodeId, own]) => (nodeId === FORWARDED ? this.#forward(own) : this.#append(nodeId, own))),
+    );
+  }
+
+  async #forward(items: readonly PartitionAppend[]): Promise<void> {
+    const options = { channel: this.call.channel.id ?? 0, timeoutMs: Math.max(FORWARD_MS_MIN, this.request.timeoutMs) };
+    const results = await this.gateway.mirrors.forward(
+      items.map(({ append }) => append),
+      options,
+    );
+    for (const [i, item] of items.entries()) item.result = results[i];
   }
 
   /**
@@ -186,6 +209,10 @@ export class PartitionAppends {
       },
     });
   }
+}
+
+function isForwarded({ leaderEpoch }: PartitionAppend): boolean {
+  return leaderEpoch === FORWARDED;
 }
 
 function mustWait({ sequenced, leaderEpoch, result }: PartitionAppend): boolean {

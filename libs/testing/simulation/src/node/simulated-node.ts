@@ -178,7 +178,13 @@ export class SimulatedNode {
   #rolesOf(process: SimulatedProcess): Role[] {
     const own = this.role === "gateway" ? [] : [this.around.roleOf(this) ?? roles[this.role]];
     if (this.spec.bootstrapPort === undefined) return own;
-    return [...own, createGatewayRole((options) => this.around.ports.serverOf(process, options))];
+    return [
+      ...own,
+      createGatewayRole({
+        createServer: (options) => this.around.ports.serverOf(process, options),
+        loadMirrorAgent: () => import("@moldau/mirror-agent"),
+      }),
+    ];
   }
 
   /** Simulates kill -9 or a power cut; `survival` determines what is left on the disk. */

@@ -41,7 +41,10 @@ export class LocalRunner implements Runner {
     controller: controllerRole,
     broker: brokerRole,
     coordinator: coordinatorRole,
-    gateway: createGatewayRole((options) => this.#servers.create(options)),
+    gateway: createGatewayRole({
+      createServer: (options) => this.#servers.create(options),
+      loadMirrorAgent: () => import("@moldau/mirror-agent"),
+    }),
   };
   #host: RunningHost | undefined;
 

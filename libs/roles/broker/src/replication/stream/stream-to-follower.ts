@@ -5,6 +5,7 @@ import { isActive } from "@moldau/metadata";
 import { StreamWindow } from "@moldau/partition";
 import { type StreamReceiver, type StreamSender, writeAtEndOfTurn } from "@moldau/rpc";
 import type { BrokerCore } from "../../broker-core";
+import { endOfEpochIn } from "../../mirroring/local-access";
 import type { PushedBatch } from "./pushed-batch";
 import { emptyEntry, type PushQueue, StreamedReplica } from "./streamed-replica";
 
@@ -110,7 +111,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
       eligible: isActive(node) && node?.epoch === nodeEpoch,
     };
     const { leaderEpoch, lastFetchedEpoch } = joined;
-    const epochEnd = hosted.log.endOffsetForEpoch(lastFetchedEpoch);
+    const epochEnd = endOfEpochIn(hosted, lastFetchedEpoch);
     const join = { fetch, leaderEpoch, lastFetchedEpoch, epochEnd };
     const stream = hosted.replica.openStream(join, this.#window, clock.nowMs());
     if (stream === undefined) return this.#reject(handle);

@@ -1,0 +1,67 @@
+import { KafkaError, unreachable } from "@moldau/base";
+import { isFollowing, type Mirror, type MirrorChange, mirrorNotesRecords, mirrorsOf } from "@moldau/metadata";
+import { type ApiError, type Decision, noError } from "../decision";
+import { createMirror, deleteMirror, updateMirror } from "./mirror-definition";
+import { type MirrorContext, type MirrorOutcome, outdated, rejected } from "./mirror-decision";
+import { changePhase, decline, drain, failOver, promote, takeOver } from "./mirror-phases";
+import { changeAcls, changeGroups } from "./mirrored-groups-and-acls";
+import { changePartitions, changeTopic, ownTopic } from "./mirrored-topics";
+
+/** Decides about one change of a mirror. A repeated change succeeds without records, or is rejected as outdated. */
+export function changeMirror(context: MirrorContext, name: string, change: MirrorChange): Decision<ApiError> {
+  const outcome = decide(context, name, change);
+  return Array.isArray(outcome) ? { records: outcome, reply: noError } : { records: [], reply: outcome };
+}
+
+function decide(context: MirrorContext, name: string, change: MirrorChange): MirrorOutcome {
+  if (change.kind === "create") return createMirror(context, name, change);
+  const mirror = mirrorsOf(context.image).get(name);
+  if (mirror === undefined) return rejected(`There is no mirror ${name}.`, KafkaError.RESOURCE_NOT_FOUND);
+  switch (change.kind) {
+    case "update":
+      return updateMirror(context, mirror, change);
+    case "delete":
+      return deleteMirror(context, mirror, change);
+    case "pause":
+    case "resume":
+    case "cutover":
+    case "cancel-cutover":
+      return changePhase(context, mirror, change.kind);
+    case "promote":
+      return promote(context, mirror, change);
+    case "drain":
+      return drain(mirror, change.promotionId);
+    case "take-over":
+      return takeOver(context, mirror, change);
+    case "decline":
+      return decline(mirror, change);
+    case "failover":
+      return failOver(context, mirror, change.topics);
+    case "notes":
+      return mirrorNotesRecords(context.image, { name, task: change.task, notes: change.notes });
+    case "own-topic":
+      return ownTopic(context, mirror, change);
+    case "groups":
+      return whileFollowing(mirror, () => changeGroups(context, name, change.transitions));
+    case "acls":
+      return whileFollowing(mirror, () => changeAcls(context, name, change));
+    case "raise-epochs":
+    case "stop":
+      return changePartitions(context, mirror, change);
+    case "add-topic":
+    case "follow-topic":
+    case "freeze-topic":
+    case "add-saved-topic":
+    case "seal-saved-topic":
+    case "adopt-topic":
+    case "complete-at":
+      // A promotion has checked the topics that exist when it holds the writes.
+      return isFollowing(mirror) && mirror.phase !== "draining" ? changeTopic(context, mirror, change) : outdated;
+    default:
+      return unreachable(change, "change of a mirror");
+  }
+}
+
+function whileFollowing(mirror: Mirror, decideChange: () => MirrorOutcome): MirrorOutcome {
+  return isFollowing(mirror) ? decideChange() : outdated;
+}

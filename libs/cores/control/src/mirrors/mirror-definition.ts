@@ -1,0 +1,125 @@
+import { KafkaError } from "@moldau/base";
+import {
+  aclsOfMirror,
+  firstOwnProducerId,
+  firstOwnProducerIdRecord,
+  forgetMirrorResource,
+  groupsOfMirror,
+  isFollowing,
+  isReadOnly,
+  type MetadataRecord,
+  type Mirror,
+  MIRROR_FEATURE,
+  type MirrorCommand,
+  mirroredAclRecord,
+  mirroredGroupRecord,
+  mirrorRecord,
+  MirrorResource,
+  mirrorsOf,
+  mirrorSourceRecords,
+  record,
+  topicsOfMirror,
+} from "@moldau/metadata";
+import { type MirrorContext, type MirrorOutcome, rejected } from "./mirror-decision";
+import { removeTopicRecords } from "./mirrored-topics";
+
+type Command<K> = Extract<MirrorCommand, { kind: K }>;
+
+export function createMirror(context: MirrorContext, name: string, command: Command<"create">): MirrorOutcome {
+  const { image, newUuid, nowMs } = context;
+  const { source, sourceClusterId, options, isFailback } = command;
+  if (!image.features.has(MIRROR_FEATURE)) {
+    return rejected(
+      `Mirrors need the feature ${MIRROR_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`,
+    );
+  }
+  const existing = mirrorsOf(image).get(name);
+  if (existing !== undefined) {
+    const isSame =
+      isFollowing(existing) &&
+      existing.sourceClusterId === sourceClusterId &&
+      existing.isFailback === isFailback &&
+      JSON.stringify(existing.options) === JSON.stringify(options);
+    if (isSame) return updateMirror(context, existing, { kind: "update", source });
+    const message = `Mirror ${name} already exists. Change it with moldau mirror update, or choose another name.`;
+    return rejected(message, KafkaError.DUPLICATE_RESOURCE);
+  }
+  const mirror: Mirror = {
+    name,
+    connectionId: newUuid(),
+    bootstrap: source.bootstrap,
+    sourceClusterId,
+    options,
+    phase: "mirroring",
+    isPaused: false,
+    isFailback,
+    createdMs: nowMs,
+  };
+  return [...ownProducerIdRecords(context), ...mirrorSourceRecords(image, name, source), mirrorRecord(name, mirror)];
+}
+
+/**
+ * Every cluster counts producer ids from 0. A partition would take a new producer's batches for duplicates of a
+ * mirrored producer's, so the first mirror moves this cluster's ids to a random place between 2^40 and 2^52.
+ */
+function ownProducerIdRecords({ image, random }: MirrorContext): MetadataRecord[] {
+  if (firstOwnProducerId(image) > 0) return [];
+  const lowest = Math.max(2 ** 40, image.producerIds.nextProducerId);
+  const bits = () => Math.floor(random.next() * 2 ** 26);
+  const first = lowest + ((bits() * 2 ** 26 + bits()) % Math.max(1, 2 ** 52 - lowest));
+  return [
+    firstOwnProducerIdRecord(first),
+    record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId: first }),
+  ];
+}
+
+export function updateMirror(context: MirrorContext, mirror: Mirror, command: Command<"update">): MirrorOutcome {
+  const { source } = command;
+  const options = { ...mirror.options, ...command.options };
+  if (options.schemaTopic !== mirror.options.schemaTopic && mirror.options.schemaTopic !== null) {
+    const { schemaTopic } = mirror.options;
+    const topics = topicsOfMirror(context.image, mirror.name);
+    if (topics.some(({ topic, mirrored }) => topic.name === schemaTopic && isReadOnly(mirrored))) {
+      return rejected(
+        `The schemas are being copied. End that first with moldau mirror failover ${mirror.name} --topic ${schemaTopic}.`,
+      );
+    }
+  }
+  const ofSource = source === undefined ? [] : mirrorSourceRecords(context.image, mirror.name, source);
+  const connection = source && ofSource.length > 0 && { bootstrap: source.bootstrap, connectionId: context.newUuid() };
+  return [...ofSource, mirrorRecord(mirror.name, { ...mirror, options, ...connection })];
+}
+
+/** ACLs and the offsets of groups stay, and belong to this cluster from now on. */
+export function deleteMirror(context: MirrorContext, mirror: Mirror, command: Command<"delete">): MirrorOutcome {
+  const { image } = context;
+  const { name } = mirror;
+  const topics = topicsOfMirror(image, name);
+  if (topics.some(({ mirrored }) => mirrored.state === "sealing")) {
+    return rejected("Some partitions have not completed the takeover. Start their brokers, and try again.");
+  }
+  const copies = topics.filter(({ mirrored }) => isReadOnly(mirrored));
+  if (copies.length > 0 && !command.deletesTopics) {
+    return rejected(
+      `The mirror still has topics. To keep them, run moldau mirror failover ${name} first; to delete them, add --delete-topics.`,
+    );
+  }
+  if (copies.length > 0 && mirror.phase !== "mirroring") {
+    return rejected(`Applications may be writing to the topics. Run moldau mirror cutover ${name} --cancel first.`);
+  }
+  if (copies.some(({ mirrored }) => mirrored.state === "saving")) {
+    return rejected("Records that only this cluster has are still being saved. Wait for that, or run a failover.");
+  }
+  return [
+    ...topics.flatMap(({ topic, mirrored }) =>
+      isReadOnly(mirrored)
+        ? removeTopicRecords(context, topic.id)
+        : forgetMirrorResource(image, MirrorResource.topic + topic.id),
+    ),
+    ...[...groupsOfMirror(image, name).keys()].map((groupId) => mirroredGroupRecord({ name, groupId }, undefined)),
+    ...aclsOfMirror(image, name).map((aclId) => mirroredAclRecord({ name, aclId }, false)),
+    ...forgetMirrorResource(image, MirrorResource.notes + name),
+    ...forgetMirrorResource(image, MirrorResource.source + name),
+    mirrorRecord(name, undefined),
+  ];
+}

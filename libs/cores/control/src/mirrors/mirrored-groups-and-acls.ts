@@ -1,0 +1,57 @@
+import { atOnce, KafkaError, type Uuid } from "@moldau/base";
+import {
+  type GroupTransition,
+  type MetadataRecord,
+  type MirrorAcl,
+  mirroredAclRecord,
+  mirroredGroupOf,
+  mirroredGroupRecord,
+  mirrorsOfAcl,
+  record,
+} from "@moldau/metadata";
+import { aclContentKey, createAclsInSteps } from "../accounts/alter-acls";
+import { type MirrorContext, type MirrorOutcome, outdated } from "./mirror-decision";
+
+export function changeGroups(
+  { image }: MirrorContext,
+  name: string,
+  transitions: readonly GroupTransition[],
+): MirrorOutcome {
+  const records: MetadataRecord[] = [];
+  for (const { groupId, version, state, isShareGroup } of transitions) {
+    const current = mirroredGroupOf(image, groupId).find(({ mirror }) => mirror === name);
+    if (current?.version !== version) return outdated;
+    const next = state && { mirror: name, state, isShareGroup, version: (version ?? 0) + 1 };
+    records.push(mirroredGroupRecord({ name, groupId }, next));
+  }
+  return records;
+}
+
+/** An ACL that a user has created stays the user's. One that several mirrors copy is deleted with its last source. */
+export function changeAcls(
+  { image, newUuid }: MirrorContext,
+  name: string,
+  { added, removed }: { added: readonly MirrorAcl[]; removed: readonly Uuid[] },
+): MirrorOutcome {
+  const created = atOnce(createAclsInSteps(image, added, newUuid));
+  const failure = created.reply.find(({ errorCode }) => errorCode !== KafkaError.NONE);
+  if (failure !== undefined) return failure;
+  const records = [...created.records];
+  for (const each of created.records) {
+    if (each.name === "AccessControlEntryRecord") records.push(mirroredAclRecord({ name, aclId: each.value.id }, true));
+  }
+  const wanted = new Set(added.map(aclContentKey));
+  for (const acl of wanted.size > 0 ? image.acls.values() : []) {
+    const mirrors = mirrorsOfAcl(image, acl.id);
+    const isShared = mirrors.length > 0 && !mirrors.includes(name) && wanted.has(aclContentKey(acl));
+    if (isShared) records.push(mirroredAclRecord({ name, aclId: acl.id }, true));
+  }
+  for (const aclId of new Set(removed)) {
+    const mirrors = mirrorsOfAcl(image, aclId);
+    if (!mirrors.includes(name)) continue;
+    records.push(mirroredAclRecord({ name, aclId }, false));
+    if (mirrors.length === 1 && image.acls.has(aclId))
+      records.push(record("RemoveAccessControlEntryRecord", { id: aclId }));
+  }
+  return records;
+}

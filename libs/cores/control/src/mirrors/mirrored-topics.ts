@@ -1,0 +1,270 @@
+/**
+ * The states of a mirror's topics.
+ *
+ * - (new) -> copying -> sealing -> owned.
+ * - (ordinary) -> saving, in a failback. From there -> copying if the source has all its records. Otherwise they are
+ *   copied to a new topic, which goes through the first line, and then the topic is replaced by a new one.
+ */
+import { KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
+import {
+  applyRecords,
+  ConfigResourceType,
+  copiedConfigsOf,
+  copiedConfigsRecords,
+  forgetMirrorResource,
+  handoverRecord,
+  hasRole,
+  isReadOnly,
+  type MetadataImage,
+  type MetadataRecord,
+  type Mirror,
+  type MirroredTopic,
+  mirroredTopicOf,
+  mirroredTopicRecord,
+  MirrorResource,
+  mirrorStopOf,
+  mirrorStopRecord,
+  type MirrorTopicChange,
+  type PartitionImage,
+  record,
+  type SourceTopic,
+  type TopicImage,
+  type TopicOfMirror,
+  topicsOfMirror,
+} from "@moldau/metadata";
+import { incrementalAlterConfigs } from "../configuration/alter-configs";
+import { isActiveBroker } from "../replicas/leadership";
+import { createTopics, newPartition } from "../topics/create-topics";
+import { retainDeletedTopics } from "../topics/deleted-topics";
+import { placeReplicas } from "../topics/placement";
+import { type MirrorContext, type MirrorOutcome, outdated, rejected } from "./mirror-decision";
+
+type Change<K> = Extract<MirrorTopicChange, { kind: K }>;
+
+/**
+ * A partition's own leader epoch stays above the epochs in its batches, because followers drop batches of a later epoch,
+ * and clients ignore metadata of an earlier one (KIP-320). The margin saves a raise for each election at the source.
+ */
+const EPOCH_MARGIN = 10;
+const EPOCH_MAX = 2 ** 31 - 1_000_000;
+const SET = 0;
+const DELETE = 1;
+
+function topicOf(image: MetadataImage, mirror: Mirror, topicId: Uuid): TopicOfMirror | undefined {
+  const topic = image.topicsById.get(topicId);
+  const mirrored = mirroredTopicOf(image, topicId);
+  return topic !== undefined && mirrored?.mirror === mirror.name ? { topic, mirrored } : undefined;
+}
+
+export function sealRecord({ random }: MirrorContext, { topic, mirrored }: TopicOfMirror): MetadataRecord {
+  const sealId = 1 + Math.floor(random.next() * (2 ** 31 - 2));
+  return mirroredTopicRecord(topic.id, { ...mirrored, state: "sealing", sealId });
+}
+
+export function removeTopicRecords({ image, settings, nowMs }: MirrorContext, topicId: Uuid): MetadataRecord[] {
+  const removal = record("RemoveTopicRecord", { topicId });
+  return [
+    ...retainDeletedTopics(image, [removal], { settings, nowMs }),
+    ...forgetMirrorResource(image, MirrorResource.topic + topicId),
+    removal,
+  ];
+}
+
+export function changeTopic(
+  context: MirrorContext,
+  mirror: Mirror,
+  change: Exclude<MirrorTopicChange, { kind: "raise-epochs" | "stop" | "own-topic" }>,
+): MirrorOutcome {
+  if (change.kind === "add-topic") return addTopic(context, mirror, change);
+  if (change.kind === "freeze-topic") return freezeTopic(context, mirror, change);
+  const found = topicOf(context.image, mirror, change.topicId);
+  const expected = change.kind === "add-saved-topic" || change.kind === "adopt-topic" ? "saving" : "copying";
+  if (found?.mirrored.state !== expected) return outdated;
+  const { topic, mirrored } = found;
+  switch (change.kind) {
+    case "follow-topic":
+      return followTopic(context, topic, change.topic);
+    case "add-saved-topic":
+      return addSavedTopic(context, mirror, topic);
+    case "seal-saved-topic":
+      return mirrored.savedFrom === undefined ? outdated : [sealRecord(context, found)];
+    case "adopt-topic":
+      return [mirroredTopicRecord(topic.id, { ...mirrored, state: "copying" })];
+    case "complete-at":
+      return [mirroredTopicRecord(topic.id, { ...mirrored, completeAtMs: change.completeAtMs })];
+  }
+}
+
+function addTopic(context: MirrorContext, mirror: Mirror, { topic, replaces }: Change<"add-topic">): MirrorOutcome {
+  const { image } = context;
+  const existing = image.topicsByName.get(topic.name);
+  if (existing?.id !== replaces) return outdated;
+  const state = { sourceTopicId: topic.sourceTopicId };
+  if (existing === undefined) return newTopic(context, mirror, topic, state);
+  const mirrored = mirroredTopicOf(image, existing.id);
+  const isSaved = () =>
+    topicsOfMirror(image, mirror.name).some(
+      ({ mirrored: { savedFrom, state } }) => savedFrom === existing.id && state === "owned",
+    );
+  const mayReplace =
+    mirrored?.mirror === mirror.name
+      ? mirrored.state === "copying" || (mirrored.state === "saving" && isSaved())
+      : topic.name === mirror.options.schemaTopic && !isReadOnly(mirrored);
+  if (!mayReplace) return outdated;
+  const removal = removeTopicRecords(context, existing.id);
+  const created = newTopic({ ...context, image: applyRecords(image, removal, image).image }, mirror, topic, state);
+  return Array.isArray(created) ? [...removal, ...created] : created;
+}
+
+function newTopic(
+  context: MirrorContext,
+  mirror: Mirror,
+  { name, leaderEpochs, configs, replicationFactor }: SourceTopic,
+  origin: Pick<MirroredTopic, "sourceTopicId" | "savedFrom">,
+): MirrorOutcome {
+  const { image, settings, nowMs } = context;
+  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker")).length;
+  const wanted = {
+    name,
+    numPartitions: leaderEpochs.length,
+    replicationFactor: Math.max(settings.defaultReplicationFactor, Math.min(replicationFactor, brokers)),
+    assignments: [],
+    configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
+  };
+  const request = { topics: [wanted], timeoutMs: 0, validateOnly: false };
+  const { records, reply } = createTopics({ ...context, admit: () => true }, request);
+  const { errorCode, errorMessage, topicId } = reply[0]!;
+  if (errorCode !== KafkaError.NONE) return { errorCode, errorMessage };
+  const { sourceClusterId } = mirror;
+  return [
+    ...records.map((each) => withEpochAbove(each, leaderEpochs)),
+    mirroredTopicRecord(topicId, {
+      mirror: mirror.name,
+      sourceClusterId,
+      state: "copying",
+      completeAtMs: nowMs,
+      ...origin,
+    }),
+    ...copiedConfigsRecords(image, topicId, configs),
+  ];
+}
+
+function withEpochAbove(each: MetadataRecord, leaderEpochs: readonly number[]): MetadataRecord {
+  if (each.name !== "PartitionRecord") return each;
+  const leaderEpoch = Math.min(EPOCH_MAX, Math.max(0, leaderEpochs[each.value.partitionId]!) + EPOCH_MARGIN);
+  return record("PartitionRecord", { ...each.value, leaderEpoch });
+}
+
+function followTopic(context: MirrorContext, topic: TopicImage, source: SourceTopic): MirrorOutcome {
+  const { image, settings, random } = context;
+  const before = copiedConfigsOf(image, topic.id);
+  const configs = Object.keys({ ...before, ...source.configs })
+    .filter((name) => before[name] !== source.configs[name])
+    .map((name) => {
+      const value = source.configs[name] ?? null;
+      return { name, value, configOperation: value === null ? DELETE : SET };
+    });
+  const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: topic.name, configs }];
+  const altered = incrementalAlterConfigs(image, settings, { resources, validateOnly: false });
+  if (altered.reply[0]!.errorCode !== KafkaError.NONE) return altered.reply[0]!;
+  const records = [...altered.records, ...copiedConfigsRecords(image, topic.id, source.configs)];
+  const partitions = source.leaderEpochs.length - topic.partitions.length;
+  if (partitions <= 0) return records;
+  const { replicas, removing } = topic.partitions[0]!;
+  const placed = placeReplicas(image, { partitions, replicationFactor: replicas.length - removing.length }, random);
+  if ("error" in placed) return placed.error;
+  for (const [i, assigned] of placed.assignments.entries()) {
+    const isr = assigned.filter((each) => isActiveBroker(image, each));
+    const added = newPartition(image, topic.id, topic.partitions.length + i, assigned, isr);
+    records.push(withEpochAbove(added, source.leaderEpochs));
+  }
+  return records;
+}
+
+function freezeTopic({ image, nowMs }: MirrorContext, mirror: Mirror, change: Change<"freeze-topic">): MirrorOutcome {
+  const { topicId, sourceTopicId } = change;
+  const earlier = mirroredTopicOf(image, topicId);
+  if (!mirror.isFailback || !image.topicsById.has(topicId) || earlier?.mirror === mirror.name) return outdated;
+  if (earlier !== undefined && earlier.state !== "owned") return rejected(`It belongs to mirror ${earlier.mirror}.`);
+  const { name, sourceClusterId } = mirror;
+  return [
+    ...forgetMirrorResource(image, MirrorResource.topic + topicId),
+    mirroredTopicRecord(topicId, {
+      mirror: name,
+      sourceClusterId,
+      sourceTopicId,
+      state: "saving",
+      completeAtMs: nowMs,
+    }),
+  ];
+}
+
+function addSavedTopic(context: MirrorContext, mirror: Mirror, frozen: TopicImage): MirrorOutcome {
+  const { image } = context;
+  if (topicsOfMirror(image, mirror.name).some(({ mirrored }) => mirrored.savedFrom === frozen.id)) return [];
+  const nameOf = (count: number) => `${frozen.name.slice(0, 230)}.unmirrored-${count}`;
+  let count = 1;
+  while (image.topicsByName.has(nameOf(count))) count++;
+  const topic: SourceTopic = {
+    name: nameOf(count),
+    sourceTopicId: ZERO_UUID,
+    replicationFactor: frozen.partitions[0]!.replicas.length,
+    leaderEpochs: frozen.partitions.map(({ leaderEpoch }) => leaderEpoch),
+    configs: { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
+  };
+  return newTopic(context, mirror, topic, { sourceTopicId: ZERO_UUID, savedFrom: frozen.id });
+}
+
+export function ownTopic({ image }: MirrorContext, mirror: Mirror, change: Change<"own-topic">): MirrorOutcome {
+  const { topicId, handovers } = change;
+  const found = topicOf(image, mirror, topicId);
+  if (found?.mirrored.state !== "sealing" || handovers.length !== found.topic.partitions.length) return outdated;
+  return [
+    ...handovers.map((handover, partition) => handoverRecord({ topicId, partition }, handover)),
+    mirroredTopicRecord(topicId, { ...found.mirrored, state: "owned" }),
+  ];
+}
+
+/** Partitions that are no longer copied are skipped. */
+export function changePartitions(
+  { image }: MirrorContext,
+  mirror: Mirror,
+  change: Change<"raise-epochs" | "stop">,
+): MirrorOutcome {
+  const records = new Map<string, MetadataRecord>();
+  for (const each of change.partitions) {
+    const found = topicOf(image, mirror, each.topicId);
+    const partition = found?.topic.partitions[each.partition];
+    if (partition === undefined || found!.mirrored.state !== "copying") continue;
+    const key = `${each.topicId}:${each.partition}`;
+    if ("stop" in each) {
+      if (mirrorStopOf(image, each) === undefined) records.set(key, mirrorStopRecord(each, each.stop));
+    } else if (each.epoch >= EPOCH_MAX) {
+      const message = `The source's leader epoch ${each.epoch} is too high for this cluster to stay above it.`;
+      records.set(key, mirrorStopRecord(each, { kind: "unreadable", message }));
+    } else if (partition.leaderEpoch <= each.epoch) {
+      records.set(key, withLeaderEpoch(each.topicId, partition, each.epoch + EPOCH_MARGIN));
+    }
+  }
+  return [...records.values()];
+}
+
+/** A PartitionChangeRecord can only add 1 to the epoch, so the partition is written again. */
+function withLeaderEpoch(topicId: Uuid, partition: PartitionImage, leaderEpoch: number): MetadataRecord {
+  const { replicas, isr, leader, leaderRecoveryState, directories } = partition;
+  return record("PartitionRecord", {
+    partitionId: partition.partition,
+    topicId,
+    replicas,
+    isr,
+    removingReplicas: partition.removing,
+    addingReplicas: partition.adding,
+    leader,
+    leaderRecoveryState,
+    leaderEpoch,
+    partitionEpoch: partition.partitionEpoch + 1,
+    directories,
+    eligibleLeaderReplicas: partition.elr,
+    lastKnownElr: partition.lastKnownElr,
+  });
+}

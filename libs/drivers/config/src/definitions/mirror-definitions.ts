@@ -1,0 +1,19 @@
+// The gateways' part of mirrors.
+import { type ConfigDefinition, define } from "./definition";
+
+export const mirrorRows: readonly ConfigDefinition[] = [
+  define(
+    "long",
+    "moldau.mirror.memory.bytes",
+    256 * 1024 * 1024,
+    "Limit for the records that a gateway has fetched from the sources of mirrors and not yet appended. A distant source needs more.",
+    { min: 1024 * 1024 },
+  ),
+  define(
+    "int",
+    "moldau.mirror.sync.interval.ms",
+    2_000,
+    "How often a mirror looks for new topics, partitions, settings and group offsets at its source.",
+    { min: 10 },
+  ),
+];

@@ -1,0 +1,189 @@
+import {
+  KafkaError,
+  type MirrorPreview,
+  type MirrorRequest,
+  type MirrorResponse,
+  type MirrorSource,
+} from "@moldau/base";
+import type { MirrorOutcome } from "@moldau/host";
+import { isFollowing, type Mirror, mirroredTopicOf, mirrorsOf, mirrorSourceOf } from "@moldau/metadata";
+import { DEFAULT_OPTIONS, readMirrorRequest } from "@moldau/mirror";
+import { grantRemedy, someOf } from "../access/notes";
+import type { LocalCluster } from "../local-cluster";
+import { messageOf, MirrorError } from "../mirror-error";
+import { followingTopics, nameOf, partitionsOf } from "../mirrored-partitions";
+import { Source } from "../source/source";
+import { stopReasons } from "../supervise/decline-reasons";
+import { readSourceTopics } from "../supervise/source-topics";
+import { previewMirror } from "./preview";
+import { describeMirror } from "./status";
+
+const QUIET_MS = 10_000;
+/** A forwarded write waits for the mirror, so a larger lag would make it time out. */
+const CUTOVER_LAG_MS_MAX = 5_000;
+
+type Request<A> = MirrorRequest & { action: A };
+
+/** Handles a request of an administrator whom the gateway has authorized. */
+export async function handleRequest(local: LocalCluster, value: unknown): Promise<MirrorOutcome> {
+  const request = readMirrorRequest(value);
+  if (typeof request === "string") return { errorCode: KafkaError.INVALID_REQUEST, errorMessage: request };
+  try {
+    return { response: await respond(local, request) };
+  } catch (error) {
+    if (!(error instanceof MirrorError))
+      return { errorCode: KafkaError.POLICY_VIOLATION, errorMessage: messageOf(error) };
+    // The client repeats the request, which is then decided by the new metadata.
+    const isOutdated = error.code === KafkaError.INVALID_UPDATE_VERSION;
+    return { errorCode: isOutdated ? KafkaError.REQUEST_TIMED_OUT : error.code, errorMessage: error.message };
+  }
+}
+
+async function respond(local: LocalCluster, request: MirrorRequest): Promise<MirrorResponse> {
+  if (request.action === "describe") {
+    const all = [...mirrorsOf(local.image).values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+    const mirrors = request.name === undefined ? all : [await mirrorNamed(local, request.name)];
+    return {
+      mirrors: await Promise.all(mirrors.map((each) => describeMirror(local, each, request.includesPartitions))),
+    };
+  }
+  const preview = await change(local, request);
+  const mirror = request.action === "preview" ? undefined : mirrorsOf(local.image).get(request.name);
+  return { mirrors: mirror ? [await describeMirror(local, mirror)] : [], ...(preview && { preview }) };
+}
+
+/** Another gateway may have created it a moment ago. An empty change brings this one's metadata up to date. */
+async function mirrorNamed(local: LocalCluster, name: string): Promise<Mirror> {
+  if (!mirrorsOf(local.image).has(name)) await local.change(name, { kind: "stop", partitions: [] });
+  const mirror = mirrorsOf(local.image).get(name);
+  if (mirror === undefined) throw new MirrorError(`There is no mirror ${name}.`, KafkaError.RESOURCE_NOT_FOUND);
+  return mirror;
+}
+
+async function change(
+  local: LocalCluster,
+  request: Exclude<MirrorRequest, { action: "describe" }>,
+): Promise<MirrorPreview | void> {
+  const { name } = request;
+  switch (request.action) {
+    case "preview":
+    case "create":
+      return withSource(request.source, "", (source) => create(local, source, request));
+    case "update":
+      return update(local, request);
+    case "cutover":
+      await checkCutover(local, await mirrorNamed(local, name));
+      return local.change(name, { kind: "cutover" });
+    case "promote":
+      return local.change(name, {
+        kind: "promote",
+        quietMs: request.quietMs ?? QUIET_MS,
+        isForced: !!request.isForced,
+      });
+    case "failover":
+      return local.change(name, { kind: "failover", topics: request.topics });
+    case "resync":
+      return resync(local, await mirrorNamed(local, name), request.topic);
+    case "delete":
+      return local.change(name, { kind: "delete", deletesTopics: !!request.deletesTopics });
+    default:
+      return local.change(name, { kind: request.action });
+  }
+}
+
+async function withSource<T>(
+  settings: MirrorSource,
+  clusterId: string,
+  use: (source: Source) => Promise<T>,
+): Promise<T> {
+  const source = await Source.open(settings, clusterId);
+  try {
+    return await use(source);
+  } finally {
+    await source.close();
+  }
+}
+
+function withSourceOf<T>(local: LocalCluster, mirror: Mirror, use: (source: Source) => Promise<T>): Promise<T> {
+  return withSource(mirrorSourceOf(local.image, mirror.name)!, mirror.sourceClusterId, use);
+}
+
+async function create(
+  local: LocalCluster,
+  source: Source,
+  request: Request<"preview" | "create">,
+): Promise<MirrorPreview> {
+  const { name, isFailback = false } = request;
+  const options = { ...DEFAULT_OPTIONS, ...request.options };
+  const preview = await previewMirror(local, source, { name, options, isFailback });
+  if (request.action === "preview") return preview;
+  const problems = preview.notes.filter(({ level }) => level === "problem").map(({ message }) => message);
+  if (problems.length > 0) throw new MirrorError(problems.join("\n"));
+  const { sourceClusterId } = preview;
+  await local.change(name, { kind: "create", source: request.source, sourceClusterId, options, isFailback });
+  return preview;
+}
+
+async function update(local: LocalCluster, { name, source, options }: Request<"update">): Promise<void> {
+  const { sourceClusterId } = await mirrorNamed(local, name);
+  if (source !== undefined) {
+    await withSource(source, sourceClusterId, (opened) => opened.refresh([])).catch((error: unknown) => {
+      throw new MirrorError(`The mirror keeps its settings, because the new ones do not work: ${messageOf(error)}`);
+    });
+  }
+  await local.change(name, { kind: "update", source, options });
+}
+
+async function checkCutover(local: LocalCluster, mirror: Mirror): Promise<void> {
+  const { name, options } = mirror;
+  // The controller decides these cases.
+  if (mirror.phase !== "mirroring" || mirror.isPaused) return;
+  const stops = stopReasons(local.image, name);
+  if (stops.length > 0) throw new MirrorError(stops.join("\n"));
+  const topics = followingTopics(local.image, name).map(({ topic }) => topic);
+  const partitions = topics.flatMap(partitionsOf);
+  const states = await local.describe(partitions);
+  const behind = partitions.filter((_, i) => {
+    const { errorCode, completeAgeMs } = states[i]!;
+    return errorCode !== KafkaError.NONE || completeAgeMs < 0 || completeAgeMs > CUTOVER_LAG_MS_MAX;
+  });
+  if (behind.length > 0) {
+    throw new MirrorError(
+      `These partitions have not caught up with the source: ${someOf(behind.map(nameOf))}. Wait with moldau mirror status ${name} --wait.`,
+    );
+  }
+  const names = topics.flatMap((topic) => (topic.name === options.schemaTopic ? [] : topic.name));
+  await withSourceOf(local, mirror, async (source) => {
+    await source.refresh([]);
+    const allowed = await source.admin.authorizedOperations(names).catch(() => undefined);
+    const denied = names.filter(
+      (topic) => allowed?.topics.get(topic)?.length && !allowed.topics.get(topic)!.includes("write"),
+    );
+    if (denied.length === 0) return;
+    const remedy = grantRemedy(source, ["Write"], { type: "topic", names: denied });
+    throw new MirrorError(`The mirror's user may not forward writes to ${someOf(denied)}. ${remedy}`);
+  });
+}
+
+async function resync(local: LocalCluster, mirror: Mirror, topicName: string): Promise<void> {
+  const { name } = mirror;
+  const replaces = local.image.topicsByName.get(topicName)?.id;
+  const mirrored = replaces === undefined ? undefined : mirroredTopicOf(local.image, replaces);
+  if (!isFollowing(mirror) || mirrored?.mirror !== name || mirrored.state !== "copying" || mirrored.savedFrom)
+    throw new MirrorError(`Mirror ${name} does not copy a topic ${topicName}.`, KafkaError.RESOURCE_NOT_FOUND);
+  if (mirror.phase !== "mirroring")
+    throw new MirrorError(
+      `Applications may be writing to the topic. Run moldau mirror cutover ${name} --cancel first.`,
+    );
+  const { topics, notes } = await withSourceOf(local, mirror, async (source) => {
+    await source.refresh([topicName]);
+    return readSourceTopics(source, local, [topicName]);
+  });
+  if (topics[0] === undefined) {
+    const keep = `To keep the records, run moldau mirror failover ${name} --topic ${topicName}.`;
+    throw new MirrorError(
+      `The source has no readable topic ${topicName}, so nothing was deleted. ${notes[0]?.message ?? ""} ${keep}`,
+    );
+  }
+  await local.change(name, { kind: "add-topic", topic: topics[0], replaces });
+}

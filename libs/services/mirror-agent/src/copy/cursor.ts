@@ -1,0 +1,38 @@
+import type { Uuid } from "@moldau/base";
+import type { FetchPosition } from "@moldau/mirror";
+import type { NamedPartition } from "../mirrored-partitions";
+
+/** The copy of one partition at the gateway that fetches it. Times are monotonic. */
+export class Cursor implements NamedPartition {
+  readonly topicId: Uuid;
+  readonly topic: string;
+  readonly partition: number;
+  /** Undefined until the local leader has told its log end. A response counts only for the object that it was requested for. */
+  position: FetchPosition | undefined;
+  /** Responses whose batches are being appended. */
+  appending = 0;
+  notBeforeMs = 0;
+  /** The source's leader epoch in the last fetch. */
+  sourceEpoch = -1;
+  /** The source's offsets in the last response that matched the local log. */
+  seen: { startOffset: number; endOffset: number; atMs: number } | undefined;
+  /** When the local log last had all records of the source. */
+  completeMs = -Infinity;
+  /** A failure at the source, and one here, that is being retried. */
+  problem = "";
+  localProblem = "";
+  /** Since when the source's metadata lack the topic. */
+  missingSinceMs: number | undefined;
+  /** Set while the partition's stop is being recorded. */
+  isStopping = false;
+
+  constructor(
+    { topicId, topic, partition }: NamedPartition,
+    readonly sourceTopicId: Uuid,
+    public localLeader: number,
+  ) {
+    this.topicId = topicId;
+    this.topic = topic;
+    this.partition = partition;
+  }
+}

@@ -1,0 +1,30 @@
+import type { MirrorStop, Uuid } from "@moldau/base";
+import { copiedConfigsOf, type MetadataImage, mirroredTopicOf } from "@moldau/metadata";
+import type { LocalCluster } from "../local-cluster";
+import type { Cursor } from "./cursor";
+
+const KAFKA_DEFAULT_MS = 86_400_000;
+/** Below this, every restart would stop the partition. */
+const SHORTEST_MS = 60_000;
+
+/** For how long the source keeps tombstones and transaction markers; undefined unless it compacts the topic. */
+export function deleteRetentionMs(image: MetadataImage, topicId: Uuid): number | undefined {
+  const configs = copiedConfigsOf(image, topicId);
+  if (!configs["cleanup.policy"]?.includes("compact")) return undefined;
+  return Math.max(SHORTEST_MS, Number(configs["delete.retention.ms"] ?? KAFKA_DEFAULT_MS));
+}
+
+/**
+ * For a fetch that has shown compacted offsets: they may have had the tombstones of keys that were already copied, which
+ * would then exist here for ever.
+ */
+export function missedDeletions({ image, context: { clock } }: LocalCluster, cursor: Cursor): MirrorStop | undefined {
+  const retentionMs = deleteRetentionMs(image, cursor.topicId) ?? Infinity;
+  const storedAgeMs = clock.nowMs() - (mirroredTopicOf(image, cursor.topicId)?.completeAtMs ?? 0);
+  if (Math.min(storedAgeMs, clock.monotonicMs() - cursor.completeMs) <= retentionMs) return undefined;
+  return {
+    kind: "missed-deletions",
+    message:
+      "The copy was behind for longer than delete.retention.ms, and the source has compacted records that were not copied. Keys that were deleted there may still exist here.",
+  };
+}

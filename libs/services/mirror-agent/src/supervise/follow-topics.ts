@@ -1,0 +1,140 @@
+import { KafkaError, type MirrorHandover, type MirrorNote, type Uuid } from "@moldau/base";
+import { copiedConfigsOf, mirroredTopicOf, type SourceTopic, type TopicImage } from "@moldau/metadata";
+import { selectsTopic } from "@moldau/mirror";
+import { noteAbout } from "../access/notes";
+import { deleteRetentionMs } from "../copy/missed-deletions";
+import { messageOf, MirrorError } from "../mirror-error";
+import { followingTopics, partitionsOf } from "../mirrored-partitions";
+import { mayReplaceSchemaTopic } from "../schemas/follow-schemas";
+import type { Session } from "../session";
+import { readHandovers } from "./failback-plan";
+import { saveRecords } from "./save-records";
+import { readSourceTopics } from "./source-topics";
+
+/** The settings of all topics are large, so they are read in every fifth round. */
+const CONFIG_ROUNDS = 5;
+const FAILURES_MAX = 20;
+const CHANGES_AT_ONCE = 16;
+
+/** Gives a mirror the topics, partitions and settings of its source. A note of level `problem` names what it lacks. */
+export class TopicFollower {
+  #rounds = 0;
+  #configNotes: MirrorNote[] = [];
+
+  constructor(private readonly session: Session) {}
+
+  /** Call it after the source's metadata of all topics were requested. */
+  async follow(atSource: readonly string[], { isThorough = false } = {}): Promise<MirrorNote[]> {
+    const { source, local, name, mirror } = this.session;
+    const following = new Set(followingTopics(local.image, name).map(({ topic }) => topic.name));
+    const names = atSource.filter((topic) => following.has(topic) || selectsTopic(mirror.options, topic)).sort();
+    const readsAll = this.#rounds++ % CONFIG_ROUNDS === 0 || isThorough;
+    const due = names.filter((topic) => readsAll || !this.#isUpToDate(topic));
+    const { topics, notes } = await readSourceTopics(source, local, due);
+    if (readsAll) this.#configNotes = notes;
+    const outcome = {
+      conflicts: [] as string[],
+      failures: [] as MirrorNote[],
+      handovers: once(() => readHandovers(local, source)),
+    };
+    for (let from = 0; from < topics.length; from += CHANGES_AT_ONCE) {
+      await Promise.all(topics.slice(from, from + CHANGES_AT_ONCE).map((topic) => this.#followOrNote(topic, outcome)));
+    }
+    await this.#recordCompleteness();
+    const read = new Set(topics.map((topic) => topic.name));
+    const unread = due.filter((topic) => !read.has(topic) && !local.image.topicsByName.has(topic));
+    const deselected = [...following].filter((topic) => !selectsTopic(mirror.options, topic));
+    return [
+      ...noteAbout(outcome.conflicts.sort(), { level: "problem", kind: "topic" }, (list) => {
+        return `These topics are not copied, because this cluster has its own: ${list}. Delete them here, or omit them with moldau mirror update ${name} --exclude-topic.`;
+      }),
+      ...noteAbout(unread, { level: "problem", kind: "topic" }, (list) => {
+        return `These topics are not copied, because their settings cannot be read: ${list}.`;
+      }),
+      ...outcome.failures.sort((a, b) => (a.subject < b.subject ? -1 : 1)).slice(0, FAILURES_MAX),
+      ...noteAbout(deselected, { level: "info", kind: "topic" }, (list) => {
+        return `These topics are no longer selected, but are still copied: ${list}. End that with moldau mirror failover ${name} --topic.`;
+      }),
+      ...this.#configNotes,
+    ];
+  }
+
+  #isUpToDate(name: string): boolean {
+    const { local, source } = this.session;
+    const topic = local.image.topicsByName.get(name);
+    const mirrored = topic && mirroredTopicOf(local.image, topic.id);
+    if (mirrored?.mirror !== this.session.name || mirrored.state === "saving") return false;
+    return mirrored.state !== "copying" || topic!.partitions.length >= source.topic(name)!.partitions.length;
+  }
+
+  async #followOrNote(topic: SourceTopic, outcome: Outcome): Promise<void> {
+    try {
+      if (!(await this.#followOne(topic, outcome.handovers))) outcome.conflicts.push(topic.name);
+    } catch (error) {
+      const isOutdated = error instanceof MirrorError && error.code === KafkaError.INVALID_UPDATE_VERSION;
+      if (isOutdated) throw error;
+      const message = `Topic ${topic.name} does not follow the source yet: ${messageOf(error).replace(/\.$/, "")}.`;
+      outcome.failures.push({ level: "problem", kind: "topic", subject: topic.name, message });
+    }
+  }
+
+  /** False if a topic of this cluster is in the way. */
+  async #followOne(atSource: SourceTopic, handovers: Outcome["handovers"]): Promise<boolean> {
+    const { local, name, mirror } = this.session;
+    const topic = local.image.topicsByName.get(atSource.name);
+    const mirrored = topic && mirroredTopicOf(local.image, topic.id);
+    if (topic === undefined) await local.change(name, { kind: "add-topic", topic: atSource });
+    else if (mirrored?.mirror === name) {
+      // The fetchers stop a topic that the source has created again.
+      if (mirrored.sourceTopicId !== atSource.sourceTopicId) return true;
+      if (mirrored.state === "copying") await this.#followChanges(topic, atSource);
+      if (mirrored.state === "saving") await this.#save(topic, atSource, await handovers());
+    } else if (mirror.isFailback && (await handovers()).has(topic.id)) {
+      await local.change(name, { kind: "freeze-topic", topicId: topic.id, sourceTopicId: atSource.sourceTopicId });
+      await this.#save(topic, atSource, await handovers());
+    } else if (topic.name === mirror.options.schemaTopic && (await mayReplaceSchemaTopic(local, topic.name))) {
+      await local.change(name, { kind: "add-topic", topic: atSource, replaces: topic.id });
+    } else return false;
+    return true;
+  }
+
+  async #save(topic: TopicImage, atSource: SourceTopic, all: ReadonlyMap<Uuid, MirrorHandover[]>): Promise<void> {
+    const handovers = all.get(topic.id);
+    if (handovers === undefined) throw new MirrorError("the source has deleted the mirror that took it over");
+    await saveRecords(this.session, { topic, atSource, handovers });
+  }
+
+  async #followChanges({ id, partitions }: TopicImage, topic: SourceTopic): Promise<void> {
+    const { local, name } = this.session;
+    const hasSameConfigs = JSON.stringify(copiedConfigsOf(local.image, id)) === JSON.stringify(topic.configs);
+    if (hasSameConfigs && partitions.length >= topic.leaderEpochs.length) return;
+    await local.change(name, { kind: "follow-topic", topicId: id, topic });
+  }
+
+  /** Stores when compacted topics were last complete, since leaders forget it when they restart. */
+  async #recordCompleteness(): Promise<void> {
+    const { local, name } = this.session;
+    const { clock } = local.context;
+    for (const { topic, mirrored } of followingTopics(local.image, name)) {
+      const intervalMs = (deleteRetentionMs(local.image, topic.id) ?? Infinity) / 4;
+      if (mirrored.state !== "copying" || clock.nowMs() - mirrored.completeAtMs < intervalMs) continue;
+      const askedMs = clock.nowMs();
+      const states = await local.describe(partitionsOf(topic));
+      if (states.some(({ errorCode, completeAgeMs }) => errorCode !== KafkaError.NONE || completeAgeMs < 0)) continue;
+      const completeAtMs = askedMs - states.reduce((most, { completeAgeMs }) => Math.max(most, completeAgeMs), 0);
+      if (completeAtMs - mirrored.completeAtMs >= intervalMs / 2)
+        await local.change(name, { kind: "complete-at", topicId: topic.id, completeAtMs });
+    }
+  }
+}
+
+interface Outcome {
+  readonly conflicts: string[];
+  readonly failures: MirrorNote[];
+  readonly handovers: () => Promise<ReadonlyMap<Uuid, MirrorHandover[]>>;
+}
+
+function once<T>(make: () => T): () => T {
+  let made: T | undefined;
+  return () => (made ??= make());
+}

@@ -1,0 +1,60 @@
+import { KafkaError, kafkaErrorName, type MirrorNote } from "@moldau/base";
+import { resourceProblem } from "@moldau/config";
+import { ConfigResourceType, hasRole, type SourceTopic } from "@moldau/metadata";
+import { selectConfigs } from "@moldau/mirror";
+import { grantRemedy, noteAbout, someOf } from "../access/notes";
+import { calls } from "../calls";
+import type { LocalCluster } from "../local-cluster";
+import type { Source } from "../source/source";
+
+const TOPICS_PER_REQUEST = 200;
+
+/** The topics of the source's last metadata, with the settings that their copies get. Those that cannot be read are omitted. */
+export async function readSourceTopics(
+  source: Source,
+  local: LocalCluster,
+  names: readonly string[],
+): Promise<{ topics: SourceTopic[]; notes: MirrorNote[] }> {
+  const topics: SourceTopic[] = [];
+  const skippedIn = new Map<string, string[]>();
+  const failedWith = new Map<number, string[]>();
+  const add = <K>(lists: Map<K, string[]>, key: K, name: string) =>
+    lists.get(key)?.push(name) ?? lists.set(key, [name]);
+  const brokers = [...local.image.brokers.values()].filter((node) => hasRole(node, "broker")).length;
+  for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
+    const resources = names.slice(from, from + TOPICS_PER_REQUEST).map((resourceName) => {
+      return { resourceType: ConfigResourceType.TOPIC, resourceName, configurationKeys: null };
+    });
+    const { results } = await source.client.requestAny(calls.describeConfigs, { resources });
+    for (const { resourceName: name, errorCode, configs } of results) {
+      const { topicId, partitions = [] } = source.topic(name) ?? {};
+      if (errorCode !== KafkaError.NONE) add(failedWith, errorCode, name);
+      if (errorCode !== KafkaError.NONE || partitions.length === 0) continue;
+      const replicationFactor = partitions.reduce((least, { replicas }) => Math.min(least, replicas), Infinity) || 1;
+      const { copied, skipped } = selectConfigs(configs, (key, value) => {
+        // With fewer replicas, the loss of one broker would stop the writes.
+        if (key === "min.insync.replicas" && brokers < replicationFactor) return false;
+        const wanted = { type: ConfigResourceType.TOPIC, name, values: new Map([[key, value]]) };
+        return resourceProblem(wanted, local.context.config) === undefined;
+      });
+      for (const key of skipped) add(skippedIn, key, name);
+      const leaderEpochs = partitions.map(({ leaderEpoch }) => leaderEpoch);
+      topics.push({ name, sourceTopicId: topicId!, replicationFactor, leaderEpochs, configs: copied });
+    }
+  }
+  const skipped = [...skippedIn].map(([key, topics]): MirrorNote => {
+    const message = `The setting ${key} of ${someOf(topics)} is not copied, because it does not apply to this cluster.`;
+    return { level: "info", kind: "config", subject: key, message };
+  });
+  return { topics, notes: [...[...failedWith].flatMap((each) => unreadNotes(source, ...each)), ...skipped] };
+}
+
+function unreadNotes(source: Source, errorCode: number, names: readonly string[]): MirrorNote[] {
+  const isDenied = errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED;
+  const remedy = isDenied
+    ? grantRemedy(source, ["DescribeConfigs"], { type: "topic", names })
+    : "The mirror tries again.";
+  return noteAbout(names, { level: "warning", kind: "config" }, (list) => {
+    return `The source does not return the settings of ${list}: ${kafkaErrorName(errorCode)}. ${remedy}`;
+  });
+}

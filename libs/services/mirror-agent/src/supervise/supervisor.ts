@@ -1,0 +1,135 @@
+import { isRetriable, KafkaError, type MirrorNote } from "@moldau/base";
+import { isFollowing, type Mirror, mirrorNotesOf, type MirrorTask } from "@moldau/metadata";
+import { followAcls } from "../access/follow-acls";
+import { followGroups } from "../groups";
+import { messageOf, MirrorError } from "../mirror-error";
+import { Periodic } from "../periodic";
+import { followSchemas } from "../schemas/follow-schemas";
+import type { Session, Task } from "../session";
+import { TopicFollower } from "./follow-topics";
+import { recordHandovers, watchLateWrites } from "./handover";
+import { runPromotion } from "./promotion";
+
+/** The tasks whose subjects rarely change run this many times less often. */
+const RARELY = 5;
+const STEP_RETRY_MS = 1_000;
+
+const SUBJECTS: Record<MirrorTask, { kind: MirrorNote["kind"]; what: string }> = {
+  source: { kind: "source", what: "The source cannot be reached" },
+  topics: { kind: "topic", what: "The topics could not be compared with the source's" },
+  groups: { kind: "group", what: "The offsets of groups could not be copied" },
+  acls: { kind: "acl", what: "The ACLs could not be copied" },
+  schemas: { kind: "schema", what: "The schemas could not be checked" },
+  handover: { kind: "write", what: "The source could not be checked for later writes" },
+};
+
+/** The work of a mirror that one gateway does for the cluster, until the signal of its session is aborted. */
+export class Supervisor {
+  readonly #topics: TopicFollower;
+  readonly #acls: Task;
+  readonly #tasks: Periodic[];
+  readonly #steps: Periodic[];
+  /** The topics are followed by one round at a time. */
+  #topicRound: Promise<unknown> = Promise.resolve();
+  #seen: Mirror;
+
+  constructor(private readonly session: Session) {
+    const { signal, local } = session;
+    const intervalMs = local.context.config.number("moldau.mirror.sync.interval.ms");
+    const onError = (err: unknown) => {
+      if (!isTransient(err))
+        local.context.telemetry.log.warn({ mirror: session.name, err }, "a step of a mirror has failed");
+    };
+    const every = (intervalMs: number, round: () => Promise<void>, gapMs = 0) =>
+      new Periodic(round, { intervalMs, gapMs, signal, onError });
+    this.#seen = session.mirror;
+    this.#topics = new TopicFollower(session);
+    this.#acls = async () => (session.mirror.options.copiesAcls ? followAcls(session)() : []);
+    const [groups, schemas, lateWrites] = [followGroups(session), followSchemas(session), watchLateWrites(session)];
+    this.#tasks = [
+      every(intervalMs, () => this.#watchSource()),
+      every(intervalMs, () => this.#whileCopying("groups", groups)),
+      every(RARELY * intervalMs, () => this.#whileCopying("acls", this.#acls)),
+      every(RARELY * intervalMs, () => this.#whileCopying("schemas", schemas)),
+      every(intervalMs, async () => (session.source.isReachable ? this.#note("handover", lateWrites) : undefined)),
+    ];
+    const handovers = every(STEP_RETRY_MS, async () => void ((await recordHandovers(session)) && handovers.wake()), 50);
+    this.#steps = [every(STEP_RETRY_MS, () => this.#promote()), handovers];
+  }
+
+  noteMetadata(): void {
+    const { mirror } = this.session;
+    for (const step of this.#steps) step.wake();
+    if (JSON.stringify(mirror) !== JSON.stringify(this.#seen)) for (const task of this.#tasks) task.wake();
+    this.#seen = mirror;
+  }
+
+  async #promote(): Promise<void> {
+    const state = this.session.mirror.promotion?.state;
+    if (state !== "checking" && state !== "draining") return;
+    await runPromotion(this.session, async () => [
+      ...(await this.#followTopics(await this.#listTopics(), true)),
+      ...(await this.#acls()),
+    ]);
+  }
+
+  async #listTopics(): Promise<string[]> {
+    const topics = await this.session.source.refresh(null);
+    return topics.filter(({ errorCode }) => errorCode === KafkaError.NONE).map(({ name }) => name);
+  }
+
+  #followTopics(names: readonly string[], isThorough = false): Promise<MirrorNote[]> {
+    const round = this.#topicRound.then(() => this.#topics.follow(names, { isThorough }));
+    this.#topicRound = round.catch(() => undefined);
+    return round;
+  }
+
+  async #watchSource(): Promise<void> {
+    const { mirror, source } = this.session;
+    if (mirror.isPaused) return;
+    if (!isFollowing(mirror)) {
+      await this.#note("source", async () => []);
+      await source.refresh([]).catch(() => undefined);
+    }
+    let names: string[] = [];
+    if (isFollowing(mirror)) await this.#note("source", async () => ((names = await this.#listTopics()), []));
+    await this.#whileCopying("topics", () => this.#followTopics(names));
+  }
+
+  /** The notes of these tasks mean nothing after a takeover. */
+  async #whileCopying(task: MirrorTask, run: Task): Promise<void> {
+    const { mirror, source } = this.session;
+    if (!isFollowing(mirror)) return this.#note(task, async () => []);
+    if (!mirror.isPaused && mirror.phase !== "draining" && source.isReachable) await this.#note(task, run);
+  }
+
+  async #note(task: MirrorTask, run: Task): Promise<void> {
+    const { local, name, signal, source } = this.session;
+    const notes = await run().catch((error: unknown): MirrorNote[] | undefined => {
+      if (task !== "source" && (isTransient(error) || !source.isReachable)) return undefined;
+      const { kind, what } = SUBJECTS[task];
+      return [
+        {
+          level: task === "source" ? "problem" : "warning",
+          kind,
+          subject: "",
+          message: `${what}: ${messageOf(error)}`,
+        },
+      ];
+    });
+    if (notes === undefined || signal.aborted) return;
+    // A message may contain a duration, which would write to the metadata log in each round.
+    const stored = mirrorNotesOf(local.image, name, task);
+    if (task === "source" && notes.length === stored.length && withoutNumbers(notes) === withoutNumbers(stored)) return;
+    if (JSON.stringify(notes) !== JSON.stringify(stored)) await local.change(name, { kind: "notes", task, notes });
+  }
+}
+
+function withoutNumbers(notes: readonly MirrorNote[]): string {
+  return notes.map(({ message }) => message.replace(/\d+/g, "")).join();
+}
+
+/** The next round repeats the work, and nobody has to act. */
+function isTransient(error: unknown): boolean {
+  return error instanceof MirrorError && (error.code === KafkaError.INVALID_UPDATE_VERSION || isRetriable(error.code));
+}
