@@ -19,6 +19,7 @@ import {
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import type { Handler } from "../gateway";
+import { admitHeartbeat, after } from "../mirrors/mirrored-groups";
 import { GROUP } from "../requests/authorization";
 import { decode, encodeResponse } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
@@ -28,9 +29,11 @@ import { respondInSlices } from "../slices";
 type DescribedGroup = Draft<StreamsGroupDescribeResponse["groups"][number]>;
 
 export const streamsGroupHeartbeat: Handler = (call, gateway) => {
-  const { groupId } = decode(call, readStreamsGroupHeartbeatRequest);
-  return relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: groupId }, (errorCode) =>
-    encodeResponse(call, writeStreamsGroupHeartbeatResponse, { errorCode, status: [] }),
+  const request = decode(call, readStreamsGroupHeartbeatRequest);
+  return after(admitHeartbeat(call, gateway, request), () =>
+    relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: request.groupId }, (errorCode) =>
+      encodeResponse(call, writeStreamsGroupHeartbeatResponse, { errorCode, status: [] }),
+    ),
   );
 };
 

@@ -27,6 +27,7 @@ import {
 import { type ResponseFrame, encodeResponse, type Call, decode, relay } from "../requests/call";
 import { askCoordinator, kafkaCall } from "../routing/forward";
 import type { Gateway } from "../gateway";
+import { refreshOffsets } from "../mirrors/mirrored-groups";
 import { perOwner } from "../routing/per-owner";
 import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
@@ -35,6 +36,10 @@ const offsetFetchBatchVersion = 8;
 
 export async function offsetFetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
   const request = decode(call, readOffsetFetchRequest);
+  // Consumers name one group. Tools that name several get the periodic copy.
+  const only = call.version < offsetFetchBatchVersion ? request : request.groups.length === 1 && request.groups[0];
+  const refresh = only && refreshOffsets(call, gateway, only.groupId);
+  if (refresh) await refresh;
   if (call.version < offsetFetchBatchVersion) return offsetFetchOfOneGroup(call, gateway, request);
   type Group = OffsetFetchRequest["groups"][number];
   const groups = await perOwner(call, gateway, GROUP_METADATA_TOPIC, request.groups, (group: Group) => group.groupId, {

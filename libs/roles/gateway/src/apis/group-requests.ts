@@ -26,6 +26,7 @@ import {
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
+import { admitCommit, admitHeartbeat, admitMember, after, writeOffsetsBack } from "../mirrors/mirrored-groups";
 
 function toOwner(
   call: Call,
@@ -37,10 +38,12 @@ function toOwner(
 }
 
 export const joinGroup: Handler = (call, gateway) => {
-  const { groupId } = decode(call, readJoinGroupRequest);
+  const request = decode(call, readJoinGroupRequest);
   call.requestedWaitMs = Infinity;
-  return toOwner(call, gateway, groupId, (errorCode) =>
-    encodeResponse(call, writeJoinGroupResponse, { errorCode, generationId: -1 }),
+  return after(admitMember(call, gateway, request), () =>
+    toOwner(call, gateway, request.groupId, (errorCode) =>
+      encodeResponse(call, writeJoinGroupResponse, { errorCode, generationId: -1 }),
+    ),
   );
 };
 
@@ -56,9 +59,11 @@ export const heartbeat: Handler = (call, gateway) => {
 };
 
 export const consumerGroupHeartbeat: Handler = (call, gateway) => {
-  const { groupId } = decode(call, readConsumerGroupHeartbeatRequest);
-  return toOwner(call, gateway, groupId, (errorCode) =>
-    encodeResponse(call, writeConsumerGroupHeartbeatResponse, { errorCode }),
+  const request = decode(call, readConsumerGroupHeartbeatRequest);
+  return after(admitHeartbeat(call, gateway, request), () =>
+    toOwner(call, gateway, request.groupId, (errorCode) =>
+      encodeResponse(call, writeConsumerGroupHeartbeatResponse, { errorCode }),
+    ),
   );
 };
 
@@ -69,15 +74,23 @@ export const leaveGroup: Handler = (call, gateway) => {
 
 export const offsetCommit: Handler = (call, gateway) => {
   const request = decode(call, readOffsetCommitRequest);
-  return toOwner(call, gateway, request.groupId, (errorCode) =>
-    encodeResponse(call, writeOffsetCommitResponse, {
-      topics: request.topics.map((topic) => ({
-        name: topic.name,
-        topicId: topic.topicId,
-        partitions: topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-      })),
-    }),
-  );
+  const { groupId, generationIdOrMemberEpoch: generation } = request;
+  const commit = () =>
+    toOwner(call, gateway, groupId, (errorCode) =>
+      encodeResponse(call, writeOffsetCommitResponse, {
+        topics: request.topics.map((topic) => ({
+          name: topic.name,
+          topicId: topic.topicId,
+          partitions: topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+        })),
+      }),
+    );
+  if (!gateway.mirrors.areFollowing) return commit();
+  return after(admitCommit(call, gateway, { groupId, generation }), async () => {
+    const response = await commit();
+    await writeOffsetsBack(call, gateway, groupId);
+    return response;
+  });
 };
 
 export const offsetDelete: Handler = (call, gateway) => {
@@ -87,13 +100,16 @@ export const offsetDelete: Handler = (call, gateway) => {
 
 export const txnOffsetCommit: Handler = (call, gateway) => {
   const request = decode(call, readTxnOffsetCommitRequest);
-  return toOwner(call, gateway, request.groupId, (errorCode) =>
-    encodeResponse(call, writeTxnOffsetCommitResponse, {
-      topics: request.topics.map(({ name, topicId, partitions }) => ({
-        name,
-        topicId,
-        partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
-      })),
-    }),
-  );
+  const { groupId, generationId: generation } = request;
+  const commit = () =>
+    toOwner(call, gateway, groupId, (errorCode) =>
+      encodeResponse(call, writeTxnOffsetCommitResponse, {
+        topics: request.topics.map(({ name, topicId, partitions }) => ({
+          name,
+          topicId,
+          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+        })),
+      }),
+    );
+  return after(admitCommit(call, gateway, { groupId, generation }), commit);
 };

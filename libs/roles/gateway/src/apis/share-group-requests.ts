@@ -28,6 +28,7 @@ import {
 import { AclOperation } from "@moldau/security";
 import type { Gateway, Handler } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
+import { admitCommit, admitHeartbeat, after } from "../mirrors/mirrored-groups";
 import { GROUP } from "../requests/authorization";
 import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
@@ -43,13 +44,17 @@ const disabled = {
 };
 
 export const shareGroupHeartbeat: Handler = (call, gateway) => {
-  const { groupId } = decode(call, readShareGroupHeartbeatRequest);
-  return toOwner(call, gateway, groupId, writeShareGroupHeartbeatResponse);
+  const request = decode(call, readShareGroupHeartbeatRequest);
+  return after(admitHeartbeat(call, gateway, request), () =>
+    toOwner(call, gateway, request.groupId, writeShareGroupHeartbeatResponse),
+  );
 };
 
 export const alterShareGroupOffsets: Handler = (call, gateway) => {
   const { groupId } = decode(call, readAlterShareGroupOffsetsRequest);
-  return toOwner(call, gateway, groupId, writeAlterShareGroupOffsetsResponse);
+  return after(admitCommit(call, gateway, { groupId }), () =>
+    toOwner(call, gateway, groupId, writeAlterShareGroupOffsetsResponse),
+  );
 };
 
 export const deleteShareGroupOffsets: Handler = (call, gateway) => {

@@ -15,6 +15,7 @@ import {
   type OffsetsOfBoth,
   selectsGroup,
 } from "@moldau/mirror";
+import { MirrorError } from "../mirror-error";
 import type { Session } from "../session";
 import { awaitedOffsets, copyOffsets, entryOf, mirroredTopicsOf, readHighWatermarks } from "./copy-offsets";
 import { coordinatorError } from "./group-calls";
@@ -99,7 +100,7 @@ export class GroupReview {
     await this.#review(new Map([[groupId, group]]), { isFinal: false, entries, localGroups, findings: new Findings() });
   }
 
-  /** Releases the groups that the options do not select any more, with their offsets. This needs no source. */
+  /** Releases the groups that the options do not select any more, with their offsets. */
   async #selectedEntries(): Promise<Map<string, MirroredGroup>> {
     const { local, name, mirror } = this.session;
     const entries = groupsOfMirror(local.image, name);
@@ -145,7 +146,7 @@ export class GroupReview {
       findings.uncopied.set(group.groupId, offsets);
       return [];
     });
-    await this.#copy(await this.#transition(decisions, findings), round);
+    await this.#copy(await this.#transition(decisions, round), round);
   }
 
   #decide(group: GroupRef & { atSource: GroupAtSource }, allLocal: readonly GroupOffset[], round: Round): Decision {
@@ -208,7 +209,7 @@ export class GroupReview {
   }
 
   /** Returns the decisions that are in force, with their new versions. */
-  async #transition(decisions: readonly Decision[], findings: Findings): Promise<Decision[]> {
+  async #transition(decisions: readonly Decision[], { isFinal, findings }: Round): Promise<Decision[]> {
     const { local, name } = this.session;
     const transitions = decisions
       .filter(({ isChange }) => isChange)
@@ -216,7 +217,9 @@ export class GroupReview {
     try {
       if (transitions.length > 0) await local.change(name, { kind: "groups", transitions });
     } catch (error) {
-      for (const { groupId } of transitions) findings.uncopied.set(groupId, error);
+      // A gateway has moved one of the groups meanwhile, and the next review sees that.
+      const isOutdated = error instanceof MirrorError && error.code === KafkaError.INVALID_UPDATE_VERSION;
+      if (isFinal || !isOutdated) for (const { groupId } of transitions) findings.uncopied.set(groupId, error);
       return decisions.filter(({ isChange }) => !isChange);
     }
     for (const { groupId, version, state } of transitions) {

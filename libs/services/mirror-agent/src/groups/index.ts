@@ -2,11 +2,12 @@
 import type { MirrorNote, MirrorOptions } from "@moldau/base";
 import { someOf } from "../access/notes";
 import { messageOf } from "../mirror-error";
+import { pause } from "../periodic";
 import type { Session, Task } from "../session";
 import type { Source } from "../source/source";
 import { localGroupNotes, notWrittenBackNotes, uncopiedNotes } from "./group-notes";
 import { type Findings, GroupReview } from "./group-review";
-import { batchesOf, pause } from "./scheduling";
+import { batchesOf } from "./scheduling";
 import { listGroupsAt, readGroupsAt } from "./source-groups";
 
 export { createMirroredGroups } from "./mirrored-groups";

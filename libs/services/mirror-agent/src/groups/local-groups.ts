@@ -8,8 +8,8 @@ import { Reader, Writer } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import { withinOrThrow } from "@moldau/timers";
 import type { LocalCluster } from "../local-cluster";
+import { pause } from "../periodic";
 import { coordinatorError, errorIn, groupCalls, isActiveState, isCommitted, offsetsIn } from "./group-calls";
-import { pause } from "./scheduling";
 
 const TIMEOUT_MS = 10_000;
 const ATTEMPTS_MAX = 20;

@@ -6,12 +6,13 @@ import { selectsGroup } from "@moldau/mirror";
 import { within } from "@moldau/timers";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf } from "../mirror-error";
+import { pause } from "../periodic";
 import type { Session } from "../session";
 import { copyOffsets, entryOf, mirroredTopicsOf, readHighWatermarks } from "./copy-offsets";
 import { GroupReview } from "./group-review";
 import { localOffsetsOf } from "./local-groups";
 import { moveGroup } from "./move-group";
-import { GroupRuns, pause } from "./scheduling";
+import { GroupRuns } from "./scheduling";
 import { offsetsAt, writeOffsetsAt } from "./source-groups";
 
 /** How long a request that can succeed without the source waits for it. */
@@ -94,7 +95,10 @@ class GroupRequests implements MirroredGroups {
   /** A mirror whose session cannot be opened reports that in its status. */
   async #sessionsOf(groupId: string): Promise<Session[]> {
     const all = await this.sessions().catch((): Session[] => []);
-    return all.filter(({ mirror }) => isFollowing(mirror) && selectsGroup(mirror.options, groupId));
+    return all.filter((session) => {
+      const { mirror } = session;
+      return isFollowing(mirror) && (selectsGroup(mirror.options, groupId) || entryOf(session, groupId) !== undefined);
+    });
   }
 
   #isDue(key: string): boolean {

@@ -1,7 +1,7 @@
 // Moves a group from the source to this cluster: following -> moving -> moved.
 import type { MirroredGroupState } from "@moldau/base";
 import { belongsToSource, type MirroredGroup } from "@moldau/metadata";
-import { type GroupOffset, isStateTopicOf, offsetKeyOf } from "@moldau/mirror";
+import { type GroupOffset, isStateTopicOf, offsetKeyOf, selectsGroup } from "@moldau/mirror";
 import { someOf } from "../access/notes";
 import type { Session } from "../session";
 import type { SourcePartition } from "../source/source";
@@ -26,11 +26,17 @@ type Readiness = { obstacle: string } | { wanted: readonly GroupOffset[]; highWa
 export async function moveGroup(session: Session, groupId: string): Promise<string | undefined> {
   let entry = entryOf(session, groupId);
   if (entry === undefined || !belongsToSource(entry)) return undefined;
+  // The periodic review releases such a group too, but it does not run while the source is unreachable.
+  if (!selectsGroup(session.mirror.options, groupId)) {
+    await change(session, { groupId, entry }, undefined);
+    return undefined;
+  }
   if (entry.state === "following") {
     // A group may wait for hours, and its attempts must not fill the metadata log.
     const readiness = await examine(session, groupId);
     if ("obstacle" in readiness) return readiness.obstacle;
-    entry = await change(session, { groupId, entry }, "moving");
+    await change(session, { groupId, entry }, "moving");
+    entry = { ...entry, state: "moving", version: entry.version + 1 };
   }
   const readiness = await examine(session, groupId);
   if ("obstacle" in readiness) {
@@ -75,9 +81,8 @@ function statePartitionsOf({ local }: Session, groupId: string): SourcePartition
 async function change(
   { local, name }: Session,
   { groupId, entry }: { groupId: string; entry: MirroredGroup },
-  state: MirroredGroupState,
-): Promise<MirroredGroup> {
+  state: MirroredGroupState | undefined,
+): Promise<void> {
   const { version, isShareGroup } = entry;
   await local.change(name, { kind: "groups", transitions: [{ groupId, version, isShareGroup, state }] });
-  return { ...entry, state, version: version + 1 };
 }

@@ -15,10 +15,6 @@ export async function inLanes<T>(items: readonly T[], handle: (item: T) => Promi
   await Promise.all(Array.from({ length: Math.min(LANES, items.length) }, lane));
 }
 
-export function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
 /** Runs `work` for one group at a time, however many clients cause it. `work` must not reject. */
 export class GroupRuns {
   readonly #runs = new Map<string, { current: Promise<void>; next?: Promise<void> }>();

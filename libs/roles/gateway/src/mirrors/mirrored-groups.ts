@@ -1,0 +1,102 @@
+/**
+ * What happens before and after the requests of a group that a mirror may know. The coordinator keeps a group that belongs
+ * to the source from running, so a request continues to it in any case. Each function returns undefined if there is
+ * nothing to wait for. See docs/internals/mirrored-groups.md.
+ */
+import { MIRROR_CLIENT_ID, type MirroredGroups } from "@moldau/host";
+import { activeMirroredGroupOf, isGroupHeld, mirrorsOf, writesOffsetsBack } from "@moldau/metadata";
+import { AclOperation, NODE_PRINCIPAL } from "@moldau/security";
+import { rateLimited } from "@moldau/telemetry";
+import type { Gateway } from "../gateway";
+import { keepsAddresses } from "../handover/client-families";
+import { GROUP } from "../requests/authorization";
+import type { Call } from "../requests/call";
+
+const JOIN_WAIT_MS = 5_000;
+/** kafkajs restarts its consumer after six failed attempts to join. */
+const KAFKAJS_JOIN_WAIT_MS = 30_000;
+/** For requests whose clients expect a prompt response, and retry by themselves. */
+const WAIT_MS = 2_000;
+
+type Pending = Promise<unknown> | undefined;
+
+/** Before JoinGroup. Half of the client's timeout is left for the rebalance. */
+export function admitMember(
+  call: Call,
+  gateway: Gateway,
+  request: { groupId: string; memberId: string; rebalanceTimeoutMs: number; sessionTimeoutMs: number },
+): Pending {
+  const { groupId } = request;
+  if (!gateway.mirrors.areFollowing || (request.memberId !== "" && !isGroupHeld(gateway.image, groupId)))
+    return undefined;
+  // Version 0 has no rebalance timeout.
+  const timeoutMs = request.rebalanceTimeoutMs < 0 ? request.sessionTimeoutMs : request.rebalanceTimeoutMs;
+  const waitMs = Math.min(timeoutMs / 2, keepsAddresses(call.client) ? KAFKAJS_JOIN_WAIT_MS : JOIN_WAIT_MS);
+  return admit(call, gateway, groupId, waitMs);
+}
+
+/** Before the heartbeat of a consumer, share or streams group. A member joins with epoch 0. */
+export function admitHeartbeat(
+  call: Call,
+  gateway: Gateway,
+  { groupId, memberEpoch }: { groupId: string; memberEpoch: number },
+): Pending {
+  return memberEpoch === 0 && gateway.mirrors.areFollowing ? admit(call, gateway, groupId, WAIT_MS) : undefined;
+}
+
+/** Before a commit. `generation` is negative for tools, and for consumers that assign partitions themselves. */
+export function admitCommit(
+  call: Call,
+  gateway: Gateway,
+  { groupId, generation = -1 }: { groupId: string; generation?: number },
+): Pending {
+  return generation < 0 && isGroupHeld(gateway.image, groupId) ? admit(call, gateway, groupId, WAIT_MS) : undefined;
+}
+
+/** Before OffsetFetch, so that a consumer that assigns partitions itself continues after its last commit at the source. */
+export function refreshOffsets(call: Call, gateway: Gateway, groupId: string): Pending {
+  if (!isGroupHeld(gateway.image, groupId)) return undefined;
+  return withAgent(call, gateway, { groupId, operation: AclOperation.DESCRIBE }, (groups) => groups.refresh(groupId));
+}
+
+/** After OffsetCommit and before its response, so that a consumer that goes back to the source repeats nothing. */
+export function writeOffsetsBack(call: Call, gateway: Gateway, groupId: string): Pending {
+  const { image } = gateway;
+  const isWanted = activeMirroredGroupOf(image, groupId).some(
+    ({ state, mirror }) => state === "moved" && writesOffsetsBack(mirrorsOf(image).get(mirror)!),
+  );
+  if (!isWanted) return undefined;
+  return withAgent(call, gateway, { groupId, operation: AclOperation.READ }, (groups) => groups.writeBack(groupId));
+}
+
+/** `next()`, in this event-loop iteration unless something is pending. */
+export function after<T>(pending: Pending, next: () => Promise<T>): Promise<T> {
+  return pending === undefined ? next() : pending.then(next);
+}
+
+function admit(call: Call, gateway: Gateway, groupId: string, waitMs: number): Pending {
+  call.requestedWaitMs = Math.max(call.requestedWaitMs, waitMs);
+  return withAgent(call, gateway, { groupId, operation: AclOperation.READ }, (groups) =>
+    groups.admit(groupId, { waitMs, signal: call.signal }),
+  );
+}
+
+/** Does nothing for the agent's own requests, or for a client whose request the coordinator will reject. */
+function withAgent(
+  { requester, clientId }: Call,
+  gateway: Gateway,
+  { groupId, operation }: { groupId: string; operation: AclOperation },
+  work: (groups: MirroredGroups) => Promise<unknown>,
+): Pending {
+  if (requester.principal === NODE_PRINCIPAL && clientId?.startsWith(MIRROR_CLIENT_ID)) return undefined;
+  if (!gateway.access.allows(requester, operation, GROUP, groupId, { quiet: true })) return undefined;
+  return gateway.mirrors
+    .agent()
+    .then(({ groups }) => work(groups))
+    .catch((error: unknown) => {
+      rateLimited(gateway.context.telemetry.log).warn(
+        { err: error, group: groupId },
+        "the mirror agent is unavailable",
+      );
+    });
+}
