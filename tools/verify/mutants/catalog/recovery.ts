@@ -175,6 +175,7 @@ export const recoveryMutants: readonly Mutant[] = [
     find: "!isMissing(error)",
     replace: "isMissing(error)",
     breaks: ["unavailable"],
+    direct: "only a marked log counts as an interrupted download",
     why: "after a crash, group offsets would be unavailable for as long as the store fails",
   },
 ];

@@ -1,5 +1,7 @@
 import { emptied } from "@moldau/tiering";
 import type { ObjectStore } from "@moldau/object-store";
+import { appendOne, createLog, openStore } from "../../../../libs/drivers/segment-store/src/testing/harness";
+import { beginDownload, hasInterruptedDownload } from "../../../../libs/roles/broker/src/tiering/download-marker";
 import { Slots } from "../../../../libs/roles/broker/src/tiering/limits";
 import { ManifestWriter } from "../../../../libs/roles/broker/src/tiering/manifest-writer";
 import { PartitionObjects } from "../../../../libs/roles/broker/src/tiering/partition-objects";
@@ -67,5 +69,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     await raise(writer);
     state.losesResponse = false;
     expect((await writer.claim()).endOffset === 10, "the leader continues from the manifest in the store");
+  },
+
+  "only a marked log counts as an interrupted download": async () => {
+    const { store, disk } = await openStore();
+    const log = await createLog(store);
+    await appendOne(log);
+    expect(!(await hasInterruptedDownload(disk, log)), "a log without a checkpointed high watermark is complete");
+    await beginDownload(disk, log);
+    expect(await hasInterruptedDownload(disk, log), "a log with the marker may be a part of a copy");
   },
 };

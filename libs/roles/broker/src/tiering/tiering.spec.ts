@@ -1,3 +1,5 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { KafkaError, type Uuid } from "@moldau/base";
 import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
@@ -287,6 +289,23 @@ it("reports its recovery without a follower, and then leads after a restart whil
   cluster.intercept = down;
   await cluster.startBroker(2);
   await eventually(async () => expect(await cluster.offset(2, topicId, -1)).toBe(50));
+});
+
+it("leads a compacted log after a crash before its first checkpoint, while the store is down", async () => {
+  cluster = new TieredCluster({ "replica.high.watermark.checkpoint.interval.ms": "3600000" });
+  await cluster.startBroker(1);
+  const compacted = { "cleanup.policy": "compact", "moldau.remote.upload.interval.ms": "0" };
+  const topicId = cluster.createTopic("t", 1, [1], compacted);
+  await cluster.produce(1, topicId, 0, 3);
+  await eventually(async () => expect(await cluster.manifest(topicId)).toMatchObject({ endOffset: 3 }));
+  const killed = cluster.crashImage(1);
+  // The image stands for the original disk, and must not count as a copy.
+  rmSync(join(killed[0]!, ".moldau_original_broker"));
+  await cluster.stopBroker(1);
+  cluster.intercept = down;
+  cluster.electUncleanly(topicId, 1);
+  await cluster.startBroker(1, killed);
+  await eventually(async () => expect(await consume(1, topicId)).toEqual(values(0, 3)));
 });
 
 it("deletes the copy of a compacted topic on request, and keeps the local log", async () => {
