@@ -15,6 +15,7 @@ import {
   peerLoader,
   programs,
   root,
+  sharedCodecs,
 } from "./contents";
 import { bundleDeclarations } from "./declarations";
 import { embeddedModules, embeddedSources, type Embedding } from "./embedding";
@@ -53,14 +54,28 @@ const late = Object.keys(lateFolders) as (keyof typeof lateFolders)[];
 const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
 const embedded = { ...embeddedSources, plugins: [sharedClient, ...embeddedSources.plugins] };
 
-/**
- * Bundles sources of this repository, by the name of the bundle; third-party modules and the packages in `apart` stay
- * outside. The bundles of one call share the parsing of their sources.
- */
-async function bundleSources(
-  sources: Readonly<Record<string, string>>,
+type Sources = Readonly<Record<string, string>>;
+type SourceOptions = { apart?: string[] } & Partial<Embedding>;
+
+const codecsApart = Object.keys(sharedCodecs.packages).map((name) =>
+  keptApart(new RegExp(`^@moldau/${name}$`), `./${name}.cjs`),
+);
+
+/** Bundles sources of this repository, by the name of the bundle; third-party modules and the packages in `apart` stay outside. */
+function bundleSources(sources: Sources, extension: ".js" | ".cjs", options: SourceOptions = {}): Promise<Metafile>[] {
+  const select = (shares: boolean) =>
+    Object.fromEntries(Object.entries(sources).filter(([name]) => sharedCodecs.usedBy.includes(name) === shares));
+  return [
+    bundleTogether(select(false), extension, options),
+    bundleTogether(select(true), extension, { ...options, plugins: [...codecsApart, ...(options.plugins ?? [])] }),
+  ];
+}
+
+/** The bundles of one call share the parsing of their sources. */
+async function bundleTogether(
+  sources: Sources,
   extension: ".js" | ".cjs",
-  { apart = late, inject = [], plugins = [] }: { apart?: string[] } & Partial<Embedding> = {},
+  { apart = late, inject = [], plugins = [] }: SourceOptions,
 ): Promise<Metafile> {
   const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
   const { metafile } = await build({
@@ -152,26 +167,28 @@ function refuseUnknown(folders: Iterable<string>): void {
 async function main(): Promise<void> {
   const folders = workspaceFolders();
   refuseUnknown(folders.values());
+  // The serializers are both a library and loaded late, and one bundle serves both purposes.
+  const lateOnly = late.filter((name) => name !== "serdes");
   const metafiles = await Promise.all([
-    bundleSources(
+    ...bundleSources(
       {
         ...Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])),
         "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
       },
       ".cjs",
     ),
-    bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs", {
+    ...bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs", {
       plugins: [sharedClient],
     }),
-    bundleSources(libraries, ".js", embedded),
-    bundleSources(Object.fromEntries(late.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
+    ...bundleSources(libraries, ".js", embedded),
+    ...bundleSources(Object.fromEntries(lateOnly.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
       apart: [],
       ...embedded,
     }),
+    bundleTogether(sharedCodecs.packages, ".cjs", { ...embedded, plugins: [...codecsApart, ...embedded.plugins] }),
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
   ]);
-  // The serializers are both a library and loaded late, and their two bundles are equal.
   writeFileSync(join(draft, "serdes.cjs"), 'module.exports = require("./serdes.js");\n');
   for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
   for (const [name, source] of Object.entries(libraries)) {

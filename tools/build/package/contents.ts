@@ -32,6 +32,16 @@ export const libraries = {
   testkit: "libs/testing/testkit/src/index.ts",
 };
 
+/**
+ * The codecs of the Kafka protocol add 0.8 MB to a bundle, so the bundles in `usedBy` load them from dist/protocol.cjs. They must
+ * share `base` too, because the codecs recognize its `FileRange` by class. The client, the broker, the gateway and the standalone
+ * program keep their own copies, because a call into another bundle goes through a getter.
+ */
+export const sharedCodecs = {
+  packages: { base: "libs/base/src/index.ts", protocol: "libs/wire/protocol/src/index.ts" },
+  usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "testkit"],
+};
+
 /** Loads the client's optional peer dependency. It is shipped as it is, outside dist: see `files` in package.json. */
 export const peerLoader = "libs/sdk/client/opentelemetry-peer.cjs";
 
