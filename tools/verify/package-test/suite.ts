@@ -75,7 +75,7 @@ async function nodeOf(version: string): Promise<string | undefined> {
   if (version === ownVersion) return process.execPath;
   const system = process.platform === "win32" ? "win" : process.platform;
   const name = `node-${system}-${process.arch}`;
-  const folder = join(work, `node-${version}`);
+  const folder = join(work, `binary-of-node-${version}`);
   mkdirSync(folder);
   writeFileSync(join(folder, "package.json"), "{}\n");
   try {
