@@ -59,7 +59,6 @@ export type Promotion = NonNullable<MirrorStatus["promotion"]> & {
   readonly from: "mirroring" | "forwarding";
 };
 
-/** It stays when its mirror is deleted, because a failback needs the handovers. */
 export interface MirroredTopic {
   readonly mirror: string;
   readonly sourceClusterId: string;
@@ -165,6 +164,11 @@ export function mirrorSourceOf(image: Configs, name: string): MirrorSource | und
 
 export function mirrorSourceRecords(image: Configs, name: string, source: MirrorSource): MetadataRecord[] {
   return longValueRecords(image, MirrorResource.source + name, "part", source);
+}
+
+/** Whether the values of this resource may be credentials. */
+export function isMirrorSource(resource: { resourceType?: number; resourceName?: string }): boolean {
+  return resource.resourceType === MIRROR_RESOURCE_TYPE && !!resource.resourceName?.startsWith(MirrorResource.source);
 }
 
 /** Each periodic task of a mirror has its own list of notes. */

@@ -5,7 +5,6 @@ export interface LeaderReport {
   readonly errorCode: number;
   readonly highWatermark: number;
   readonly lastStableOffset: number;
-  readonly sourceEndOffset: number;
   readonly completeAgeMs: number;
   readonly watchedMs: number;
   readonly problem: string;

@@ -6,7 +6,7 @@ import { brokerConfigDefinitions, readersOf, roleNames, topicConfigDefinitions }
 const libs = join(__dirname, "../../../..");
 
 /** The sources of a process, without comments, definitions, tests, and the file that sets keys for `moldau up`. */
-function sources(folders = ["cores", "drivers", "roles"]): string {
+function sources(folders = ["cores", "drivers", "roles", "services/mirror-agent/src"]): string {
   const rooms = folders.map((layer) => join(libs, layer));
   const isSource = (path: string) =>
     path.endsWith(".ts") &&
@@ -35,6 +35,7 @@ it("a key is read, or its definition says that it has no effect", () => {
     "num.network.threads",
     "sasl.mechanism.controller.protocol",
     "sasl.mechanism.inter.broker.protocol",
+    "sasl.oauthbearer.token.endpoint.url",
     "sasl.server.callback.handler.class",
     "ssl.endpoint.identification.algorithm",
   ]);

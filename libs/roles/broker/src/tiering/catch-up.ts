@@ -19,6 +19,7 @@ import {
   relationTo,
   type SegmentIndex,
 } from "@moldau/tiering";
+import { ownSeal } from "../mirroring/mirrored-partition";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { beginDownload, endDownload } from "./download-marker";
 import type { LedPartition } from "./led-partition";
@@ -96,7 +97,10 @@ export async function continueFromBucket(
   }
   const tail = hasTail ? await appendTail(led, reader, { manifest, before: index }) : undefined;
   const last = tail ?? (isLonger ? undefined : index);
-  if (last) await endTransactions(led, last);
+  // A mirror gets the markers from its source, or writes them with its seal.
+  const state = hosted.mirror?.topic.state;
+  const isSourceLog = state === "copying" || (state === "sealing" && !ownSeal(hosted));
+  if (last && !isSourceLog) await endTransactions(led, last);
   await hosted.log.flush();
 }
 

@@ -1,0 +1,50 @@
+// A target with tiered storage and a short retention.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { eventually, until } from "@moldau/e2e-support";
+import { buildBatch } from "@moldau/record-batch";
+import { type Site, startTwoClusters } from "./two-clusters";
+
+jest.setTimeout(90_000);
+
+let source: Site, target: Site;
+const bucket = mkdtempSync(join(tmpdir(), "moldau-mirror-"));
+const topic = { type: "topic", name: "kept" } as const;
+
+beforeAll(async () => {
+  const config = {
+    "remote.log.storage.system.enable": "true",
+    "moldau.remote.storage.url": pathToFileURL(bucket).href,
+    "remote.log.manager.task.interval.ms": "20",
+    "log.retention.check.interval.ms": "100",
+  };
+  [source, target] = await startTwoClusters({ config });
+});
+afterAll(async () => {
+  await Promise.all([source?.stop(), target?.stop()]);
+  rmSync(bucket, { recursive: true, force: true });
+});
+
+test("follows the source's log start offset in both tiers, and applies its own retention only after a takeover", async () => {
+  await source.cluster.createTopics({ kept: {} });
+  await target.mirror("kept", source);
+  await target.untilCopied("kept", source);
+  const limits = { "retention.ms": "1", "local.retention.ms": "1", "segment.bytes": String(2 ** 20) };
+  await target.admin.alterConfigs(topic, { "remote.storage.enable": "true", ...limits });
+  for (let i = 0; i < 4; i++) {
+    const value = Buffer.from(String(i).padEnd(600_000));
+    await source.produce("kept", buildBatch({ records: [{ key: null, value, timestamp: Date.now() }] }));
+  }
+  const offsetAt = async (timestamp: "earliest" | "earliest-local") =>
+    (await target.admin.offsetsFor([{ topic: "kept", partition: 0, timestamp }]))[0]!.offset;
+  const values = async () => (await target.read("kept")).map((each) => each.trim());
+  await until(async () => (await offsetAt("earliest-local")) >= 3);
+  expect(await values()).toEqual(["0:0", "1:1", "2:2", "3:3"]);
+
+  await source.admin.deleteRecords([{ topic: "kept", partition: 0, beforeOffset: 2 }]);
+  await eventually(async () => expect(await values()).toEqual(["2:2", "3:3"]));
+  await target.failOver("kept");
+  await until(async () => (await offsetAt("earliest")) >= 3);
+});

@@ -1,0 +1,109 @@
+import { KafkaError } from "@moldau/base";
+import {
+  firstOwnProducerId,
+  MIRROR_FEATURE,
+  MIRROR_RESOURCE_TYPE,
+  type MirrorChange,
+  mirroredTopicOf,
+  mirrorsOf,
+  mirrorSourceOf,
+  record,
+} from "@moldau/metadata";
+import { World } from "../testing/world";
+import { changeMirror } from "./change-mirror";
+
+const options = {
+  topics: ["*"],
+  excludedTopics: [],
+  groups: [],
+  excludedGroups: [],
+  copiesAcls: false,
+  schemaTopic: null,
+  bytesPerSecondMax: null,
+};
+const source = { bootstrap: ["a:1"], files: { store: "🔑".repeat(20_000) } };
+const create: MirrorChange = { kind: "create", source, sourceClusterId: "other", options, isFailback: false };
+const topic = { name: "t", sourceTopicId: "S".repeat(22), replicationFactor: 3, leaderEpochs: [40], configs: {} };
+
+let world: World;
+const change = (what: MirrorChange) => world.decide(changeMirror({ ...world.context, nowMs: 1 }, "m", what));
+const mirror = () => mirrorsOf(world.image).get("m")!;
+const local = () => world.image.topicsByName.get("t")!;
+const ref = () => ({ topicId: local().id, partition: 0 });
+
+function promote(): string {
+  change({ kind: "promote", quietMs: 0, isForced: false });
+  return mirror().promotion!.id;
+}
+
+beforeEach(() => {
+  world = new World();
+  world.node(1);
+  world.apply([record("FeatureLevelRecord", { name: MIRROR_FEATURE, featureLevel: 1 })]);
+  change(create);
+  change({ kind: "add-topic", topic });
+});
+
+it("needs the feature", () => {
+  world = new World();
+  expect(change(create).errorMessage).toMatch(/moldau cluster finalize/);
+});
+
+it("moves the producer ids once, and stores long settings whole", () => {
+  const first = firstOwnProducerId(world.image);
+  expect(first).toBeGreaterThanOrEqual(2 ** 40);
+  expect(world.image.producerIds.nextProducerId).toBe(first);
+  expect(change(create).errorCode).toBe(KafkaError.NONE);
+  expect(firstOwnProducerId(world.image)).toBe(first);
+  expect(mirrorSourceOf(world.image, "m")).toEqual(source);
+  expect(change({ ...create, sourceClusterId: "third" }).errorCode).toBe(KafkaError.DUPLICATE_RESOURCE);
+});
+
+it("keeps the leader epoch above the source's", () => {
+  const epochAfter = (epoch: number) => {
+    change({ kind: "raise-epochs", partitions: [{ ...ref(), epoch }] });
+    return local().partitions[0]!.leaderEpoch;
+  };
+  expect([epochAfter(49), epochAfter(50), epochAfter(7)]).toEqual([50, 60, 60]);
+  expect(world.partition("t")).toBe("1/1/");
+});
+
+it("rejects the steps of a promotion that was declined", () => {
+  change({ kind: "cutover" });
+  const promotionId = promote();
+  change({ kind: "drain", promotionId });
+  expect(change({ kind: "add-topic", topic: { ...topic, name: "late" } }).errorCode).toBe(
+    KafkaError.INVALID_UPDATE_VERSION,
+  );
+  change({ kind: "decline", promotionId, reasons: ["Too slow."] });
+  expect(change({ kind: "take-over", promotionId, pauseMs: 1 }).errorCode).toBe(KafkaError.INVALID_UPDATE_VERSION);
+  expect(mirror()).toMatchObject({ phase: "forwarding", promotion: { state: "declined", reasons: ["Too slow."] } });
+});
+
+it("does not take over a partition that has stopped during the drain", () => {
+  const promotionId = promote();
+  change({ kind: "drain", promotionId });
+  change({ kind: "stop", partitions: [{ ...ref(), stop: { kind: "diverged", message: "" } }] });
+  expect(change({ kind: "take-over", promotionId, pauseMs: 1 }).errorCode).toBe(KafkaError.POLICY_VIOLATION);
+  expect(mirroredTopicOf(world.image, local().id)!.state).toBe("copying");
+});
+
+it("repeats a failover without a second seal, and leaves only the topic when it is deleted", () => {
+  change({ kind: "failover" });
+  const sealing = mirroredTopicOf(world.image, local().id);
+  change({ kind: "failover" });
+  expect(mirroredTopicOf(world.image, local().id)).toEqual({ ...sealing, state: "sealing" });
+  expect(change({ kind: "delete", deletesTopics: true }).errorMessage).toMatch(/not completed the takeover/);
+  const handover = {
+    endOffset: 0,
+    lastEpoch: -1,
+    stableOffset: 0,
+    abortedProducerIds: [],
+    sourceEndOffset: 0,
+    lagSeconds: 0,
+  };
+  change({ kind: "own-topic", topicId: local().id, handovers: [handover] });
+  change({ kind: "delete", deletesTopics: true });
+  const stored = [...world.image.configuredResources()].filter(({ type }) => type === MIRROR_RESOURCE_TYPE);
+  expect([local().name, stored.map(({ name }) => name)]).toEqual(["t", ["producer-ids"]]);
+});
