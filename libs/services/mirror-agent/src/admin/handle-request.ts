@@ -12,6 +12,7 @@ import { grantRemedy, someOf } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf, MirrorError } from "../mirror-error";
 import { followingTopics, nameOf, partitionsOf } from "../mirrored-partitions";
+import { keepSchemaTopic } from "../schemas/keep-schema-topic";
 import { Source } from "../source/source";
 import { stopReasons } from "../supervise/decline-reasons";
 import { readSourceTopics } from "../supervise/source-topics";
@@ -85,7 +86,9 @@ async function change(
     case "resync":
       return resync(local, await mirrorNamed(local, name), request.topic);
     case "delete":
-      return local.change(name, { kind: "delete", deletesTopics: !!request.deletesTopics });
+      return keepSchemaTopic(local, name, () =>
+        local.change(name, { kind: "delete", deletesTopics: !!request.deletesTopics }),
+      );
     default:
       return local.change(name, { kind: request.action });
   }

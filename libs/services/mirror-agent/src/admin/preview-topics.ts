@@ -42,10 +42,9 @@ export async function unmatchedNotes(
 /** Explains which of the selected topics exist here, and are in the way. */
 export async function conflictNotes(
   local: LocalCluster,
-  { name, options, isFailback }: { name: string; options: MirrorOptions; isFailback: boolean },
+  { name, options }: { name: string; options: MirrorOptions },
   selected: readonly string[],
 ): Promise<MirrorNote[]> {
-  if (isFailback) return [];
   const existing = selected.filter((topic) => {
     const id = local.image.topicsByName.get(topic)?.id;
     const mirrored = id === undefined ? undefined : mirroredTopicOf(local.image, id);

@@ -1,4 +1,5 @@
 import { countText, KafkaError, type MirrorNote, type MirrorOptions, type MirrorPreview } from "@moldau/base";
+import { isFollowing, MIRROR_FEATURE, mirrorsOf } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
 import { missingAccounts } from "../access/missing-accounts";
 import { noteAbout } from "../access/notes";
@@ -62,9 +63,17 @@ async function examine(
       return [{ level, kind: "source", subject: "", message: `The ${what} could not be checked: ${causeOf(error)}.` }];
     });
   const notes = await Promise.all([
+    Promise.resolve(definitionNotes(local, source, wanted)),
     check("topic names", "problem", () => unmatchedNotes(source, options, names)),
-    check("local topics", "problem", () => conflictNotes(local, wanted, names)),
-    check("failback", "problem", async () => (isFailback ? (await planFailback(local, source, options)).notes : [])),
+    check(isFailback ? "failback" : "local topics", "problem", async () => {
+      if (!isFailback) return conflictNotes(local, wanted, names);
+      const plan = await planFailback(local, source, options);
+      // The plan explains the other topics. A schema topic that the source has not taken over must be replaceable.
+      const rest = names.filter(
+        (name) => name === options.schemaTopic && !plan.topics.some((each) => each.name === name),
+      );
+      return [...plan.notes, ...(await conflictNotes(local, wanted, rest))];
+    }),
     check("permissions", "warning", () => permissionNotes(source, options, names)),
     check("sizes", "warning", async () => {
       const measured = await measureTopics(source, topics);
@@ -88,6 +97,25 @@ async function examine(
     check("transactional producers", "info", () => transactionNotes(source, names)),
   ]);
   return { ...preview, notes: notes.flat().sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)) };
+}
+
+/** The reasons for which the controller would reject the mirror. It accepts the repetition of a creation. */
+function definitionNotes({ image }: LocalCluster, source: Source, { name, options, isFailback }: Wanted): MirrorNote[] {
+  const problem = (message: string): MirrorNote[] => [{ level: "problem", kind: "source", subject: "", message }];
+  if (!image.features.has(MIRROR_FEATURE)) {
+    return problem(
+      `Mirrors need the feature ${MIRROR_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`,
+    );
+  }
+  const existing = mirrorsOf(image).get(name);
+  if (existing === undefined) return [];
+  const isSame =
+    isFollowing(existing) &&
+    existing.sourceClusterId === source.clusterId &&
+    existing.isFailback === isFailback &&
+    JSON.stringify(existing.options) === JSON.stringify(options);
+  if (isSame) return [];
+  return problem(`Mirror ${name} already exists. Change it with moldau mirror update, or choose another name.`);
 }
 
 /** The request needs DescribeConfigs on the cluster, which a mirror does not need otherwise. */
