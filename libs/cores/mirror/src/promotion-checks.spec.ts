@@ -6,6 +6,7 @@ const ready: LeaderReport = {
   lastStableOffset: 9,
   completeAgeMs: 0,
   watchedMs: 60_000,
+  unclaimedAgeMs: -1,
   problem: "",
   writers: [],
 };
@@ -27,6 +28,13 @@ it("waits for the quiet period after an earlier write, and gives up at a new one
   expect(checks.obstacleIn("t-0", wrote(3_000), 1_000)).toMatchObject({ kind: "writers", isCurrent: false });
   expect(checks.obstacleIn("t-0", wrote(10_000), 8_000)).toBeUndefined();
   expect(checks.obstacleIn("t-0", wrote(100), 9_000)).toMatchObject({ kind: "writers", isCurrent: true });
+});
+
+it("waits until the earlier batches without a producer id are known to be forwarded", () => {
+  const checks = new PromotionChecks(0, 1_000);
+  expect(checks.obstacleIn("t-0", { ...ready, unclaimedAgeMs: 500 }, 100)?.kind).toBe("unclaimed");
+  expect(checks.obstacleIn("t-0", { ...wrote(2_000), unclaimedAgeMs: 1_400 }, 1_600)?.kind).toBe("writers");
+  expect(checks.obstacleIn("t-0", { ...ready, unclaimedAgeMs: 5 }, 1_800)).toBeUndefined();
 });
 
 it("ignores other writers if it is forced", () => {

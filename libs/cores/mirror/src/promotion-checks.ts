@@ -7,12 +7,14 @@ export interface LeaderReport {
   readonly lastStableOffset: number;
   readonly completeAgeMs: number;
   readonly watchedMs: number;
+  /** The writers of this last period may be missing from `writers`; -1 if none is. */
+  readonly unclaimedAgeMs: number;
   readonly problem: string;
   readonly writers: readonly { producerId: number; isTransactional: boolean; ageMs: number }[];
 }
 
 export type Obstacle =
-  | { readonly kind: "no-leader" | "behind" | "unwatched" | "open-transaction" }
+  | { readonly kind: "no-leader" | "behind" | "unwatched" | "unclaimed" | "open-transaction" }
   /** `isCurrent`: they have written after the promotion began, so waiting is useless. */
   | { readonly kind: "writers"; readonly writers: LeaderReport["writers"]; readonly isCurrent: boolean };
 
@@ -31,19 +33,22 @@ export class PromotionChecks {
   ) {}
 
   obstacleIn(partition: string, report: LeaderReport, nowMs: number): Obstacle | undefined {
-    const { errorCode, completeAgeMs, watchedMs } = report;
+    const { errorCode, completeAgeMs, watchedMs, unclaimedAgeMs } = report;
     if (errorCode !== 0) return { kind: "no-leader" };
     const isCaughtUp = completeAgeMs >= 0 && nowMs - completeAgeMs >= this.beganMs;
     if (isCaughtUp && !this.#caughtUpMs.has(partition)) this.#caughtUpMs.set(partition, nowMs);
     const sinceMs = nowMs - (this.#caughtUpMs.get(partition) ?? Infinity);
     const { quietMs } = this;
     if (quietMs !== undefined) {
-      const writers = report.writers.filter(({ ageMs }) => ageMs < Math.max(quietMs, sinceMs));
+      // The quiet period has to end before the first batch whose writer is unknown.
+      const periodMs = Math.max(quietMs + Math.max(0, unclaimedAgeMs), sinceMs);
+      const writers = report.writers.filter(({ ageMs }) => ageMs < periodMs);
       const isCurrent = writers.some(({ ageMs }) => ageMs < sinceMs);
       if (writers.length > 0) return { kind: "writers", writers, isCurrent };
     }
     if (!isCaughtUp || completeAgeMs > RECENT_MS) return { kind: "behind" };
     if (report.lastStableOffset < report.highWatermark) return { kind: "open-transaction" };
+    if (quietMs !== undefined && unclaimedAgeMs > sinceMs) return { kind: "unclaimed" };
     return watchedMs < (quietMs ?? 0) ? { kind: "unwatched" } : undefined;
   }
 }

@@ -20,6 +20,8 @@ it("counts a batch without a producer id as foreign unless a gateway claims it",
   expect(watch.writers(10_000)).toEqual([]);
   watch.noteAnonymous(5, 10_000);
   expect(watch.writers(10_001)).toEqual([]);
+  expect(watch.unclaimedAgeMs(10_001)).toBe(1);
+  expect(watch.unclaimedAgeMs(20_000)).toBe(-1);
   expect(watch.writers(20_000)).toEqual([{ producerId: -1, isTransactional: false, atMs: 10_000 }]);
 });
 

@@ -92,6 +92,13 @@ export class SourceWatch {
     return [...this.#writers.values()];
   }
 
+  /** The age of the oldest batch that may yet turn out to be foreign; -1 if there is none. */
+  unclaimedAgeMs(nowMs: number): number {
+    this.#expireUnclaimed(nowMs);
+    const [oldestMs] = this.#unclaimed.values();
+    return oldestMs === undefined ? -1 : nowMs - oldestMs;
+  }
+
   #expireUnclaimed(nowMs: number): void {
     for (const [baseOffset, atMs] of this.#unclaimed) {
       if (nowMs - atMs < CLAIM_MS && this.#unclaimed.size <= UNCLAIMED_MAX) return;

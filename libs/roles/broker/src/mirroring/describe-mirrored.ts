@@ -95,6 +95,7 @@ function stateOf({ clock }: BrokerCore, hosted: LedMirror): MirroredPartitionSta
     problem,
     watchedMs: Math.round(watch.watchedMs(highWatermark)),
     writers: watch.writers(nowMs).map(({ atMs, ...writer }) => ({ ...writer, ageMs: Math.round(nowMs - atMs) })),
+    unclaimedAgeMs: Math.round(watch.unclaimedAgeMs(nowMs)),
     end: committedEnd(hosted),
   };
 }

@@ -39,6 +39,9 @@ export async function obstacleReasons(source: Source, hindered: readonly Hindere
     ...about("behind", (names, { report: { problem } }) => {
       return `These partitions have not caught up with the source: ${names}. ${problem || "Try again when the lag is near zero."}`;
     }),
+    ...about("unclaimed", (names) => {
+      return `A producer without idempotence may still write to the source: to ${names}. Try again.`;
+    }),
     ...about("unwatched", (names) => {
       return `The leaders of ${names} have changed, and have not watched the source for the quiet period. Try again.`;
     }),

@@ -120,7 +120,10 @@ class Drain {
       const written = isForced ? "" : where((i) => states[i]!.writers.some(({ ageMs }) => ageMs < heldMs));
       const moving = isForced
         ? ""
-        : where((i) => ends[i] !== before[i] || states[i]!.logEndOffset > (ends[i] as number));
+        : where((i) => {
+            const { logEndOffset, unclaimedAgeMs } = states[i]!;
+            return ends[i] !== before[i] || logEndOffset > (ends[i] as number) || unclaimedAgeMs >= 0;
+          });
       const behind = where(
         (i) => states[i]!.errorCode !== KafkaError.NONE || states[i]!.highWatermark < (ends[i] as number),
       );

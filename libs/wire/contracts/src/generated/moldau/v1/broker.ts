@@ -415,7 +415,11 @@ export interface MirroredPartitionState {
   watchedMs: number;
   writers: SourceWriter[];
   /** Set when the control records that end the mirror are committed. */
-  end?: MirrorEnd | undefined;
+  end?:
+    | MirrorEnd
+    | undefined;
+  /** The age of the oldest batch without a producer id that a gateway may still claim as forwarded; -1 if there is none. */
+  unclaimedAgeMs: number;
 }
 
 export interface SourceWriter {
@@ -4138,6 +4142,7 @@ function createBaseMirroredPartitionState(): MirroredPartitionState {
     watchedMs: 0,
     writers: [],
     end: undefined,
+    unclaimedAgeMs: 0,
   };
 }
 
@@ -4184,6 +4189,9 @@ export const MirroredPartitionState: MessageFns<MirroredPartitionState> = {
     }
     if (message.end !== undefined) {
       MirrorEnd.encode(message.end, writer.uint32(114).fork()).join();
+    }
+    if (message.unclaimedAgeMs !== 0) {
+      writer.uint32(120).int64(message.unclaimedAgeMs);
     }
     return writer;
   },
@@ -4311,6 +4319,14 @@ export const MirroredPartitionState: MessageFns<MirroredPartitionState> = {
             }
 
             message.end = MirrorEnd.decode(reader, reader.uint32());
+            continue;
+          }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.unclaimedAgeMs = longToNumber(reader.int64());
             continue;
           }
         }
