@@ -22,7 +22,15 @@ tests:
       - alertname: MoldauRoleMissing
         eval_time: 15m
         exp_alerts:
-          - exp_labels: { check: gateways, severity: critical, job: moldau, namespace: kafka, strimzi_io_cluster: prod, role: gateway }
+          - exp_labels:
+              {
+                check: gateways,
+                severity: critical,
+                job: moldau,
+                namespace: kafka,
+                strimzi_io_cluster: prod,
+                role: gateway,
+              }
             exp_annotations:
               summary: "No process with the role gateway is running"
               runbook_url: "docs/operations/troubleshooting.md#moldaurolemissing"
@@ -549,6 +557,66 @@ tests:
             exp_annotations:
               summary: "A restore is unfinished, or has stopped a streams application (topic app-stopped-by-restore)"
               runbook_url: "docs/operations/troubleshooting.md#moldaurestoreunfinished"
+  - name: MoldauMirrorStopped
+    interval: 1m
+    input_series:
+      - series: 'moldau_mirror_stopped_partitions{job="moldau",mirror="old",topic="orders"}'
+        values: 0x10 2x80
+    alert_rule_test:
+      - alertname: MoldauMirrorStopped
+        eval_time: 10m
+      - alertname: MoldauMirrorStopped
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: mirrors, mirror: old, topic: orders }
+            exp_annotations:
+              summary: "Mirror old has stopped copying 2 partitions of orders"
+              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorstopped"
+  - name: MoldauMirrorBehind
+    interval: 1m
+    input_series:
+      - series: 'moldau_mirror_lag_seconds{job="moldau",mirror="old",topic="orders"}'
+        values: 30x10 90x80
+    alert_rule_test:
+      - alertname: MoldauMirrorBehind
+        eval_time: 10m
+      - alertname: MoldauMirrorBehind
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: warning, check: mirrors, mirror: old }
+            exp_annotations:
+              summary: "Mirror old is 1m 30s behind its source"
+              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorbehind"
+  - name: MoldauMirrorFailing
+    interval: 1m
+    input_series:
+      - series: 'moldau_mirror_problems{job="moldau",mirror="old",kind="source"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauMirrorFailing
+        eval_time: 10m
+      - alertname: MoldauMirrorFailing
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: mirrors, mirror: old, kind: source }
+            exp_annotations:
+              summary: "Mirror old has a problem of the kind source"
+              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorfailing"
+  - name: MoldauMirrorLateWrites
+    interval: 1m
+    input_series:
+      - series: 'moldau_mirror_problems{job="moldau",mirror="old",kind="late-write"}'
+        values: _x20 1x70
+    alert_rule_test:
+      - alertname: MoldauMirrorLateWrites
+        eval_time: 10m
+      - alertname: MoldauMirrorLateWrites
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: mirrors, mirror: old }
+            exp_annotations:
+              summary: "The source of mirror old has accepted writes that this cluster does not have"
+              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorlatewrites"
   - name: a gateway that was stopped on purpose raises no alert, unlike a lost gateway and a stopped broker
     interval: 1m
     input_series:

@@ -265,6 +265,41 @@ groups:
         annotations:
           summary: "Node {{ $labels.node_id }} ({{ $labels.roles }}) is not running, and has not shut down cleanly"
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaunodelost"
+      - alert: MoldauMirrorStopped
+        expr: sum by (job, namespace, strimzi_io_cluster, mirror, topic) (moldau_mirror_stopped_partitions) > 0
+        for: 1m
+        labels:
+          severity: critical
+          check: mirrors
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} has stopped copying {{ $value }} partitions of {{ $labels.topic }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaumirrorstopped"
+      - alert: MoldauMirrorBehind
+        expr: max by (job, namespace, strimzi_io_cluster, mirror) (moldau_mirror_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+          check: mirrors
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} is {{ $value | humanizeDuration }} behind its source"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaumirrorbehind"
+      - alert: MoldauMirrorFailing
+        expr: max by (job, namespace, strimzi_io_cluster, mirror, kind) (moldau_mirror_problems{kind!="late-write"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+          check: mirrors
+        annotations:
+          summary: "Mirror {{ $labels.mirror }} has a problem of the kind {{ $labels.kind }}"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaumirrorfailing"
+      - alert: MoldauMirrorLateWrites
+        expr: max by (job, namespace, strimzi_io_cluster, mirror) (moldau_mirror_problems{kind="late-write"}) > 0
+        labels:
+          severity: critical
+          check: mirrors
+        annotations:
+          summary: "The source of mirror {{ $labels.mirror }} has accepted writes that this cluster does not have"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaumirrorlatewrites"
       # These alerts are the findings of the health checks themselves, which the gateways export.
       - alert: MoldauServiceDown
         expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check=~"registry|rest-proxy|sql|connect", level="degraded"}) > 0

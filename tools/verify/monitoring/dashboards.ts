@@ -265,9 +265,58 @@ const tieredStorage: Dashboard = {
   },
 };
 
+const mirrors: Dashboard = {
+  uid: "moldau-mirrors",
+  title: "Moldau: mirrors",
+  choices: clusterChoices("moldau_mirror_lag_seconds"),
+  rows: {
+    Health: [
+      {
+        title: "Largest lag",
+        help: "A failover would lose what the source has accepted in this time.",
+        unit: "s",
+        queries: { "": `max(moldau_mirror_lag_seconds{${CLUSTER}})` },
+        redAbove: 60,
+      },
+      {
+        title: "Stopped partitions",
+        help: "moldau mirror status names the causes.",
+        unit: "none",
+        queries: { "": `sum(moldau_mirror_stopped_partitions{${CLUSTER}}) or vector(0)` },
+        redAbove: 0,
+      },
+      {
+        title: "Problems",
+        help: "For example an unreachable source, or writes at the source after a promotion.",
+        unit: "none",
+        queries: { "": `sum(max by (mirror, kind) (moldau_mirror_problems{${CLUSTER}})) or vector(0)` },
+        redAbove: 0,
+      },
+    ],
+    Progress: [
+      {
+        title: "Seconds behind, for the ten slowest topics",
+        unit: "s",
+        queries: { "{{mirror}} {{topic}}": `topk(10, max by (mirror, topic) (moldau_mirror_lag_seconds{${CLUSTER}}))` },
+      },
+      {
+        title: "Records behind",
+        unit: "none",
+        queries: { "{{mirror}}": `sum by (mirror) (moldau_mirror_lag_records{${CLUSTER}})` },
+      },
+      {
+        title: "Copied",
+        unit: "Bps",
+        queries: { "{{mirror}}": `sum by (mirror) (rate(moldau_mirror_copied_bytes_total{${CLUSTER}}${RATE}))` },
+      },
+    ],
+  },
+};
+
 /** By file name. */
 export const dashboards: Readonly<Record<string, Dashboard>> = {
   "cluster.json": cluster,
   "topics-and-groups.json": topicsAndGroups,
   "tiered-storage.json": tieredStorage,
+  "mirrors.json": mirrors,
 };

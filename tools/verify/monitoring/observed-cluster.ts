@@ -1,4 +1,4 @@
-// A cluster as users start it, with a topic, a producer, and a group that stays a little behind.
+// A cluster as users start it, with a topic, a producer, a group that stays a little behind, and a mirror.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,8 +25,22 @@ export async function startObservedCluster(signal: AbortSignal): Promise<Observe
   };
   const cluster = await startLocalCluster({ args: ["--brokers", "2"], config });
   const { bootstrap, adminUrl } = cluster;
-  const stop = () => cluster.stop().finally(() => rmSync(bucket, { recursive: true }));
-  return { admin: new URL(adminUrl).host, work: (ms) => work(bootstrap, ms, signal), stop };
+  const source = await startLocalCluster({});
+  const stop = () => Promise.all([cluster.stop(), source.stop()]).finally(() => rmSync(bucket, { recursive: true }));
+  return {
+    admin: new URL(adminUrl).host,
+    work: (ms) => mirror({ from: source.bootstrap, to: bootstrap }).then(() => work(bootstrap, ms, signal)),
+    stop,
+  };
+}
+
+async function mirror({ from, to }: { from: string[]; to: string[] }): Promise<void> {
+  await using atSource = createAdmin({ bootstrap: from });
+  await using producer = createProducer({ bootstrap: from });
+  await using admin = createAdmin({ bootstrap: to });
+  await atSource.createTopic({ name: "visits", partitions: 1 });
+  await producer.send({ topic: "visits", value: "home" });
+  await admin.mirror({ action: "create", name: "old", source: { bootstrap: from } });
 }
 
 async function work(bootstrap: string[], ms: number, signal: AbortSignal): Promise<void> {
