@@ -5,6 +5,7 @@ import { checkChanges } from "./checks/changes";
 import { checkConnect } from "./checks/connect";
 import { checkDenied } from "./checks/denied";
 import { checkGroupKinds } from "./checks/group-kinds";
+import { checkMirrors } from "./checks/mirrors";
 import { checkPages } from "./checks/pages";
 import { checkPipeline } from "./checks/pipeline";
 import { checkProducing } from "./checks/producing";
@@ -30,6 +31,7 @@ const PARTS = [
   "services",
   "pipeline",
   "tiering",
+  "mirrors",
   "rights",
   "denied",
   "service-access",
@@ -130,6 +132,7 @@ describeUnless(lacksBrowser && "no chromium on PATH (Debian: apt-get install chr
   test("rights", () => checkRights(tester));
   if (!includesLong) return;
   test("tiering", () => checkTiering(tester));
+  test("mirrors", () => checkMirrors(tester));
   test("denied", () => checkDenied(tester));
   test("service-access", () => checkServiceAccess(tester));
 });

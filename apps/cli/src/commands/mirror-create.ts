@@ -84,6 +84,7 @@ export function mirrorUpdate(parent: Command, session: Session): void {
       examples([
         ["moldau mirror update old --rate unlimited", "remove the rate limit"],
         ["moldau mirror update old --source-config kafka.properties", "new credentials or certificates"],
+        ["moldau mirror update old --source new:9093 --source-config kafka.properties", "a new address needs both"],
         ["moldau mirror update old --exclude-topic ''", "exclude no topic"],
       ]),
     )

@@ -371,7 +371,7 @@ describe("failover", () => {
       TOPIC   PARTITION  COPIED TO  KNOWN MISSING  LAG  ABORTED TRANSACTIONS
       orders          0         30             10  5 s  from offset 28, of producer 7
 
-      Known to be missing: 10 records. Whatever the source accepted during the lag is missing too.
+      Known to be missing: 10 records. Whatever the source accepted after the last fetch is missing too.
       Open transactions were aborted in 1 partition. They may have been committed in others.
 
       Next: move the remaining applications here; when none uses the source and you need no failback, run moldau mirror delete old

@@ -21,7 +21,7 @@ export async function handoverText(topics: readonly MirroredTopicStatus[]): Prom
   return paragraphs(
     await safeTable(["TOPIC", "PARTITION", "COPIED TO", "KNOWN MISSING", "LAG", "ABORTED TRANSACTIONS"], rows),
     [
-      `Known to be missing: ${plural(missing, "record")}. Whatever the source accepted during the lag is missing too.`,
+      `Known to be missing: ${plural(missing, "record")}. Whatever the source accepted after the last fetch is missing too.`,
       aborted > 0 &&
         `Open transactions were aborted in ${plural(aborted, "partition")}. They may have been committed in others.`,
     ]

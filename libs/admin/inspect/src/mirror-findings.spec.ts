@@ -9,6 +9,7 @@ const note = (level: MirrorNote["level"], kind: MirrorNote["kind"]) => ({
 });
 const withPartition = (partition: Partial<MirroredPartitionStatus>) =>
   ({ topics: [{ name: "orders", state: "copying", partitions: [{ partition: 1, ...partition }] }] }) as MirrorStatus;
+const lateWrite = { ...note("warning", "write"), subject: "orders" };
 const stopped = withPartition({ stop: { kind: "expired", message: "" } });
 const retried = withPartition({ problem: "The broker is down." });
 
@@ -34,22 +35,23 @@ it.each<Partial<MirrorStatus>>([
   { lagRecords: 500, lagSeconds: 30 },
   { ...retried, lagSeconds: 3 },
   { notes: [note("warning", "write"), note("warning", "user")] },
-  { phase: "failed-over", lagSeconds: null, notes: [note("problem", "source")] },
+  { phase: "failed-over", lagSeconds: null, notes: [note("problem", "source"), note("warning", "write")] },
 ])("finds nothing in a mirror that works or has ended (%#)", (mirror) => {
   expect(healthOf(mirror)).toEqual(["healthy", "ok"]);
 });
 
 it.each<[Partial<MirrorStatus>, string]>([
   [{ ...stopped, lagRecords: 9, lagSeconds: 900 }, "has 1 stopped partition: orders-1 (expired)"],
-  [{ ...retried, lagSeconds: 900, notes: [note("problem", "source")] }, "cannot use its source: A note"],
+  [{ ...retried, lagSeconds: 900, notes: [note("problem", "source")] }, "is not copying: A note"],
   [{ ...retried, lagSeconds: 20 }, "cannot copy orders-1: The broker is down"],
   [{ notes: [note("problem", "topic"), note("problem", "permission")] }, "has a problem: A note (and 1 more)"],
-  [{ phase: "promoted", notes: [note("warning", "write")] }, "has ended, but its source has later writes: A note"],
+  [{ phase: "promoted", notes: [lateWrite] }, "has ended, but its source has later writes: A note"],
 ])("degrades the cluster for a mirror that needs an administrator (%#)", (mirror, predicate) => {
   expect(healthOf(mirror)).toEqual(["degraded", "degraded", `mirror old ${predicate}`]);
 });
 
-it("warns of lag and of a pause", () => {
+it("warns of lag, of a pause, and of writes to a topic that was taken over alone", () => {
+  expect(healthOf({ notes: [lateWrite] })).toEqual(["healthy", "warning", expect.stringContaining("later writes")]);
   const lag = { lagRecords: 9, lagSeconds: 300 };
   expect(healthOf(lag)).toEqual(["healthy", "warning", "mirror old is 5 min behind its source"]);
   expect(healthOf({ ...lag, isPaused: true })).toEqual(["healthy", "warning", "mirror old is paused"]);

@@ -23,9 +23,14 @@ export function mirrorFindings(mirrors: readonly MirrorStatus[]): HealthFinding[
 }
 
 /** The source may be gone by now, so only its writes matter. */
-function* afterTakeover({ notes }: MirrorStatus): Generator<Finding> {
-  const writes = notes.filter(({ kind, level }) => kind === "write" && level !== "info");
+function* afterTakeover(mirror: MirrorStatus): Generator<Finding> {
+  const writes = lateWritesOf(mirror);
   if (writes.length > 0) yield ["degraded", `has ended, but its source has later writes: ${quoted(writes)}`];
+}
+
+/** A note without a topic reports that the source could not be checked. */
+function lateWritesOf({ notes }: MirrorStatus): MirrorNote[] {
+  return notes.filter(({ kind, subject }) => kind === "write" && subject !== "");
 }
 
 function* whileCopying(mirror: MirrorStatus): Generator<Finding> {
@@ -34,11 +39,14 @@ function* whileCopying(mirror: MirrorStatus): Generator<Finding> {
     const names = listed(stopped.map((each) => `${partitionName(each)} (${each.kind})`));
     yield ["degraded", `has ${countText(stopped.length, "stopped partition")}: ${names}`];
   }
+  // The source of a running mirror is still in use, so its writes to such a topic may be intended.
+  const writes = lateWritesOf(mirror);
+  if (writes.length > 0) yield ["warning", `no longer copies a topic that has later writes: ${quoted(writes)}`];
   if (mirror.isPaused) return yield ["warning", "is paused"];
   const problems = mirror.notes.filter(({ level }) => level === "problem");
   const ofSource = problems.filter(({ kind }) => kind === "source");
   // Every other failure would be a consequence.
-  if (ofSource.length > 0) return yield ["degraded", `cannot use its source: ${quoted(ofSource)}`];
+  if (ofSource.length > 0) return yield ["degraded", `is not copying: ${quoted(ofSource)}`];
   if (problems.length > 0) yield ["degraded", `has a problem: ${quoted(problems)}`];
   const lagSeconds = mirror.lagSeconds ?? Infinity;
   const [failure] = retriedFailuresOf(mirror);

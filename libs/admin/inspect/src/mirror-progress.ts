@@ -61,7 +61,7 @@ export function secondsToCatchUp(before: MirrorSample, after: MirrorSample): num
 
 /** Compares the local offset ranges with the lag. There are no shares if the caller may not describe the topics. */
 export async function readCopiedShares(admin: Admin, mirror: MirrorStatus): Promise<CopiedShares> {
-  const topics = isBehind(mirror) ? mirror.topics.filter(isMirrored) : [];
+  const topics = mirror.topics.some(isBehind) ? mirror.topics.filter(isMirrored) : [];
   const partitionsOf = ({ name, partitionCount }: MirroredTopicStatus) =>
     Array.from({ length: partitionCount }, (_, partition) => ({ topic: name, partition }));
   const all = topics.flatMap(partitionsOf);
@@ -75,5 +75,5 @@ export async function readCopiedShares(admin: Admin, mirror: MirrorStatus): Prom
     total += copied;
     if (isBehind(topic)) shares.set(topic.name, copied / (copied + topic.lagRecords!));
   }
-  return { mirror: total / (total + mirror.lagRecords!), topics: shares };
+  return { mirror: isBehind(mirror) ? total / (total + mirror.lagRecords!) : null, topics: shares };
 }

@@ -31,7 +31,8 @@ export interface MirroredTopicRow extends MirrorLag {
   name: string;
   state: "saving" | "copying" | "sealing" | "owned";
   partitions: number;
-  /** From 0 to 1; null unless the topic is behind. */
+  hasCaughtUp: boolean;
+  /** From 0 to 1; null unless the topic is behind, and the visitor may describe it. */
   copiedShare: number | null;
 }
 

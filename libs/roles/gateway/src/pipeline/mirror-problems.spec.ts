@@ -3,7 +3,7 @@ import { applyRecords, emptyImage, type Mirror, mirrorNotesRecords, mirrorRecord
 import { mirrorProblemReadings } from "./mirror-problems";
 
 const note = (level: MirrorNote["level"], kind: MirrorNote["kind"]) => ({ level, kind, subject: "", message: "" });
-const notes = [note("problem", "source"), note("warning", "write"), note("info", "write"), note("warning", "user")];
+const notes = [note("problem", "source"), note("warning", "write"), { ...note("warning", "write"), subject: "orders" }];
 
 it.each<[Partial<Mirror>, unknown[]]>([
   [{ phase: "mirroring" }, [[["old", "source"], 1]]],

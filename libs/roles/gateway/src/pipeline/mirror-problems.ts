@@ -8,7 +8,8 @@ export function mirrorProblemReadings(image: Pick<MetadataImage, "configs">): Ga
     const { name, isPaused } = mirror;
     const notes = MIRROR_TASKS.flatMap((task) => mirrorNotesOf(image, name, task));
     if (!isFollowing(mirror)) {
-      const writes = notes.filter(({ kind, level }) => kind === "write" && level !== "info");
+      // A note without a topic reports that the source could not be checked.
+      const writes = notes.filter(({ kind, subject }) => kind === "write" && subject !== "");
       return writes.length > 0 ? [[[name, "late-write"], writes.length]] : [];
     }
     const problems = isPaused ? [] : notes.filter(({ level }) => level === "problem");

@@ -51,10 +51,8 @@ function Finding({ findings, stoppedPartitions }: MirrorRow) {
 }
 
 /** Rounded down, so that 100 % means that nothing is missing. */
-function Progress({ state, copiedShare, lagRecords, stoppedPartitions }: MirroredTopicRow) {
-  if (copiedShare === null) {
-    return <>{state === "copying" && lagRecords !== null && stoppedPartitions === 0 ? "caught up" : UNKNOWN}</>;
-  }
+function Progress({ copiedShare, hasCaughtUp }: MirroredTopicRow) {
+  if (copiedShare === null) return <>{hasCaughtUp ? "caught up" : UNKNOWN}</>;
   return (
     <span class="meter">
       <progress value={copiedShare} class="accent" aria-hidden />

@@ -1,7 +1,15 @@
 // The content of `moldau mirror status`, for the visitor.
 import type { MirroredTopicStatus, MirrorStatus } from "@moldau/base";
 import type { MirrorFailureRow, MirrorRow } from "@moldau/console-api";
-import { hasEnded, isBehind, isMirrored, mirrorFindings, readCopiedShares, stoppedPartitionsOf } from "@moldau/inspect";
+import {
+  hasEnded,
+  isBehind,
+  isMirrored,
+  mirrorFindings,
+  readCopiedShares,
+  SMALL_LAG_SECONDS,
+  stoppedPartitionsOf,
+} from "@moldau/inspect";
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
@@ -42,6 +50,8 @@ export const mirrorReads: Readers<Route> = {
       stoppedPartitions: stoppedCountOf(topic),
       lagSeconds: isMirrored(topic) ? topic.lagSeconds : null,
       lagRecords: isMirrored(topic) ? topic.lagRecords : null,
+      hasCaughtUp:
+        topic.state === "copying" && stoppedCountOf(topic) === 0 && (topic.lagSeconds ?? Infinity) <= SMALL_LAG_SECONDS,
       copiedShare: shares.topics.get(topic.name) ?? null,
     }));
     return { ...page, rows };
