@@ -149,7 +149,10 @@ def rewind(consumer):
 
 
 def transform():
-    producer = Producer({**shared, "transactional.id": task["transactionalId"], "transaction.timeout.ms": 20000, "linger.ms": 2})
+    # A re-bootstrap of librdkafka 2.16 discards the brokers but keeps the cached group coordinator. send_offsets_to_transaction then
+    # waits for that broker and ignores its timeout, also with Apache Kafka (confluentinc/librdkafka#5511, #5456).
+    producer = Producer({**shared, "transactional.id": task["transactionalId"], "transaction.timeout.ms": 20000, "linger.ms": 2,
+                         "metadata.recovery.strategy": "none"})
     # Ends transactions of an earlier process before offsets are read.
     producer.init_transactions(60)
     consumer = Consumer({**shared, "group.id": task["group"], "auto.offset.reset": "earliest", "enable.auto.commit": False,
