@@ -34,6 +34,7 @@ public class ToolRunner {
     final ByteArrayOutputStream err = new ByteArrayOutputStream();
     final ByteArrayInputStream in;
     final List<Runnable> hooks = new CopyOnWriteArrayList<>();
+    volatile Runnable closeProducer = () -> {};
     volatile Integer code;
 
     Run(String id, byte[] input) {
@@ -106,7 +107,9 @@ public class ToolRunner {
     Exit.setHaltProcedure((code, message) -> end(code));
     Exit.setShutdownHookAdder((name, hook) -> {
       Run run = current();
-      if (run != null) run.hooks.add(hook);
+      if (run == null) return;
+      run.hooks.add(hook);
+      if (name.equals("producer-shutdown-hook")) run.closeProducer = hook;
     });
     // If a tool ends the process after all, its output is still printed, and its exit status is that of the process.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> runs.values().forEach(run -> answer(run, "exited"))));
@@ -155,7 +158,9 @@ public class ToolRunner {
       unknown.printStackTrace(new PrintStream(run.err, true));
     }
     if (run.code == null) run.code = 0;
-    // The end of a process runs its hooks; a stopped tool has already run them.
+    // The console producer holds its records for a second, and leaves it to a shutdown hook to send them. The recorded output lacks
+    // what the hooks of other tools print.
+    run.closeProducer.run();
     if (runs.remove(run.id) != null) answer(run, String.valueOf(run.code));
   }
 
