@@ -28,7 +28,7 @@ it.each<[State, string, State]>([
   [undefined, "used other-offsets", "local"],
   [undefined, "used other-offsets other-mirror", "following"],
   [undefined, "used offsets failback", "following"],
-  [undefined, "used offsets members failback", "local"],
+  [undefined, "used offsets members failback", "following"],
   [undefined, "offsets members", undefined],
   [undefined, "offsets members forwarding", "moved"],
   [undefined, "other-offsets members forwarding", undefined],

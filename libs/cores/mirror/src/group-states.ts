@@ -4,7 +4,8 @@
  * - unknown -> following: the source uses it on mirrored topics.
  * - unknown -> local: so does the source, but this cluster has a group of its own with that id.
  * - unknown -> moved: it has started here on mirrored topics during a cut-over, and may go back.
- * - local -> following: this cluster's group has been deleted. In a failback, it only has to be empty.
+ * - local -> following: this cluster's group has been deleted. A failback has no such groups, because the members that
+ *   remain from before the failure would keep the group's outdated offsets in use.
  * - following -> moving -> moved: a client uses it here while it is empty at the source. The client's gateway decides.
  * - moving -> following: the move has failed or was abandoned.
  * - moved -> following: it runs at the source again, or has no members and no offsets here.
@@ -38,7 +39,7 @@ export function nextGroupState(facts: GroupFacts): MirroredGroupState | undefine
     case "local": {
       const hasStartedHere = facts.isForwarding && local.hasMirroredOffsets && !source.hasMembers;
       if (!source.usesMirror) return hasStartedHere ? "moved" : undefined;
-      const isOwn = local.hasMembers || (local.hasOffsets && !facts.isFailback);
+      const isOwn = !facts.isFailback && (local.hasMembers || local.hasOffsets);
       return isOwn && !facts.isOfOtherMirror ? "local" : "following";
     }
     case "following":

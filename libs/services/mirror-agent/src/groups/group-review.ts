@@ -184,7 +184,7 @@ export class GroupReview {
       },
       isOfOtherMirror: this.#isOfOtherMirror(groupId),
       isAbandoned: nowMs - sinceMs > MOVE_MS_MAX,
-      isFailback: mirror.isFailback,
+      isFailback: mirror.isFailback && isSameKind,
       isForwarding: writesOffsetsBack(mirror),
     });
     return {
