@@ -1,13 +1,10 @@
 // The programs that pages need besides this checkout's.
-import { spawnSync } from "node:child_process";
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { mirrorMakerClassPath, prepareMirrorMaker } from "../../support/apache-kafka/mirror-maker";
 import { prepareReference } from "../../support/apache-kafka/reference.mjs";
 import { bundleOf } from "../../support/cluster";
 import { hasCommit, releases, releaseTree } from "../releases/releases";
-import { root } from "./site";
-
-const MIRROR_MAKER_VERSION = "4.1.0";
 
 /** This machine lacks something that a page needs. */
 export class Skipped extends Error {}
@@ -22,22 +19,9 @@ export function buildFirstRelease(directory: string): string {
 
 /** Gets Apache Kafka and its MirrorMaker 2 from Maven Central, and writes the start script into `bin`. */
 export function installMirrorMaker(bin: string): void {
-  const reason = prepareReference(console.log);
+  const reason = prepareReference(console.log) ?? prepareMirrorMaker();
   if (reason) throw new Skipped(reason);
-  const jars = join(root, "tools/support/apache-kafka/.work", `mirror-maker-${MIRROR_MAKER_VERSION}`);
-  if (!existsSync(jars)) {
-    console.log("fetching MirrorMaker 2 from Maven Central …");
-    const args = [
-      "-q",
-      "-B",
-      "dependency:copy-dependencies",
-      `-Dkafka.version=${MIRROR_MAKER_VERSION}`,
-      `-DoutputDirectory=${jars}.part`,
-    ];
-    if (spawnSync("mvn", args, { cwd: __dirname }).status !== 0) throw new Skipped("Maven cannot get MirrorMaker 2");
-    renameSync(`${jars}.part`, jars);
-  }
-  const java = `java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '${jars}/*'`;
+  const java = `java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '${mirrorMakerClassPath}'`;
   const script = `#!/bin/sh\nexec ${java} org.apache.kafka.connect.mirror.MirrorMaker "$@"\n`;
   writeFileSync(join(bin, "connect-mirror-maker.sh"), script, { mode: 0o755 });
 }

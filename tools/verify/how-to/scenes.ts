@@ -12,6 +12,7 @@ type Scene = (site: Site, follow: () => Promise<void>) => Promise<string>;
 const DATA = "/var/lib/moldau/node";
 const BEHIND = 200;
 const AT_THE_END = 250;
+const AT_KAFKA = "--bootstrap kafka.example:9092";
 
 /** Starts the three nodes with the file that docs/operations/operating.md shows. */
 async function startNodes(site: Site): Promise<void> {
@@ -71,9 +72,10 @@ export const scenes: Readonly<Record<string, Scene>> = {
       await kafka.start();
       await startNodes(site);
       await fill([kafka.bootstrap], AT_THE_END);
+      await site.run("", `moldau topic create clicks --partitions 1 ${AT_KAFKA}`);
       await follow();
       for (const bootstrap of [site.bootstrap, [kafka.bootstrap]]) await checkFilled(bootstrap, AT_THE_END);
-      return "the mirrored and the imported cluster have Kafka's records and offsets";
+      return "after the mirror, MirrorMaker and the import, Moldau had Kafka's records and offsets";
     } finally {
       await kafka.stop();
     }
@@ -100,6 +102,17 @@ export const events: Readonly<Record<string, (site: Site) => Promise<unknown>>> 
     for (const node of NODES.slice(1)) {
       await site.run(node, "systemctl start moldau@node");
       await site.run(node, `until test -f ${folder}/quorum-state; do sleep 1; done`);
+    }
+  },
+  async "a forgotten producer writes to Kafka"(site) {
+    await site.run("", `while echo forgotten; do sleep 0.5; done | moldau produce clicks ${AT_KAFKA} &`);
+    await site.run("", "until moldau consume clicks -e | grep forgotten; do sleep 1; done");
+  },
+  "the forgotten producer stops": (site) => site.run("", "kill %1"),
+  async "the migration is undone"(site) {
+    await checkFilled(site.bootstrap, AT_THE_END);
+    for (const what of ["group delete billing", "topic delete orders", "topic delete clicks"]) {
+      await site.run("", `moldau ${what} --yes`);
     }
   },
   "a client gets a small quota": (site) =>
