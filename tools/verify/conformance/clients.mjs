@@ -22,7 +22,7 @@ const pythonVersion = (name) => attempt(python, ["-c", `import importlib.metadat
 
 const isBuilt = (output, source) => existsSync(output) && statSync(output).mtimeMs > statSync(source).mtimeMs;
 
-function installNode(say) {
+export function installNode(say) {
   const wanted = readFileSync(join(here, "package.json"), "utf8");
   const manifest = join(nodeHome, "package.json");
   if (!existsSync(join(nodeHome, "node_modules/kafkajs")) || readFileSync(manifest, "utf8") !== wanted) {

@@ -1,6 +1,5 @@
 // Driver for kafkajs, which uses old API versions.
 import { readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import {
   Collected,
   MemberLog,
@@ -16,27 +15,9 @@ import {
   task,
   transformed,
 } from "./driver-kit.mjs";
+import { loadKafkajs } from "./load-kafkajs.mjs";
 
-const require = createRequire(`${task.home}/node_modules/`);
-const { AssignerProtocol, Kafka, CompressionTypes, CompressionCodecs, logLevel } = require("kafkajs");
-const lz4 = require("lz4-napi");
-CompressionCodecs[CompressionTypes.Snappy] = require("kafkajs-snappy");
-CompressionCodecs[CompressionTypes.LZ4] = () => ({
-  compress: async (encoder) => lz4.compressFrame(encoder.buffer),
-  decompress: async (buffer) => lz4.decompressFrame(buffer),
-});
-const zstd = require("@bokuweb/zstd-wasm");
-const zstdReady = zstd.init();
-CompressionCodecs[CompressionTypes.ZSTD] = () => ({
-  compress: async (encoder) => {
-    await zstdReady;
-    return Buffer.from(zstd.compress(encoder.buffer));
-  },
-  decompress: async (buffer) => {
-    await zstdReady;
-    return Buffer.from(zstd.decompress(buffer));
-  },
-});
+const { AssignerProtocol, Kafka, CompressionTypes, logLevel } = loadKafkajs(task.home);
 const codecs = {
   none: CompressionTypes.None,
   gzip: CompressionTypes.GZIP,

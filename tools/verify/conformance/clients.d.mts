@@ -1,0 +1,1 @@
+export declare function installNode(say: (line: string) => void): void;

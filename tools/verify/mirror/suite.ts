@@ -1,0 +1,29 @@
+import { referenceVersion } from "../../support/apache-kafka/reference.mjs";
+import { argumentsOf, check, describeUnless, isBrief, temporaryFolder } from "../../support/suites";
+import { checkCopy } from "./copy";
+import { checkCutover } from "./cutover";
+import { checkFailover } from "./failover";
+import { installPrograms } from "./programs";
+import { Site } from "./site";
+import { checkStreams } from "./streams";
+
+const CASES = { copy: checkCopy, cutover: checkCutover, failover: checkFailover, streams: checkStreams };
+const BRIEF = ["copy", "cutover"];
+const USAGE = `npm run mirror-test [-- CASE … OPTIONS]
+Mirrors a secured Apache Kafka into separate, secured processes of Moldau, with Java's client, librdkafka and kafkajs.
+
+  CASE        ${Object.keys(CASES).join(", ")}
+  --brief     ${BRIEF.join(" and ")}, each with one killed process
+  --verbose   shows each step`;
+
+const { positionals } = argumentsOf(USAGE, { verbose: { type: "boolean" } }, Object.keys(CASES));
+const chosen = positionals.length > 0 ? positionals : isBrief ? BRIEF : Object.keys(CASES);
+
+describeUnless(installPrograms())(`a mirror of Apache Kafka ${referenceVersion}`, () => {
+  const site = new Site(temporaryFolder("mirror-test"));
+  beforeAll(() => site.start());
+  afterAll(() => site.stop());
+  for (const [name, run] of Object.entries(CASES)) {
+    if (chosen.includes(name)) check(name, () => site.withClients((clients) => run(site, clients)));
+  }
+});
