@@ -4,6 +4,7 @@
 //   npm run bench -- compaction …     workloads/compaction.ts: produce and fetch during the compaction of another partition
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
 //   npm run bench -- replication …    replication/run.ts: three replicas beside Apache Kafka, one broker, and idle partitions
+//   npm run bench -- mirror …         mirror/run.ts: moldau mirror beside MirrorMaker 2, and with a distant source
 //   npm run bench -- scale …          scale/run.ts: thousands of replicated partitions, beside Apache Kafka
 //   npm run bench -- gateway …        gateway/run.ts: the cost of the hop, and a broker's CPU time with 1,000 TLS clients
 //   npm run bench -- against …        against.ts: this checkout beside a release or another checkout
@@ -27,6 +28,7 @@ const others = {
   compaction: "workloads/compaction.ts",
   recovery: "workloads/recovery.ts",
   replication: "replication/run.ts",
+  mirror: "mirror/run.ts",
   scale: "scale/run.ts",
   gateway: "gateway/run.ts",
   against: "against.ts",

@@ -20,7 +20,7 @@ export const pluginPath = join(cache, `debezium-${debeziumVersion}`);
 
 const CHEAP_FLAGS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 /** The defaults of Kafka's `connect-distributed.sh` and `kafka-run-class.sh`. */
-const PRODUCTION_FLAGS = [
+export const PRODUCTION_FLAGS = [
   ...["-Xms256M", "-Xmx2G", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"],
   ...["-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-XX:MaxInlineLevel=15"],
 ];

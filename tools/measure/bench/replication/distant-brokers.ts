@@ -18,8 +18,9 @@ import { dropTopic } from "../workloads/topic";
 const host = "127.0.0.1";
 const BROKER_IDS = [1, 2, 3];
 /** Another loopback address. The relay listens there, on the ports that it relays to. */
-const relayHost = "127.0.0.2";
+export const relayHost = "127.0.0.2";
 const PROBES = 200;
+const PROBING_MS_MAX = 2_000;
 
 /** Moldau's ports for other nodes are those of `moldau up`. */
 export const moldauPeerPorts = ({ port }: Place): number[] => BROKER_IDS.map((id) => port + 10_000 + id);
@@ -49,7 +50,8 @@ async function probe(port: number, relay: ChildProcess): Promise<number> {
     return probe(port, relay);
   }
   const timesMs: number[] = [];
-  while (timesMs.length < PROBES) {
+  const untilMs = performance.now() + PROBING_MS_MAX;
+  while (timesMs.length < PROBES && performance.now() < untilMs) {
     const sentMs = performance.now();
     socket.write("x");
     await once(socket, "data");
