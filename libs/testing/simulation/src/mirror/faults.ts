@@ -1,4 +1,5 @@
 import { SeededRandom } from "@moldau/base";
+import { mirrorsOf } from "@moldau/metadata";
 import type { TopicPartition } from "../clients/client";
 import type { SimulatedNode } from "../node/simulated-node";
 import { SIMULATION } from "../time/virtual-time";
@@ -38,6 +39,7 @@ export class Faults {
     const { plan, time } = this.stage;
     const waiting = new Set(plan.events.flatMap((event) => ("at" in event && event.mirror === index ? [event] : [])));
     sides.target.onImage = (before) => {
+      if (mirrorsOf(before) !== mirrorsOf(sides.target.image)) this.stage.stir();
       const reached = waiting.size > 0 ? transitionsOf(name, { before, image: sides.target.image }) : [];
       for (const event of waiting) {
         if (!reached.includes(event.at)) continue;

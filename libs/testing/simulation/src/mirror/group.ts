@@ -11,6 +11,7 @@ export const GROUP_TOPIC = "plain";
 interface Member {
   readonly site: Site;
   readonly consumer: Consumer;
+  isExact: boolean;
   /** Set while it has partitions, and has not begun to leave. */
   isActive: boolean;
   isClosing: boolean;
@@ -54,10 +55,10 @@ export class Group {
       member.isActive = true;
     };
     const consumer = createConsumer({ ...this.#options, bootstrap: site.bootstrap, onAssigned });
-    const member = { site, consumer, isActive: false, isClosing: false, hasLeft: false, isStranded: false };
+    const member = { site, consumer, isExact, isActive: false, isClosing: false, hasLeft: false, isStranded: false };
     this.#members.push(member);
     stage.note(`a consumer starts on ${site.name}`);
-    stage.background(() => this.#consume(member, isExact));
+    stage.background(() => this.#consume(member));
   }
 
   /** With `overlapMs`, the new consumer starts that long before the old one is closed. */
@@ -69,7 +70,10 @@ export class Group {
       await this.stage.sleep(overlapMs);
     }
     old.isClosing = true;
+    const beganMs = this.stage.nowMs;
     await this.stage.until(`the consumer to leave ${old.site.name}`, () => old.hasLeft);
+    // A consumer makes only one attempt to leave.
+    if (this.stage.wasDisturbed(beganMs)) await this.removeMembers(old.site);
     if (overlapMs === 0) this.start(site, { isExact });
   }
 
@@ -79,11 +83,23 @@ export class Group {
 
   /** The consumers of a cluster that has failed are closed, as far as they still reach it. */
   strand(site: Site): void {
-    for (const member of this.#members.filter((each) => each.site === site))
-      member.isStranded = member.isClosing = true;
+    for (const member of this.#members) {
+      if (member.site === site) member.isStranded = member.isClosing = true;
+      // Its group has not moved, and the last commits may never be copied.
+      else if (!member.isActive) member.isExact = false;
+    }
   }
 
-  async #consume(member: Member, isExact: boolean): Promise<void> {
+  /** Saves the wait for the sessions of the members that have not left. */
+  async removeMembers({ admin }: Site): Promise<void> {
+    await this.stage.until("the removal of the members", async () => {
+      const { members } = (await admin.describeGroups([GROUP]))[0]!;
+      for (const { memberId } of members) await admin.removeGroupMember(GROUP, memberId);
+      return members.length === 0;
+    });
+  }
+
+  async #consume(member: Member): Promise<void> {
     const { consumer, site } = member;
     const begun = new Set<number>();
     const step = async () => {
@@ -91,7 +107,7 @@ export class Group {
       for (const { partition, offset, value } of records) {
         const committed = this.#committed.get(partition) ?? 0;
         const message = `${GROUP} gets offset ${offset} of partition ${partition} on ${site.name}, but has committed ${committed}`;
-        check(!isExact || begun.has(partition) || offset >= committed, "mirror-group-repeats", message);
+        check(!member.isExact || begun.has(partition) || offset >= committed, "mirror-group-repeats", message);
         begun.add(partition);
         this.received.add(String(Buffer.from(value!)));
       }

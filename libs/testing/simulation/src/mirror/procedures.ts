@@ -32,6 +32,8 @@ export class Procedures {
   #writers: Writer[] = [];
   #transactor: TransactionalWriter | undefined;
   #excludedTopics: string[] = [];
+  /** The cluster that may have members of the group from before its failure. */
+  #withDeadMembers: Site | undefined;
 
   constructor(private readonly stage: Stage) {
     this.#faults = new Faults(stage);
@@ -198,6 +200,7 @@ export class Procedures {
 
   async #moveGroup({ target }: Operator): Promise<void> {
     await this.#group.move(target, { overlapMs: this.stage.random.pick([0, 0, 700]) });
+    if (target === this.#withDeadMembers) await this.#group.running();
   }
 
   async #goBack(operator: Operator): Promise<void> {
@@ -324,7 +327,7 @@ export class Procedures {
     await operator.failOver();
     for (const writer of stranded) writer.halt();
     if (this.#group.site === source) this.#group.start(target, { isExact: false });
-    return { stranded, mend, logs };
+    return { stranded, transactor: this.#transactor!, mend, logs };
   }
 
   /** Applications of each kind write to the new owner, and stop. */
@@ -348,6 +351,9 @@ export class Procedures {
     if (straggler) straggler.mayFail = true;
     await this.#pause(600);
     const operator = await this.#create(1, { source: owner, target: former }, { isFailback: true });
+    // The failback waits for a transaction that was open when the cluster failed.
+    await this.#pause(1_000);
+    await failure?.transactor.end();
     await operator.catchUp();
     await straggler?.stop();
     await operator.status("the saved topics", ({ topics }) => topics.every(({ state }) => state !== "saving"));
@@ -358,6 +364,10 @@ export class Procedures {
   async #revive(site: Site, { stranded, mend, logs }: Failure): Promise<void> {
     const { stage } = this;
     const end = stage.disturb();
+    site.isDead = false;
+    for (const node of site.nodes) node.start();
+    mend();
+    await stage.until(`the start of ${site.name}`, () => site.isWhole);
     if (logs !== undefined && !site.plan.fsync) {
       // Without fsync, a power cut loses acknowledged records. A failback must save those that are left.
       const left = await logsOf(site, stage.partitions);
@@ -365,11 +375,9 @@ export class Procedures {
         if (write.keeper === site.name && write.ack && !left.get(nameOf(write))?.keeps(write)) write.keeper = undefined;
       }
     }
-    site.isDead = false;
-    for (const node of site.nodes) node.start();
-    mend();
-    await stage.until(`the start of ${site.name}`, () => site.isWhole);
     for (const writer of stranded) await writer.stop();
+    if (stage.random.chance(0.8)) await this.#group.removeMembers(site);
+    else this.#withDeadMembers = site;
     end();
   }
 
@@ -384,6 +392,7 @@ export class Procedures {
 interface Failure {
   /** Its producers, which still retry. */
   readonly stranded: readonly Writer[];
+  readonly transactor: TransactionalWriter;
   /** Connects the clusters again. */
   mend(this: void): void;
   /** Its logs before a power cut. */

@@ -19,6 +19,7 @@ import { Site } from "./site";
 export const TIMEOUT_MS = 150_000;
 /** How long the effects of a fault may outlast it. */
 const RECOVERY_MS = 3_000;
+const CALM_MS = 1_500;
 const CLIENT_ID = 901;
 const DIRECT: Route = { toServer: (arrive) => arrive(), toClient: (arrive) => arrive() };
 
@@ -39,6 +40,9 @@ export class Stage {
   readonly counted: string[] = [];
   readonly lines: string[] = [];
   readonly #ports: KafkaPorts;
+  /** Ends the pause of an application. */
+  readonly #idle = new Set<() => void>();
+  #stirredMs = 0;
   #faults = 0;
   #calmSinceMs = -Infinity;
 
@@ -76,6 +80,21 @@ export class Stage {
     return new Promise((resolve) => this.time.after(ms, resolve, this.process.owner));
   }
 
+  /** An application's pause. It is longer while nothing happens, because writes take most of a run's CPU time. */
+  idle(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => void (this.#idle.delete(end) && resolve());
+      this.#idle.add(end);
+      this.time.after(this.nowMs - this.#stirredMs > CALM_MS ? 4 * ms : ms, end, this.process.owner);
+    });
+  }
+
+  /** Makes the applications write now, so that their requests race with a transition or a fault. */
+  stir(): void {
+    this.#stirredMs = this.nowMs;
+    for (const end of this.#idle) this.time.after(this.random.pick([0, 0, 1, 5, 30]), end, this.process.owner);
+  }
+
   /** The first result that is neither undefined nor false. An error of the client counts as none. */
   async until<T>(
     what: string | (() => string),
@@ -111,6 +130,7 @@ export class Stage {
   /** A fault begins. Returns the function that ends it. */
   disturb(): () => void {
     this.#faults++;
+    this.stir();
     return () => {
       this.#faults--;
       this.#calmSinceMs = this.nowMs;

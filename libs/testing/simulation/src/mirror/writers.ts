@@ -16,7 +16,7 @@ import { type Stage, TIMEOUT_MS } from "./stage";
 
 /** The topics of the applications. `late` is created while the mirror runs. */
 export const TOPICS = ["plain", "compacted", "late"];
-const PAUSE_MS = 150;
+const PAUSE_MS = 350;
 const OUTSTANDING_MAX = 12;
 
 const produce = {
@@ -93,15 +93,21 @@ export abstract class Writer {
   protected isStopping = false;
   protected outstanding = 0;
   #hasEnded = false;
+  #resume: (() => void) | undefined;
 
   constructor(
     protected readonly stage: Stage,
     readonly site: Site,
   ) {
+    stage.stir();
     stage.background(async () => {
       while (!this.isStopping) {
         await this.step();
-        await stage.sleep(this.pauseMs * (0.5 + stage.random.next()));
+        if (this.isStopping) break;
+        await new Promise<void>((resolve) => {
+          this.#resume = resolve;
+          void stage.idle(this.pauseMs * (0.5 + stage.random.next())).then(resolve);
+        });
       }
       await stage.until("the last responses", () => this.mayFail || this.outstanding === 0);
       this.#hasEnded = true;
@@ -117,6 +123,7 @@ export abstract class Writer {
   /** Makes no new writes. Those in progress continue. */
   halt(): void {
     this.isStopping = true;
+    this.#resume?.();
   }
 
   /** Resolves when all writes have an outcome. */
@@ -202,12 +209,12 @@ export class TransactionalWriter extends Writer {
   #leavesOpen = false;
 
   protected override get pauseMs(): number {
-    return 3 * PAUSE_MS;
+    return 2 * PAUSE_MS;
   }
 
   protected async step(): Promise<void> {
     await this.begin();
-    await this.stage.sleep(this.stage.random.below(PAUSE_MS));
+    await this.stage.sleep(this.stage.random.below(PAUSE_MS / 2));
     if (!this.#leavesOpen) await this.end();
   }
 
