@@ -4,6 +4,7 @@ import { controllerMutants } from "./catalog/controllers";
 import { coordinatorMutants } from "./catalog/coordinators";
 import { gatewayMutants } from "./catalog/gateways";
 import { groupMutants } from "./catalog/groups";
+import { mirrorMutants } from "./catalog/mirrors";
 import { partitionMutants } from "./catalog/partition";
 import { queueMutants } from "./catalog/queues";
 import { raftMutants } from "./catalog/raft";
@@ -31,6 +32,7 @@ export const mutants: readonly Mutant[] = [
   ...tieringMutants,
   ...recoveryMutants,
   ...balancerMutants,
+  ...mirrorMutants,
 ];
 
 /** @throws Error with the known names. */

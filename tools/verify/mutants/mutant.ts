@@ -1,5 +1,11 @@
 import type { Invariant } from "@moldau/history";
-import type { BalancerInvariant, BucketInvariant, QueueInvariant, RecoveryInvariant } from "@moldau/simulation";
+import type {
+  BalancerInvariant,
+  BucketInvariant,
+  MirrorInvariant,
+  QueueInvariant,
+  RecoveryInvariant,
+} from "@moldau/simulation";
 
 /** The simulation that looks for a mutant: raft's own, that of the whole cluster, or the model test of Streams. */
 export type Arena = "raft" | "cluster" | "streams";
@@ -26,6 +32,7 @@ export interface Mutant extends Edit {
     | Invariant
     | BalancerInvariant
     | BucketInvariant
+    | MirrorInvariant
     | RecoveryInvariant
     | QueueInvariant
     | "sequence-refused"
