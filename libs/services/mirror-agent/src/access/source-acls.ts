@@ -22,7 +22,7 @@ const ALL_ACLS = {
   permissionType: AclPermission.ANY,
 };
 
-export interface SourceAcls {
+interface SourceAcls {
   /** The ACLs that this cluster should have; undefined if they are unknown, or cannot be copied. */
   readonly wanted: readonly MirrorAcl[] | undefined;
   readonly notes: MirrorNote[];
