@@ -1,5 +1,5 @@
-import type { MirroredGroupState } from "@moldau/base";
-import { type ConsumerOptions, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
+import { KafkaError, type MirroredGroupState } from "@moldau/base";
+import { type ConsumerOptions, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
 import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 import { Site, startTwoClusters } from "./two-clusters";
@@ -94,7 +94,7 @@ test("caps an offset at the records that are here, and moves the group only when
   await commit(source, "lags", 2);
   await untilState("lags", "following");
   await target.admin.mirror({ action: "pause", name: "lags" });
-  await quietPeriod(300);
+  await quietPeriod(500);
   await append("lags", 5);
   await commit(source, "lags", 8);
   // Only the request itself copies offsets while the mirror is paused.
@@ -106,6 +106,24 @@ test("caps an offset at the records that are here, and moves the group only when
   await until(() => consumer.offsets.length > 1);
   await consumer.stop();
   expect(consumer.offsets).toEqual([8, 9]);
+});
+
+test("moves a streams application only when its changelog has arrived", async () => {
+  await source.cluster.createTopics({ "app-counts-changelog": {} });
+  await startMirror("app");
+  await target.untilCopied("app", source, 2);
+  await commit(source, "app", 4);
+  await untilState("app", "following");
+  await target.admin.mirror({ action: "pause", name: "app" });
+  await quietPeriod(500);
+  await append("app-counts-changelog", 1);
+  const consumer = consume(target, "app");
+  await quietPeriod(500);
+  expect(consumer.isAssigned).toBe(false);
+  await target.admin.mirror({ action: "resume", name: "app" });
+  await until(() => consumer.isAssigned);
+  expect(await target.read("app-counts-changelog")).toEqual(["0:x"]);
+  await consumer.stop();
 });
 
 test("moves a group whose offset is beyond the source's own end", async () => {
@@ -166,6 +184,20 @@ test("lets a kafkajs consumer wait for its group without an error", async () => 
   await until(() => offsets.length > 0);
   await consumer.disconnect();
   expect({ offsets, errors }).toEqual({ offsets: ["5"], errors: [] });
+});
+
+test("lets a consumer wait for longer than its timeout for coordinators", async () => {
+  await startMirror("waits");
+  const first = consume(source, "waits");
+  await until(() => first.offsets.length === 5);
+  // The gateway holds each JoinGroup for 5 s, so this consumer receives the coordinator's error after its timeout.
+  const second = consume(target, "waits", { timeoutMs: 4_000 });
+  await quietPeriod(5_500);
+  await first.stop();
+  await append("waits", 1);
+  await until(() => second.offsets.length > 0);
+  await second.stop();
+  expect(second.offsets).toEqual([5]);
 });
 
 test("holds a group that the periodic copy has not found yet", async () => {
@@ -245,6 +277,51 @@ test("copies the final offsets in a promotion, and back in a failback", async ()
   await source.mirror(name, target, { groups: [name], isFailback: true });
   await eventually(async () => expect(await offsetAt(source, name)).toBe(5));
   expect((await source.status(name)).groups).toEqual([{ groupId: name, state: "following" }]);
+});
+
+test("moves a group only for a client that may read it, and reports a missing permission at the source", async () => {
+  const name = "secured";
+  const secured = {
+    config: { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" },
+    sasl: { users: { reader: "secret" } },
+  };
+  const sites = await startTwoClusters(secured, secured);
+  try {
+    const [there, here] = sites;
+    await there.cluster.createTopics({ [name]: { records: ["a", "b"] } });
+    await commit(there, name, 1);
+    const acl = { principal: "User:reader", resourceName: name, patternType: "literal", host: "*" } as const;
+    for (const { admin } of sites) {
+      await admin.createAcls([
+        { ...acl, permission: "allow", resourceType: "topic", operation: "all" },
+        { ...acl, permission: "allow", resourceType: "group", operation: "describe" },
+      ]);
+    }
+    const properties = {
+      "security.protocol": "SASL_PLAINTEXT",
+      "sasl.mechanism": "SCRAM-SHA-256",
+      "sasl.jaas.config": 'ScramLoginModule required username="reader" password="secret";',
+    };
+    const options = { copiesAcls: false, schemaTopic: null };
+    const from = { bootstrap: [...there.cluster.bootstrap], properties };
+    await here.admin.mirror({ action: "create", name, source: from, options });
+    await eventually(async () => expect(await offsetAt(here, name)).toBe(1));
+    await here.admin.mirror({ action: "cutover", name });
+
+    const sasl = { mechanism: "SCRAM-SHA-256", username: "reader", password: "secret" } as const;
+    await using reader = createAdmin({ ...here.cluster.client, sasl });
+    await expect(reader.commitOffsets(name, [{ topic: name, partition: 0, offset: 0 }])).rejects.toMatchObject({
+      code: KafkaError.GROUP_AUTHORIZATION_FAILED,
+    });
+    expect((await here.status(name)).groups).toEqual([{ groupId: name, state: "following" }]);
+
+    await commit(here, name, 2);
+    await here.untilStatus(name, ({ notes }) => notes.some(({ message }) => message.includes("lacks Read on secured")));
+    expect([await offsetAt(there, name), await offsetAt(here, name)]).toEqual([1, 2]);
+  } finally {
+    await sites[1].stop();
+    await sites[0].stop();
+  }
 });
 
 test("holds groups while the source is down, until they are excluded or the mirror fails over", async () => {

@@ -7,7 +7,7 @@ import { NODE_PRINCIPAL } from "@moldau/security";
 import { FakeCluster, type FakeCoordinator } from "./testing/fake-cluster";
 import { commit, fetched, joinAlone } from "./testing/group-client";
 
-const { NONE, COORDINATOR_LOAD_IN_PROGRESS, FENCED_STATE_EPOCH, NOT_COORDINATOR, UNKNOWN_MEMBER_ID } = KafkaError;
+const { NONE, COORDINATOR_LOAD_IN_PROGRESS, FENCED_STATE_EPOCH, UNKNOWN_MEMBER_ID } = KafkaError;
 const groupId = "billing";
 let cluster: FakeCluster;
 let at: FakeCoordinator;
@@ -59,7 +59,7 @@ it.each(["following", "moving"] as const)("makes clients of a group that is %s r
   await start();
   setState(state);
   const join = { protocolType: "consumer", protocols: [{ name: "range" }], sessionTimeoutMs: 10_000 };
-  expect(await errorOf(ApiKey.JoinGroup, join)).toBe(NOT_COORDINATOR);
+  expect(await errorOf(ApiKey.JoinGroup, join)).toBe(UNKNOWN_MEMBER_ID);
   for (const key of heartbeats) {
     expect(await errorOf(key, { memberId: "a", memberEpoch: 0 })).toBe(COORDINATOR_LOAD_IN_PROGRESS);
     expect(await errorOf(key, { memberId: "a", memberEpoch: 1 })).toBe(UNKNOWN_MEMBER_ID);

@@ -31,8 +31,8 @@ export const joinGroup: ApiHandler = async (call, context, signal) => {
     return encode(call, writeJoinGroupResponse, refused);
   }
   if (isHeldByMirror(context, body.groupId)) {
-    // kafkajs restarts its consumer after COORDINATOR_LOAD_IN_PROGRESS, but repeats the request after this error.
-    const held = { errorCode: KafkaError.NOT_COORDINATOR, generationId: -1, protocolName: noName(call.apiVersion) };
+    // Clients join again after this error. After an error of the coordinator, kafkajs and moldau/client give up early.
+    const held = { errorCode: KafkaError.UNKNOWN_MEMBER_ID, generationId: -1, protocolName: noName(call.apiVersion) };
     return encode(call, writeJoinGroupResponse, held);
   }
   const caller = callerOf(call);
