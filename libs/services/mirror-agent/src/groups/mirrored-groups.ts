@@ -68,13 +68,15 @@ class GroupRequests implements MirroredGroups {
     return this.#briefly(groupId, this.#writeBacks, (session) => entryOf(session, groupId)?.state === "moved");
   }
 
-  /** Begins a run if some mirror needs it, and waits for it unless the source is known to be unreachable. */
+  /** Begins a run if some mirror needs it, and waits for it. A known group does not wait for an unreachable source. */
   async #briefly(groupId: string, runs: GroupRuns, needs: (session: Session) => boolean): Promise<void> {
     const run = async () => {
       const concerned = (await this.#sessionsOf(groupId)).filter(needs);
       if (concerned.length === 0) return;
       const done = runs.fresh(groupId);
-      if (concerned.some(({ source }) => source.isReachable)) await done;
+      // The source may be back, and a group that starts here unchecked would stay a local one.
+      const isUnknown = concerned.some((session) => entryOf(session, groupId) === undefined);
+      if (isUnknown || concerned.some(({ source }) => source.isReachable)) await done;
     };
     await within(SOURCE_WAIT_MS, run(), undefined);
   }
