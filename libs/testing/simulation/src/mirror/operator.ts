@@ -78,7 +78,8 @@ export class Operator {
       const end = await this.stage.until(`the end of ${nameOf(at)}`, () => offsetOf(this.source, at, "end"));
       await this.status(`offset ${end} of ${nameOf(at)}`, ({ topics }) => {
         const topic = topics.find(({ name }) => name === at.topic);
-        return topic?.state === "copying" && (topic.partitions[at.partition]?.endOffset ?? -1) >= end;
+        const { endOffset, lagSeconds = null } = topic?.partitions[at.partition] ?? {};
+        return topic?.state === "copying" && lagSeconds !== null && (endOffset ?? -1) >= end;
       });
     }
   }
