@@ -22,15 +22,7 @@ tests:
       - alertname: MoldauRoleMissing
         eval_time: 15m
         exp_alerts:
-          - exp_labels:
-              {
-                check: gateways,
-                severity: critical,
-                job: moldau,
-                namespace: kafka,
-                strimzi_io_cluster: prod,
-                role: gateway,
-              }
+          - exp_labels: { check: gateways, severity: critical, job: moldau, namespace: kafka, strimzi_io_cluster: prod, role: gateway }
             exp_annotations:
               summary: "No process with the role gateway is running"
               runbook_url: "docs/operations/troubleshooting.md#moldaurolemissing"
