@@ -80,7 +80,7 @@ describe.each(readdirSync(folder))("%s", (file) => {
             return JSON.stringify(transition).replaceAll('"', "");
           }
           case "append": {
-            const kind = args.get("marker") as ControlMarker["kind"] | undefined;
+            const kind = args.get("marker") as Exclude<ControlMarker["kind"], "seal"> | undefined;
             const producerId = number("pid", -1);
             const producerEpoch = number("pepoch", producerId < 0 ? -1 : 0);
             const header = headerOf({

@@ -6,7 +6,7 @@ import type { CallContext } from "@moldau/rpc";
 import type { BrokerCore } from "../broker-core";
 import { hasSpaceFor } from "../directories/disk-space";
 import { readIntact, type ReplicatedBatch } from "../replication/append-replicated";
-import { type LedMirror, ledMirror, untilCommitted } from "./mirrored-partition";
+import { type LedMirror, ledMirror, untilCommitted } from "./led-mirror";
 import { writeUnchanged } from "./write-unchanged";
 
 /** The wait for the followers slows the fetcher down to their pace. It is short, since the fetcher has other partitions. */

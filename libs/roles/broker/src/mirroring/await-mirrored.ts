@@ -5,7 +5,8 @@ import { isStoredAs } from "@moldau/mirror";
 import { readBatchHeader } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
-import { type LedMirror, ledMirror, ownSeal, readHeaderAt, untilCommitted } from "./mirrored-partition";
+import { type LedMirror, ledMirror, readHeaderAt, untilCommitted } from "./led-mirror";
+import { ownSeal } from "./mirrored-partition";
 
 /**
  * Confirms forwarded batches when their copies are committed here. The source's acknowledgement is not enough: a

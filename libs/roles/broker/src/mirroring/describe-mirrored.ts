@@ -11,7 +11,8 @@ import { mapInTurns } from "@moldau/host";
 import { lastOffset } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
-import { lagMsOf, type LedMirror, ledMirror, ownSeal, readHeaderAt, untilCommitted } from "./mirrored-partition";
+import { lagMsOf, type LedMirror, ledMirror, readHeaderAt, untilCommitted } from "./led-mirror";
+import { ownSeal } from "./mirrored-partition";
 
 const METADATA_WAIT_MS = 500;
 const NO_BYTES = new Uint8Array(0);

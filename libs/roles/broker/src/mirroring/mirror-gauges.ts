@@ -3,7 +3,7 @@ import { mirrorStopOf } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { Partitions } from "../partitions/partitions";
 import { sharedGauges } from "../shared-gauges";
-import { lagMsOf, type LedMirror } from "./mirrored-partition";
+import { lagMsOf, type LedMirror } from "./led-mirror";
 
 interface Observed {
   partitions: Partitions;
