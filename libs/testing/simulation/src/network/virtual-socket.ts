@@ -1,8 +1,10 @@
 // Lets `moldau/client` run unchanged in virtual time. Its sockets end at simulated gateways.
 import crypto from "node:crypto";
 import { EventEmitter } from "node:events";
+import { syncBuiltinESMExports } from "node:module";
 import net from "node:net";
 import timers from "node:timers/promises";
+import tls from "node:tls";
 import type { SeededRandom } from "@moldau/base";
 import type { SimulatedProcess } from "../node/process";
 import type { VirtualTime } from "../time/virtual-time";
@@ -10,6 +12,7 @@ import type { KafkaPorts, KafkaSocket } from "./kafka-ports";
 
 /** Without a cost, a loop that polls the clock would never end. */
 const ITERATION_MS = 0.2;
+const NO_PORT = -1;
 
 export interface SocketOptions {
   readonly port: number;
@@ -98,10 +101,17 @@ export function replaceClientModules(
   const restores = [
     replace(timers, { setTimeout: sleep, setImmediate: () => sleep(0) }),
     replace(net, { connect }),
+    // The client tries TLS to find out why a new connection was closed. No simulated port has it.
+    replace(tls, { connect: (options: SocketOptions) => connect({ ...options, port: NO_PORT }) }),
     replace(crypto, {
       randomUUID: () => "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replace(/x/g, () => random.below(16).toString(16)),
       randomInt: (a: number, b = 0) => Math.min(a, b) + Math.floor(random.next() * Math.abs(a - b)),
     }),
   ];
-  return () => restores.forEach((restore) => restore());
+  // The client loads node:tls with `import()`.
+  syncBuiltinESMExports();
+  return () => {
+    restores.forEach((restore) => restore());
+    syncBuiltinESMExports();
+  };
 }
