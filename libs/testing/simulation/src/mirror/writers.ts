@@ -166,7 +166,10 @@ export abstract class Writer {
 /** The real client's producer, with several requests in flight. */
 export class IdempotentWriter extends Writer {
   readonly #name = `producer-${this.stage.writes.length}-${this.site.name}-${this.stage.nowMs}`;
+  /** A client that has never reached its cluster gives up early. */
+  #hasConnected = false;
   readonly #producer = createProducer({
+    onEvent: ({ type }) => void (this.#hasConnected ||= type === "connected"),
     bootstrap: this.site.bootstrap,
     lingerMs: 0,
     timeoutMs: TIMEOUT_MS,
@@ -179,7 +182,8 @@ export class IdempotentWriter extends Writer {
     for (let left = 1 + stage.random.below(4); left > 0 && this.outstanding < OUTSTANDING_MAX; left--) {
       const write = this.next({ producer: this.#name }, at);
       this.send(this.#producer, write).catch((error: Error) => {
-        if (!this.mayFail) stage.violation("mirror-write-failed", `${describeWrite(write)}: ${error.message}`);
+        if (!this.mayFail && this.#hasConnected)
+          stage.violation("mirror-write-failed", `${describeWrite(write)}: ${error.message}`);
       });
       await stage.sleep(stage.random.pick([0, 0, 1, 2]));
     }
@@ -229,12 +233,15 @@ export class TransactionalWriter extends Writer {
     return this.#attempt(async () => {
       const options = { bootstrap: this.site.bootstrap, lingerMs: 0, batchBytesMax: 1_024, timeoutMs: TIMEOUT_MS };
       if (this.#producer === undefined) {
-        this.#producer = createTransactionalProducer({
-          ...options,
-          transactionalId: "payments",
-          transactionTimeoutMs: 900_000,
+        this.#producer = await this.stage.until("the start of a transactional producer", async () => {
+          const started = createTransactionalProducer({
+            ...options,
+            transactionalId: "payments",
+            transactionTimeoutMs: 900_000,
+          });
+          await started.initTransactions();
+          return started;
         });
-        await this.#producer.initTransactions();
       }
       const producer = this.#producer;
       await producer.beginTransaction();
