@@ -1,5 +1,6 @@
 // The kit's store with its default election, as a service other than the registry uses it.
 import { createAdmin, createProducer } from "@moldau/client";
+import { until } from "@moldau/e2e-support";
 import {
   createForwarder,
   createHandler,
@@ -84,6 +85,24 @@ it("has one writer, and a successor that knows all of its changes", async () => 
 
   await first.close();
   expect([await second.post("a", "late"), await second.post("b", "new")]).toEqual([409, 200]);
+});
+
+it.each([
+  { what: "forwards", before: [], error: expect.any(NotLeader) as unknown },
+  { what: "fails", before: [{ key: "a", value: "a" }], error: expect.objectContaining({ status: 503 }) as unknown },
+])("$what a change that meets an election after $before.length writes", async ({ before, error }) => {
+  const topic = `interrupted-${before.length}`;
+  const { store, claims } = await startNode(topic);
+  let joining: Promise<unknown> | undefined;
+  const change = store.change("claims", async (write) => {
+    await write(before);
+    joining = startNode(topic);
+    await until("an election begins", () => !store.election.isLeader);
+    await write([{ key: "b", value: "b" }]);
+  });
+  await expect(change).rejects.toEqual(error);
+  await joining;
+  expect(claims.has("b")).toBe(false);
 });
 
 it("elects no ineligible node", async () => {

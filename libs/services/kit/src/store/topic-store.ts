@@ -90,7 +90,7 @@ export class TopicStore<Key extends string> {
 
   /**
    * Runs `work` when the state has all records of the topic, and while no other change runs.
-   * @throws NotLeader on a follower, without calling `work`
+   * @throws NotLeader on a follower, without calling `work`, and from its first write if the leadership has ended by then
    */
   change<Result>(key: Key, work: (write: Write) => Promise<Result>): Promise<Result> {
     if (this.queuedChanges >= QUEUED_CHANGES_MAX) {
@@ -99,7 +99,13 @@ export class TopicStore<Key extends string> {
     this.queuedChanges++;
     const result = this.lastChange.then(async () => {
       const write = (await this.catchUpAsLeader(key)).beginChange();
-      return work((records) => this.writeAsLeader(key, write, records));
+      let hasWritten = false;
+      return work(async (records) => {
+        if (records.length === 0) return;
+        if (!hasWritten && !this.election.isLeader) throw new NotLeader();
+        hasWritten = true;
+        await this.writeAsLeader(key, write, records);
+      });
     });
     this.lastChange = result.catch(() => undefined).then(() => this.queuedChanges--);
     return result;
@@ -135,7 +141,6 @@ export class TopicStore<Key extends string> {
   }
 
   private async writeAsLeader(key: Key, write: Write, records: readonly StoredRecord[]): Promise<void> {
-    if (records.length === 0) return;
     if (!this.election.isLeader) throw this.createError("noLeader", "the leader is changing; try again");
     this.writing = key;
     try {
