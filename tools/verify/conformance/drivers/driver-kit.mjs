@@ -200,9 +200,15 @@ export async function drive(client) {
     emit({ event: "done", ...result });
     process.exit(0);
   } catch (error) {
-    emit({ event: "failed", error: String(error?.stack ?? error) });
+    emit({ event: "failed", error: [...causesOf(error), error?.stack ?? error].join("; ") });
     process.exit(1);
   }
+}
+
+/** The messages of nested errors, innermost first. A stack trace omits them. */
+function causesOf(error) {
+  const nested = [error?.cause, ...(error?.errors ?? [])].filter(Boolean);
+  return nested.flatMap((each) => [...causesOf(each), each.message ?? each]);
 }
 
 /**

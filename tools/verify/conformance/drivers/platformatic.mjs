@@ -87,6 +87,8 @@ async function member() {
     consumer.on("consumer:heartbeat:end", () => log.now(mine()));
   } else {
     consumer.on("consumer:group:rebalance", () => log.revoked());
+    // After a commit with an old generation, it joins again without that event.
+    consumer.on("client:performWithRetry", (operation) => operation === "joinGroup" && log.revoked());
     consumer.on("consumer:group:join", () => {
       log.revoked();
       log.assigned(mine());
@@ -102,7 +104,9 @@ async function member() {
   stream.on("error", (error) => emit({ event: "retry", error: String(error.message) }));
   await log.untilStopped();
   await new Promise((resolve) => setTimeout(resolve, 600));
-  await consumer.close(true);
+  // A commit that meets a rebalance has to join the group again, which a closing consumer rejects with "Client is closed".
+  await stream.close();
+  await consumer.close();
   return {};
 }
 
