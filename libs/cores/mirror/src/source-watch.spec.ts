@@ -39,3 +39,12 @@ it("gives up on a reader's offset only after a later report", () => {
   watch.report(12, 5_000);
   expect([watch.mayReach(15, 5_100), watch.mayReach(12, 5_100)]).toEqual([false, true]);
 });
+
+it("keeps the rate between the batches of a limited mirror, until it has caught up", () => {
+  const watch = new SourceWatch(0);
+  watch.report(10, 0);
+  watch.noteBytes(500_000, 10_000);
+  expect(watch.bytesPerSecond(19_000)).toBe(50_000);
+  watch.completeMs(10);
+  expect(watch.bytesPerSecond(19_000)).toBe(0);
+});

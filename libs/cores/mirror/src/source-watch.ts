@@ -8,6 +8,8 @@ const WRITERS_MAX = 8;
 const CLAIM_MS = 2_000;
 const UNCLAIMED_MAX = 50_000;
 const RATE_WINDOW_MS = 2_000;
+/** Under a rate limit, a partition that is behind may get no batch for this long. */
+const LIMITED_GAP_MS = 30_000;
 /** After this long, a reader's offset beyond the source's end is judged anew. */
 const DOUBT_MS = 10_000;
 
@@ -118,14 +120,17 @@ export class SourceWatch {
   }
 
   noteBytes(bytes: number, nowMs: number): void {
-    this.bytesPerSecond(nowMs);
-    this.#window.bytes += bytes;
+    const window = this.#window;
+    window.bytes += bytes;
+    const lengthMs = nowMs - window.beganMs;
+    if (lengthMs >= RATE_WINDOW_MS)
+      this.#window = { beganMs: nowMs, bytes: 0, rateBefore: (1000 * window.bytes) / lengthMs };
   }
 
   bytesPerSecond(nowMs: number): number {
-    const { beganMs, bytes } = this.#window;
+    const { beganMs, bytes, rateBefore } = this.#window;
     const lengthMs = nowMs - beganMs;
-    if (lengthMs >= RATE_WINDOW_MS) this.#window = { beganMs: nowMs, bytes: 0, rateBefore: (1000 * bytes) / lengthMs };
-    return this.#window.rateBefore;
+    const isCurrent = lengthMs < (this.#samples.length > 0 ? LIMITED_GAP_MS : RATE_WINDOW_MS);
+    return isCurrent && rateBefore > 0 ? rateBefore : (1000 * bytes) / Math.max(RATE_WINDOW_MS, lengthMs);
   }
 }

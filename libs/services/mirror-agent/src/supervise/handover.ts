@@ -15,10 +15,11 @@ export async function recordHandovers({ local, name }: Session): Promise<boolean
   const sealing = topicsOfMirror(local.image, name).filter(({ mirrored }) => mirrored.state === "sealing");
   const recorded = sealing.map(async ({ topic }) => {
     const states = await local.describe(partitionsOf(topic));
-    const handovers = states.flatMap(({ end, sourceEndOffset, lagMs }): MirrorHandover[] => {
+    const handovers = states.flatMap(({ end, sourceEndOffset, lagMs, completeAgeMs }): MirrorHandover[] => {
       const last = {
         sourceEndOffset: sourceEndOffset < 0 ? null : sourceEndOffset,
-        lagSeconds: lagMs < 0 ? null : lagMs / 1000,
+        // A status rounds a small lag down to 0, but records of that time may be missing.
+        lagSeconds: lagMs < 0 ? null : Math.max(lagMs, completeAgeMs) / 1000,
       };
       return end ? [{ ...end, ...last }] : [];
     });
