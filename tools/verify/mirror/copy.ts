@@ -1,5 +1,6 @@
 // The copy equals the source, whatever its logs contain, and although Moldau's processes are killed.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { Codec, compressionCodec, hasDeleteHorizon, isControl } from "@moldau/record-batch";
 import { eventually, until } from "../../support/cluster";
 import { isBrief } from "../../support/suites";
@@ -10,6 +11,8 @@ import type { Clients, Site } from "./site";
 const MIXED = "copy.mixed";
 const COMPACTED = "copy.compacted";
 const LATE = "copy.late";
+const LARGE = "copy.large";
+const LARGE_MB = isBrief ? 10 : 50;
 const ELECTIONS = isBrief ? 12 : 30;
 
 export async function checkCopy(site: Site, clients: Clients): Promise<string> {
@@ -17,6 +20,7 @@ export async function checkCopy(site: Site, clients: Clients): Promise<string> {
   const all = Object.values(clients);
   const kafka = site.admin("kafka");
   await writeCompacted(site, java);
+  await writeLarge(site);
   await kafka.createTopic({ name: MIXED, partitions: 3 });
   for (const codec of Object.keys(Codec)) await java.run("write", "kafka", MIXED, codec);
   for (let count = 0; count < ELECTIONS; count++) await changeLeader(site);
@@ -46,6 +50,7 @@ export async function checkCopy(site: Site, clients: Clients): Promise<string> {
   const mixed = await assertSameBatches(site, MIXED);
   const compacted = await assertSameBatches(site, COMPACTED);
   const late = await assertSameBatches(site, LATE);
+  const large = await assertSameBatches(site, LARGE);
   assertCoverage(mixed[0]!, compacted[0]!);
   for (const topic of isBrief ? [MIXED] : [MIXED, COMPACTED, LATE]) {
     for (const isolation of ISOLATIONS) {
@@ -56,7 +61,7 @@ export async function checkCopy(site: Site, clients: Clients): Promise<string> {
   await assertSameBatches(site, MIXED);
   await site.command("mirror delete copy --delete-topics --yes");
 
-  const batches = [...mixed, ...compacted, ...late].flatMap((log) => log.batches);
+  const batches = [...mixed, ...compacted, ...late, ...large].flatMap((log) => log.batches);
   const epoch = Math.max(...batches.map(({ header }) => header.partitionLeaderEpoch));
   return `${batches.length} equal batches, leader epochs up to ${epoch}, after kill -9 of ${killed.join(", ")}`;
 }
@@ -81,6 +86,15 @@ async function writeCompacted(site: Site, java: Application): Promise<void> {
     const [log] = await logsOf(site.sides.kafka, COMPACTED);
     return log!.batches.some(({ header }) => hasDeleteHorizon(header.attributes));
   });
+}
+
+async function writeLarge(site: Site): Promise<void> {
+  await site.admin("kafka").createTopic({ name: LARGE, partitions: 2 });
+  await using producer = site.producer("kafka");
+  for (let megabytes = 0; megabytes < LARGE_MB; megabytes++) {
+    const recordOf = (index: number) => ({ topic: LARGE, partition: index % 2, value: randomBytes(10_000) });
+    await producer.sendAll(Array.from({ length: 100 }, (_, index) => recordOf(index)));
+  }
 }
 
 /** Raises the leader epoch of the first partition. */

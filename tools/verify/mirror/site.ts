@@ -3,14 +3,21 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { MirrorStatus } from "@moldau/base";
-import { type Acl, type AclOperation, createProtocolClient, type ProtocolClient } from "@moldau/client";
+import {
+  type Acl,
+  type AclOperation,
+  createProducer,
+  createProtocolClient,
+  type Producer,
+  type ProtocolClient,
+} from "@moldau/client";
 import { makeCertificate } from "../../measure/bench/systems/certificate";
 import { ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
 import { eventually, launcher, type LocalCluster, Program, startLocalCluster, until } from "../../support/cluster";
 import { Application, type SideName, trace } from "./application";
 import { commandLines } from "./programs";
 
-export const PASSWORD = "never-printed";
+const PASSWORD = "never-printed";
 const SCRAM = "SCRAM-SHA-512";
 const SHARED_CONFIG = {
   "auto.create.topics.enable": "false",
@@ -99,7 +106,13 @@ export class Site {
     this.moldau = await startLocalCluster({
       data: join(this.directory, "moldau"),
       args: ["--secure", "--split", "--brokers", "3", "--gateways", "2", ...services],
-      config: { ...SHARED_CONFIG, "default.replication.factor": 3, "min.insync.replicas": 2 },
+      // With little memory, a large topic takes many fetches.
+      config: {
+        ...SHARED_CONFIG,
+        "moldau.mirror.memory.bytes": 16 * 2 ** 20,
+        "default.replication.factor": 3,
+        "min.insync.replicas": 2,
+      },
     });
     const { bootstrap, data } = this.moldau;
     const ca = join(data, "security/ca.crt");
@@ -120,6 +133,12 @@ export class Site {
 
   admin(side: SideName) {
     return this.sides[side].client.admin;
+  }
+
+  /** A producer of the applications' user, for input whose client does not matter. */
+  producer(side: SideName): Producer {
+    const { bootstrap, ca } = this.sides[side];
+    return createProducer({ bootstrap, tls: { ca }, sasl: { mechanism: SCRAM, username: "app", password: PASSWORD } });
   }
 
   /** Runs `work` with a new process of each client. */

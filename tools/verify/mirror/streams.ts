@@ -2,10 +2,9 @@
 // the promotion.
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { createProducer } from "@moldau/client";
 import { until } from "../../support/cluster";
 import type { Application, SideName } from "./application";
-import { type Clients, PASSWORD, type Site } from "./site";
+import type { Clients, Site } from "./site";
 
 const WORDS = Array.from({ length: 20 }, (_, index) => `word${index}`);
 const REPEATS = 25;
@@ -69,9 +68,7 @@ class WordCount {
   }
 
   async write(side: SideName): Promise<void> {
-    const { bootstrap, ca } = this.site.sides[side];
-    const sasl = { mechanism: "SCRAM-SHA-512", username: "app", password: PASSWORD } as const;
-    await using producer = createProducer({ bootstrap, tls: { ca }, sasl });
+    await using producer = this.site.producer(side);
     const values = Array.from({ length: REPEATS }, () => WORDS).flat();
     await producer.sendAll(values.map((value, i) => ({ topic: `${this.id}.input`, partition: i % PARTITIONS, value })));
     this.written += REPEATS;

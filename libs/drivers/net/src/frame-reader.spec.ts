@@ -203,3 +203,17 @@ it("writes the length first and joins only small messages", () => {
   expect(parts[2]).toBe(large);
   expect(Buffer.from(parts[0]!).readInt32BE(0)).toBe(20_010);
 });
+
+it("reads a frame into the memory that its receiver provides", () => {
+  const memory = new Uint8Array(100_010).subarray(10);
+  const bodies = [body(70_000), body(5), body(50_000)];
+  const frames: Uint8Array[] = [];
+  const reader = new FrameReader({
+    maxFrameBytes: memory.length,
+    memoryFor: (length) => (length === 70_000 ? memory : undefined),
+    onFrame: (frame) => frames.push(frame),
+  });
+  readInto(reader, stream(...bodies), () => 9_000);
+  expect(frames.map((frame, i) => Buffer.compare(frame, bodies[i]!))).toEqual([0, 0, 0]);
+  expect(frames.map(({ buffer }) => buffer === memory.buffer)).toEqual([true, false, false]);
+});

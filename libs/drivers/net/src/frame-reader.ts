@@ -20,6 +20,8 @@ export interface FrameReaderOptions {
   onFrame(frame: Uint8Array): void;
   /** The pool for larger frames. Without it, each gets memory of its own. */
   memory?: BufferPool | undefined;
+  /** May provide at least `length` bytes for the frame that begins. They must not belong to `memory`. */
+  memoryFor?(length: number): Uint8Array | undefined;
   /** Asked before each frame. If it returns false, the rest of what was read is kept until `resume`. */
   wantsMore?(): boolean;
   /**
@@ -188,13 +190,19 @@ export class FrameReader implements StreamReader {
     this.headBytes = 0;
     this.length = length;
     this.filledBytes = 0;
+    const provided = this.options.memoryFor?.(length);
+    this.frame = provided ? Buffer.from(provided.buffer, provided.byteOffset, length) : this.allocateFirst(atHand);
+    if (length === 0) this.complete();
+  }
+
+  private allocateFirst(atHand: number): Buffer {
+    const { length } = this;
     let sizeBytes = Math.min(length, AHEAD_BYTES);
     if (length > Math.max(atHand, SMALL_BYTES) && this.options.ahead !== undefined) {
       if (this.options.ahead.reserveAhead(sizeBytes)) this.aheadBytes = sizeBytes;
       else sizeBytes = Math.min(length, Math.max(atHand, SMALL_BYTES));
     }
-    this.frame = this.allocate(sizeBytes);
-    if (length === 0) this.complete();
+    return this.allocate(sizeBytes);
   }
 
   /** Doubles the memory of a long frame, or makes room for `atHand` bytes if they need more. */

@@ -136,6 +136,8 @@ export interface Call<Q, S> {
   readonly max: number;
   write(writer: Writer, message: Q, version: number): void;
   read(reader: Reader, version: number): S;
+  /** May provide the memory for a response of this length. What is decoded from it is valid until that memory is reused. */
+  readonly memoryFor?: (length: number) => Uint8Array | undefined;
 }
 
 /** `cap`: the highest version used, where this client lacks what a later one requires (the reason is beside each cap). */

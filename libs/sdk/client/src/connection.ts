@@ -60,6 +60,7 @@ interface Waiting {
   apiKey: number;
   version: number;
   timer: NodeJS.Timeout;
+  memoryFor: Call<unknown, unknown>["memoryFor"];
   take(reader: Reader): void;
   fail(error: Error): void;
 }
@@ -99,7 +100,11 @@ export class Connection {
 
   private socketOptions(): { host: string; port: number; noDelay: boolean; onread: OnReadOpts } {
     const { host, port } = this.options;
-    const reader = new FrameReader({ maxFrameBytes: ANSWER_BYTES_MAX, onFrame: (frame) => this.onFrame(frame) });
+    const reader = new FrameReader({
+      maxFrameBytes: ANSWER_BYTES_MAX,
+      memoryFor: (length) => this.waiting[0]?.memoryFor?.(length),
+      onFrame: (frame) => this.onFrame(frame),
+    });
     return {
       host,
       port,
@@ -382,7 +387,7 @@ export class Connection {
       if (performance.now() - dueMs < BLOCKED_MS) expire();
       else waiting.timer = setTimeout(expire, BLOCKED_MS);
     }, timerMs(timeoutMs));
-    const waiting = { correlationId, apiKey: call.key, version, timer, take, fail };
+    const waiting = { correlationId, apiKey: call.key, version, timer, memoryFor: call.memoryFor, take, fail };
     this.waiting.push(waiting);
     this.write(chunks);
   }

@@ -26,7 +26,7 @@ const usage = `Copies a compressed topic from Apache Kafka into Moldau. Takes ab
   --rounds N         default 5
   --round-trip-ms N  for the part delay (default 100)
   --warm-up-seconds N
-                     the most for MirrorMaker; Moldau gets a quarter of it (default 90)
+                     the most for MirrorMaker; Moldau gets a third of it (default 90)
   --smoke            every part briefly, to test the benchmark itself
   --port N           first port; those up to 600 above, and 10,000 above these, are used as well (default 19092)`;
 
@@ -94,7 +94,7 @@ async function warm(copier: Copier, backlog: Backlog, limitMs: number): Promise<
 const mirror = new Mirror("mirror", placeOf("mirror", 1));
 let shared: Promise<{ backlog: Backlog; bench: Bench }> | undefined;
 const prepare = () =>
-  (shared ??= writeBacklog().then(async (backlog) => ({ backlog, bench: await warm(mirror, backlog, warmUpMs / 4) })));
+  (shared ??= writeBacklog().then(async (backlog) => ({ backlog, bench: await warm(mirror, backlog, warmUpMs / 3) })));
 
 async function cost(): Promise<string[][]> {
   const { backlog, bench } = await prepare();

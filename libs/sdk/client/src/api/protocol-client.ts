@@ -8,6 +8,8 @@ export interface ProtocolCall<Request, Response> {
   readonly max: number;
   write(writer: unknown, message: Request, version: number): void;
   read(reader: unknown, version: number): Response;
+  /** May provide the memory for a response of this length. What is decoded from it is valid until that memory is reused. */
+  readonly memoryFor?: (length: number) => Uint8Array | undefined;
 }
 
 /** Single requests of Kafka's protocol, for Moldau's own services. Nothing is retried, except by `admin`. */

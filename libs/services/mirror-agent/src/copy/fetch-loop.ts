@@ -10,6 +10,7 @@ import { SOURCE_TIMEOUT_MS } from "../source/source";
 import { APPEND_BYTES_MAX, appendPieces, type PartitionPiece } from "./append-pieces";
 import type { Cursor } from "./cursor";
 import { missedDeletions } from "./missed-deletions";
+import { ResponseBuffers } from "./response-buffers";
 
 const FETCH_WAIT_MS = 500;
 const RETRY_MS = 200;
@@ -47,17 +48,21 @@ export class FetchLoop {
   /** Those that have waited longest for records come first (KIP-74). */
   readonly cursors = new Set<Cursor>();
   #appending: Promise<void> = Promise.resolve();
+  readonly #buffers: ResponseBuffers;
 
   constructor(
     private readonly owner: FetchOwner,
     private readonly target: { nodeId: number; connection: number },
-  ) {}
+  ) {
+    this.#buffers = new ResponseBuffers(owner.session.local.context.clock);
+  }
 
   /** Resolves when it has no cursors left, or the session has ended. */
   async run(): Promise<void> {
     const { signal } = this.owner.session;
     while (this.cursors.size > 0 && !signal.aborted) {
       const { bytes, delayMs } = this.owner.allowance();
+      this.#buffers.resize(bytes);
       const asked = delayMs > 0 ? new Map() : this.#dueCursors();
       if (asked.size === 0) await pause(Math.min(delayMs || IDLE_MS, FETCH_WAIT_MS), signal);
       else await this.#round(asked, bytes);
@@ -88,7 +93,9 @@ export class FetchLoop {
 
   async #round(asked: Asked, maxBytes: number): Promise<void> {
     const { session } = this.owner;
-    const response = await this.#fetch(asked, maxBytes).catch(messageOf);
+    let buffer: Uint8Array | undefined;
+    const memoryFor = (length: number) => (buffer = this.#buffers.take(length));
+    const response = await this.#fetch(asked, maxBytes, memoryFor).catch(messageOf);
     const receivedMs = this.#nowMs;
     await this.#appending;
     if (session.signal.aborted) return;
@@ -108,11 +115,11 @@ export class FetchLoop {
       else this.#reject(cursor, result.errorCode);
     }
     if (outOfRange.length > 0) await this.#moveIntoRange(outOfRange, pieces);
-    if (pieces.length > 0) this.#appending = this.#append(pieces);
+    if (pieces.length > 0) this.#appending = this.#append(pieces, buffer);
     if (response.throttleTimeMs > 0) await pause(Math.min(response.throttleTimeMs, SOURCE_TIMEOUT_MS), session.signal);
   }
 
-  async #fetch(asked: Asked, maxBytes: number): Promise<FetchResponse> {
+  async #fetch(asked: Asked, maxBytes: number, memoryFor: ResponseBuffers["take"]): Promise<FetchResponse> {
     const partitionMaxBytes = Math.ceil(maxBytes / Math.min(asked.size, PARTITIONS_PER_RESPONSE));
     const topics: { topic: string; topicId: string; partitions: object[] }[] = [];
     let hasIds = true;
@@ -122,7 +129,7 @@ export class FetchLoop {
       const wanted = { partition, currentLeaderEpoch: sourceEpoch, partitionMaxBytes, ...nextFetch(position) };
       topics.at(-1)!.partitions.push(wanted);
     }
-    const call = hasIds ? calls.fetch : { ...calls.fetch, max: TOPIC_ID_VERSION - 1 };
+    const call = { ...calls.fetch, max: hasIds ? calls.fetch.max : TOPIC_ID_VERSION - 1, memoryFor };
     const request = { maxWaitMs: FETCH_WAIT_MS, minBytes: 1, maxBytes, isolationLevel: 0, topics };
     const target = { ...this.target, timeoutMs: SOURCE_TIMEOUT_MS + Math.ceil(maxBytes / SLOWEST_BYTES_PER_MS) };
     const response = await this.owner.session.source.client.request(target, call, request);
@@ -194,9 +201,11 @@ export class FetchLoop {
     }
   }
 
-  async #append(pieces: readonly CursorPiece[]): Promise<void> {
+  async #append(pieces: readonly CursorPiece[], buffer: Uint8Array | undefined): Promise<void> {
     const { local, name } = this.owner.session;
     const results = await appendPieces(local, name, pieces);
+    // A call that has failed may still be sending or writing its batches.
+    if (results.every(({ errorCode }) => errorCode === KafkaError.NONE)) this.#buffers.give(buffer);
     const failed = new Set<Cursor>();
     for (const [i, { cursor, expectedEndOffset }] of pieces.entries()) {
       const { errorCode, errorMessage } = results[i]!;
