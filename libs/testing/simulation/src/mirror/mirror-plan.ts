@@ -97,11 +97,12 @@ export function drawMirrorPlan(seed: number): MirrorPlan {
     throughTheWire: random.chance(0.1),
     syncIntervalMs: random.chance(0.5) ? 500 : undefined,
     // Without faults, nothing excuses a rejected command or a declined promotion.
-    events: random.chance(0.1) ? [] : drawEvents(random, procedure, sites[0]!),
+    events: random.chance(0.1) ? [] : drawEvents(random, procedure, sites),
   };
 }
 
-function drawEvents(random: SeededRandom, procedure: Procedure, source: SitePlan): MirrorEvent[] {
+function drawEvents(random: SeededRandom, procedure: Procedure, sites: readonly SitePlan[]): MirrorEvent[] {
+  const [source, target] = sites as [SitePlan, SitePlan];
   const places = TRANSITIONS[procedure].flatMap((all, mirror) => all.map((at) => ({ at, mirror })));
   const placed = Array.from({ length: 1 + random.below(3) }, () => {
     const fault = random.chance(0.85) ? drawCrash(random, 0.85) : drawFault(random);
@@ -111,7 +112,22 @@ function drawEvents(random: SeededRandom, procedure: Procedure, source: SitePlan
   const timed = Array.from({ length: random.below(5) }, () => ({ ...drawFault(random), atMs: random.below(windowMs) }));
   const damages = DAMAGES.filter((kind) => kind !== (source.brokers > 1 ? "truncation" : "unclean-election"));
   const damage = procedure !== "chain" && random.chance(0.3) ? [{ kind: random.pick(damages) }] : [];
-  return [...damage, ...placed, ...timed.sort((a, b) => a.atMs - b.atMs)];
+  const stale = target.gateways > 1 && random.chance(0.6) ? [drawStaleGateway(random, procedure, target)] : [];
+  return [...damage, ...placed, ...stale, ...timed.sort((a, b) => a.atMs - b.atMs)];
+}
+
+/** A gateway that outlasts its session. It continues to fetch, forward and supervise beside its successor. */
+function drawStaleGateway(random: SeededRandom, procedure: Procedure, target: SitePlan): MirrorEvent {
+  return {
+    kind: random.pick(["isolate", "isolate", "pause"] as const),
+    role: "gateway",
+    side: "target",
+    pick: random.below(60),
+    forMs: target.sessionTimeoutMs + 2_500,
+    at: random.pick(TRANSITIONS[procedure][0]!.slice(0, 4)),
+    mirror: 0,
+    afterMs: random.pick([0, 30]),
+  };
 }
 
 function drawCrash(random: SeededRandom, targetChance: number): Crash {
