@@ -45,6 +45,8 @@ test("follows the source's log start offset in both tiers, and applies its own r
 
   await source.admin.deleteRecords([{ topic: "kept", partition: 0, beforeOffset: 2 }]);
   await eventually(async () => expect(await values()).toEqual(["2:2", "3:3"]));
+  const { notes } = await target.untilStatus("kept", (status) => status.notes.length > 0);
+  expect(notes).toMatchObject([{ subject: "retention.ms", message: expect.stringMatching(/may then delete records/) }]);
   await target.failOver("kept");
   await until(async () => (await offsetAt("earliest")) >= 3);
 });

@@ -60,6 +60,7 @@ async function promote(session: Session, admin: Admin, name: string, flags: Prom
   let mirror = await describeMirror(admin, name);
   const earlierId = mirror.promotion?.id;
   if (mirror.phase !== "promoted") {
+    await warnAboutSettings(session, mirror);
     await confirm(
       session,
       flags,
@@ -138,6 +139,7 @@ async function failOver(session: Session, admin: Admin, name: string, flags: Fai
   if (copied.length > 0 || (!hasEnded(before) && flags.topic === undefined)) {
     const topics = plural(copied.length, "topic");
     await session.terminal.notes.write(`last known lag of ${topics}: ${lagText(totalLagOf(copied))}\n`);
+    await warnAboutSettings(session, before);
     await confirm(session, flags, "Records that only the source has will be missing here. Fail over?");
     await requestMirror(admin, { action: "failover", name, topics: flags.topic });
   }
@@ -154,6 +156,12 @@ async function failOver(session: Session, admin: Admin, name: string, flags: Fai
       ),
   });
   assertOwned(session, topics);
+}
+
+/** A takeover puts the local retention into effect. */
+async function warnAboutSettings(session: Session, { notes }: MirrorStatus): Promise<void> {
+  const warnings = notes.filter(({ kind, level }) => kind === "config" && level === "warning");
+  for (const { message } of warnings) await session.terminal.notes.write(`warning: ${printable(message)}\n`);
 }
 
 function totalLagOf(topics: readonly MirroredTopicStatus[]): Pick<MirrorStatus, "lagRecords" | "lagSeconds"> {

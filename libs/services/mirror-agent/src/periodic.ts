@@ -1,3 +1,5 @@
+import { timerMs } from "@moldau/base";
+
 /** Ends early if `signal` is aborted. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) return Promise.resolve();
@@ -7,7 +9,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
       signal?.removeEventListener("abort", end);
       resolve();
     };
-    const timer = setTimeout(end, ms);
+    const timer = setTimeout(end, timerMs(ms));
     signal?.addEventListener("abort", end);
   });
 }
@@ -45,7 +47,7 @@ export class Periodic {
       if (gapMs > 0) await pause(gapMs, signal);
       if (this.#isDue || signal.aborted) continue;
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, intervalMs - gapMs);
+        const timer = setTimeout(resolve, timerMs(intervalMs - gapMs));
         this.#endPause = () => {
           clearTimeout(timer);
           resolve();

@@ -9,7 +9,7 @@ import { mayReplaceSchemaTopic } from "../schemas/follow-schemas";
 import type { Session } from "../session";
 import { readHandovers } from "./failback-plan";
 import { saveRecords } from "./save-records";
-import { readSourceTopics } from "./source-topics";
+import { overrideNotes, readSourceTopics } from "./source-topics";
 
 /** The settings of all topics are large, so they are read in every fifth round. */
 const CONFIG_ROUNDS = 5;
@@ -55,6 +55,7 @@ export class TopicFollower {
       ...noteAbout(deselected, { level: "info", kind: "topic" }, (list) => {
         return `These topics are no longer selected, but are still copied: ${list}. End that with moldau mirror failover ${name} --topic.`;
       }),
+      ...overrideNotes(local.image, name),
       ...this.#configNotes,
     ];
   }

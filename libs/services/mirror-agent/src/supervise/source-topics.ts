@@ -1,10 +1,11 @@
 import { KafkaError, kafkaErrorName, type MirrorNote } from "@moldau/base";
 import { resourceProblem } from "@moldau/config";
-import { ConfigResourceType, hasRole, type SourceTopic } from "@moldau/metadata";
+import { ConfigResourceType, copiedConfigsOf, hasRole, type MetadataImage, type SourceTopic } from "@moldau/metadata";
 import { selectConfigs } from "@moldau/mirror";
 import { grantRemedy, noteAbout, someOf } from "../access/notes";
 import { calls } from "../calls";
 import type { LocalCluster } from "../local-cluster";
+import { followingTopics } from "../mirrored-partitions";
 import type { Source } from "../source/source";
 
 const TOPICS_PER_REQUEST = 200;
@@ -47,6 +48,22 @@ export async function readSourceTopics(
     return { level: "info", kind: "config", subject: key, message };
   });
   return { topics, notes: [...[...failedWith].flatMap((each) => unreadNotes(source, ...each)), ...skipped] };
+}
+
+/** Copied settings that an administrator has changed here. A shorter retention deletes nothing until the takeover. */
+export function overrideNotes(image: MetadataImage, name: string): MirrorNote[] {
+  const changedIn = new Map<string, string[]>();
+  for (const { topic } of followingTopics(image, name)) {
+    const own = image.configs(ConfigResourceType.TOPIC, topic.name);
+    for (const [key, value] of Object.entries(copiedConfigsOf(image, topic.id))) {
+      if (own.get(key) !== value && !changedIn.get(key)?.push(topic.name)) changedIn.set(key, [topic.name]);
+    }
+  }
+  return [...changedIn].map(([key, topics]) => {
+    const effect = key.startsWith("retention.") ? " It takes effect at the takeover, and may then delete records." : "";
+    const message = `The setting ${key} of ${someOf(topics)} was changed here, and differs from the source's.${effect}`;
+    return { level: "warning", kind: "config", subject: key, message };
+  });
 }
 
 function unreadNotes(source: Source, errorCode: number, names: readonly string[]): MirrorNote[] {
