@@ -2,10 +2,11 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { bundleOf, Program, startLocalCluster } from "../../support/cluster";
+import { bundleOf, Program, startLocalCluster, until } from "../../support/cluster";
 import { root, type Tree } from "./releases";
 
 const COMMAND_MS = 120_000;
+const LAG = "kafka_consumergroup_lag";
 const adminPaths = ["/livez", "/readyz", "/metrics", "/traces"];
 
 export interface Served {
@@ -25,7 +26,7 @@ export async function observeCluster(tree: Tree): Promise<Served> {
   });
   const admin = cluster.adminUrl;
   const routes: string[] = [];
-  let metrics: string[];
+  let metrics: string[] = [];
   try {
     useCluster(cluster.bootstrap.join());
     // Services register their routes on the first request.
@@ -39,7 +40,12 @@ export async function observeCluster(tree: Tree): Promise<Served> {
     }
     for (const path of adminPaths)
       if ((await get(admin + path)).status === 200) routes.push(`GET ${path} (admin port)`);
-    metrics = metricsIn((await get(`${admin}/metrics`)).text);
+    // A coordinator measures lag only every ten seconds.
+    const hasLag = async () => {
+      metrics = metricsIn((await get(`${admin}/metrics`)).text);
+      return !metrics.includes(`gauge ${LAG}`) || metrics.some((each) => each.startsWith(`${LAG}{`));
+    };
+    await until(`${LAG} has a sample`, hasLag, { timeoutMs: COMMAND_MS });
   } finally {
     await cluster.stop();
   }
