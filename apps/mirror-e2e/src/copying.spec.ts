@@ -126,7 +126,7 @@ test("a limited mirror pays for each batch before it fetches the next", async ()
   await source.cluster.createTopics({ slow: {} });
   for (let i = 0; i < 8; i++) await source.produce("slow", batchOf("x".repeat(20_000)));
   await target.mirror("slow", source, { bytesPerSecondMax: 100 });
-  const { lagRecords } = await target.untilStatus("slow", ({ lagSeconds }) => lagSeconds! > 1);
+  const { lagRecords } = await target.untilStatus("slow", (status) => status.lagSeconds! > 1 && status.lagRecords! < 8);
   expect(lagRecords).toBe(7);
   await target.admin.mirror({ action: "update", name: "slow", options: { bytesPerSecondMax: null } });
   await target.untilCopied("slow", source);
@@ -139,4 +139,28 @@ test("explains a request that it cannot read", async () => {
     /topics that must be a list/,
   );
   await expect(target.status("missing")).rejects.toMatchObject({ code: KafkaError.RESOURCE_NOT_FOUND });
+});
+
+test("stops an empty partition whose first records expire during a pause", async () => {
+  await source.cluster.createTopics({ unused: {} });
+  await target.mirror("unused", source);
+  await target.untilCopied("unused", source);
+  await target.admin.mirror({ action: "pause", name: "unused" });
+  await target.untilStatus("unused", ({ lagSeconds }) => lagSeconds! > 0);
+  await source.produce("unused", batchOf("lost"));
+  await source.admin.deleteRecords([{ topic: "unused", partition: 0, beforeOffset: 1 }]);
+  await target.admin.mirror({ action: "resume", name: "unused" });
+  expect(await stopOf("unused")).toMatchObject({ kind: "expired", message: expect.stringContaining("0 to 0") });
+});
+
+test("copies the settings of selected groups, also before they have offsets", async () => {
+  const group = (name: string) => ({ type: "group", name }) as const;
+  const settings = { "share.isolation.level": "read_committed", "errors.deadletterqueue.topic.name": "dlq.jobs" };
+  await source.cluster.createTopics({ jobs: {}, "dlq.jobs": {} });
+  for (const name of ["jobs", "other"]) await source.admin.alterConfigs(group(name), settings);
+  await target.mirror("jobs", source, { topics: ["*jobs"], groups: ["jobs"] });
+  const valuesOf = async (name: string) =>
+    Object.fromEntries((await target.admin.describeConfigs(group(name))).map((each) => [each.name, each.value]));
+  await eventually(async () => expect(await valuesOf("jobs")).toMatchObject(settings));
+  expect((await valuesOf("other"))["share.isolation.level"]).toBe("read_uncommitted");
 });

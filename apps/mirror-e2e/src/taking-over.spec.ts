@@ -57,6 +57,8 @@ test("forwards writes, and promotes without losing or repeating one", async () =
   expect(await target.read("moves")).toEqual(numbered);
   expect(await target.read("moves-plain")).toEqual(expect.arrayContaining(plain!));
 
+  await source.cluster.createTopics({ "moves-new": { records: ["forgotten"] } });
+  await target.untilStatus("moves", (status) => status.notes.some(({ subject }) => subject === "moves-new"));
   await source.produce("moves", batchOf("forgotten"));
   const { notes } = await target.untilStatus("moves", (status) =>
     status.notes.some(({ subject }) => subject === "moves"),

@@ -5,7 +5,7 @@ export const longSpecs = [
   "/apps/standalone/",
   "/apps/backup-e2e/src/(?!backup\\.spec)",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
-  "/apps/mirror-e2e/src/(access|groups|schemas)\\.spec",
+  "/apps/mirror-e2e/src/(access|groups|restored-source|schemas)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
   "/apps/sql-e2e/src/(?!queries\\.spec)",
   "/apps/streams-e2e/src/(?!runtime\\.spec)",

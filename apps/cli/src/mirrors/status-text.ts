@@ -108,7 +108,10 @@ function summaryOf(report: MirrorReport): [label: string, value: string][] {
     ["Lag", whileCopying(lagText(mirror))],
     ["Rate", whileCopying(`${bytes(mirror.bytesPerSecond)}/s${limit}`)],
     ["Progress", progressText(report)],
-    ["Promotion", whileCopying([promotion?.state, promotion?.reasons.join(" ")].filter(Boolean).join(": "))],
+    [
+      promotion?.state === "declined" ? "Last promotion" : "Promotion",
+      whileCopying([promotion?.state, promotion?.reasons.join(" ")].filter(Boolean).join(": ")),
+    ],
   ];
   return pairs.filter(([, value]) => value !== "");
 }
@@ -149,8 +152,13 @@ function partitionsText({ topics }: MirrorStatus): Promise<string> {
 }
 
 function failureLines(mirror: MirrorStatus): string[] {
+  const stopped = new Map<string, string[]>();
+  for (const stop of stoppedPartitionsOf(mirror)) {
+    const cause = `(${stop.kind}): ${stop.message}`;
+    if (!stopped.get(cause)?.push(partitionName(stop))) stopped.set(cause, [partitionName(stop)]);
+  }
   return [
-    ...stoppedPartitionsOf(mirror).map((stop) => `stopped: ${partitionName(stop)} (${stop.kind}): ${stop.message}`),
+    ...[...stopped].map(([cause, names]) => `stopped: ${namesText(names)} ${cause}`),
     ...[...retriedFailuresOf(mirror)].map(([problem, names]) => `retrying: ${namesText(names)}: ${problem}`),
   ].map(printable);
 }

@@ -71,6 +71,8 @@ export interface MirroredTopic {
   readonly savedFrom?: Uuid;
   /** A time at which the topic had all records of the source, or at which the copy began. */
   readonly completeAtMs: number;
+  /** Whether the first copy has ended. */
+  readonly hasCaughtUp?: boolean;
 }
 
 export interface MirroredGroup {

@@ -84,14 +84,20 @@ export function afterFetch(position: FetchPosition, fetched: Fetched, pieceBytes
   return split({ ...position, step: "copy", lastEpoch: first.partitionLeaderEpoch }, records, pieceBytesMax);
 }
 
-/** `source` has the source's log start offset and high watermark, from after its OFFSET_OUT_OF_RANGE. */
-export function afterOutOfRange(position: FetchPosition, source: { start: number; end: number }): FetchOutcome {
+/**
+ * `source` has the source's log start offset and high watermark, from after its OFFSET_OUT_OF_RANGE. `wasEmpty`: its log has
+ * ended at offset 0 while it was mirrored, so this is not the beginning of a first copy.
+ */
+export function afterOutOfRange(
+  position: FetchPosition,
+  source: { start: number; end: number; wasEmpty?: boolean },
+): FetchOutcome {
   const { endOffset } = position;
   const { start, end } = source;
   if (end < endOffset) return diverged(`ends at offset ${end}, but this cluster has copied up to ${endOffset}`);
   if (start < endOffset) return unchanged(inDoubt(position));
   if (start === endOffset) return unchanged({ ...position, step: "copy", lastEpoch: -1 });
-  if (endOffset > 0) {
+  if (endOffset > 0 || source.wasEmpty) {
     const message = `The source has deleted offsets ${endOffset} to ${start - 1} before they were copied. Raise its retention, or the mirror's rate.`;
     return { kind: "expired", message };
   }

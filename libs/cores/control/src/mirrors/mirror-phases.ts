@@ -69,7 +69,7 @@ export function changePhase(
       if ((isPromoting(mirror) ? mirror.promotion!.from : phase) === "forwarding") return [];
       if (isPromoting(mirror)) return rejected("A promotion is in progress.");
       if (mirror.isPaused) return rejected(`The mirror is paused. Run moldau mirror resume ${name} first.`);
-      return [mirrorRecord(name, { ...mirror, phase: "forwarding" })];
+      return [mirrorRecord(name, { ...mirror, phase: "forwarding", promotion: undefined })];
     case "cancel-cutover":
       return [mirrorRecord(name, { ...declined(mirror, ["The cut-over was cancelled."]), phase: "mirroring" })];
   }

@@ -91,7 +91,7 @@ export function changeTopic(
     case "adopt-topic":
       return [mirroredTopicRecord(topic.id, { ...mirrored, state: "copying" })];
     case "complete-at":
-      return [mirroredTopicRecord(topic.id, { ...mirrored, completeAtMs: change.completeAtMs })];
+      return [mirroredTopicRecord(topic.id, { ...mirrored, completeAtMs: change.completeAtMs, hasCaughtUp: true })];
   }
 }
 

@@ -121,7 +121,7 @@ async function create(
   const preview = await previewMirror(local, source, { name, options, isFailback });
   if (request.action === "preview") return preview;
   const problems = preview.notes.filter(({ level }) => level === "problem").map(({ message }) => message);
-  if (problems.length > 0) throw new MirrorError(problems.join("\n"));
+  if (problems.length > 0) throw new MirrorError(problems.join(" "));
   const { sourceClusterId } = preview;
   await local.change(name, { kind: "create", source: request.source, sourceClusterId, options, isFailback });
   return preview;
@@ -142,7 +142,7 @@ async function checkCutover(local: LocalCluster, mirror: Mirror): Promise<void> 
   // The controller decides these cases.
   if (mirror.phase !== "mirroring" || mirror.isPaused) return;
   const stops = stopReasons(local.image, name);
-  if (stops.length > 0) throw new MirrorError(stops.join("\n"));
+  if (stops.length > 0) throw new MirrorError(stops.join(" "));
   const topics = followingTopics(local.image, name).map(({ topic }) => topic);
   const partitions = topics.flatMap(partitionsOf);
   const states = await local.describe(partitions);
@@ -178,15 +178,13 @@ async function resync(local: LocalCluster, mirror: Mirror, topicName: string): P
     throw new MirrorError(
       `Applications may be writing to the topic. Run moldau mirror cutover ${name} --cancel first.`,
     );
-  const { topics, notes } = await withSourceOf(local, mirror, async (source) => {
+  const { topics } = await withSourceOf(local, mirror, async (source) => {
     await source.refresh([topicName]);
     return readSourceTopics(source, local, [topicName]);
   });
   if (topics[0] === undefined) {
     const keep = `To keep the records, run moldau mirror failover ${name} --topic ${topicName}.`;
-    throw new MirrorError(
-      `The source has no readable topic ${topicName}, so nothing was deleted. ${notes[0]?.message ?? ""} ${keep}`,
-    );
+    throw new MirrorError(`The source has no readable topic ${topicName}, so nothing was deleted. ${keep}`);
   }
   await local.change(name, { kind: "add-topic", topic: topics[0], replaces });
 }

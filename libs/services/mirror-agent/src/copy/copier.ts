@@ -203,6 +203,7 @@ export class Copier implements FetchOwner {
       }
       const lastBatch = lastBatchHeader.length > 0 ? readBatchHeader(lastBatchHeader, 0) : undefined;
       cursor.position = positionAt(logEndOffset, lastBatch);
+      cursor.wasEmpty ||= logEndOffset === 0 && completeAgeMs >= 0;
       cursor.completeMs = completeAgeMs < 0 ? -Infinity : this.#nowMs - completeAgeMs;
     }
   }

@@ -18,6 +18,8 @@ export class Cursor implements NamedPartition {
   seen: { startOffset: number; endOffset: number; atMs: number } | undefined;
   /** When the local log last had all records of the source. */
   completeMs = -Infinity;
+  /** Whether the source's log is known to have ended at offset 0. */
+  wasEmpty = false;
   /** A failure at the source, and one here, that is being retried. */
   problem = "";
   localProblem = "";

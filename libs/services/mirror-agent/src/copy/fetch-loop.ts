@@ -1,4 +1,5 @@
 import { KafkaError, kafkaErrorName, type MirrorStop, ZERO_UUID } from "@moldau/base";
+import { mirroredTopicOf } from "@moldau/metadata";
 import { afterFetch, afterOutOfRange, type FetchOutcome, type FetchPosition, inDoubt, nextFetch } from "@moldau/mirror";
 import type { FetchResponse } from "@moldau/protocol";
 import { grantRemedy } from "../access/notes";
@@ -149,6 +150,7 @@ export class FetchLoop {
     if (position?.step !== "copy") return;
     if (cursor.seen?.startOffset !== logStartOffset || cursor.problem !== "") this.owner.callLeaders();
     cursor.problem = "";
+    cursor.wasEmpty ||= highWatermark === 0;
     cursor.seen = { startOffset: logStartOffset, endOffset: highWatermark, atMs: receivedMs };
     if (position.endOffset >= highWatermark) cursor.completeMs = receivedMs;
   }
@@ -182,7 +184,7 @@ export class FetchLoop {
   }
 
   async #moveIntoRange(cursors: readonly Cursor[], pieces: CursorPiece[]): Promise<void> {
-    const { source } = this.owner.session;
+    const { source, local } = this.owner.session;
     const positions = cursors.map(({ position }) => position);
     // Offsets are requested by name, which may belong to a new topic.
     await source.refresh(cursors.map(({ topic }) => topic)).catch(() => undefined);
@@ -196,7 +198,8 @@ export class FetchLoop {
         this.#reject(cursor, KafkaError.OFFSET_OUT_OF_RANGE);
         continue;
       }
-      const position = this.#apply(cursor, afterOutOfRange(cursor.position!, { start, end }), pieces);
+      const wasEmpty = cursor.wasEmpty || mirroredTopicOf(local.image, cursor.topicId)?.hasCaughtUp;
+      const position = this.#apply(cursor, afterOutOfRange(cursor.position!, { start, end, wasEmpty }), pieces);
       if (position?.step === "verify") this.#reject(cursor, KafkaError.OFFSET_OUT_OF_RANGE);
     }
   }

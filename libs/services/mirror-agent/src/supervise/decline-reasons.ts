@@ -20,8 +20,13 @@ export function stopReasons(image: MetadataImage, name: string): string[] {
     if (mirrored.state === "saving") return [`The failback is still saving the records of ${topic.name}.`];
     const stopped = partitionsOf(topic).find((partition) => mirrorStopOf(image, partition));
     if (stopped === undefined) return [];
-    const remedy = `Run moldau mirror resync ${name} ${topic.name}, or keep the topic with moldau mirror failover ${name} --topic ${topic.name}.`;
-    return [`${nameOf(stopped)} has stopped. ${mirrorStopOf(image, stopped)!.message} ${remedy}`];
+    const { kind, message } = mirrorStopOf(image, stopped)!;
+    const takeOver = `moldau mirror failover ${name} --topic ${topic.name}`;
+    const remedy =
+      kind === "deleted"
+        ? `Take the topic over with ${takeOver}, and then keep or delete it.`
+        : `Run moldau mirror resync ${name} ${topic.name}, or keep the topic with ${takeOver}.`;
+    return [`${nameOf(stopped)} has stopped. ${message} ${remedy}`];
   });
 }
 

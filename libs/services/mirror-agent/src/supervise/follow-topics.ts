@@ -75,7 +75,11 @@ export class TopicFollower {
       const isOutdated = error instanceof MirrorError && error.code === KafkaError.INVALID_UPDATE_VERSION;
       if (isOutdated) throw error;
       const message = `Topic ${topic.name} does not follow the source yet: ${messageOf(error).replace(/\.$/, "")}.`;
-      outcome.failures.push({ level: "problem", kind: "topic", subject: topic.name, message });
+      // A topic that is being saved prevents a promotion by its state.
+      const { image } = this.session.local;
+      const isSaving = mirroredTopicOf(image, image.topicsByName.get(topic.name)?.id ?? "")?.state === "saving";
+      const isPassing = isSaving && error instanceof MirrorError && error.code === KafkaError.LEADER_NOT_AVAILABLE;
+      outcome.failures.push({ level: isPassing ? "info" : "problem", kind: "topic", subject: topic.name, message });
     }
   }
 
@@ -112,18 +116,22 @@ export class TopicFollower {
     await local.change(name, { kind: "follow-topic", topicId: id, topic });
   }
 
-  /** Stores when compacted topics were last complete, since leaders forget it when they restart. */
+  /** Stores that topics have caught up, and when compacted ones last did, since leaders forget it when they restart. */
   async #recordCompleteness(): Promise<void> {
     const { local, name } = this.session;
-    const { clock } = local.context;
-    for (const { topic, mirrored } of followingTopics(local.image, name)) {
-      const intervalMs = (deleteRetentionMs(local.image, topic.id) ?? Infinity) / 4;
-      if (mirrored.state !== "copying" || clock.nowMs() - mirrored.completeAtMs < intervalMs) continue;
-      const askedMs = clock.nowMs();
-      const states = await local.describe(partitionsOf(topic));
+    const askedMs = local.context.clock.nowMs();
+    const intervalMsOf = (topic: TopicImage) => (deleteRetentionMs(local.image, topic.id) ?? Infinity) / 4;
+    const due = followingTopics(local.image, name).filter(
+      ({ topic, mirrored: { state, hasCaughtUp, completeAtMs } }) => {
+        return state === "copying" && (!hasCaughtUp || askedMs - completeAtMs >= intervalMsOf(topic));
+      },
+    );
+    const all = await local.describe(due.flatMap(({ topic }) => partitionsOf(topic)));
+    for (const { topic, mirrored } of due) {
+      const states = all.splice(0, topic.partitions.length);
       if (states.some(({ errorCode, completeAgeMs }) => errorCode !== KafkaError.NONE || completeAgeMs < 0)) continue;
       const completeAtMs = askedMs - states.reduce((most, { completeAgeMs }) => Math.max(most, completeAgeMs), 0);
-      if (completeAtMs - mirrored.completeAtMs >= intervalMs / 2)
+      if (!mirrored.hasCaughtUp || completeAtMs - mirrored.completeAtMs >= intervalMsOf(topic) / 2)
         await local.change(name, { kind: "complete-at", topicId: topic.id, completeAtMs });
     }
   }

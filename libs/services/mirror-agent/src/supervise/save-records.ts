@@ -2,14 +2,15 @@
  * The part of a failback that compares a frozen local topic with what the source has taken over. Every step follows from
  * the logs and the metadata, so any gateway can continue it.
  */
-import { KafkaError, kafkaErrorName, type MirrorHandover } from "@moldau/base";
+import { KafkaError, type MirrorHandover } from "@moldau/base";
 import { type SourceTopic, type TopicImage, topicsOfMirror } from "@moldau/metadata";
 import { afterFetch, positionAt } from "@moldau/mirror";
 import { APPEND_BYTES_MAX, appendPieces } from "../copy/append-pieces";
-import type { LocalCluster, PartitionRef } from "../local-cluster";
+import type { PartitionRef } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
 import { partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
+import { differsAt, readHere, succeeded } from "./compare-logs";
 
 interface Range {
   readonly from: number;
@@ -29,7 +30,7 @@ export async function saveRecords(session: Session, { topic, atSource, handovers
   const state = savedTopic()?.mirrored.state;
   if (state === "sealing") return;
   if (state === "owned") return local.change(name, { kind: "add-topic", topic: atSource, replaces: topic.id });
-  const ranges = await unmirroredRanges(local, topic, handovers);
+  const ranges = await unmirroredRanges(session, topic, handovers);
   const continues =
     ranges.every((range) => range === undefined) && topic.partitions.length <= atSource.leaderEpochs.length;
   if (continues && state === undefined) return local.change(name, { kind: "adopt-topic", topicId: topic.id });
@@ -43,16 +44,19 @@ export async function saveRecords(session: Session, { topic, atSource, handovers
 
 /** By partition: the offsets that the source lacks, or has aborted; undefined if there are none. */
 async function unmirroredRanges(
-  local: LocalCluster,
+  session: Session,
   topic: TopicImage,
   handovers: readonly MirrorHandover[],
 ): Promise<(Range | undefined)[]> {
+  const { local } = session;
   const partitions = partitionsOf(topic);
   const states = await local.describe(partitions);
   if (states.some(({ errorCode, highWatermark, logEndOffset }) => errorCode !== 0 || highWatermark < logEndOffset))
     throw new MirrorError("some of its partitions have no leader, or records that are not committed yet");
   if (states.some(({ lastStableOffset, highWatermark }) => lastStableOffset < highWatermark))
-    throw new MirrorError("it has open transactions, which have to end or time out");
+    throw new MirrorError(
+      "it has open transactions, which have to end or time out. See moldau txn list, and moldau txn abort",
+    );
   const askEnds = async (leaderId: number, own: typeof partitions) => {
     const asked = own.map(({ topicId, partition }) => {
       return { topicId, partition, currentLeaderEpoch: -1, leaderEpoch: handovers[partition]?.lastEpoch ?? -1 };
@@ -65,14 +69,18 @@ async function unmirroredRanges(
     askEnds,
     () => ({ errorCode: KafkaError.LEADER_NOT_AVAILABLE, endOffset: -1 }),
   );
-  return states.map(({ logStartOffset, logEndOffset }, partition) => {
-    const { endOffset = 0, stableOffset = 0 } = handovers[partition] ?? {};
-    const epochEnd = succeeded(ends[partition]).endOffset;
+  const ranges: (Range | undefined)[] = [];
+  for (const [i, { logStartOffset, logEndOffset: to }] of states.entries()) {
+    const { endOffset = 0, stableOffset = 0 } = handovers[i] ?? {};
+    const epochEnd = succeeded(ends[i]).endOffset;
     // Later epochs prove nothing, because both clusters may have used them.
-    const commonEnd = Math.min(endOffset, epochEnd < 0 ? Infinity : epochEnd);
-    if (logEndOffset <= commonEnd) return undefined;
-    return { from: Math.max(logStartOffset, Math.min(stableOffset, commonEnd)), to: logEndOffset };
-  });
+    const commonEnd = Math.min(endOffset, to, epochEnd < 0 ? Infinity : epochEnd);
+    // Where such logs part is unknown, so all records are saved.
+    const differs = await differsAt(session, partitions[i]!, { offset: commonEnd - 1, copyIs: "at-source" });
+    const from = Math.max(logStartOffset, differs ? 0 : Math.min(stableOffset, commonEnd));
+    ranges.push(differs || to > commonEnd ? { from, to } : undefined);
+  }
+  return ranges;
 }
 
 /** Resolves when the range is committed in the other partition, at the same offsets. */
@@ -85,7 +93,10 @@ async function copyRange(
   let position = positionAt(succeeded((await local.describe([to]))[0]).logEndOffset, undefined);
   while (Math.max(position.endOffset, range.from) < range.to) {
     signal.throwIfAborted();
-    const records = await read(local, from, Math.max(position.endOffset, range.from));
+    const records = await readHere(local, from, {
+      fetchOffset: Math.max(position.endOffset, range.from),
+      maxBytes: APPEND_BYTES_MAX,
+    });
     const outcome = afterFetch(position, { records, highWatermark: range.to, divergingOffset: -1 }, APPEND_BYTES_MAX);
     if ("kind" in outcome || outcome.pieces.length === 0) throw new MirrorError("its records cannot be read now");
     const pieces = outcome.pieces.map((piece) => ({ ...piece, ...to }));
@@ -95,22 +106,4 @@ async function copyRange(
   const [state] = await local.describe([{ ...to, awaitedOffset: position.endOffset, maxWaitMs: 2_000 }]);
   if (succeeded(state).highWatermark < position.endOffset)
     throw new MirrorError("the saved records are not committed yet");
-}
-
-async function read(
-  local: LocalCluster,
-  { topicId, partition }: PartitionRef,
-  fetchOffset: number,
-): Promise<Uint8Array> {
-  const unknown = { currentLeaderEpoch: -1, lastFetchedEpoch: -1, logStartOffset: -1, highWatermark: -1 };
-  const partitions = [{ topicId, partition, fetchOffset, maxBytes: APPEND_BYTES_MAX, ...unknown }];
-  const reader = { replicaId: -1, replicaEpoch: -1, isolationLevel: 0, rackId: "" };
-  const request = { ...reader, maxWaitMs: 0, minBytes: 0, maxBytes: APPEND_BYTES_MAX, partitions };
-  const leader = local.context.peers.broker(local.image.partition(topicId, partition)?.leader ?? -1);
-  return Buffer.concat(succeeded((await leader.read(request, local.call())).partitions[0]).records);
-}
-
-function succeeded<T extends { errorCode: number }>(result: T | undefined): T {
-  if (result?.errorCode === KafkaError.NONE) return result;
-  throw new MirrorError(`a leader has responded with ${kafkaErrorName(result?.errorCode ?? -1)}`);
 }

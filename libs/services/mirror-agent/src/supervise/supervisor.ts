@@ -2,12 +2,14 @@ import { isRetriable, KafkaError, type MirrorNote } from "@moldau/base";
 import { isFollowing, type Mirror, mirrorNotesOf, type MirrorTask } from "@moldau/metadata";
 import { followAcls } from "../access/follow-acls";
 import { followGroups } from "../groups";
+import { GroupConfigs } from "../groups/group-configs";
 import { messageOf, MirrorError } from "../mirror-error";
 import { Periodic } from "../periodic";
 import { followSchemas } from "../schemas/follow-schemas";
 import type { Session, Task } from "../session";
 import { TopicFollower } from "./follow-topics";
-import { recordHandovers, watchLateWrites } from "./handover";
+import { recordHandovers } from "./handover";
+import { watchLateWrites } from "./late-writes";
 import { runPromotion } from "./promotion";
 
 /** The tasks whose subjects rarely change run this many times less often. */
@@ -26,6 +28,7 @@ const SUBJECTS: Record<MirrorTask, { kind: MirrorNote["kind"]; what: string }> =
 /** The work of a mirror that one gateway does for the cluster, until the signal of its session is aborted. */
 export class Supervisor {
   readonly #topics: TopicFollower;
+  readonly #groupConfigs: GroupConfigs;
   readonly #acls: Task;
   readonly #tasks: Periodic[];
   readonly #steps: Periodic[];
@@ -44,11 +47,14 @@ export class Supervisor {
       new Periodic(round, { intervalMs, gapMs, signal, onError });
     this.#seen = session.mirror;
     this.#topics = new TopicFollower(session);
+    this.#groupConfigs = new GroupConfigs(session);
     this.#acls = async () => (session.mirror.options.copiesAcls ? followAcls(session)() : []);
     const [groups, schemas, lateWrites] = [followGroups(session), followSchemas(session), watchLateWrites(session)];
     this.#tasks = [
       every(intervalMs, () => this.#watchSource()),
-      every(intervalMs, () => this.#whileCopying("groups", groups)),
+      every(intervalMs, () =>
+        this.#whileCopying("groups", async () => [...(await groups()), ...(await this.#groupConfigs.follow())]),
+      ),
       every(RARELY * intervalMs, () => this.#whileCopying("acls", this.#acls)),
       every(RARELY * intervalMs, () => this.#whileCopying("schemas", schemas)),
       every(intervalMs, async () => (session.source.isReachable ? this.#note("handover", lateWrites) : undefined)),
@@ -70,6 +76,7 @@ export class Supervisor {
     await runPromotion(this.session, async () => [
       ...(await this.#followTopics(await this.#listTopics(), true)),
       ...(await this.#acls()),
+      ...(await this.#groupConfigs.follow({ isThorough: true })),
     ]);
   }
 

@@ -1,0 +1,73 @@
+// Reads single places of a partition in both clusters.
+import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { isCopyOf } from "@moldau/mirror";
+import { type BatchHeader, HEADER_BYTES, readBatchHeader } from "@moldau/record-batch";
+import { calls } from "../calls";
+import type { LocalCluster, PartitionRef } from "../local-cluster";
+import { MirrorError } from "../mirror-error";
+import type { NamedPartition } from "../mirrored-partitions";
+import type { Session } from "../session";
+import { type Source, SOURCE_TIMEOUT_MS, type SourcePartition } from "../source/source";
+
+interface Read {
+  readonly fetchOffset: number;
+  readonly maxBytes: number;
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** @throws MirrorError with a retriable code */
+export function succeeded<T extends { errorCode: number }>(result: T | undefined): T {
+  if (result?.errorCode === KafkaError.NONE) return result;
+  const message = `a leader has responded with ${kafkaErrorName(result?.errorCode ?? -1)}`;
+  throw new MirrorError(message, KafkaError.LEADER_NOT_AVAILABLE);
+}
+
+/** At least one batch; none if the log does not have the offset. */
+export async function readAtSource(
+  source: Source,
+  { topic, partition }: SourcePartition,
+  read: Read,
+): Promise<Uint8Array> {
+  const { topicId, partitions = [] } = source.topic(topic) ?? {};
+  if (partitions[partition] === undefined) return NOTHING;
+  const { fetchOffset, maxBytes } = read;
+  const target = { nodeId: partitions[partition].leaderId, connection: 0, timeoutMs: SOURCE_TIMEOUT_MS };
+  const topics = [{ topic, topicId, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }];
+  const result = (await source.client.request(target, calls.fetch, { maxBytes, topics })).responses[0]?.partitions[0];
+  return result?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE ? NOTHING : (succeeded(result).records ?? NOTHING);
+}
+
+/** Like `readAtSource`, in this cluster. */
+export async function readHere(
+  local: LocalCluster,
+  { topicId, partition }: PartitionRef,
+  read: Read,
+): Promise<Uint8Array> {
+  const unknown = { currentLeaderEpoch: -1, lastFetchedEpoch: -1, logStartOffset: -1, highWatermark: -1 };
+  const reader = { replicaId: -1, replicaEpoch: -1, isolationLevel: 0, rackId: "", maxWaitMs: 0, minBytes: 0 };
+  const request = { ...reader, maxBytes: read.maxBytes, partitions: [{ topicId, partition, ...read, ...unknown }] };
+  const leader = local.context.peers.broker(local.image.partition(topicId, partition)?.leader ?? -1);
+  const [result] = (await leader.read(request, local.call())).partitions;
+  return result?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE ? NOTHING : Buffer.concat(succeeded(result).records);
+}
+
+/**
+ * Whether the clusters have different batches at this offset; false if one of them has none. Epochs cannot show that
+ * after a restore from older disks, which uses the same epochs again.
+ */
+export async function differsAt(
+  { source, local }: Session,
+  partition: NamedPartition,
+  { offset, copyIs }: { offset: number; copyIs: "here" | "at-source" },
+): Promise<boolean> {
+  if (offset < 0) return false;
+  const read = { fetchOffset: offset, maxBytes: 1 };
+  const both = await Promise.all([readHere(local, partition, read), readAtSource(source, partition, read)]);
+  const [here, there] = both.map((bytes): BatchHeader | undefined => {
+    const header = bytes.length < HEADER_BYTES ? undefined : readBatchHeader(bytes, 0);
+    return header !== undefined && header.baseOffset <= offset ? header : undefined;
+  });
+  if (here === undefined || there === undefined) return false;
+  return !(copyIs === "here" ? isCopyOf(here, there) : isCopyOf(there, here));
+}
