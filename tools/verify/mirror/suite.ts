@@ -8,16 +8,15 @@ import { Site } from "./site";
 import { checkStreams } from "./streams";
 
 const CASES = { copy: checkCopy, cutover: checkCutover, failover: checkFailover, streams: checkStreams };
-const BRIEF = ["copy", "cutover"];
 const USAGE = `npm run mirror-test [-- CASE … OPTIONS]
 Mirrors a secured Apache Kafka into separate, secured processes of Moldau, with Java's client, librdkafka and kafkajs.
 
   CASE        ${Object.keys(CASES).join(", ")}
-  --brief     ${BRIEF.join(" and ")}, each with one killed process
+  --brief     kills only one process in each case, and runs only cutover by default
   --verbose   shows each step`;
 
 const { positionals } = argumentsOf(USAGE, { verbose: { type: "boolean" } }, Object.keys(CASES));
-const chosen = positionals.length > 0 ? positionals : isBrief ? BRIEF : Object.keys(CASES);
+const chosen = positionals.length > 0 ? positionals : isBrief ? ["cutover"] : Object.keys(CASES);
 
 describeUnless(installPrograms())(`a mirror of Apache Kafka ${referenceVersion}`, () => {
   const site = new Site(temporaryFolder("mirror-test"));

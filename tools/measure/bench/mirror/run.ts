@@ -21,7 +21,7 @@ const usage = `Copies a compressed topic from Apache Kafka into Moldau. Takes ab
   --parts LIST       default: cost,delay
                        cost   bytes per CPU second with the target included, to MirrorMaker 2
                        delay  throughput with a delay between the clusters, to none
-  --megabytes N      the size of the topic, after compression (default 1000)
+  --megabytes N      the size of the topic, after compression (default 700)
   --codec NAME       default lz4, which costs MirrorMaker least
   --rounds N         default 5
   --round-trip-ms N  for the part delay (default 100)
@@ -64,7 +64,7 @@ async function writeBacklog(): Promise<Backlog> {
   const codec = oneOf("--codec", Object.keys(codecs) as (keyof typeof codecs)[], values.codec);
   const batch = batchOf({ ...base, codec });
   const batchBytes = batch.bytes.length;
-  const batches = (1e6 * Number(values.megabytes ?? (values.smoke ? 50 : 1000))) / batchBytes;
+  const batches = (1e6 * Number(values.megabytes ?? (values.smoke ? 50 : 700))) / batchBytes;
   await trials.start(kafka);
   const topic = await makeTopic(kafka.bootstrap, { name: "orders", partitions: base.partitions, replicationFactor: 1 });
   const limits = { inFlight: base.inFlight, durationMs: Infinity, bytesMax: batches * batch.payloadBytes };
