@@ -18,6 +18,8 @@ export interface TrialOptions {
   amounts: Amounts;
   rounds: number;
   say: (line: string) => void;
+  /** Whether the compilers' share shows that the system is warm. Default: true. */
+  isJudged?: (system: System) => boolean;
 }
 
 let topics = 0;
@@ -68,7 +70,7 @@ export class Trials {
 
   /** Measures the systems in turn (A B A B). Warmth is judged by these rounds: a JVM that was quiet may compile again. */
   async inTurn<B extends readonly Bench[]>(benches: readonly [...B], run: Run): Promise<{ [K in keyof B]: Series }> {
-    const { rounds, say } = this.options;
+    const { rounds, say, isJudged = () => true } = this.options;
     const series = benches.map((): Series => []);
     // The others have waited for the last one's warm-up, and an idle system releases memory.
     for (const bench of benches.slice(0, -1)) await Promise.race([run(bench), bench.system.failed]);
@@ -83,6 +85,7 @@ export class Trials {
       }
     }
     for (const [i, { system }] of benches.entries()) {
+      if (!isJudged(system)) continue;
       const share = median(series[i]!.map(({ compilerShare }) => compilerShare!));
       const took = `the compilers of ${system.name} took ${(100 * share).toFixed(0)} % of its CPU time`;
       say(took);

@@ -1,7 +1,7 @@
 // npm run bench -- mirror: what copying a backlog from Apache Kafka costs. Prints figures, asserts nothing.
 import { parseArgs } from "node:util";
 import { mirrorMakerVersion, prepareMirrorMaker } from "../../../support/apache-kafka/mirror-maker";
-import { COMPILING_SHARE_MAX } from "../figures/steady";
+import { COMPILING_SHARE_MAX, standsStill } from "../figures/steady";
 import { batchOf, codecs } from "../generator/batches";
 import { produceAtPeak } from "../generator/closed-loop";
 import { makeTopic } from "../generator/topics";
@@ -10,23 +10,24 @@ import { placesFrom, runParts, say } from "../parts";
 import { amountsOf } from "../plan";
 import { relayedBytes, relayHost, startRelay } from "../replication/distant-brokers";
 import { ApacheKafka, apacheKafkaVersion, serverJvm, whyNoApacheKafka } from "../systems/apache-kafka";
+import type { System } from "../systems/system";
 import { compared, Trials } from "../trials";
 import { base } from "../workloads/produce";
 import type { Bench } from "../workloads/step";
 import { type Copier, Mirror, MirrorMaker } from "./copiers";
 import { type Backlog, copyOnce } from "./round";
 
-const usage = `Copies a compressed topic from Apache Kafka into Moldau. Takes about 5 minutes.
+const usage = `Copies a compressed topic from Apache Kafka into Moldau. Takes about 6 minutes.
 
   --parts LIST       default: cost,delay
                        cost   bytes per CPU second with the target included, to MirrorMaker 2
                        delay  throughput with a delay between the clusters, to none
   --megabytes N      the size of the topic, after compression (default 700)
   --codec NAME       default lz4, which costs MirrorMaker least
-  --rounds N         default 5
+  --rounds N         default 3
   --round-trip-ms N  for the part delay (default 100)
   --warm-up-seconds N
-                     the most for MirrorMaker; Moldau gets a third of it (default 90)
+                     the most for MirrorMaker; Moldau gets a fifth of it (default 150)
   --smoke            every part briefly, to test the benchmark itself
   --port N           first port; those up to 600 above, and 10,000 above these, are used as well (default 19092)`;
 
@@ -44,8 +45,11 @@ const { values } = parseArgs({
   },
 });
 
-const trials = new Trials({ amounts: amountsOf.table, rounds: Number(values.rounds ?? (values.smoke ? 1 : 5)), say });
-const warmUpMs = 1_000 * Number(values["warm-up-seconds"] ?? (values.smoke ? 0 : 90));
+/** V8's compiler threads also collect the buffers of each round's mirror, so their share does not fall as a JVM's does. */
+const isJvm = (system: System) => system instanceof MirrorMaker;
+const rounds = Number(values.rounds ?? (values.smoke ? 1 : 3));
+const trials = new Trials({ amounts: amountsOf.table, rounds, say, isJudged: isJvm });
+const warmUpMs = 1_000 * Number(values["warm-up-seconds"] ?? (values.smoke ? 0 : 150));
 const notes: string[] = [];
 const placeOf = placesFrom(values.port);
 const kafkaPlace = placeOf("kafka", 0);
@@ -77,24 +81,25 @@ async function writeBacklog(): Promise<Backlog> {
   return { source: kafka.bootstrap, topic, codec, records, bytes, batchBytes };
 }
 
-/** Copies until the compilers are quiet twice in a row, or the time is up. */
+/** Copies until the CPU time per byte stands still and a JVM's compilers are quiet, or the time is up. */
 async function warm(copier: Copier, backlog: Backlog, limitMs: number): Promise<Bench> {
   const bench = await trials.start(copier);
   const untilMs = performance.now() + limitMs;
-  for (let quietRounds = 0; quietRounds < 2;) {
+  const costs: number[] = [];
+  for (;;) {
     const { compilerShare, mbPerCpuSecond } = (await copyOnce(copier, backlog)).figures;
     const share = (100 * compilerShare!).toFixed(0);
     say(`warming up ${copier.name}: ${mbPerCpuSecond!.toFixed(0)} MB per CPU second, ${share} % in compilers`);
-    quietRounds = compilerShare! < COMPILING_SHARE_MAX ? quietRounds + 1 : 0;
-    if (performance.now() >= untilMs) break;
+    costs.push(1 / mbPerCpuSecond!);
+    const isWarm = standsStill(costs) && (!isJvm(copier) || compilerShare! < COMPILING_SHARE_MAX);
+    if (isWarm || performance.now() >= untilMs) return bench;
   }
-  return bench;
 }
 
 const mirror = new Mirror("mirror", placeOf("mirror", 1));
 let shared: Promise<{ backlog: Backlog; bench: Bench }> | undefined;
 const prepare = () =>
-  (shared ??= writeBacklog().then(async (backlog) => ({ backlog, bench: await warm(mirror, backlog, warmUpMs / 3) })));
+  (shared ??= writeBacklog().then(async (backlog) => ({ backlog, bench: await warm(mirror, backlog, warmUpMs / 5) })));
 
 async function cost(): Promise<string[][]> {
   const { backlog, bench } = await prepare();
