@@ -5,7 +5,7 @@ export const longSpecs = [
   "/apps/standalone/",
   "/apps/backup-e2e/src/(?!backup\\.spec)",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
-  "/apps/mirror-e2e/src/(access|groups|restored-source|schemas)\\.spec",
+  "/apps/mirror-e2e/src/(access|groups|restored-source|schemas|secrets)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
   "/apps/sql-e2e/src/(?!queries\\.spec)",
   "/apps/streams-e2e/src/(?!runtime\\.spec)",
@@ -13,5 +13,6 @@ export const longSpecs = [
   "/tools/(build|generate|measure)/",
   "/tools/verify/(?!streams/|connect/transforms/)",
   // They make thousands of seeded runs, or repeat other specs under the rules of another file system.
+  "/libs/testing/simulation/src/mirror/",
   "[/.](model|crash|simulation|count-work|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
 ];
