@@ -48,6 +48,7 @@ export async function checkCutover(site: Site, clients: Clients): Promise<string
 
   await each((client) => untilCommitsReachKafka(site, client));
 
+  await each(untilEarlierSendsEnd);
   const before = all.map(({ acknowledged }) => acknowledged.length);
   await site.command(PROMOTE);
   await each((client) => client.progresses("acknowledged", "moldau"));
@@ -80,6 +81,13 @@ export async function checkCutover(site: Site, clients: Clients): Promise<string
     `${written.length} records, each written and consumed once, after kill -9 of ${killed.join(", ")} while forwarding`,
     `the promotion held writes for ${promotion!.pauseMs} ms; the slowest sends around it: ${slowest.join(", ")}`,
   ].join("\n  ");
+}
+
+/** A send that waits for a connection to a killed process would otherwise count as delayed by the promotion. */
+async function untilEarlierSendsEnd(client: Application): Promise<void> {
+  const numbers = () => client.acknowledged.map(({ value }) => Number(value.slice(client.name.length + 1)));
+  const latest = Math.max(...numbers());
+  await client.until("has all earlier sends acknowledged", () => numbers().filter((n) => n <= latest).length > latest);
 }
 
 /** The group could go back without consuming records again. */
