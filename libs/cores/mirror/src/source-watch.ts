@@ -10,7 +10,7 @@ const UNCLAIMED_MAX = 50_000;
 const RATE_WINDOW_MS = 2_000;
 /** Under a rate limit, a partition that is behind may get no batch for this long. */
 const LIMITED_GAP_MS = 30_000;
-/** After this long, a reader's offset beyond the source's end is judged anew. */
+/** After this long, a reader's offset beyond the source's end is checked again. */
 const DOUBT_MS = 10_000;
 
 export interface ForeignWriter {

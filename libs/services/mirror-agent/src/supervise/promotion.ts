@@ -1,5 +1,5 @@
 /**
- * A promotion has two steps. `checking` takes as long as it needs and disturbs nobody. `draining` holds the local writes,
+ * A promotion has two steps. `checking` does not affect clients. `draining` holds the local writes,
  * so it is declined unless the source's last records are committed here within the pause.
  */
 import { KafkaError, type MirrorNote } from "@moldau/base";

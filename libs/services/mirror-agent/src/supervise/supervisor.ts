@@ -136,7 +136,7 @@ function withoutNumbers(notes: readonly MirrorNote[]): string {
   return notes.map(({ message }) => message.replace(/\d+/g, "")).join();
 }
 
-/** The next round repeats the work, and nobody has to act. */
+/** The next round retries after such an error, so it is not reported. */
 function isTransient(error: unknown): boolean {
   return error instanceof MirrorError && (error.code === KafkaError.INVALID_UPDATE_VERSION || isRetriable(error.code));
 }
