@@ -211,6 +211,35 @@ test("holds a group that the periodic copy has not found yet", async () => {
   expect(consumer.offsets).toEqual([3, 4]);
 });
 
+test("holds the groups that the source begins to use while the controller is down", async () => {
+  const protocols = ["classic", "consumer"] as const;
+  const here = await Site.start({ mode: "split", offsetsTopic: true, config });
+  try {
+    await source.cluster.createTopics({ unrecorded: { records: ["a", "b"] } });
+    await here.mirror("unrecorded", source, { groups: ["unrecorded-*"] });
+    await here.untilCopied("unrecorded", source);
+    await here.cluster.stopNode("controller");
+    const startAt = (site: Site) =>
+      protocols.map((groupProtocol) =>
+        consume(site, "unrecorded", { groupProtocol, groupId: `unrecorded-${groupProtocol}` }),
+      );
+    const first = startAt(source);
+    await until(() => first.every(({ offsets }) => offsets.length === 2));
+    // The second member of each group joins while the first one's group is being looked up.
+    const others = [...startAt(here), ...startAt(here)];
+    await quietPeriod(2_500);
+    expect(others.filter(({ isAssigned }) => isAssigned)).toEqual([]);
+    await here.cluster.startNode("controller");
+    await Promise.all(first.map(({ stop }) => stop()));
+    await append("unrecorded", 1);
+    await until(() => others.flatMap(({ offsets }) => offsets).length >= 2);
+    await Promise.all(others.map(({ stop }) => stop()));
+    expect(new Set(others.flatMap(({ offsets }) => offsets))).toEqual(new Set([2]));
+  } finally {
+    await here.stop();
+  }
+});
+
 test("moves a group with a commit, and keeps a reset until the source commits again", async () => {
   await startMirror("resets");
   await commit(source, "resets", 3);

@@ -19,7 +19,7 @@ import {
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import type { Handler } from "../gateway";
-import { admitHeartbeat, after } from "../mirrors/mirrored-groups";
+import { admitHeartbeat, ifAdmitted } from "../mirrors/mirrored-groups";
 import { GROUP } from "../requests/authorization";
 import { decode, encodeResponse } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
@@ -30,11 +30,10 @@ type DescribedGroup = Draft<StreamsGroupDescribeResponse["groups"][number]>;
 
 export const streamsGroupHeartbeat: Handler = (call, gateway) => {
   const request = decode(call, readStreamsGroupHeartbeatRequest);
-  return after(admitHeartbeat(call, gateway, request), () =>
-    relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: request.groupId }, (errorCode) =>
-      encodeResponse(call, writeStreamsGroupHeartbeatResponse, { errorCode, status: [] }),
-    ),
-  );
+  const reject = (errorCode: number) =>
+    encodeResponse(call, writeStreamsGroupHeartbeatResponse, { errorCode, status: [] });
+  const relay = () => relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: request.groupId }, reject);
+  return ifAdmitted(admitHeartbeat(call, gateway, request), relay, reject);
 };
 
 export const streamsGroupDescribe: Handler = async (call, gateway) => {

@@ -26,7 +26,14 @@ import {
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
-import { admitCommit, admitHeartbeat, admitMember, after, writeOffsetsBack } from "../mirrors/mirrored-groups";
+import {
+  admitCommit,
+  admitHeartbeat,
+  admitMember,
+  after,
+  ifAdmitted,
+  writeOffsetsBack,
+} from "../mirrors/mirrored-groups";
 
 function toOwner(
   call: Call,
@@ -40,11 +47,9 @@ function toOwner(
 export const joinGroup: Handler = (call, gateway) => {
   const request = decode(call, readJoinGroupRequest);
   call.requestedWaitMs = Infinity;
-  return after(admitMember(call, gateway, request), () =>
-    toOwner(call, gateway, request.groupId, (errorCode) =>
-      encodeResponse(call, writeJoinGroupResponse, { errorCode, generationId: -1 }),
-    ),
-  );
+  const reject = (errorCode: KafkaErrorCode) =>
+    encodeResponse(call, writeJoinGroupResponse, { errorCode, generationId: -1 });
+  return ifAdmitted(admitMember(call, gateway, request), () => toOwner(call, gateway, request.groupId, reject), reject);
 };
 
 export const syncGroup: Handler = (call, gateway) => {
@@ -60,11 +65,10 @@ export const heartbeat: Handler = (call, gateway) => {
 
 export const consumerGroupHeartbeat: Handler = (call, gateway) => {
   const request = decode(call, readConsumerGroupHeartbeatRequest);
-  return after(admitHeartbeat(call, gateway, request), () =>
-    toOwner(call, gateway, request.groupId, (errorCode) =>
-      encodeResponse(call, writeConsumerGroupHeartbeatResponse, { errorCode }),
-    ),
-  );
+  const reject = (errorCode: KafkaErrorCode) =>
+    encodeResponse(call, writeConsumerGroupHeartbeatResponse, { errorCode });
+  const relay = () => toOwner(call, gateway, request.groupId, reject);
+  return ifAdmitted(admitHeartbeat(call, gateway, request), relay, reject);
 };
 
 export const leaveGroup: Handler = (call, gateway) => {

@@ -28,7 +28,7 @@ import {
 import { AclOperation } from "@moldau/security";
 import type { Gateway, Handler } from "../gateway";
 import { ensureShardTopic } from "../internal-topics";
-import { admitCommit, admitHeartbeat, after } from "../mirrors/mirrored-groups";
+import { admitCommit, admitHeartbeat, after, ifAdmitted } from "../mirrors/mirrored-groups";
 import { GROUP } from "../requests/authorization";
 import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
@@ -45,8 +45,10 @@ const disabled = {
 
 export const shareGroupHeartbeat: Handler = (call, gateway) => {
   const request = decode(call, readShareGroupHeartbeatRequest);
-  return after(admitHeartbeat(call, gateway, request), () =>
-    toOwner(call, gateway, request.groupId, writeShareGroupHeartbeatResponse),
+  return ifAdmitted(
+    admitHeartbeat(call, gateway, request),
+    () => toOwner(call, gateway, request.groupId, writeShareGroupHeartbeatResponse),
+    (errorCode) => encodeResponse(call, writeShareGroupHeartbeatResponse, { errorCode }),
   );
 };
 

@@ -1,8 +1,9 @@
 /**
  * What happens before and after the requests of a group that a mirror may know. The coordinator keeps a group that belongs
- * to the source from running, so a request continues to it in any case. Each function returns undefined if there is
- * nothing to wait for. See docs/internals/mirrored-groups.md.
+ * to the source from running, so a request continues to it, unless the metadata lack that fact. Each function returns
+ * undefined if there is nothing to wait for. See docs/internals/mirrored-groups.md.
  */
+import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { MIRROR_CLIENT_ID, type MirroredGroups } from "@moldau/host";
 import { activeMirroredGroupOf, isGroupHeld, mirrorsOf, writesOffsetsBack } from "@moldau/metadata";
 import { AclOperation, NODE_PRINCIPAL } from "@moldau/security";
@@ -19,20 +20,22 @@ const KAFKAJS_JOIN_WAIT_MS = 30_000;
 const WAIT_MS = 2_000;
 
 type Pending = Promise<unknown> | undefined;
+/** Resolves with an error if the gateway has to reject the request itself, as the coordinator would. */
+type Admission = Promise<KafkaErrorCode | undefined> | undefined;
 
 /** Before JoinGroup. Half of the client's timeout is left for the rebalance. */
 export function admitMember(
   call: Call,
   gateway: Gateway,
   request: { groupId: string; memberId: string; rebalanceTimeoutMs: number; sessionTimeoutMs: number },
-): Pending {
+): Admission {
   const { groupId } = request;
   if (!gateway.mirrors.areFollowing || (request.memberId !== "" && !isGroupHeld(gateway.image, groupId)))
     return undefined;
   // Version 0 has no rebalance timeout.
   const timeoutMs = request.rebalanceTimeoutMs < 0 ? request.sessionTimeoutMs : request.rebalanceTimeoutMs;
   const waitMs = Math.min(timeoutMs / 2, keepsAddresses(call.client) ? KAFKAJS_JOIN_WAIT_MS : JOIN_WAIT_MS);
-  return admit(call, gateway, groupId, waitMs);
+  return admitJoin(call, gateway, { groupId, waitMs, errorCode: KafkaError.UNKNOWN_MEMBER_ID });
 }
 
 /** Before the heartbeat of a consumer, share or streams group. A member joins with epoch 0. */
@@ -40,8 +43,9 @@ export function admitHeartbeat(
   call: Call,
   gateway: Gateway,
   { groupId, memberEpoch }: { groupId: string; memberEpoch: number },
-): Pending {
-  return memberEpoch === 0 && gateway.mirrors.areFollowing ? admit(call, gateway, groupId, WAIT_MS) : undefined;
+): Admission {
+  if (memberEpoch !== 0 || !gateway.mirrors.areFollowing) return undefined;
+  return admitJoin(call, gateway, { groupId, waitMs: WAIT_MS, errorCode: KafkaError.COORDINATOR_LOAD_IN_PROGRESS });
 }
 
 /** Before a commit. `generation` is negative for tools, and for consumers that assign partitions themselves. */
@@ -72,6 +76,25 @@ export function writeOffsetsBack(call: Call, gateway: Gateway, groupId: string):
 /** `next()`, in this event-loop iteration unless something is pending. */
 export function after<T>(pending: Pending, next: () => Promise<T>): Promise<T> {
   return pending === undefined ? next() : pending.then(next);
+}
+
+/** Like `after`, for a member that joins. */
+export function ifAdmitted<T>(
+  admission: Admission,
+  next: () => Promise<T>,
+  reject: (errorCode: KafkaErrorCode) => T,
+): Promise<T> {
+  return admission?.then((errorCode) => (errorCode === undefined ? next() : reject(errorCode))) ?? next();
+}
+
+function admitJoin(
+  call: Call,
+  gateway: Gateway,
+  { groupId, waitMs, errorCode }: { groupId: string; waitMs: number; errorCode: KafkaErrorCode },
+): Admission {
+  return admit(call, gateway, groupId, waitMs)?.then((mayRun) =>
+    mayRun === false && !isGroupHeld(gateway.image, groupId) ? errorCode : undefined,
+  );
 }
 
 function admit(call: Call, gateway: Gateway, groupId: string, waitMs: number): Pending {

@@ -85,8 +85,11 @@ export class GroupReview {
     return findings;
   }
 
-  /** Finds out whether the source has begun to use a group since the last periodic review. */
-  async one(groupId: string): Promise<void> {
+  /**
+   * Finds out whether the source has begun to use a group since the last periodic review. `onResponse` learns that
+   * before the controller does, with the version of the entry that has to change.
+   */
+  async one(groupId: string, onResponse: (isInUse: boolean, version: number | undefined) => void): Promise<void> {
     const { session } = this;
     const entry = entryOf(session, groupId);
     const isMirrored = mirroredTopicsOf(session);
@@ -94,7 +97,9 @@ export class GroupReview {
       readGroupAt(session.source, groupId, { isMirrored }),
       session.source.refresh([]),
     ]);
-    if (!group.usesMirror || (entry !== undefined && !group.hasMembers)) return;
+    const isInUse = group.usesMirror && (entry === undefined || (entry.state === "moved" && group.hasMembers));
+    onResponse(isInUse, entry?.version);
+    if (!isInUse) return;
     const entries = new Map(entry && [[groupId, entry]]);
     const localGroups = await listLocalGroups(session.local);
     await this.#review(new Map([[groupId, group]]), { isFinal: false, entries, localGroups, findings: new Findings() });

@@ -30,12 +30,20 @@ export function createMirroredGroups(local: LocalCluster, sessions: Sessions): M
 
 class GroupRequests implements MirroredGroups {
   readonly #lastTimesMs = new BoundedMap<string, number>(REMEMBERED_MAX);
-  readonly #lookUps = this.#runsOf("the source was not checked for a group", lookUp);
+  /** The groups that a source uses, with the version of the entry that does not say so yet. */
+  readonly #unrecorded = new BoundedMap<string, { session: Session; version: number | undefined }>(REMEMBERED_MAX);
+  readonly #lookUps = this.#runsOf("the source was not checked for a group", (session, groupId) =>
+    this.#lookUp(session, groupId),
+  );
   readonly #refreshes = this.#runsOf("offsets of a group were not refreshed", refresh);
   readonly #writeBacks = this.#runsOf("offsets of a group were not written to the source", writeBack);
   readonly #moves = new GroupRuns(async (groupId) => {
     await this.#atSources(groupId, "group cannot move to this cluster yet", moveGroup);
     if (isGroupHeld(this.local.image, groupId)) await pause(MOVE_PAUSE_MS);
+  });
+  readonly #recordings = new GroupRuns(async (groupId) => {
+    await this.#lookUps.join(groupId);
+    if (this.#isUnrecorded(groupId)) await pause(MOVE_PAUSE_MS);
   });
 
   constructor(
@@ -47,17 +55,18 @@ class GroupRequests implements MirroredGroups {
     const { clock } = this.local.context;
     const deadlineMs = clock.monotonicMs() + waitMs;
     const isHeld = () => isGroupHeld(this.local.image, groupId);
-    if (!isHeld()) {
+    const mustWait = () => isHeld() || this.#isUnrecorded(groupId);
+    if (!mustWait()) {
       await this.#briefly(groupId, this.#lookUps, (session) => {
         const state = entryOf(session, groupId)?.state;
-        return state === "moved" || (state === undefined && this.#isDue(`${session.name}:${groupId}`));
+        return state === "moved" || (state === undefined && !this.#isRecent(`${session.name}:${groupId}`));
       });
     }
     // The waits are short, because a failover or another gateway may release the group while the source is silent.
-    while (isHeld() && !signal.aborted && clock.monotonicMs() < deadlineMs) {
-      await within(MOVE_PAUSE_MS, this.#moves.join(groupId), undefined);
+    while (mustWait() && !signal.aborted && clock.monotonicMs() < deadlineMs) {
+      await within(MOVE_PAUSE_MS, (isHeld() ? this.#moves : this.#recordings).join(groupId), undefined);
     }
-    return !isHeld();
+    return !mustWait();
   }
 
   refresh(groupId: string): Promise<void> {
@@ -66,6 +75,28 @@ class GroupRequests implements MirroredGroups {
 
   writeBack(groupId: string): Promise<void> {
     return this.#briefly(groupId, this.#writeBacks, (session) => entryOf(session, groupId)?.state === "moved");
+  }
+
+  async #lookUp(session: Session, groupId: string): Promise<void> {
+    try {
+      await new GroupReview(session).one(groupId, (isInUse, version) => {
+        if (isInUse) this.#unrecorded.set(groupId, { session, version });
+        else if (this.#unrecorded.get(groupId)?.session === session) this.#unrecorded.delete(groupId);
+      });
+    } finally {
+      // Only now, so that members that join at the same time all wait for the result.
+      this.#noteTime(`${session.name}:${groupId}`);
+    }
+  }
+
+  #isUnrecorded(groupId: string): boolean {
+    const { session, version } = this.#unrecorded.get(groupId) ?? {};
+    if (session === undefined) return false;
+    const { mirror, signal } = session;
+    const isWanted = !signal.aborted && isFollowing(mirror) && selectsGroup(mirror.options, groupId);
+    if (isWanted && entryOf(session, groupId)?.version === version) return true;
+    this.#unrecorded.delete(groupId);
+    return false;
   }
 
   /** Begins a run if some mirror needs it, and waits for it. A known group does not wait for an unreachable source. */
@@ -88,7 +119,8 @@ class GroupRequests implements MirroredGroups {
   async #atSources(groupId: string, failure: string, work: Work): Promise<void> {
     const attempt = async (session: Session) => {
       const reason = await work(session, groupId).catch(messageOf);
-      if (typeof reason !== "string" || session.signal.aborted || !this.#isDue(`${failure}:${groupId}`)) return;
+      if (typeof reason !== "string" || session.signal.aborted || this.#isRecent(`${failure}:${groupId}`)) return;
+      this.#noteTime(`${failure}:${groupId}`);
       this.local.context.telemetry.log.info({ mirror: session.name, group: groupId, reason }, failure);
     };
     await Promise.all((await this.#sessionsOf(groupId)).map(attempt));
@@ -103,20 +135,17 @@ class GroupRequests implements MirroredGroups {
     });
   }
 
-  #isDue(key: string): boolean {
-    const nowMs = this.local.context.clock.monotonicMs();
-    const isDue = nowMs - (this.#lastTimesMs.get(key) ?? -Infinity) >= REPEAT_MS;
-    if (isDue) this.#lastTimesMs.set(key, nowMs);
-    return isDue;
+  #isRecent(key: string): boolean {
+    return this.local.context.clock.monotonicMs() - (this.#lastTimesMs.get(key) ?? -Infinity) < REPEAT_MS;
+  }
+
+  #noteTime(key: string): void {
+    this.#lastTimesMs.set(key, this.local.context.clock.monotonicMs());
   }
 }
 
 /** Resolves with a reason if it has not succeeded. */
 type Work = (session: Session, groupId: string) => Promise<string | undefined | void>;
-
-function lookUp(session: Session, groupId: string): Promise<void> {
-  return new GroupReview(session).one(groupId);
-}
 
 async function refresh(session: Session, groupId: string): Promise<void> {
   const entry = entryOf(session, groupId);
