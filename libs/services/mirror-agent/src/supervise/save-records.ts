@@ -55,7 +55,7 @@ async function unmirroredRanges(
     throw new MirrorError("some of its partitions have no leader, or records that are not committed yet");
   if (states.some(({ lastStableOffset, highWatermark }) => lastStableOffset < highWatermark))
     throw new MirrorError(
-      "it has open transactions, which have to end or time out. See moldau txn list, and moldau txn abort",
+      "it has open transactions, which have to end or time out. Those that moldau txn find-hanging lists never do; end them with moldau txn abort",
     );
   const askEnds = async (leaderId: number, own: typeof partitions) => {
     const asked = own.map(({ topicId, partition }) => {

@@ -84,6 +84,26 @@ export class Operator {
     }
   }
 
+  /** The remedy for a failback that waits for a transaction which its coordinator has lost in a power cut. */
+  async abortHangingTransactions(): Promise<void> {
+    const { stage } = this;
+    const { admin } = this.target;
+    const isBlocked = ({ notes }: MirrorStatus) => notes.some(({ message }) => message.includes("txn find-hanging"));
+    const isSaved = ({ topics }: MirrorStatus) => topics.length > 0 && topics.every(({ state }) => state !== "saving");
+    const status = await this.status(
+      "the saved topics, or a note",
+      (each) => (isSaved(each) || isBlocked(each)) && each,
+    );
+    const saving = status.topics.filter(({ state }) => state === "saving").map(({ name }) => name);
+    await stage.until("the hanging transactions", async () => {
+      const producers = await admin.describeProducers(this.target.partitionsOf(saving));
+      const open = producers.filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
+      for (const producer of open) await admin.abortTransaction(producer);
+      if (open.length > 0) stage.count("hanging transaction aborted");
+      return open.length === 0;
+    });
+  }
+
   async cutOver(): Promise<void> {
     await this.catchUp();
     await this.command({ action: "cutover" });

@@ -354,6 +354,7 @@ export class Procedures {
     // The failback waits for a transaction that was open when the cluster failed.
     await this.#pause(1_000);
     await failure?.transactor.end();
+    if (failure?.logs !== undefined && !former.plan.fsync) await operator.abortHangingTransactions();
     await operator.catchUp();
     await straggler?.stop();
     await operator.status("the saved topics", ({ topics }) => topics.every(({ state }) => state !== "saving"));
