@@ -1,5 +1,13 @@
 // Reads logs from the disks with `libs/wire/record-batch` alone, and as a consumer.
-import { batchesOf, isControl, isTransactional, readRecords } from "@moldau/record-batch";
+import {
+  type BatchAt,
+  batchesOf,
+  checkCrc,
+  CorruptBatchError,
+  isControl,
+  isTransactional,
+  readRecords,
+} from "@moldau/record-batch";
 import { nameOf, type TopicPartition } from "../clients/client";
 import type { SimulatedNode } from "../node/simulated-node";
 import { type Batch, type Entry, Log } from "./model";
@@ -7,6 +15,18 @@ import type { Site } from "./site";
 
 function entryOf({ offset, key, value }: { offset: number; key: Uint8Array | null; value: Uint8Array | null }): Entry {
   return { offset, key: String(Buffer.from(key ?? [])), value: String(Buffer.from(value ?? [])) };
+}
+
+/** After a power cut, a segment may end with damaged batches, which the broker's recovery removes. */
+function* intactBatchesOf(file: Uint8Array): Generator<BatchAt, void> {
+  try {
+    for (const batch of batchesOf(file)) {
+      if (!checkCrc(file, batch.position, batch.header)) return;
+      yield batch;
+    }
+  } catch (error) {
+    if (!(error instanceof CorruptBatchError)) throw error;
+  }
 }
 
 /** The log at this instant. The node may be dead. */
@@ -18,7 +38,7 @@ export async function logOnDisk(node: SimulatedNode, at: TopicPartition): Promis
   const batches: Batch[] = [];
   for (const name of names.filter((each) => each.endsWith(".log")).sort()) {
     const file = disk.contentOf(`${directory}/${name}`);
-    for (const { header, position } of batchesOf(file)) {
+    for (const { header, position } of intactBatchesOf(file)) {
       const { baseOffset, attributes, producerId } = header;
       // Segments overlap while the cleaner replaces them.
       if (baseOffset < (batches.at(-1)?.endOffset ?? 0)) continue;
