@@ -163,4 +163,13 @@ test("copies the settings of selected groups, also before they have offsets", as
     Object.fromEntries((await target.admin.describeConfigs(group(name))).map((each) => [each.name, each.value]));
   await eventually(async () => expect(await valuesOf("jobs")).toMatchObject(settings));
   expect((await valuesOf("other"))["share.isolation.level"]).toBe("read_uncommitted");
+
+  // Changes and deletions follow when the source uses the group.
+  await source.admin.alterShareGroupOffsets("jobs", [{ topic: "jobs", partition: 0, offset: 0 }]);
+  await source.admin.alterConfigs(group("jobs"), {
+    "share.isolation.level": null,
+    "share.auto.offset.reset": "earliest",
+  });
+  const changed = { ...settings, "share.isolation.level": "read_uncommitted", "share.auto.offset.reset": "earliest" };
+  await eventually(async () => expect(await valuesOf("jobs")).toMatchObject(changed));
 });

@@ -1,8 +1,9 @@
 // A target with tiered storage and a short retention.
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { createTransactionalProducer } from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
 import { type Site, startTwoClusters } from "./two-clusters";
@@ -20,7 +21,7 @@ beforeAll(async () => {
     "remote.log.manager.task.interval.ms": "20",
     "log.retention.check.interval.ms": "100",
   };
-  [source, target] = await startTwoClusters({ config });
+  [source, target] = await startTwoClusters({ mode: "split", config });
 });
 afterAll(async () => {
   await Promise.all([source?.stop(), target?.stop()]);
@@ -49,4 +50,26 @@ test("follows the source's log start offset in both tiers, and applies its own r
   expect(notes).toMatchObject([{ subject: "retention.ms", message: expect.stringMatching(/may then delete records/) }]);
   await target.failOver("kept");
   await until(async () => (await offsetAt("earliest")) >= 3);
+});
+
+test("leaves the source's open transaction open when a leader continues from the bucket", async () => {
+  await source.cluster.createTopics({ open: { records: ["first"] } });
+  await target.mirror("open", source);
+  await target.untilCopied("open", source);
+  await target.admin.alterConfigs({ type: "topic", name: "open" }, { "remote.storage.enable": "true" });
+  await using producer = createTransactionalProducer({ ...source.cluster.client, transactionalId: "open" });
+  await producer.initTransactions();
+  await producer.beginTransaction();
+  await producer.send({ topic: "open", value: "second" });
+  await target.untilCopied("open", source);
+
+  // A clean stop uploads the end of the log.
+  await target.cluster.stopNode("broker");
+  for (const path of readdirSync(target.cluster.dataDir, { recursive: true, encoding: "utf8" })) {
+    if (basename(path) === "open-0") rmSync(join(target.cluster.dataDir, path), { recursive: true });
+  }
+  await target.cluster.startNode("broker");
+  await eventually(async () => expect(await target.read("open", "read_uncommitted")).toEqual(["0:first", "1:second"]));
+  await producer.commitTransaction();
+  await eventually(async () => expect(await target.read("open")).toEqual(["0:first", "1:second"]));
 });
