@@ -20,6 +20,7 @@ export {
 export * from "./image";
 export { emptyImage } from "./image-data";
 export type * from "./mirror-changes";
+export * from "./mirror-creation";
 export * from "./mirrored-groups";
 export * from "./mirrors";
 export * from "./records";

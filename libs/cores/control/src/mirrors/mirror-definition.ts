@@ -1,16 +1,14 @@
-import { KafkaError } from "@moldau/base";
 import {
   aclsOfMirror,
   firstOwnProducerId,
   firstOwnProducerIdRecord,
   forgetMirrorResource,
   groupsOfMirror,
-  isFollowing,
   isReadOnly,
   type MetadataRecord,
   type Mirror,
-  MIRROR_FEATURE,
   type MirrorCommand,
+  mirrorCreationError,
   mirroredAclRecord,
   mirroredGroupRecord,
   mirrorRecord,
@@ -28,22 +26,10 @@ type Command<K> = Extract<MirrorCommand, { kind: K }>;
 export function createMirror(context: MirrorContext, name: string, command: Command<"create">): MirrorOutcome {
   const { image, newUuid, nowMs } = context;
   const { source, sourceClusterId, options, isFailback } = command;
-  if (!image.features.has(MIRROR_FEATURE)) {
-    return rejected(
-      `Mirrors need the feature ${MIRROR_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`,
-    );
-  }
+  const error = mirrorCreationError(image, { name, sourceClusterId, options, isFailback });
+  if (error !== undefined) return rejected(error.message, error.code);
   const existing = mirrorsOf(image).get(name);
-  if (existing !== undefined) {
-    const isSame =
-      isFollowing(existing) &&
-      existing.sourceClusterId === sourceClusterId &&
-      existing.isFailback === isFailback &&
-      JSON.stringify(existing.options) === JSON.stringify(options);
-    if (isSame) return updateMirror(context, existing, { kind: "update", source });
-    const message = `Mirror ${name} already exists. Change it with moldau mirror update, or choose another name.`;
-    return rejected(message, KafkaError.DUPLICATE_RESOURCE);
-  }
+  if (existing !== undefined) return updateMirror(context, existing, { kind: "update", source });
   const mirror: Mirror = {
     name,
     connectionId: newUuid(),

@@ -1,9 +1,7 @@
 import type { Clock } from "@moldau/base";
-import { lastOffset } from "@moldau/record-batch";
-import type { AppendPart } from "@moldau/segment-store";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
-import type { ReplicatedBatch } from "../replication/append-replicated";
+import { type ReplicatedBatch, stageBatches } from "../partitions/stage-batches";
 import { PushedBatch } from "../replication/stream/pushed-batch";
 
 export interface WriteSettings {
@@ -23,22 +21,9 @@ export async function writeUnchanged(
   const { replica, log, snapshots } = hosted;
   const nowMs = settings.clock.nowMs();
   const fromOffset = replica.assignedEndOffset;
-  const parts: AppendPart[] = [];
-  const earlier: Promise<unknown>[] = [];
-  let unwritten = 0;
-  for (const { bytes, header, marker } of batches) {
-    const { baseOffset, maxTimestamp, partitionLeaderEpoch: leaderEpoch } = header;
-    const next = { sizeBytes: unwritten + bytes.length, maxTimestamp, lastOffset: lastOffset(header) };
-    if (log.wouldRoll(next)) {
-      // The snapshot is of the state at the beginning of the new segment.
-      if (parts.length > 0) earlier.push(log.append(parts.splice(0)).catch(() => undefined));
-      snapshots.beforeAppend(next);
-      unwritten = 0;
-    }
-    const { aborted } = replica.appendMirrored(header, marker, nowMs);
-    unwritten += bytes.length;
-    parts.push({ bytes, baseOffset, lastOffset: next.lastOffset, maxTimestamp, leaderEpoch, aborted });
-  }
+  const { parts, earlier } = stageBatches(hosted, batches, ({ header, marker }) =>
+    replica.appendMirrored(header, marker, nowMs),
+  );
   const written = log.append(parts);
   snapshots.afterAppend(all.length);
   const endOffset = replica.assignedEndOffset;

@@ -1,18 +1,9 @@
 import type { ReadResult } from "@moldau/contracts";
-import {
-  type BatchHeader,
-  batchesOf,
-  checkCrc,
-  type ControlMarker,
-  CorruptBatchError,
-  isControl,
-  lastOffset,
-  readControlMarker,
-} from "@moldau/record-batch";
-import type { AppendPart } from "@moldau/segment-store";
+import { batchesOf, checkCrc, CorruptBatchError, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
 import { startChildSpan } from "@moldau/telemetry";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
+import { type ReplicatedBatch, stageBatches } from "../partitions/stage-batches";
 import { type FetchOptions, type Following, RETRY_MS } from "./following";
 
 /** What a leader says about a partition in addition to its batches, both in a fetch response and in a push. */
@@ -72,12 +63,6 @@ function restartAtBatch(
   return hosted.whenIdle();
 }
 
-export interface ReplicatedBatch {
-  bytes: Uint8Array;
-  header: BatchHeader;
-  marker: ControlMarker | undefined;
-}
-
 /** Adds the batches to `batches`. Returns false at the first corrupt one: any later batch would leave a gap in the log. */
 export function readIntact(records: readonly Uint8Array[], batches: ReplicatedBatch[]): boolean {
   try {
@@ -104,26 +89,9 @@ function write(
   const { replica, log, cells } = hosted;
   const { clock, telemetry, nodeId } = context;
   const nowMs = clock.nowMs();
-  const parts: AppendPart[] = [];
-  const earlier: Promise<unknown>[] = [];
-  let sizeBytes = 0;
-  let unwritten = 0;
-  for (const { bytes, header, marker } of batches) {
-    const { baseOffset, maxTimestamp, partitionLeaderEpoch: leaderEpoch } = header;
-    const next = { sizeBytes: unwritten + bytes.length, maxTimestamp, lastOffset: lastOffset(header) };
-    if (log.wouldRoll(next)) {
-      // Write the batches before it first: the snapshot is of the state at the beginning of the new segment.
-      if (parts.length > 0) earlier.push(log.append(parts.splice(0)).catch(() => undefined));
-      hosted.snapshots.beforeAppend(next);
-      unwritten = 0;
-    }
-    const taken = replica.appendAsFollower(header, marker, nowMs);
-    // Any later batch would leave a gap in the log.
-    if (!taken) break;
-    unwritten += bytes.length;
-    sizeBytes += bytes.length;
-    parts.push({ bytes, baseOffset, lastOffset: next.lastOffset, maxTimestamp, leaderEpoch, aborted: taken.aborted });
-  }
+  const { parts, earlier, sizeBytes } = stageBatches(hosted, batches, ({ header, marker }) =>
+    replica.appendAsFollower(header, marker, nowMs),
+  );
   if (sizeBytes === 0) return undefined;
   throttles.noteReceived(hosted, sizeBytes);
   cells.replicationBytesIn.value += sizeBytes;

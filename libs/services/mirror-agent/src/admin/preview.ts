@@ -1,5 +1,5 @@
 import { countText, KafkaError, type MirrorNote, type MirrorOptions, type MirrorPreview } from "@moldau/base";
-import { isFollowing, MIRROR_FEATURE, mirrorsOf } from "@moldau/metadata";
+import { mirrorCreationError } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
 import { missingAccounts } from "../access/missing-accounts";
 import { noteAbout } from "../access/notes";
@@ -99,23 +99,9 @@ async function examine(
   return { ...preview, notes: notes.flat().sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level)) };
 }
 
-/** The reasons for which the controller would reject the mirror. It accepts the repetition of a creation. */
-function definitionNotes({ image }: LocalCluster, source: Source, { name, options, isFailback }: Wanted): MirrorNote[] {
-  const problem = (message: string): MirrorNote[] => [{ level: "problem", kind: "source", subject: "", message }];
-  if (!image.features.has(MIRROR_FEATURE)) {
-    return problem(
-      `Mirrors need the feature ${MIRROR_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`,
-    );
-  }
-  const existing = mirrorsOf(image).get(name);
-  if (existing === undefined) return [];
-  const isSame =
-    isFollowing(existing) &&
-    existing.sourceClusterId === source.clusterId &&
-    existing.isFailback === isFailback &&
-    JSON.stringify(existing.options) === JSON.stringify(options);
-  if (isSame) return [];
-  return problem(`Mirror ${name} already exists. Change it with moldau mirror update, or choose another name.`);
+function definitionNotes({ image }: LocalCluster, source: Source, wanted: Wanted): MirrorNote[] {
+  const error = mirrorCreationError(image, { ...wanted, sourceClusterId: source.clusterId });
+  return error === undefined ? [] : [{ level: "problem", kind: "source", subject: "", message: error.message }];
 }
 
 /** The request needs DescribeConfigs on the cluster, which a mirror does not need otherwise. */

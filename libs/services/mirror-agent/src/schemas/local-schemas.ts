@@ -1,9 +1,10 @@
-import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import { isReadOnly, mirroredTopicOf, type TopicImage } from "@moldau/metadata";
-import { batchSizeAt, isControl, readBatchHeader, recordsOf } from "@moldau/record-batch";
+import { batchesOf, isControl, lastOffset, recordsOf } from "@moldau/record-batch";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf, MirrorError } from "../mirror-error";
+import { readHere, succeeded } from "../supervise/compare-logs";
 
 const READ_BYTES = 1024 * 1024;
 /** A topic without schemas is far smaller. */
@@ -32,7 +33,7 @@ async function hasNoSchemas(local: LocalCluster, topic: TopicImage): Promise<boo
   const text = new TextDecoder();
   const keys = new Set<string>();
   let readBytes = 0;
-  for await (const batch of batchesOf(local, topic)) {
+  for await (const batch of dataBatchesOf(local, topic)) {
     readBytes += batch.length;
     if (readBytes > TOPIC_BYTES_MAX) return false;
     for (const record of recordsOf(batch, 0, { decompress })) {
@@ -47,34 +48,23 @@ async function hasNoSchemas(local: LocalCluster, topic: TopicImage): Promise<boo
 }
 
 /** The batches with data in the topic's only partition. */
-async function* batchesOf(local: LocalCluster, { id, partitions }: TopicImage): AsyncGenerator<Uint8Array, void> {
+async function* dataBatchesOf(local: LocalCluster, { id, partitions }: TopicImage): AsyncGenerator<Uint8Array, void> {
   const { leader, leaderEpoch } = partitions[0]!;
   if (leader < 0) throw new Error("it has no leader");
-  const broker = local.context.peers.broker(leader);
   const place = { topicId: id, partition: 0, currentLeaderEpoch: leaderEpoch };
-  const reader = { replicaId: CONSUMER, isolationLevel: 0 };
   const offsetAt = async (timestamp: number) => {
-    const request = { ...reader, timeoutMs: 5_000, partitions: [{ ...place, timestamp }] };
-    return succeeded(await broker.listOffsets(request, local.call())).offset;
+    const request = { replicaId: CONSUMER, isolationLevel: 0, timeoutMs: 5_000, partitions: [{ ...place, timestamp }] };
+    const reply = await local.context.peers.broker(leader).listOffsets(request, local.call());
+    return succeeded(reply.partitions[0]).offset;
   };
-  const limits = { replicaEpoch: -1, maxWaitMs: 0, minBytes: 0, maxBytes: READ_BYTES, rackId: "" };
-  const unknown = { lastFetchedEpoch: -1, logStartOffset: -1, highWatermark: -1 };
   const endOffset = await offsetAt(LATEST);
   for (let offset = await offsetAt(EARLIEST); offset < endOffset;) {
     const fetchOffset = offset;
-    const request = { ...reader, ...limits, partitions: [{ ...place, ...unknown, fetchOffset, maxBytes: READ_BYTES }] };
-    const bytes = Buffer.concat(succeeded(await broker.read(request, local.call())).records);
-    for (let at = 0; at + (batchSizeAt(bytes, at) ?? Infinity) <= bytes.length;) {
-      const { attributes, baseOffset, lastOffsetDelta, sizeBytes } = readBatchHeader(bytes, at);
-      if (!isControl(attributes)) yield bytes.subarray(at, at + sizeBytes);
-      offset = baseOffset + lastOffsetDelta + 1;
-      at += sizeBytes;
+    const bytes = await readHere(local, place, { fetchOffset, maxBytes: READ_BYTES });
+    for (const { header, position } of batchesOf(bytes)) {
+      if (!isControl(header.attributes)) yield bytes.subarray(position, position + header.sizeBytes);
+      offset = lastOffset(header) + 1;
     }
     if (offset <= fetchOffset) throw new Error(`it has no batch at offset ${fetchOffset}`);
   }
-}
-
-function succeeded<T extends { errorCode: number }>({ partitions: [result] }: { partitions: readonly T[] }): T {
-  if (result?.errorCode === KafkaError.NONE) return result;
-  throw new Error(kafkaErrorName(result?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR));
 }
