@@ -30,8 +30,11 @@ module.exports = class extends TestEnvironment {
     runInContext(`const { ${constantGlobals} } = globalThis;`, this.getVmContext());
   }
 
-  /** Tells the waits of e2e-support when the running test or hook times out. */
-  handleTestEvent({ name, hook, test }, { testTimeout }) {
+  /** Tells the waits of e2e-support when the running test or hook times out, and explains a timeout. */
+  handleTestEvent({ name, hook, test, error }, { testTimeout }) {
+    // A pending file call or socket distinguishes a slow machine from a promise that nothing will settle.
+    if (typeof error === "string" && error.startsWith("Exceeded timeout"))
+      test?.errors.unshift(`Active resources of the process: ${process.getActiveResourcesInfo().join(", ")}`);
     if (name !== "hook_start" && name !== "test_fn_start") return;
     this.global.testDeadlineMs = performance.now() + ((hook ?? test).timeout ?? testTimeout);
   }
