@@ -7,7 +7,8 @@ import {
 } from "@moldau/metadata";
 import { buildControlBatch, type ControlMarker } from "@moldau/record-batch";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import { readIntact, type ReplicatedBatch } from "../replication/append-replicated";
+import type { ReplicatedBatch } from "../partitions/stage-batches";
+import { readIntact } from "../replication/append-replicated";
 import { MirroredPartition, ownSeal } from "./mirrored-partition";
 import { type WriteSettings, writeUnchanged } from "./write-unchanged";
 
