@@ -26,6 +26,7 @@ const hotPath = [
   "libs/roles/broker/src/partitions/hosted-partition.ts",
   "libs/roles/broker/src/partitions/read-wait.ts",
   "libs/roles/broker/src/partitions/report-written.ts",
+  "libs/roles/broker/src/partitions/stage-batches.ts",
   "libs/roles/broker/src/replication/append-replicated.ts",
   "libs/roles/broker/src/replication/fetch-loop.ts",
   "libs/roles/broker/src/replication/stream",

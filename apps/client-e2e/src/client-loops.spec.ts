@@ -113,7 +113,7 @@ it("a loop goes where seek says, and leaves a paused partition alone", async () 
       consumer.resume([at]);
     }
     if (record.partition === 1 && numberOf(record) === 5) void consumer.close();
-  }, { concurrency: 2 }); // prettier-ignore
+  }, { concurrency: 2 }); // oxfmt-ignore
   const of = (partition: number) => seen.filter((each) => each.startsWith(`${partition}-`) || each === "resumed");
   expect(of(0).slice(0, -1)).toEqual(["0-0", "0-1", "0-2", "0-3", "0-2", "0-3", "0-4", "0-5"]);
   expect(of(1)).toEqual(["1-0", "1-1", "resumed", "1-2", "1-3", "1-4", "1-5"]);

@@ -141,29 +141,26 @@ it.concurrent("a job keeps its lock for longer than the lock duration, also duri
   expect(await lagOf("long-job")).toBe(0);
 });
 
-it.concurrent(
-  "a stop aborts and releases a job that outlasts its timeout, and a slow worker hoards no jobs",
-  async () => {
-    await queue("stuck", 3);
-    const stop = new AbortController();
-    const worker = workerOf("stuck", { signal: stop.signal, stopTimeoutMs: 50, onWarning() {} });
-    let jobSignal: AbortSignal | undefined;
-    await worker.run((_job, { signal }) => {
-      jobSignal = signal;
-      stop.abort();
-      return new Promise(() => undefined);
-    });
-    expect(jobSignal?.aborted).toBe(true);
-    await using consumer = createShareConsumer(memberOf("stuck"));
-    await consumer.subscribe(["stuck"]);
-    expect(deliveries(await receive(consumer, 3)).sort()).toEqual([
-      // Apache Kafka counts a released delivery as an attempt.
-      [0, isApacheKafka ? 2 : 1],
-      [1, 1],
-      [2, 1],
-    ]);
-  },
-);
+it.concurrent("a stop aborts and releases a job that outlasts its timeout, and a slow worker hoards no jobs", async () => {
+  await queue("stuck", 3);
+  const stop = new AbortController();
+  const worker = workerOf("stuck", { signal: stop.signal, stopTimeoutMs: 50, onWarning() {} });
+  let jobSignal: AbortSignal | undefined;
+  await worker.run((_job, { signal }) => {
+    jobSignal = signal;
+    stop.abort();
+    return new Promise(() => undefined);
+  });
+  expect(jobSignal?.aborted).toBe(true);
+  await using consumer = createShareConsumer(memberOf("stuck"));
+  await consumer.subscribe(["stuck"]);
+  expect(deliveries(await receive(consumer, 3)).sort()).toEqual([
+    // Apache Kafka counts a released delivery as an attempt.
+    [0, isApacheKafka ? 2 : 1],
+    [1, 1],
+    [2, 1],
+  ]);
+});
 
 it.concurrent("a share consumer acknowledges single records, and reports a lock that has expired", async () => {
   await queue("manual", 4, { settings: { "share.record.lock.duration.ms": `${LOCK_MS}` } });

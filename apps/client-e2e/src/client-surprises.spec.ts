@@ -37,7 +37,7 @@ describe.each(["classic", "consumer"] as const)("a member of a %s group", (group
   };
 
   it.each([
-    ["throws", () => { throw new Error("a mistake"); }], // prettier-ignore
+    ["throws", () => { throw new Error("a mistake"); }], // oxfmt-ignore
     ["rejects", () => Promise.reject(new Error("a mistake"))],
   ])("keeps its place when onAssigned %s, and poll tells it once", async (how, mistake) => {
     const topic = `${groupProtocol}-${how}`;
@@ -114,7 +114,7 @@ it("each send ends in time while the cluster is away, also those that wait for r
   const startMs = performance.now();
   const value = Buffer.alloc(10_000);
   const ends = await Promise.all(
-    Array.from({ length: 40 }, () => producer.send({ topic: "t", value }).then(() => -1, () => performance.now() - startMs)), // prettier-ignore
+    Array.from({ length: 40 }, () => producer.send({ topic: "t", value }).then(() => -1, () => performance.now() - startMs)), // oxfmt-ignore
   );
   // Without a limit for the whole, the last of these eight buffers would end after eight times as long.
   expect(Math.min(...ends)).toBeGreaterThan(0);

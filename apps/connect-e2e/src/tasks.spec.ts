@@ -93,31 +93,28 @@ describe("validation", () => {
 });
 
 describe("a source", () => {
-  test.concurrent(
-    "continues from Java's offsets, restarts after a failure, and has offsets that can be changed",
-    async () => {
-      await fixture.send("offsets", ['{"next":2}'], '["resume",{"table":"t","db":"d"}]');
-      const properties = source("resume", { password: "hunter2", ...fault("resume", "throw") });
-      const { task, statuses, topics, failure } = fixture.start(runtime, properties, { isPaused: true });
-      await eventually(() => expect(statuses).toEqual([{ state: "PAUSED" }]));
-      task.setPaused(false);
-      expect(await failure()).toBe("the connection with the password [hidden] was lost.");
-      await eventually(async () => expect(await fixture.numbers("resume")).toEqual(range(10, 2)));
-      await task.stop();
-      expect(JSON.stringify([statuses, fixture.logs])).not.toContain("hunter2");
-      expect([task.statistics(), topics[0]]).toMatchObject([{ records: 8, restarts: 1 }, "resume"]);
+  test.concurrent("continues from Java's offsets, restarts after a failure, and has offsets that can be changed", async () => {
+    await fixture.send("offsets", ['{"next":2}'], '["resume",{"table":"t","db":"d"}]');
+    const properties = source("resume", { password: "hunter2", ...fault("resume", "throw") });
+    const { task, statuses, topics, failure } = fixture.start(runtime, properties, { isPaused: true });
+    await eventually(() => expect(statuses).toEqual([{ state: "PAUSED" }]));
+    task.setPaused(false);
+    expect(await failure()).toBe("the connection with the password [hidden] was lost.");
+    await eventually(async () => expect(await fixture.numbers("resume")).toEqual(range(10, 2)));
+    await task.stop();
+    expect(JSON.stringify([statuses, fixture.logs])).not.toContain("hunter2");
+    expect([task.statistics(), topics[0]]).toMatchObject([{ records: 8, restarts: 1 }, "resume"]);
 
-      const partition = { db: "d", table: "t" };
-      expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 10 } }]);
-      await runtime.alterOffsets({ properties }, [{ partition, offset: { next: 2n ** 60n } }]);
-      expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 2n ** 60n } }]);
-      await expect(runtime.alterOffsets({ properties }, [{ partition }])).rejects.toMatchObject({
-        name: "ConfigError",
-      });
-      await runtime.resetOffsets({ properties });
-      expect(await runtime.offsets({ properties })).toEqual([]);
-    },
-  );
+    const partition = { db: "d", table: "t" };
+    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 10 } }]);
+    await runtime.alterOffsets({ properties }, [{ partition, offset: { next: 2n ** 60n } }]);
+    expect(await runtime.offsets({ properties })).toEqual([{ partition, offset: { next: 2n ** 60n } }]);
+    await expect(runtime.alterOffsets({ properties }, [{ partition }])).rejects.toMatchObject({
+      name: "ConfigError",
+    });
+    await runtime.resetOffsets({ properties });
+    expect(await runtime.offsets({ properties })).toEqual([]);
+  });
 
   test.concurrent("writes dead letters, which a replay processes after the cause is fixed", async () => {
     const base = source("letters", {
@@ -256,26 +253,23 @@ describe("a sink", () => {
     expect(await runtime.offsets({ properties })).toEqual([]);
   });
 
-  test.concurrent(
-    "a slow sink commits, and hands partitions over, before it has written all that it has polled",
-    async () => {
-      await fixture.admin.createTopic({ name: "slow", partitions: 2 });
-      await fixture.send("slow", range(200), undefined, 2);
-      const keys = { "consumer.override.max.poll.records": "200", "consumer.override.heartbeat.interval.ms": "100" };
-      const properties = sink("slow", keys);
-      const slow = fixture.start(runtime, { ...properties, "put.ms": "300" }, { taskCount: 2 });
-      await eventually(async () => expect(await committed("slow")).toBeGreaterThan(0));
-      const fast = fixture.start(runtime, properties, { taskId: 1, taskCount: 2 });
-      await eventually(() => expect(fast.task.statistics().records).toBeGreaterThan(0));
-      await slow.task.stop();
-      await eventually(() => expect(new Set(fixture.lines(properties.file!)).size).toBe(200));
-      await fast.task.stop();
-      const lines = fixture.lines(properties.file!);
-      for (const partition of [0, 1]) {
-        expect(lines.filter((n) => n % 2 === partition)).toEqual(range(200).filter((n) => n % 2 === partition));
-      }
-    },
-  );
+  test.concurrent("a slow sink commits, and hands partitions over, before it has written all that it has polled", async () => {
+    await fixture.admin.createTopic({ name: "slow", partitions: 2 });
+    await fixture.send("slow", range(200), undefined, 2);
+    const keys = { "consumer.override.max.poll.records": "200", "consumer.override.heartbeat.interval.ms": "100" };
+    const properties = sink("slow", keys);
+    const slow = fixture.start(runtime, { ...properties, "put.ms": "300" }, { taskCount: 2 });
+    await eventually(async () => expect(await committed("slow")).toBeGreaterThan(0));
+    const fast = fixture.start(runtime, properties, { taskId: 1, taskCount: 2 });
+    await eventually(() => expect(fast.task.statistics().records).toBeGreaterThan(0));
+    await slow.task.stop();
+    await eventually(() => expect(new Set(fixture.lines(properties.file!)).size).toBe(200));
+    await fast.task.stop();
+    const lines = fixture.lines(properties.file!);
+    for (const partition of [0, 1]) {
+      expect(lines.filter((n) => n % 2 === partition)).toEqual(range(200).filter((n) => n % 2 === partition));
+    }
+  });
 
   test.concurrent("starts where the target says, and commits only what the target has confirmed", async () => {
     const properties = sink("held", { "start.at": "2", "hold.from": "6" });
@@ -287,23 +281,20 @@ describe("a sink", () => {
   });
 });
 
-test.concurrent(
-  "a record's trace leads from the source to the sink, and a collector that is down is logged",
-  async () => {
-    const tracing = startTracing({ ...createTestTelemetry(), service: "test", nodeId: 0, url: "", sampleRatio: 0 });
-    const keys = { "moldau.otlp.endpoint": `http://127.0.0.1:${await freePort()}`, "moldau.trace.sample.ratio": "1" };
-    const traced = fixture.runtime(keys, new ServiceTracing(tracing, "moldau-connect"));
-    await fixture.admin.createTopic({ name: "traced" });
-    fixture.start(traced, source("tracer", { topic: "traced", count: "1" }));
-    fixture.start(traced, sink("traced"));
-    await eventually(() => expect(fixture.lines(join(fixture.folder, "traced"))).toEqual([0]));
-    await traced.close();
-    const spans = tracing.recent();
-    const { traceId, spanId } = spans.find(({ name }) => name === "send traced")!;
-    expect(spans.find(({ name }) => name === "process traced")).toMatchObject({ traceId, parentSpanId: spanId });
-    expect(fixture.logs).toContainEqual(expect.stringMatching(/^warn traces /));
-  },
-);
+test.concurrent("a record's trace leads from the source to the sink, and a collector that is down is logged", async () => {
+  const tracing = startTracing({ ...createTestTelemetry(), service: "test", nodeId: 0, url: "", sampleRatio: 0 });
+  const keys = { "moldau.otlp.endpoint": `http://127.0.0.1:${await freePort()}`, "moldau.trace.sample.ratio": "1" };
+  const traced = fixture.runtime(keys, new ServiceTracing(tracing, "moldau-connect"));
+  await fixture.admin.createTopic({ name: "traced" });
+  fixture.start(traced, source("tracer", { topic: "traced", count: "1" }));
+  fixture.start(traced, sink("traced"));
+  await eventually(() => expect(fixture.lines(join(fixture.folder, "traced"))).toEqual([0]));
+  await traced.close();
+  const spans = tracing.recent();
+  const { traceId, spanId } = spans.find(({ name }) => name === "send traced")!;
+  expect(spans.find(({ name }) => name === "process traced")).toMatchObject({ traceId, parentSpanId: spanId });
+  expect(fixture.logs).toContainEqual(expect.stringMatching(/^warn traces /));
+});
 
 test("the HTTP sink writes responses to its default report topics, and never reads them", async () => {
   const server = createServer((request, response) => {

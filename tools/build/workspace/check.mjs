@@ -50,7 +50,7 @@ if (sources.length > 0) {
   step("lint", "node_modules/eslint/bin/eslint.js", ["--no-warn-ignored", ...sources]);
   const typed = sources.filter((file) => !file.endsWith(".mjs"));
   if (typed.length > 0) step("promises and switches", "node_modules/oxlint/bin/oxlint", ["--type-aware", ...typed]);
-  step("format", "node_modules/prettier/bin/prettier.cjs", ["--check", "--log-level", "warn", ...sources]);
+  step("format", "node_modules/oxfmt/bin/oxfmt", ["--check", "--no-error-on-unmatched-pattern", ...sources]);
 }
 const affected = ["affected", "--target", "test", "--base", values.base, "--output-style", "static"];
 step("tests of the affected projects", nxProgram, affected);

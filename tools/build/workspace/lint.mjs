@@ -32,18 +32,8 @@ const steps = [
   ["no file imports itself through others", process.execPath, ["tools/build/workspace/import-circles.mjs"]],
   [
     "format",
-    bin("prettier"),
-    [
-      "--check",
-      "--log-level",
-      "warn",
-      "libs",
-      "apps",
-      "tools",
-      "docs/examples",
-      "eslint.config.mjs",
-      "jest.config.cjs",
-    ],
+    bin("oxfmt"),
+    ["--check", "libs", "apps", "tools", "docs/examples", "eslint.config.mjs", "jest.config.cjs"],
   ],
   ["gRPC contracts: lint", bin("buf"), ["lint"], { cwd: join(root, "proto") }],
 ];

@@ -13,7 +13,8 @@ const CLOCK_SKEW_MS = 60_000;
 export class LetterRestorer {
   /** The last read of a source partition, which often has the next letter's record too. */
   private recent:
-    { topicId: string; topic: string; partition: number; records: Map<number, IncomingRecord> } | undefined;
+    | { topicId: string; topic: string; partition: number; records: Map<number, IncomingRecord> }
+    | undefined;
 
   constructor(private readonly admin: Admin) {}
 

@@ -7,7 +7,8 @@ import { type QueryOptions, runQuery } from "./index";
 
 type Data = string | Uint8Array | null;
 type Given =
-  Data | (Partial<Pick<IncomingRecord, "partition" | "timestampMs" | "headers">> & { key?: Data; value: Data });
+  | Data
+  | (Partial<Pick<IncomingRecord, "partition" | "timestampMs" | "headers">> & { key?: Data; value: Data });
 type Topics = Record<string, readonly Given[]>;
 
 const folder = mkdtempSync(join(tmpdir(), "moldau-query-spec-"));

@@ -116,6 +116,7 @@ export type JobEvent =
   | { readonly type: "report"; readonly report: Report };
 
 export type Outcome<T = unknown> =
-  { readonly type: "done"; readonly result: T } | { readonly type: "failed"; readonly failure: Failure };
+  | { readonly type: "done"; readonly result: T }
+  | { readonly type: "failed"; readonly failure: Failure };
 
 export type FromThread = JobEvent | Outcome | { readonly type: "request"; readonly id: number; readonly name: Request };

@@ -7,7 +7,8 @@ import { errorOf, notSearch, type SearchClient } from "./search-client";
 
 /** An operation needs no further attempt. */
 export type Outcome =
-  { readonly kind: "applied" } | { readonly kind: "document" | "conflict"; readonly failure: Failure };
+  | { readonly kind: "applied" }
+  | { readonly kind: "document" | "conflict"; readonly failure: Failure };
 
 export interface BulkListener {
   settled(operation: Operation, outcome: Outcome): void;

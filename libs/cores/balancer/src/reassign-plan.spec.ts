@@ -8,12 +8,12 @@ const on = (...replicas: number[][]): PlanPartition[] =>
   replicas.map((each, partition) => ({ topic: "t", partition, replicas: each }));
 
 it("leaves well-placed replicas alone", () => {
-  const now = [[1, 2], [2, 3], [3, 1]]; // prettier-ignore
+  const now = [[1, 2], [2, 3], [3, 1]]; // oxfmt-ignore
   expect(planReassignment(on(...now), brokers(1, 2, 3))).toEqual(now);
 });
 
 it("empties a broker by moving only its replicas", () => {
-  expect(planReassignment(on([1, 2], [2, 3], [3, 1]), brokers(1, 2))).toEqual([[1, 2], [2, 1], [1, 2]]); // prettier-ignore
+  expect(planReassignment(on([1, 2], [2, 3], [3, 1]), brokers(1, 2))).toEqual([[1, 2], [2, 1], [1, 2]]); // oxfmt-ignore
 });
 
 it("gives a new broker its share", () => {
@@ -22,7 +22,7 @@ it("gives a new broker its share", () => {
 });
 
 it("changes the number of replicas and keeps the preferred leader", () => {
-  expect(planReassignment(on([1], [2]), brokers(1, 2, 3), 3)).toEqual([[1, 2, 3], [2, 3, 1]].map((each) => expect.arrayContaining(each))); // prettier-ignore
+  expect(planReassignment(on([1], [2]), brokers(1, 2, 3), 3)).toEqual([[1, 2, 3], [2, 3, 1]].map((each) => expect.arrayContaining(each))); // oxfmt-ignore
   expect(planReassignment(on([2, 1, 3]), brokers(1, 2, 3), 1)).toEqual([[2]]);
 });
 

@@ -1,6 +1,11 @@
 /** States in the log. Kafka calls an id without a record, or with a tombstone, Dead. */
 export type TransactionStatus =
-  "Empty" | "Ongoing" | "PrepareCommit" | "PrepareAbort" | "CompleteCommit" | "CompleteAbort";
+  | "Empty"
+  | "Ongoing"
+  | "PrepareCommit"
+  | "PrepareAbort"
+  | "CompleteCommit"
+  | "CompleteAbort";
 
 /** Some partitions of a topic, ascending and without duplicates. The topic is given by name, as in Kafka's records. */
 export interface TopicPartitions {

@@ -12,7 +12,8 @@ export interface Violation extends Omit<Problem, "property"> {
 }
 
 export type Decoded<T extends TSchema> =
-  { readonly value: StaticDecode<T>; readonly violation?: never } | { readonly violation: Violation };
+  | { readonly value: StaticDecode<T>; readonly violation?: never }
+  | { readonly violation: Violation };
 
 const compiled = new WeakMap<TSchema, { isValid: ValidateFunction; hasConversions: boolean }>();
 let ajv: Ajv | undefined;

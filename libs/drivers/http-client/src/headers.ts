@@ -2,7 +2,9 @@ import type { IncomingHttpHeaders } from "node:http";
 
 /** The client's SASL options are credentials too. */
 export type HttpCredentials =
-  { username: string; password: string } | { token(): string | Promise<string> } | { header: string };
+  | { username: string; password: string }
+  | { token(): string | Promise<string> }
+  | { header: string };
 
 /** The user and the password, or both as `user:password`. */
 export function basicAuthorization(...userInfo: string[]): string {

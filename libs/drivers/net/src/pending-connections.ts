@@ -7,7 +7,8 @@ import { clientOf } from "./remote-address";
  * then.
  */
 export type Admission =
-  { readonly kind: "accept"; readonly afterMs: number } | { readonly kind: "close"; readonly afterMs: number };
+  | { readonly kind: "accept"; readonly afterMs: number }
+  | { readonly kind: "close"; readonly afterMs: number };
 
 /** New connections of a port that may wait to be accepted. Further ones are closed, as the system does with a full backlog. */
 const WAITING_MAX = 1024;
@@ -20,7 +21,11 @@ const tooFast = "this address opens connections too fast (connection_creation_ra
  * Why a connection was closed before it was accepted, for counters. The first two name the configuration key or the quota.
  */
 export type RejectionReason =
-  "max_connections_per_ip" | "connection_creation_rate" | "backlog" | "tls_handshake" | "proxy_protocol";
+  | "max_connections_per_ip"
+  | "connection_creation_rate"
+  | "backlog"
+  | "tls_handshake"
+  | "proxy_protocol";
 
 export interface PendingConnectionsOptions {
   accept(socket: Socket): void;

@@ -8,7 +8,14 @@
  * - rejected: any other failure.
  */
 export type FailureKind =
-  "settings" | "credentials" | "denied" | "unavailable" | "unsupported" | "missing" | "changed" | "rejected";
+  | "settings"
+  | "credentials"
+  | "denied"
+  | "unavailable"
+  | "unsupported"
+  | "missing"
+  | "changed"
+  | "rejected";
 
 /** A cause that stores report with several kinds: the store is out of space or quota, or the object is archived. */
 export type FailureReason = "full" | "archived";

@@ -6,7 +6,15 @@ export const combinations = ["allOf", "anyOf", "oneOf"] as const;
 
 /** "$ref" is a reference that is not followed. */
 export type Kind =
-  (typeof types)[number] | (typeof combinations)[number] | "true" | "false" | "enum" | "const" | "not" | "if" | "$ref";
+  | (typeof types)[number]
+  | (typeof combinations)[number]
+  | "true"
+  | "false"
+  | "enum"
+  | "const"
+  | "not"
+  | "if"
+  | "$ref";
 
 /** Keywords that imply a kind where there is no `type`. */
 const implied = Object.entries({

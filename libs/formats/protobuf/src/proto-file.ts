@@ -137,7 +137,7 @@ export const INT32_MAX = 2 ** 31 - 1;
 /** Messages, or values of options, inside each other; protoc's limit for messages. */
 export const DEPTH_MAX = 32;
 
-// prettier-ignore
+// oxfmt-ignore
 const scalarTypes = {
   double: 1, float: 2, int64: 3, uint64: 4, int32: 5, fixed64: 6, fixed32: 7, bool: 8,
   string: 9, bytes: 12, uint32: 13, sfixed32: 15, sfixed64: 16, sint32: 17, sint64: 18,

@@ -7,7 +7,15 @@ export interface Field {
 }
 
 export type PrimitiveKind =
-  "BOOLEAN" | "INTEGER" | "BIGINT" | "DOUBLE" | "STRING" | "BYTES" | "DATE" | "TIME" | "TIMESTAMP";
+  | "BOOLEAN"
+  | "INTEGER"
+  | "BIGINT"
+  | "DOUBLE"
+  | "STRING"
+  | "BYTES"
+  | "DATE"
+  | "TIME"
+  | "TIMESTAMP";
 
 export type DataType =
   | { readonly kind: PrimitiveKind }
@@ -30,7 +38,15 @@ export type DataType =
  * | MAP | Map |
  */
 export type Value =
-  null | boolean | number | bigint | string | Uint8Array | Decimal | readonly Value[] | ReadonlyMap<Value, Value>;
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | Uint8Array
+  | Decimal
+  | readonly Value[]
+  | ReadonlyMap<Value, Value>;
 
 /** One value for each column, in order. */
 export type Row = readonly Value[];

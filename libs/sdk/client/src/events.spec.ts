@@ -1,7 +1,7 @@
 import { Events } from "./events";
 
 it.each([
-  ["throws", () => { throw new Error("a mistake"); }], // prettier-ignore
+  ["throws", () => { throw new Error("a mistake"); }], // oxfmt-ignore
   ["rejects", () => Promise.reject(new Error("a mistake"))],
 ])("a listener that %s is a warning, once", async (_how, listener) => {
   const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);

@@ -22,7 +22,13 @@ export type ClientEvent =
   | RequestEvent;
 
 export type ObservedEvent =
-  WatermarkEvent | LeaderEvent | ShardOwnerEvent | ControllerEvent | LogEvent | MetadataEvent | UncleanElectionEvent;
+  | WatermarkEvent
+  | LeaderEvent
+  | ShardOwnerEvent
+  | ControllerEvent
+  | LogEvent
+  | MetadataEvent
+  | UncleanElectionEvent;
 
 export type RunEvent = FinalReadsEvent;
 

@@ -40,7 +40,7 @@ it("what is stored of a password is as Python computes it", () => {
     "F6929IDyLV64qethpRlAqMxcQ97IyZ7osRIvWDmkszdHeVXBMVYULNkP2GJC41eRBjtPtGp8e0sE3a71rFw37Q==",
   );
   expect(fits(credential, salted)).toBe(true);
-  expect(fits(credential, salted.map((byte) => byte ^ 1))).toBe(false); // prettier-ignore
+  expect(fits(credential, salted.map((byte) => byte ^ 1))).toBe(false); // oxfmt-ignore
 });
 
 describe("a SCRAM client does not go on with", () => {

@@ -27,9 +27,8 @@ const entities: Record<string, string> = { lt: "<", gt: ">", amp: "&", quot: '"'
 
 function readJunit(xml: string): Result[] {
   const attribute = (name: string, tag: string): string =>
-    (new RegExp(` ${name}="([^"]*)"`).exec(tag)?.[1] ?? "").replace(
-      /&(#?)(\w+);/g,
-      (all, hash: string, code: string) => (hash ? String.fromCodePoint(Number(`0${code}`)) : (entities[code] ?? all)),
+    (new RegExp(` ${name}="([^"]*)"`).exec(tag)?.[1] ?? "").replace(/&(#?)(\w+);/g, (all, hash: string, code: string) =>
+      hash ? String.fromCodePoint(Number(`0${code}`)) : (entities[code] ?? all),
     );
   return xml
     .split("<testcase")

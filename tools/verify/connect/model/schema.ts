@@ -7,7 +7,12 @@ export class Dice {
   constructor(private readonly seed: number) {}
 
   below(limit: number): number {
-    return createHash("md5").update(`${this.seed} ${this.draws++}`).digest().readUInt32LE() % limit;
+    return (
+      createHash("md5")
+        .update(`${this.seed} ${this.draws++}`)
+        .digest()
+        .readUInt32LE() % limit
+    );
   }
 
   oneIn(count: number): boolean {

@@ -12,7 +12,9 @@ export interface Observed {
 }
 
 export type Verdict =
-  { outcome: "equal" } | { outcome: "reported"; cause: string } | { outcome: "failed"; why: string };
+  | { outcome: "equal" }
+  | { outcome: "reported"; cause: string }
+  | { outcome: "failed"; why: string };
 
 /** Sums of doubles depend on the order of their terms. */
 const isClose = (a: unknown, b: unknown): boolean =>

@@ -26,7 +26,14 @@ export type Route = "direct" | "regrouped" | "twice" | "chained";
 export type Operation =
   | {
       kind:
-        "copy" | "aggregate" | "processor" | "rollup" | "tableGroups" | "tableJoin" | "foreignKeyJoin" | "globalJoin";
+        | "copy"
+        | "aggregate"
+        | "processor"
+        | "rollup"
+        | "tableGroups"
+        | "tableJoin"
+        | "foreignKeyJoin"
+        | "globalJoin";
     }
   | {
       kind: "window";

@@ -50,7 +50,8 @@ type ValueOf<K extends KeyDefinition> = K extends { values: readonly (infer V)[]
 /** The parsed values of a definition. */
 export type ConfigOf<D extends ConfigDefinition> = {
   readonly [Name in keyof D]:
-    ValueOf<D[Name]> | (D[Name] extends { required: true } | { default: unknown } ? never : undefined);
+    | ValueOf<D[Name]>
+    | (D[Name] extends { required: true } | { default: unknown } ? never : undefined);
 };
 
 /** In these names, a final `*` matches any suffix. */

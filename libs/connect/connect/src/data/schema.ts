@@ -2,7 +2,15 @@
 import type { Value } from "./value";
 
 export type PrimitiveType =
-  "int8" | "int16" | "int32" | "int64" | "float32" | "float64" | "boolean" | "string" | "bytes";
+  | "int8"
+  | "int16"
+  | "int32"
+  | "int64"
+  | "float32"
+  | "float64"
+  | "boolean"
+  | "string"
+  | "bytes";
 
 export interface SchemaOptions {
   /** The value may be null. */

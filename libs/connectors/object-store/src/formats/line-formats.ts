@@ -25,9 +25,8 @@ export function stringFormat(config: SinkConfig): Format {
 
 export function byteArrayFormat(config: SinkConfig): Format {
   // Values are trimmed, so a separator that is a real newline arrives as the empty string.
-  const separator = (config["format.bytearray.separator"] || "\n").replace(
-    /\\(u[\da-fA-F]{4}|.)/g,
-    (_, code: string) => (code.length > 1 ? String.fromCharCode(parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? code)),
+  const separator = (config["format.bytearray.separator"] || "\n").replace(/\\(u[\da-fA-F]{4}|.)/g, (_, code: string) =>
+    code.length > 1 ? String.fromCharCode(parseInt(code.slice(1), 16)) : (ESCAPES[code] ?? code),
   );
   return lineFormat(config, config["format.bytearray.extension"], Buffer.from(separator), (value) => {
     if (ArrayBuffer.isView(value)) return value;

@@ -20,7 +20,11 @@ import { testGroupConfig } from "./group-config";
 
 /** A batch is written twice if the leader of the shard's partition moves during the append. */
 export type AppendEnd =
-  "committed" | "committed twice" | "refused" | "written, outcome lost" | "not written, outcome lost";
+  | "committed"
+  | "committed twice"
+  | "refused"
+  | "written, outcome lost"
+  | "not written, outcome lost";
 
 type Effect = ShardEffect<GroupReply, GroupRecord, GroupEvent>;
 type Reply = Draft<ConsumerGroupHeartbeatResponse>;

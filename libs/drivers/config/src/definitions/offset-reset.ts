@@ -1,6 +1,7 @@
 /** Where a share group starts in a partition for which it has no state. Source: ShareGroupAutoOffsetResetStrategy. */
 export type ShareOffsetReset =
-  { readonly to: "earliest" | "latest" } | { readonly to: "by_duration"; readonly durationMs: number };
+  | { readonly to: "earliest" | "latest" }
+  | { readonly to: "by_duration"; readonly durationMs: number };
 
 /** The format of Java's Duration.parse, without negative parts. */
 const DURATION = /^\+?P(?=.)(?:\+?(\d+)D)?(?:T(?=.)(?:\+?(\d+)H)?(?:\+?(\d+)M)?(?:\+?(\d+(?:[.,]\d{0,9})?)S)?)?$/i;

@@ -20,7 +20,12 @@ export interface RollCandidate {
 }
 
 export type RollReason =
-  "size" | "time" | "offsetIndexFull" | "timeIndexFull" | "transactionIndexFull" | "offsetOverflow";
+  | "size"
+  | "time"
+  | "offsetIndexFull"
+  | "timeIndexFull"
+  | "transactionIndexFull"
+  | "offsetOverflow";
 
 /**
  * Why the batch has to begin a new segment; undefined if it need not. Age is measured by the timestamps of the batches if the first has

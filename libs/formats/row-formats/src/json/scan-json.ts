@@ -203,7 +203,8 @@ function structScan(fields: readonly Field[], options: JsonOptions): (scanner: S
   // The records of a topic nearly always have the same names in the same order. A name is remembered with its quotes and its colon, and
   // with the white space around them, so that one comparison passes all of that.
   const remembered: (
-    { readonly name: Uint8Array; readonly index: number; readonly misfit: Misfit | undefined } | undefined
+    | { readonly name: Uint8Array; readonly index: number; readonly misfit: Misfit | undefined }
+    | undefined
   )[] = [];
   const indexOfName = (scanner: Scanner, position: number): number => {
     const last = remembered[position];

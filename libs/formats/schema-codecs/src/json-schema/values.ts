@@ -105,7 +105,8 @@ export const stringRule: Rule<string> = function* (schema, run) {
   if (name === undefined) return;
   const format = fullFormats[name];
   const test = (typeof format === "object" && "validate" in format ? format.validate : format) as
-    RegExp | ((text: string) => boolean);
+    | RegExp
+    | ((text: string) => boolean);
   const wrong = failure(`must match format "${name}"`);
   yield (text) => {
     if (text.length > FORMATTED_LENGTH_MAX) return name === "uri" ? undefined : wrong;

@@ -85,7 +85,9 @@ interface Tokens {
 }
 
 type State =
-  { readonly at: "new" | "versions told" | "over" } | Tokens | { readonly at: "in"; readonly session: Session };
+  | { readonly at: "new" | "versions told" | "over" }
+  | Tokens
+  | { readonly at: "in"; readonly session: Session };
 
 /** Sessions are at least this long: a token that is only valid because clocks differ would otherwise end with its first request. */
 const SESSION_MS_MIN = 10_000;

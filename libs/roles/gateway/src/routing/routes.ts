@@ -2,7 +2,8 @@ import { KafkaError, type KafkaErrorCode, type NodeId, shardOf } from "@moldau/b
 import type { MetadataImage } from "@moldau/metadata";
 
 export type LeaderRoute =
-  { leaderId: NodeId; leaderEpoch: number; topicId: string; error?: undefined } | { error: KafkaErrorCode };
+  | { leaderId: NodeId; leaderEpoch: number; topicId: string; error?: undefined }
+  | { error: KafkaErrorCode };
 
 /** Finds the leader of a partition in the image, or the error code for clients if there is none. */
 export function routeToLeader(

@@ -463,7 +463,12 @@ export interface QuotaFilter {
 
 /** The special timestamps of ListOffsets (KIP-405, KIP-734, KIP-1005). */
 export type OffsetSpec =
-  "latest" | "earliest" | "max-timestamp" | "earliest-local" | "latest-tiered" | "earliest-pending-upload";
+  | "latest"
+  | "earliest"
+  | "max-timestamp"
+  | "earliest-local"
+  | "latest-tiered"
+  | "earliest-pending-upload";
 
 export interface BrokerLogDirs {
   brokerId: number;

@@ -31,7 +31,8 @@ export interface RecordToSend extends Omit<OutgoingRecord, "headers"> {
    */
   delayMs?: number | undefined;
   headers?:
-    readonly { name: string; value: HeaderValue }[] | Readonly<Record<string, HeaderValue | readonly HeaderValue[]>>;
+    | readonly { name: string; value: HeaderValue }[]
+    | Readonly<Record<string, HeaderValue | readonly HeaderValue[]>>;
 }
 
 /** The part of a producer that sends records, for code that needs nothing else. */

@@ -2,7 +2,12 @@ import type { LogEntry } from "@moldau/sql";
 
 /** Why a persistent query has skipped a record, or has written an incomplete value. */
 export type DropReason =
-  "undecodable" | "expression" | "suspect" | "unwritable" | "lost_input" | NonNullable<LogEntry["kind"]>;
+  | "undecodable"
+  | "expression"
+  | "suspect"
+  | "unwritable"
+  | "lost_input"
+  | NonNullable<LogEntry["kind"]>;
 
 /** A reason that has not occurred is absent. */
 export type DropCounts = Readonly<Partial<Record<DropReason, number>>>;

@@ -8,7 +8,8 @@ import type { Source } from "./source";
  * Version 3 also stores from which partitions the keys of a repartitioned table come.
  */
 export type PlanChoices =
-  { readonly version: 1 } | { readonly version: 2 | 3; readonly placedTopics: readonly string[] };
+  | { readonly version: 1 }
+  | { readonly version: 2 | 3; readonly placedTopics: readonly string[] };
 
 /** Everything that a query's topology depends on. Later changes of the catalog do not affect it. */
 export interface QueryDefinition {

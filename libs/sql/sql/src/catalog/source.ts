@@ -14,7 +14,8 @@ export interface DataFormat extends RowFormat {
 }
 
 export type KeyWindow =
-  { readonly type: "SESSION" } | { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number };
+  | { readonly type: "SESSION" }
+  | { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number };
 
 export interface TimestampColumn {
   readonly column: string;

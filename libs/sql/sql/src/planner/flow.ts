@@ -39,7 +39,8 @@ export interface TableFlow extends Records {
   readonly table: () => Table;
   /** The last store before this point, with its table, and how its values become rows of this flow. */
   readonly stored:
-    { readonly store: string; readonly table: Table; rowOf(key: Key, value: Row): Row | null } | undefined;
+    | { readonly store: string; readonly table: Table; rowOf(key: Key, value: Row): Row | null }
+    | undefined;
 }
 
 export type Flow = StreamFlow | TableFlow;

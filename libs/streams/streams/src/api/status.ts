@@ -6,7 +6,13 @@ import type { ClientMetric } from "@moldau/client";
  * → PENDING_ERROR → ERROR. REBALANCING includes the restoration of state, during which other tasks continue.
  */
 export type StreamsState =
-  "CREATED" | "REBALANCING" | "RUNNING" | "PENDING_SHUTDOWN" | "NOT_RUNNING" | "PENDING_ERROR" | "ERROR";
+  | "CREATED"
+  | "REBALANCING"
+  | "RUNNING"
+  | "PENDING_SHUTDOWN"
+  | "NOT_RUNNING"
+  | "PENDING_ERROR"
+  | "ERROR";
 
 export interface StreamsWarning {
   /**

@@ -28,7 +28,8 @@ interface RawSample {
 
 export class SharedSamples {
   private gathering:
-    { readonly requests: SampleRequest[]; readonly result: Promise<RawSample | undefined> } | undefined;
+    | { readonly requests: SampleRequest[]; readonly result: Promise<RawSample | undefined> }
+    | undefined;
   /** Resolves when the next round may begin. */
   private ready: Promise<unknown> = Promise.resolve();
 

@@ -33,7 +33,7 @@ export function int32Key(value: number): StoreKey {
 export function int64Key(value: number): StoreKey {
   const high = Math.floor(value / TWO_32);
   // One call, because a window store builds several of these keys for each record.
-  // prettier-ignore
+  // oxfmt-ignore
   return String.fromCharCode(
     high >>> 24, (high >>> 16) & 255, (high >>> 8) & 255, high & 255,
     value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255,

@@ -36,7 +36,8 @@ export interface NodeOptions {
   readonly isProcessor?: boolean;
   /** Set if its results depend on the order of time. With `holdsResults`, it forwards some of them only when stream time has advanced. */
   readonly time?:
-    { readonly graceMs?: number | undefined; readonly holdsResults: boolean; readonly looksUp?: boolean } | undefined;
+    | { readonly graceMs?: number | undefined; readonly holdsResults: boolean; readonly looksUp?: boolean }
+    | undefined;
   /** Its parent reads a repartition topic, whose records it needs in the order of their timestamps. */
   readonly mergesWriters?: boolean;
   /** It holds records in the task's cache, although it has no store. */

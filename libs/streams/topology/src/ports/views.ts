@@ -77,4 +77,7 @@ export interface ReadOnlyVersionedStore<K, V> {
 
 /** Any store that can be queried. */
 export type StoreView<K = unknown, V = unknown> =
-  ReadOnlyKeyValueStore<K, V> | ReadOnlyWindowStore<K, V> | ReadOnlySessionStore<K, V> | ReadOnlyVersionedStore<K, V>;
+  | ReadOnlyKeyValueStore<K, V>
+  | ReadOnlyWindowStore<K, V>
+  | ReadOnlySessionStore<K, V>
+  | ReadOnlyVersionedStore<K, V>;

@@ -8,7 +8,16 @@ export type Procedure = "cutover" | "promote" | "failover" | "failback" | "chain
 
 /** A change of the mirror's state in the target's metadata. */
 export type Transition =
-  "create" | "cutover" | "checking" | "draining" | "take-over" | "sealing" | "owned" | "freeze" | "save" | "recreate";
+  | "create"
+  | "cutover"
+  | "checking"
+  | "draining"
+  | "take-over"
+  | "sealing"
+  | "owned"
+  | "freeze"
+  | "save"
+  | "recreate";
 
 /** What happens to the source's topic `fragile`. Each of them must stop its partition. */
 export type Damage = "unclean-election" | "truncation" | "recreation" | "deletion" | "expiry";

@@ -1,7 +1,12 @@
 /** What the clients were promised. It shares no code with the product. */
 
 export type RecoveryInvariant =
-  "wrong-records" | "wrong-schema" | "unavailable" | "unrepaired" | "unreported" | "bucket-changed";
+  | "wrong-records"
+  | "wrong-schema"
+  | "unavailable"
+  | "unrepaired"
+  | "unreported"
+  | "bucket-changed";
 
 export class Violation extends Error {
   constructor(

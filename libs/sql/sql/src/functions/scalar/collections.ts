@@ -215,11 +215,8 @@ export const collectionFunctions = [
     nullable("array ARRAY<T>, state S, step (S, T) => S", "S", (list: List | null, start: Value, step: Lambda) =>
       start === null ? null : (list ?? []).reduce<Value>((state, value) => step(state, value), start),
     ),
-    nullable(
-      "map MAP<K, V>, state S, step (S, K, V) => S",
-      "S",
-      (map: Dictionary | null, start: Value, step: Lambda) =>
-        start === null ? null : [...(map ?? [])].reduce<Value>((state, [key, value]) => step(state, key, value), start),
+    nullable("map MAP<K, V>, state S, step (S, K, V) => S", "S", (map: Dictionary | null, start: Value, step: Lambda) =>
+      start === null ? null : [...(map ?? [])].reduce<Value>((state, [key, value]) => step(state, key, value), start),
     ),
   ),
 ];
