@@ -43,7 +43,8 @@ export function useRead<Name extends keyof Reads>(
       if (ending.signal.aborted) return;
       const isRejected = outcome.error !== undefined && outcome.error.status >= 400 && outcome.error.status < 500;
       setState((before) => ({ data: isRejected || before.key !== key ? undefined : before.data, key, ...outcome }));
-      if (refreshes && !isRejected) later();
+      // What does not exist may be created, or be missing only from the console's cache.
+      if (refreshes && (!isRejected || outcome.error.status === 404)) later();
     };
     void load();
     return () => {
