@@ -1,5 +1,6 @@
 import { Command } from "commander";
-import { addGlobalOptions, createSession, examples, type Session, type Terminal, version } from "@moldau/admin-kit";
+import { addGlobalOptions, createSession, examples, type Session, type Terminal } from "@moldau/admin-kit";
+import { MOLDAU_VERSION } from "@moldau/base";
 import { connectCommands } from "@moldau/connect-cli";
 import { clusterFinalize } from "./commands/cluster-finalize";
 import { aclCommands } from "./commands/acl";
@@ -59,7 +60,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const session = createSession(program, terminal);
   program
     .description("Moldau: a Kafka-compatible streaming cluster, and tools for any Kafka cluster")
-    .version(version(), "--version", "print the version")
+    .version(MOLDAU_VERSION, "--version", "print the version")
     .helpOption("-h, --help", "show help")
     .exitOverride()
     .configureHelp({ showGlobalOptions: true })

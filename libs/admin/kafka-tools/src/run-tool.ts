@@ -10,8 +10,8 @@ import {
   readSettings,
   targetOf,
   type Terminal,
-  version,
 } from "@moldau/admin-kit";
+import { MOLDAU_VERSION } from "@moldau/base";
 import { messageOf } from "./java-error";
 import { declareOptions, Options, usageErrorOf } from "./options";
 import type { ClientSettings, KafkaTool, ToolCommand, ToolRun } from "./tool";
@@ -65,7 +65,7 @@ export function commandOf(
   const shown = examples(tool.examples.map(([words, meaning]) => [`moldau ${tool.name} ${words}`, meaning] as const));
   program
     .description(tool.summary)
-    .version(version(), "--version", "print the version")
+    .version(MOLDAU_VERSION, "--version", "print the version")
     .helpOption("--help", "show help")
     .helpCommand(false)
     .exitOverride()

@@ -16,5 +16,4 @@ export * from "./terminal/render";
 export * from "./terminal/terminal";
 export * from "./terminal/text-table";
 export * from "./terminal/times";
-export * from "./version";
 export { brokerLocations, placementProblem } from "./broker-locations";

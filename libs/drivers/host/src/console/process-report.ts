@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { MOLDAU_VERSION } from "@moldau/base";
 import type { ProcessReport } from "@moldau/console-api";
 import type { Metrics } from "@moldau/telemetry";
-import { version } from "../version";
 import type { LoadHistory } from "./load-history";
 import { tieringReport } from "./tiering-report";
 
@@ -15,7 +15,7 @@ export async function processReport(
   const sizes = part === "topics" ? await byFirstLabel(metrics, "kafka_log_log_size", (a, b) => a + b) : [];
   return {
     nodeIds,
-    version: version(),
+    version: MOLDAU_VERSION,
     uptimeSeconds: Math.round(process.uptime()),
     memoryBytes: process.memoryUsage.rss(),
     disk: fullestDisk(metrics),
