@@ -63,6 +63,7 @@ function remedyOf({ code = "" }: NodeJS.ErrnoException, origin: string): string 
   const file = "pass --command-config or --profile";
   if (/CERT|SIGNATURE/.test(code)) return `${file} with the CA that issued the worker's certificate for this host`;
   if (code === "ECONNRESET" && origin.startsWith("http:")) return `if it uses TLS, ${file}, and use https in its URL`;
+  if (code === "ERR_PROXY_UNREACHABLE") return "correct HTTP_PROXY or HTTPS_PROXY, or add the host to NO_PROXY";
   return "start one with moldau up, or name it with --url";
 }
 

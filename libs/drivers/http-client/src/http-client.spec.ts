@@ -52,6 +52,19 @@ it("ends a stream when its signal is aborted", async () => {
   await expect(body).rejects.toThrow("aborted");
 });
 
+it.each(["http", "https"])("names a proxy that is down, for %s", async (scheme) => {
+  const down = createServer();
+  await once(down.listen(0, "127.0.0.1"), "listening");
+  const proxy = new URL(`http://127.0.0.1:${(down.address() as AddressInfo).port}`);
+  await once(down.close(), "close");
+  const request = { method: "GET", url: new URL(`${scheme}://${url.host}`) };
+  await expect(new HttpClient({ proxy: () => proxy }).send(request)).rejects.toMatchObject({
+    code: "ERR_PROXY_UNREACHABLE",
+    reason: `the proxy ${proxy.host} cannot be reached: ECONNREFUSED`,
+    isRetriable: true,
+  });
+});
+
 it("closes the connection to a proxy that does not respond", async () => {
   const caller = new AbortController();
   const request = { method: "GET", url: new URL(`https://${url.host}`), signal: caller.signal };

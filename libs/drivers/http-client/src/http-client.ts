@@ -57,11 +57,13 @@ export interface HttpSettings extends ExchangeOptions {
 export const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;
 /** Shorter than the time after which Node's servers, S3 and common load balancers close an idle connection. */
 const IDLE_MS = 4000;
+/** With a proxy, these errors concern the proxy, since the client never connects to the server itself. */
+const NOT_CONNECTED = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "EHOSTUNREACH", "ENETUNREACH"]);
 
 /** No complete response arrived. The request may have taken effect. The message has no path or query, which may hold secrets. */
 export class TransportError extends Error {
   override readonly name = "TransportError";
-  /** Node's code, ERR_TOO_LARGE or ERR_PROXY_REJECTED; empty after a timeout. */
+  /** Node's code, ERR_TOO_LARGE, ERR_PROXY_REJECTED or ERR_PROXY_UNREACHABLE; empty after a timeout. */
   readonly code: string;
   readonly reason: string;
   readonly isUntrusted: boolean;
@@ -132,7 +134,7 @@ export class HttpClient {
         outgoing.destroy().emit("abandoned");
       };
       const target = url.origin + (proxy ? ` through the proxy ${proxy.host}` : "");
-      const fail = (cause: Error): void => end(new TransportError(target, cause));
+      const fail = (cause: Error): void => end(new TransportError(target, proxy ? blamingProxy(cause, proxy) : cause));
       deadline = setTimeout(() => fail(new Error(`no response within ${timeoutMs} ms`)), timerMs(timeoutMs));
       if (stallMs) outgoing.on("timeout", () => fail(new Error(`no data for ${stallMs} ms`)));
       if (signal) {
@@ -180,6 +182,12 @@ export class HttpClient {
     };
     return () => transport.request(options);
   }
+}
+
+function blamingProxy(cause: NodeJS.ErrnoException, proxy: URL): Error {
+  if (!NOT_CONNECTED.has(cause.code ?? "")) return cause;
+  const error = new Error(`the proxy ${proxy.host} cannot be reached: ${cause.code}`, { cause });
+  return Object.assign(error, { code: "ERR_PROXY_UNREACHABLE" });
 }
 
 function readBody(incoming: IncomingMessage, bytesMax: number, into?: ArrayBuffer): Promise<Buffer> {

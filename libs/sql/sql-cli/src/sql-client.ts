@@ -128,6 +128,7 @@ function remedyOf({ code = "" }: NodeJS.ErrnoException, url: string): string {
   }
   if (code === "ECONNRESET" && url.startsWith("http:")) return "if the server uses TLS, write https:// in its address";
   if (code === "EPROTO") return "if the server does not use TLS, write http:// in its address";
+  if (code === "ERR_PROXY_UNREACHABLE") return "correct HTTP_PROXY or HTTPS_PROXY, or add the host to NO_PROXY";
   return "start a SQL server with moldau up, or name it with --server";
 }
 
