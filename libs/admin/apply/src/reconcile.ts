@@ -1,6 +1,6 @@
 // The three steps of a run: observe and plan, check, execute. Only the last one writes.
 import { setTimeout as delay } from "node:timers/promises";
-import { countText, timerMs } from "@moldau/base";
+import { backoffMs, countText, timerMs } from "@moldau/base";
 import { concurrently, type Target } from "./cluster/driver";
 import { type Plan, plan, type PlanInput, stageOf, undeclaredOf } from "./planner/plan";
 import {
@@ -109,7 +109,7 @@ function stagesOf(changes: readonly Change[]): Change[][] {
 /** Brokers learn of a change after the controller has confirmed it, and later changes may depend on it. */
 async function readBack({ type, name, declared, differences }: Change, target: Target): Promise<Observed | undefined> {
   const deadlineMs = performance.now() + target.timeoutMs;
-  for (let pauseMs = 5; ; pauseMs = Math.min(500, 2 * pauseMs)) {
+  for (let retries = 0; ; retries++) {
     const observed = await target.drivers[type].read(name, declared);
     const pending = differences.find(({ key, to }) => !isSame(type, { from: observed?.fields[key], to }));
     // Removing the owned keys of a quota or a group leaves the others.
@@ -119,6 +119,6 @@ async function readBack({ type, name, declared, differences }: Change, target: T
       throw new Error(
         `the cluster accepted the change${pending ? ` of ${pending.key}` : ""}, but does not report it yet`,
       );
-    await delay(timerMs(pauseMs));
+    await delay(timerMs(backoffMs({ firstMs: 5, maxMs: 500 }, retries, Math.random())));
   }
 }

@@ -1,7 +1,6 @@
-import { timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 
-const PAUSE_MS_MIN = 20;
-const PAUSE_MS_MAX = 10_000;
+const BACKOFF = { firstMs: 20, maxMs: 10_000 };
 
 /**
  * Requests the addresses of the nodes after a node has closed a connection, as the Java client does. A gateway that
@@ -10,7 +9,8 @@ const PAUSE_MS_MAX = 10_000;
  */
 export class NodeRefresh {
   private timer: NodeJS.Timeout | undefined;
-  private pauseMs = PAUSE_MS_MIN;
+  private repeats = 0;
+  private pauseMs = BACKOFF.firstMs;
   private lastMs = -Infinity;
 
   constructor(private readonly refresh: () => Promise<unknown>) {}
@@ -18,7 +18,8 @@ export class NodeRefresh {
   connectionLost(): void {
     if (this.timer !== undefined) return;
     const isRepeated = performance.now() - this.lastMs < 10 * this.pauseMs;
-    this.pauseMs = isRepeated ? Math.min(2 * this.pauseMs, PAUSE_MS_MAX) : PAUSE_MS_MIN;
+    this.repeats = isRepeated ? this.repeats + 1 : 0;
+    this.pauseMs = backoffMs(BACKOFF, this.repeats, Math.random());
     this.timer = setTimeout(() => {
       this.timer = undefined;
       this.lastMs = performance.now();
