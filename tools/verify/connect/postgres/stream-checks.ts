@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { setTimeout as delay } from "node:timers/promises";
 import { type StoredOffset, testSource } from "@moldau/connect";
 import { postgresConnector } from "@moldau/connectors-postgres";
+import { quietPeriod } from "@moldau/e2e-support";
 import { until } from "../../../support/cluster";
 import type { Envelope } from "./replica";
 import { envelopeOf, RunningTask } from "./running-task";
@@ -71,7 +71,7 @@ export const streamChecks: Record<string, Check> = {
     );
     const slot = `SELECT FROM pg_replication_slots WHERE slot_name = '${config["slot.name"]}'`;
     const hasPassed = async () => (await sql(`${slot} AND confirmed_flush_lsn >= '${written!.lsn}'`)).length > 0;
-    await delay(300);
+    await quietPeriod(300);
     assert.equal(await hasPassed(), false);
     await task.until("the slot advances", () => task.harness.commit().length > 0 && hasPassed());
     await task.stop();
@@ -87,7 +87,7 @@ export const streamChecks: Record<string, Check> = {
     await task.take(1);
     const usedBytes = (): number => process.memoryUsage().heapUsed + process.memoryUsage().external;
     const before = usedBytes();
-    await delay(2500);
+    await quietPeriod(2500);
     const grownMb = (usedBytes() - before) / 2 ** 20;
     assert.ok(grownMb < 20, `the memory grew by ${grownMb} MiB`);
     for (let id = 2; id <= 4000; id++) assert.equal(envelopeOf((await task.take(1))[0]!).after!.id, id);

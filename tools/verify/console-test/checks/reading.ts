@@ -1,7 +1,7 @@
 // Filters, the live tail and downloads.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { setTimeout as delay } from "node:timers/promises";
+import { quietPeriod } from "@moldau/e2e-support";
 import { until } from "../../../support/cluster";
 import type { Tester } from "../browser";
 import { MARKUP, send } from "../data/records";
@@ -82,7 +82,7 @@ export async function checkReading(tester: Tester, cluster: Cluster): Promise<vo
     await tester.press("Pause");
     await cluster.admin.createPartitions(topic, 3);
     await add("e", 2);
-    await delay(1_200);
+    await quietPeriod(1_200);
     assert.equal((await keys()).length, 3);
     await tester.press("Resume");
     await finds(["a", "b", "d", "e"]);
@@ -114,7 +114,7 @@ export async function checkReading(tester: Tester, cluster: Cluster): Promise<vo
     const { ticket } = (await (await post(`${cluster.url}api/download`, { topic })).json()) as { ticket: string };
     const url = `${cluster.url}api/download?ticket=${ticket}`;
     const stalled = await fetch(url);
-    await delay(2_000);
+    await quietPeriod(2_000);
     const readBytes = (await bytesOut()) - before;
     assert(before > 0 && readBytes < 20_000_000, `${readBytes} bytes were read for a client that reads nothing`);
     await stalled.body!.cancel();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { setTimeout as delay } from "node:timers/promises";
 import { createProducer } from "@moldau/client";
+import { quietPeriod } from "@moldau/e2e-support";
 import type { Tester } from "../browser";
 import { LARGE_TOPIC, NEEDLE, type Size } from "../data/bulk";
 import { MARKUP } from "../data/records";
@@ -35,7 +35,7 @@ async function checkSearch(tester: Tester, cluster: Cluster, { records }: Size):
     await limit(null);
     // The server has stopped too, apart from a fetch that was under way.
     const before = await fetches();
-    await delay(2_000);
+    await quietPeriod(2_000);
     assert(before > 0 && (await fetches()) - before <= 2);
     const startMs = performance.now();
     await tester.press("Continue");
