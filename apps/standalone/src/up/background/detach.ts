@@ -32,7 +32,8 @@ export async function detach(args: readonly string[]): Promise<void> {
     });
     child.on("error", reject).on("close", (code) => resolve(code || 1));
   });
-  // What the cluster wrote to standard error before the ready line may be read after it.
+  // What the cluster wrote to standard error before the ready line may be read only in the next event-loop iteration.
+  await nextTurn();
   await nextTurn();
   child.stdout.destroy();
   child.stderr.destroy();

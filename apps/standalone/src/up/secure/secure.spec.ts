@@ -35,7 +35,8 @@ async function start(...args: string[]): Promise<string> {
   const ended = new Promise((resolve) => child.once("close", resolve));
   await until(
     () => `the cluster is ready or exits: ${said}`,
-    () => /^moldau ready:/m.test(said) || child.exitCode !== null,
+    // The two lines come through different pipes, and so in any order.
+    () => (/^moldau ready:/m.test(said) && /^http: /m.test(said)) || child.exitCode !== null,
   );
   if (child.exitCode !== null) await ended;
   return said;
