@@ -18,7 +18,11 @@ module.exports = {
   testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },
   setupFiles: ["<rootDir>/tools/build/workspace/jest-setup.cjs"],
-  reporters: ["default", "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs"],
+  reporters: [
+    "default",
+    "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs",
+    "<rootDir>/tools/build/workspace/jest-coverage-merger.cjs",
+  ],
   // For `npm run coverage`. Code that runs only in child processes, such as the programs of `apps`, counts as not covered.
   collectCoverageFrom: ["{libs,apps}/**/src/**/*.ts", "!**/{generated,testing,console-ui,*-e2e}/**", "!**/*.d.ts"],
   coverageReporters: ["html", require.resolve("./tools/build/workspace/coverage-by-product.cjs")],
