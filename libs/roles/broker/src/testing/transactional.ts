@@ -4,6 +4,8 @@ import type { TransactionMarker } from "@moldau/contracts";
 import { batchesOf, buildBatch, isControl, readControlMarker, readRecords } from "@moldau/record-batch";
 import { appendOf, noContext, readOf, type TestCluster } from "./test-cluster";
 
+const EMPTY_READS_MAX = 20;
+
 const text = new TextEncoder();
 const plain = new TextDecoder();
 
@@ -66,13 +68,17 @@ export async function consumeCommitted(
 ): Promise<{ values: string[]; end: number }> {
   const values: string[] = [];
   let fetchOffset = options.from ?? 0;
-  for (;;) {
+  for (let emptyReads = 0; ;) {
     const { maxBytes = 1024 * 1024 } = options;
     const request = { ...readOf(topicId, { fetchOffset, isolationLevel: 1 }), maxBytes };
     const result = (await cluster.broker(nodeId).read(request, noContext)).partitions[0]!;
     if (result.errorCode !== KafkaError.NONE) throw new Error(kafkaErrorName(result.errorCode));
     const bytes = Buffer.concat(result.records);
-    if (bytes.length === 0) return { values, end: fetchOffset };
+    // A read that waits for a download returns nothing if local retention wakes it first. A consumer then fetches again.
+    if (bytes.length === 0 && fetchOffset >= result.lastStableOffset) return { values, end: fetchOffset };
+    emptyReads = bytes.length === 0 ? emptyReads + 1 : 0;
+    if (emptyReads > EMPTY_READS_MAX)
+      throw new Error(`no records at offset ${fetchOffset}, below the last stable offset`);
     // Source: CompletedFetch.nextFetchedRecord: aborted from its first offset on, until its marker.
     const upcoming = [...result.aborted].sort((a, b) => a.firstOffset - b.firstOffset);
     const aborting = new Set<number>();
