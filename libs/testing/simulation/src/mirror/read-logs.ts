@@ -36,7 +36,8 @@ export async function logOnDisk(node: SimulatedNode, at: TopicPartition): Promis
   const directory = `/data/${nameOf(at)}`;
   const names = (await disk.list(directory).catch(() => [])).map(({ name }) => name);
   const batches: Batch[] = [];
-  for (const name of names.filter((each) => each.endsWith(".log")).sort()) {
+  // For a moment, a cleaned segment is only in its swap file, as in Kafka.
+  for (const name of names.filter((each) => /\.log(\.swap)?$/.test(each)).sort()) {
     const file = disk.contentOf(`${directory}/${name}`);
     for (const { header, position } of intactBatchesOf(file)) {
       const { baseOffset, attributes, producerId } = header;
