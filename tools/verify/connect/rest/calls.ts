@@ -126,8 +126,10 @@ export function stepsFor(own: string, folder: string): Step[] {
     add(`GET /connectors/${name}/offsets`, { remark });
   };
   const reset = (name: string): void => {
-    add(`DELETE /connectors/${name}/offsets`);
-    add(`GET /connectors/${name}/offsets`, { remark: "after the reset" });
+    const path = `/connectors/${name}/offsets`;
+    add(`DELETE ${path}`);
+    // Until Kafka's worker has read its tombstone, it lists the partition with a null offset.
+    add(`GET ${path}`, { remark: "after the reset", until: shows(path, '"offsets":[]') });
   };
   alter("source", "empty", []);
   alter("source", "valid", [{ partition: { filename: file }, offset: { position: 4 } }]);
