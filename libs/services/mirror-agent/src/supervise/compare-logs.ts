@@ -41,12 +41,12 @@ export async function readAtSource(
 /** Like `readAtSource`, in this cluster. */
 export async function readHere(
   local: LocalCluster,
-  { topicId, partition }: PartitionRef,
+  { topicId, partition, currentLeaderEpoch = -1 }: PartitionRef & { currentLeaderEpoch?: number },
   read: Read,
 ): Promise<Uint8Array> {
-  const unknown = { currentLeaderEpoch: -1, lastFetchedEpoch: -1, logStartOffset: -1, highWatermark: -1 };
+  const position = { currentLeaderEpoch, lastFetchedEpoch: -1, logStartOffset: -1, highWatermark: -1 };
   const reader = { replicaId: -1, replicaEpoch: -1, isolationLevel: 0, rackId: "", maxWaitMs: 0, minBytes: 0 };
-  const request = { ...reader, maxBytes: read.maxBytes, partitions: [{ topicId, partition, ...read, ...unknown }] };
+  const request = { ...reader, maxBytes: read.maxBytes, partitions: [{ topicId, partition, ...read, ...position }] };
   const leader = local.context.peers.broker(local.image.partition(topicId, partition)?.leader ?? -1);
   const [result] = (await leader.read(request, local.call())).partitions;
   return result?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE ? NOTHING : Buffer.concat(succeeded(result).records);
