@@ -1,9 +1,11 @@
 import { setTimeout } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { type Backoff, backoffMs, timerMs } from "@moldau/base";
 import { Connection } from "../connection/connection";
 import type { TableScope } from "../events/task-scope";
 
-const VISIBILITY_PAUSE_MS_MAX = 1024;
+const VISIBILITY_BACKOFF: Backoff = { firstMs: 1, maxMs: 1024 };
+/** The pauses add up to about 2 s. */
+const VISIBILITY_CHECKS = 11;
 /** Transactions become visible nearly in the order of their commits, and each invisible one occupies a session. */
 const RECENT_TRANSACTIONS = 4096;
 
@@ -33,7 +35,8 @@ export class SideConnection {
    * itself be waiting for a synchronous standby. Returns whether all received transactions are visible.
    */
   async untilVisible(): Promise<boolean> {
-    for (let pauseMs = 1; this.txIds.length > 0 && pauseMs <= VISIBILITY_PAUSE_MS_MAX; pauseMs *= 2) {
+    for (let retries = 0; this.txIds.length > 0 && retries < VISIBILITY_CHECKS; retries++) {
+      const pauseMs = backoffMs(VISIBILITY_BACKOFF, retries, 0);
       const locks = await (
         await this.open()
       ).query("SELECT FROM pg_locks WHERE transactionid = ANY ($1::xid[])", [this.txIds]);

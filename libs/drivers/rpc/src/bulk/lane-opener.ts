@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { type Backoff, backoffMs } from "@moldau/base";
 import { connectLocally } from "@moldau/net";
 import type { Dialer } from "../connections/dialer";
 import { kernelPipes } from "../pipe/message-memory";
@@ -7,9 +8,8 @@ import type { WireOptions } from "../wire-options";
 import { BulkLane } from "./bulk-lane";
 import { writePreface } from "./preface";
 
-/** The pause after a failure doubles from 2 s to 5 min. A lane that has lasted as long as the longest pause starts that anew. */
-const PAUSE_TICKS_MIN = 2_000 / TICK_MS;
-const PAUSE_TICKS_MAX = 300_000 / TICK_MS;
+/** A lane that has lasted as long as the longest pause resets the backoff. */
+const BACKOFF: Backoff = { firstMs: 2_000, maxMs: 300_000 };
 
 /**
  * The caller's side of the bulk lanes to one broker. A lane is opened when large messages first pass, and again some time after a
@@ -27,7 +27,7 @@ export class LaneOpener {
   private attempts = 0;
   private ticks = 0;
   private notBeforeTick = 0;
-  private pauseTicks = 0;
+  private retries = 0;
 
   constructor(
     private readonly dialer: Dialer,
@@ -87,8 +87,7 @@ export class LaneOpener {
   }
 
   private pause(lastedTicks: number): void {
-    const doubled = lastedTicks >= PAUSE_TICKS_MAX ? 0 : 2 * this.pauseTicks;
-    this.pauseTicks = Math.min(PAUSE_TICKS_MAX, Math.max(PAUSE_TICKS_MIN, doubled));
-    this.notBeforeTick = this.ticks + this.pauseTicks;
+    if (lastedTicks * TICK_MS >= BACKOFF.maxMs) this.retries = 0;
+    this.notBeforeTick = this.ticks + backoffMs(BACKOFF, this.retries++, Math.random()) / TICK_MS;
   }
 }

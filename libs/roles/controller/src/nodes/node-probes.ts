@@ -1,4 +1,4 @@
-import { type Clock, type NodeId, timerMs } from "@moldau/base";
+import { type Backoff, backoffMs, type Clock, type NodeId, timerMs } from "@moldau/base";
 import type { NodeSessions, ProbeResult } from "@moldau/control";
 import type { MetadataImage } from "@moldau/metadata";
 import type { PeerEvent, Peers } from "@moldau/rpc";
@@ -20,8 +20,7 @@ const PROBE_TIMEOUT_MS = 1_200;
 /** Nodes that have not connected within this time after a controller became active are probed. */
 const CONNECT_MS = 100;
 /** Interval between probes of a suspected node. The first ones are short, since a process that ends may close its port last. */
-const PROBE_INTERVAL_MS_MIN = 50;
-const PROBE_INTERVAL_MS_MAX = 1_000;
+const PROBE_INTERVAL: Backoff = { firstMs: 50, maxMs: 1_000 };
 
 /**
  * Distinguishes dead nodes from slow ones, so that only the dead are fenced before their session timeout. A node is suspected if its
@@ -69,10 +68,10 @@ export class NodeProbes {
     const suspicion = sessions.suspect(nodeId, node.epoch);
     if (suspicion === undefined) return;
     log.info({ nodeId, connections: this.calling.get(nodeId) ?? "none" }, "a node may be dead; probing its address");
-    void this.check(nodeId, suspicion, PROBE_INTERVAL_MS_MIN);
+    void this.check(nodeId, suspicion, 0);
   }
 
-  private async check(nodeId: NodeId, suspicion: number, intervalMs: number): Promise<void> {
+  private async check(nodeId: NodeId, suspicion: number, retries: number): Promise<void> {
     const { image, isActive, sessions, clock, log, onDead } = this.options;
     const result = await this.probe(nodeId);
     if (this.stopped || !isActive() || !image().brokers.has(nodeId)) return;
@@ -81,7 +80,8 @@ export class NodeProbes {
     log.debug({ nodeId, result, verdict }, "probed a suspected node");
     if (verdict === "dead") onDead();
     if (verdict !== "undecided") return;
-    this.after(intervalMs, () => void this.check(nodeId, suspicion, Math.min(PROBE_INTERVAL_MS_MAX, intervalMs * 2)));
+    // Only the active controller probes, so the interval needs no jitter.
+    this.after(backoffMs(PROBE_INTERVAL, retries, 0), () => void this.check(nodeId, suspicion, retries + 1));
   }
 
   private async probe(nodeId: NodeId): Promise<ProbeResult> {
