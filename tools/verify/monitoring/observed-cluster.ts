@@ -1,11 +1,9 @@
 // A cluster as users start it, with a topic, a producer, a group that stays a little behind, and a mirror.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { startLocalCluster } from "../../support/cluster";
+import { temporaryFolder } from "../../support/suites";
 
 export interface ObservedCluster {
   /** HOST:PORT of its metrics. */
@@ -15,8 +13,8 @@ export interface ObservedCluster {
   stop(): Promise<unknown>;
 }
 
-export async function startObservedCluster(signal: AbortSignal): Promise<ObservedCluster> {
-  const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+export async function startObservedCluster(): Promise<ObservedCluster> {
+  const bucket = temporaryFolder("bucket");
   const config = {
     "remote.log.storage.system.enable": true,
     "moldau.remote.storage.url": pathToFileURL(bucket).href,
@@ -26,11 +24,10 @@ export async function startObservedCluster(signal: AbortSignal): Promise<Observe
   const cluster = await startLocalCluster({ args: ["--brokers", "2"], config });
   const { bootstrap, adminUrl } = cluster;
   const source = await startLocalCluster({});
-  const stop = () => Promise.all([cluster.stop(), source.stop()]).finally(() => rmSync(bucket, { recursive: true }));
   return {
     admin: new URL(adminUrl).host,
-    work: (ms) => mirror({ from: source.bootstrap, to: bootstrap }).then(() => work(bootstrap, ms, signal)),
-    stop,
+    work: (ms) => mirror({ from: source.bootstrap, to: bootstrap }).then(() => work(bootstrap, ms)),
+    stop: () => Promise.all([cluster.stop(), source.stop()]),
   };
 }
 
@@ -43,7 +40,7 @@ async function mirror({ from, to }: { from: string[]; to: string[] }): Promise<v
   await admin.mirror({ action: "create", name: "old", source: { bootstrap: from } });
 }
 
-async function work(bootstrap: string[], ms: number, signal: AbortSignal): Promise<void> {
+async function work(bootstrap: string[], ms: number): Promise<void> {
   const admin = createAdmin({ bootstrap });
   await admin.createTopic({
     name: "orders",
@@ -56,7 +53,7 @@ async function work(bootstrap: string[], ms: number, signal: AbortSignal): Promi
   const consumer = createConsumer({ bootstrap, groupId: "billing", offsetReset: "earliest" });
   await consumer.subscribe(["orders"]);
   const endMs = performance.now() + ms;
-  while (performance.now() < endMs && !signal.aborted) {
+  while (performance.now() < endMs) {
     await Promise.all(
       Array.from({ length: 20 }, (_, i) => producer.send({ topic: "orders", key: `${i}`, value: "tea" })),
     );
