@@ -224,17 +224,30 @@ test("holds the groups that the source begins to use while the controller is dow
         consume(site, "unrecorded", { groupProtocol, groupId: `unrecorded-${groupProtocol}` }),
       );
     const first = startAt(source);
-    await until(() => first.every(({ offsets }) => offsets.length === 2));
+    const groupId = "unrecorded-share";
+    await using workerAtSource = createShareConsumer({ ...source.cluster.client, groupId });
+    await workerAtSource.subscribe(["unrecorded"]);
+    const hasShareGroup = async ({ admin }: Site) =>
+      (await admin.listGroups()).some((group) => group.groupId === groupId);
+    await until(async () => first.every(({ offsets }) => offsets.length === 2) && (await hasShareGroup(source)));
+    const warnings: string[] = [];
+    const onWarning = (message: string) => void warnings.push(message);
+    await using worker = createShareConsumer({ ...here.cluster.client, groupId, timeoutMs: 4_000, onWarning });
     // The second member of each group joins while the first one's group is being looked up.
     const others = [...startAt(here), ...startAt(here)];
-    await quietPeriod(2_500);
+    await worker.subscribe(["unrecorded"]);
+    expect(warnings.at(-1)).toMatch(/COORDINATOR_LOAD_IN_PROGRESS/);
     expect(others.filter(({ isAssigned }) => isAssigned)).toEqual([]);
+    expect(await hasShareGroup(here)).toBe(false);
     await here.cluster.startNode("controller");
     await Promise.all(first.map(({ stop }) => stop()));
     await append("unrecorded", 1);
     await until(() => others.flatMap(({ offsets }) => offsets).length >= 2);
     await Promise.all(others.map(({ stop }) => stop()));
     expect(new Set(others.flatMap(({ offsets }) => offsets))).toEqual(new Set([2]));
+    expect(worker.assignment()).toEqual([]);
+    await workerAtSource.close();
+    await until(() => worker.assignment().length > 0);
   } finally {
     await here.stop();
   }

@@ -155,6 +155,22 @@ it("joins again if its group was deleted", async () => {
   expect(epochs.slice(0, 4)).toEqual([0, 1, 0, 1]);
 });
 
+it("waits for a group that is held for longer than the timeout, and warns", async () => {
+  let isHeld = true;
+  const onHeartbeat = () => (isHeld ? KafkaError.COORDINATOR_LOAD_IN_PROGRESS : 0);
+  const { options, accepted, warnings } = await startQueue(1, { onHeartbeat });
+  const worker = createWorker({ ...options, topics: ["jobs"], timeoutMs: 2_000 });
+  const release = async () => {
+    await until(() => warnings.length > 0);
+    isHeld = false;
+    await until(() => accepted.length > 0);
+    await worker.close();
+  };
+  await Promise.all([worker.run(() => undefined), release()]);
+  expect(warnings).toEqual([expect.stringMatching(/COORDINATOR_LOAD_IN_PROGRESS.*still retrying/)]);
+  expect(accepted).toEqual([0]);
+});
+
 it("warns when it closes if an acknowledgement has failed", async () => {
   const { options, warnings } = await startQueue(1);
   const consumer = createShareConsumer(options);

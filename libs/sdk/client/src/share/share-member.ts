@@ -101,6 +101,7 @@ export class ShareMember implements SessionHost {
           this.route();
         },
         onError: (error, attempt, pauseMs) => this.report(error, attempt, pauseMs),
+        onWaiting: (error) => this.warn(`${error.message}; still retrying`),
       },
     );
   }

@@ -15,6 +15,8 @@ export interface ShareMembershipEvents {
   onAssignment(assignment: ShareAssignment): void;
   /** A heartbeat has failed, and will be repeated after `pauseMs`. */
   onError(error: KafkaClientError, attempt: number, pauseMs: number): void;
+  /** The group has not admitted this member within the timeout, and the member continues to try. */
+  onWaiting(error: KafkaClientError): void;
 }
 
 const JOIN_EPOCH = 0;
@@ -45,11 +47,15 @@ export class ShareMembership {
     private readonly events: ShareMembershipEvents,
   ) {}
 
-  /** Resolves when the coordinator has the subscription. */
+  /** Resolves when the coordinator has the subscription, or has held the group for the whole timeout. */
   async subscribe(topics: readonly string[]): Promise<void> {
     this.topics = topics;
     this.hurriedMs = FIRST_INTERVAL_MS;
-    await this.beat();
+    await this.beat().catch((error: unknown) => {
+      // A mirrored group gets this error for as long as it has members in the source cluster.
+      if (this.hasLeft || !isClientError(error, KafkaError.COORDINATOR_LOAD_IN_PROGRESS)) throw error;
+      this.events.onWaiting(error);
+    });
     if (this.isStarted) return this.waker.wake();
     this.isStarted = true;
     void this.run();
