@@ -230,12 +230,15 @@ test("holds the groups that the source begins to use while the controller is dow
     const hasShareGroup = async ({ admin }: Site) =>
       (await admin.listGroups()).some((group) => group.groupId === groupId);
     await until(async () => first.every(({ offsets }) => offsets.length === 2) && (await hasShareGroup(source)));
+    const joinStreamsGroup = (site: Site) => site.joinStreamsGroup("unrecorded-streams", "unrecorded");
+    expect(await joinStreamsGroup(source)).toBe(KafkaError.NONE);
     const warnings: string[] = [];
     const onWarning = (message: string) => void warnings.push(message);
     await using worker = createShareConsumer({ ...here.cluster.client, groupId, timeoutMs: 4_000, onWarning });
     // The second member of each group joins while the first one's group is being looked up.
     const others = [...startAt(here), ...startAt(here)];
-    await worker.subscribe(["unrecorded"]);
+    const [streamsError] = await Promise.all([joinStreamsGroup(here), worker.subscribe(["unrecorded"])]);
+    expect(streamsError).toBe(KafkaError.COORDINATOR_LOAD_IN_PROGRESS);
     expect(warnings.at(-1)).toMatch(/COORDINATOR_LOAD_IN_PROGRESS/);
     expect(others.filter(({ isAssigned }) => isAssigned)).toEqual([]);
     expect(await hasShareGroup(here)).toBe(false);

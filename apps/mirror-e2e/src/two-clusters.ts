@@ -6,21 +6,34 @@ import {
   type FetchResponse,
   type ProduceResponse,
   readFetchResponse,
+  readFindCoordinatorResponse,
   readProduceResponse,
+  readStreamsGroupHeartbeatResponse,
   writeFetchRequest,
+  writeFindCoordinatorRequest,
   writeProduceRequest,
+  writeStreamsGroupHeartbeatRequest,
 } from "@moldau/protocol";
 import { startCluster, type TestCluster, type TestClusterOptions } from "@moldau/testkit";
 
-const fetch = { key: ApiKey.Fetch, name: "Fetch", min: 12, max: 12, write: writeFetchRequest, read: readFetchResponse };
-const produce = {
-  key: ApiKey.Produce,
-  name: "Produce",
-  min: 9,
-  max: 9,
-  write: writeProduceRequest,
-  read: readProduceResponse,
-};
+function callOf<Q, S>(
+  name: keyof typeof ApiKey,
+  version: number,
+  { write, read }: Pick<ProtocolCall<Q, S>, "write" | "read">,
+): ProtocolCall<Q, S> {
+  return { key: ApiKey[name], name, min: version, max: version, write, read };
+}
+
+const fetch = callOf("Fetch", 12, { write: writeFetchRequest, read: readFetchResponse });
+const produce = callOf("Produce", 9, { write: writeProduceRequest, read: readProduceResponse });
+const findCoordinator = callOf("FindCoordinator", 3, {
+  write: writeFindCoordinatorRequest,
+  read: readFindCoordinatorResponse,
+});
+const streamsHeartbeat = callOf("StreamsGroupHeartbeat", 0, {
+  write: writeStreamsGroupHeartbeatRequest,
+  read: readStreamsGroupHeartbeatResponse,
+});
 
 /** A cluster with an administrator's client. */
 export class Site {
@@ -117,6 +130,16 @@ export class Site {
   async produce(name: string, records: Uint8Array): Promise<ProduceResponse["responses"][0]["partitionResponses"][0]> {
     const request = { acks: -1, timeoutMs: 20_000, topicData: [{ name, partitionData: [{ index: 0, records }] }] };
     return (await this.#atLeader(name, 0, produce, request)).responses[0]!.partitionResponses[0]!;
+  }
+
+  /** Sends the first heartbeat of a streams group's member, and returns its error code. */
+  async joinStreamsGroup(groupId: string, topic: string): Promise<number> {
+    const { nodeId } = await this.#client.requestAny(findCoordinator, { key: groupId });
+    const member = { groupId, memberId: "member", processId: "process", rebalanceTimeoutMs: 30_000 };
+    const topology = { subtopologies: [{ subtopologyId: "0", sourceTopics: [topic] }] };
+    const request = { ...member, topology, activeTasks: [], standbyTasks: [], warmupTasks: [] };
+    return (await this.#client.request({ nodeId, connection: 1, timeoutMs: 30_000 }, streamsHeartbeat, request))
+      .errorCode;
   }
 
   /** The records of partition 0, as `offset:value`. */

@@ -22,7 +22,7 @@ async function pausesMsAfter(failuresMs: readonly number[], random: number): Pro
       fail!(new Error("connection refused"));
     });
     let pauseMs = 0;
-    for (fail = undefined; fail === undefined; pauseMs += TICK_MS) {
+    for (fail = undefined; fail === undefined && pauseMs < 600_000; pauseMs += TICK_MS) {
       opener.tick();
       opener.wanted();
     }

@@ -59,7 +59,10 @@ export interface ShareConsumerOptions extends ShareMemberOptions {
 }
 
 export interface ShareConsumer {
-  /** Joins the group, or replaces the subscription. Share groups do not support patterns. */
+  /**
+   * Joins the group, or replaces the subscription. Share groups do not support patterns. If the coordinator is still loading
+   * the group after `timeoutMs`, or a mirror holds it, this warns and resolves, and the consumer joins later.
+   */
   subscribe(topics: readonly string[]): Promise<void>;
   /**
    * Returns up to `maxRecords` records (default: 500) as soon as any are available, or an empty list after

@@ -167,7 +167,7 @@ it("waits for a group that is held for longer than the timeout, and warns", asyn
     await worker.close();
   };
   await Promise.all([worker.run(() => undefined), release()]);
-  expect(warnings).toEqual([expect.stringMatching(/COORDINATOR_LOAD_IN_PROGRESS.*still retrying/)]);
+  expect(warnings).toEqual([expect.stringMatching(/COORDINATOR_LOAD_IN_PROGRESS.*still retrying.*source cluster/)]);
   expect(accepted).toEqual([0]);
 });
 

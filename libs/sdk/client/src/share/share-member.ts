@@ -43,6 +43,7 @@ const INT32_MAX = 0x7fff_ffff;
 const REFRESH_PAUSE_MS = 100;
 /** An outage is reported as a warning after so many failures in a row, which take about five seconds. */
 const FAILURES_BEFORE_WARNING = 10;
+const MIRRORED_GROUP_HINT = "A mirrored group starts when its members in the source cluster have stopped.";
 
 const fatalErrors: readonly number[] = [
   KafkaError.TOPIC_AUTHORIZATION_FAILED,
@@ -101,7 +102,7 @@ export class ShareMember implements SessionHost {
           this.route();
         },
         onError: (error, attempt, pauseMs) => this.report(error, attempt, pauseMs),
-        onWaiting: (error) => this.warn(`${error.message}; still retrying`),
+        onWaiting: (error) => this.warn(`${error.message}; still retrying. ${MIRRORED_GROUP_HINT}`),
       },
     );
   }
