@@ -351,6 +351,7 @@ test("moves a group only for a client that may read it, and reports a missing pe
     const from = { bootstrap: [...there.cluster.bootstrap], properties };
     await here.admin.mirror({ action: "create", name, source: from, options });
     await eventually(async () => expect(await offsetAt(here, name)).toBe(1));
+    await here.untilCopied(name, there);
     await here.admin.mirror({ action: "cutover", name });
 
     const sasl = { mechanism: "SCRAM-SHA-256", username: "reader", password: "secret" } as const;
