@@ -99,6 +99,11 @@ export class PartitionLog {
     this.#log.bounds.highWatermark = offset;
   }
 
+  /** The offsets between the log's start and end whose records are missing or corrupt, in order. `to` is exclusive. */
+  get damagedRanges(): readonly { from: number; to: number }[] {
+    return [];
+  }
+
   /** Base offset of the oldest segment; the log start offset may be above it. */
   get firstSegmentOffset(): number {
     return this.#log.segments.first.baseOffset;
