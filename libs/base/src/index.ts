@@ -8,6 +8,7 @@ export * from "./failure-domains";
 export * from "./fake-timers";
 export * from "./fields";
 export * from "./client-file";
+export * from "./compatibility";
 export * from "./config-providers";
 export * from "./file-range";
 export * from "./lent";

@@ -7,6 +7,7 @@ import { resourceSchema } from "@moldau/apply";
 import { apiTable } from "./apis";
 import { cliPage } from "./cli";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
+import { conflictingDefaultsTable } from "./conflicting-defaults";
 import { withKeys } from "./connector-keys";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
@@ -36,6 +37,7 @@ async function main(check: boolean): Promise<void> {
     "keys-without-effect.md": keysWithoutEffectPage(),
     "resources.schema.json": resourceSchema(),
     "metrics.md": metricsPage(),
+    "../how-to/upgrade.md": withSection("../how-to/upgrade.md", "defaults", conflictingDefaultsTable()),
     "../sql/functions.md": sqlFunctionsPage(),
     ...Object.fromEntries(serviceKeyTables().map(([page, keys]) => [page, withSection(page, "keys", keys)])),
     ...Object.fromEntries(

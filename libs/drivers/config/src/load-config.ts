@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { InvariantError, nearestName } from "@moldau/base";
+import { compatibilityProblem, InvariantError, nearestName } from "@moldau/base";
 import type { Config } from "./config";
 import { ConfigError } from "./config-error";
 import { canonicalValue, splitList, validateValue } from "./definitions/definition";
@@ -86,6 +86,7 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const file = sources.file ?? mounted;
   if (file !== undefined) readFile(file, given, found);
   const hasListeners = given.has("listeners") || sources.overrides?.has("listeners") === true;
+  checkCompatibility(env);
   const variables = settingsOfEnvironment(env, mounted !== undefined);
   const { settings, notes, newClusterId } = shell ? settingsOfShell(variables, { ...shell, hasListeners }) : variables;
   found.notes.push(...notes);
@@ -154,6 +155,7 @@ export function loadTelemetryConfig(
   keys: Readonly<Record<string, string>>,
   env: Environment,
 ): { config: Config; warnings: string[] } {
+  checkCompatibility(env);
   const { settings, notes } = otelFallbacks(env, (key) => key in keys);
   const found: Findings = { problems: [], mistakes: notes, notes };
   const given = [
@@ -163,6 +165,11 @@ export function loadTelemetryConfig(
   for (const { key, value, where } of given) examine(key, value, where, found);
   if (found.problems.length > 0) throw new ConfigError(found.problems.join("\n"));
   return { config: configOf(new Map(given.map(({ key, value }) => [key, withHome(key, value)]))), warnings: notes };
+}
+
+function checkCompatibility(env: Environment): void {
+  const problem = compatibilityProblem(env);
+  if (problem) throw new ConfigError(problem);
 }
 
 /** The pods of a StatefulSet share their configuration, and differ in the ordinal at the end of their names. */
