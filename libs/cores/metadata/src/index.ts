@@ -6,6 +6,7 @@ export { applyRecords, ImageBuilder, imageOf, type ImagePosition, partitionAfter
 export * from "./client-quotas";
 export { readMetadataRecord, writeMetadataRecord } from "./codec";
 export * from "./delta";
+export * from "./demotions";
 export { diffImages } from "./diff";
 export { packEntry, unpackEntry } from "./entry";
 export {

@@ -48,6 +48,9 @@ export class PartitionReplica {
   /** Permanently offline. */
   #isClosed = false;
   #replicas: readonly NodeId[] = [];
+  #addingCount = 0;
+  /** Whether the controller lists eligible leader replicas, or may do so after a change that the metadata do not show yet. */
+  #mayHaveElr = false;
   /** Of a follower: the leader's last high watermark. */
   #leaderHighWatermark = -1;
   /** Of a leader: the streams that have not ended, at most one for each follower. */
@@ -107,9 +110,17 @@ export class PartitionReplica {
   get seal(): Seal | undefined {
     return this.#producerState.seal;
   }
-  /** min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. */
+  /**
+   * min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. Replicas that are being
+   * added do not raise it. Controllers before 0.5 count them, however, and nothing may be committed while those keep an ELR.
+   */
   get effectiveMinIsr(): number {
-    return Math.max(1, Math.min(this.#settings.minInsyncReplicas, this.#replicas.length));
+    const factor = this.#mayHaveElr ? this.#replicas.length : this.replicationFactor;
+    return Math.max(1, Math.min(this.#settings.minInsyncReplicas, factor));
+  }
+  /** The number of replicas, without those that a reassignment is adding. */
+  get replicationFactor(): number {
+    return this.#replicas.length - this.#addingCount;
   }
   /** The committed ISR; empty unless this replica leads. */
   get isr(): ReadonlySet<NodeId> {
@@ -228,7 +239,14 @@ export class PartitionReplica {
     if (this.#isClosed) return { kind: "unchanged" };
     const first = this.#partitionEpoch < 0;
     if (!first && assignment.leaderEpoch < state.leaderEpoch) return { kind: "unchanged" };
-    if (!first && assignment.partitionEpoch <= this.#partitionEpoch) return { kind: "unchanged" };
+    if (!first && assignment.partitionEpoch < this.#partitionEpoch) return { kind: "unchanged" };
+    // The response to a proposal has only the ISR, so the metadata of the same partition epoch still add to it.
+    this.#addingCount = assignment.adding?.length ?? 0;
+    this.#mayHaveElr = (assignment.elr?.length ?? 0) > 0;
+    if (!first && assignment.partitionEpoch === this.#partitionEpoch) {
+      this.#advanceHighWatermark(nowMs);
+      return { kind: "unchanged" };
+    }
     const { leaderEpoch, leaderId, isRecovering: isRecoveryUnreported = false } = assignment;
     // A coordinator's verification may be outdated if another replica has led meanwhile.
     if (leaderEpoch !== state.leaderEpoch) this.#producerState.clearVerifications();
@@ -430,7 +448,9 @@ export class PartitionReplica {
       if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch <= this.#partitionEpoch) return;
       this.#partitionEpoch = answer.partitionEpoch;
       state.isRecoveryUnreported = false;
-      this.#settleIsr(new Set(answer.isr), nowMs);
+      const isr = new Set(answer.isr);
+      this.#mayHaveElr ||= isrDifference(state.inSync.isr, isr).shrank;
+      this.#settleIsr(isr, nowMs);
     } else if (state.inSync.kind === "pending" && this.#partitionEpoch === proposal.partitionEpoch) {
       if (answer.kind === "unknown") state.inSync.unanswered = true;
       else {

@@ -329,7 +329,7 @@ export class MetadataApplier {
       this.#grantOwner(hosted, context.observer.image);
       directories.note(hosted);
       moves.note(hosted);
-      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr } = image;
+      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, elr } = image;
       if (!tiering.admits(hosted, image, () => this.#assign(hosted))) {
         fetchers.unfollow(hosted);
         hosted.replica.awaitLeadership(leaderEpoch, context.clock.nowMs());
@@ -338,7 +338,7 @@ export class MetadataApplier {
       const nowMs = context.clock.nowMs();
       // Only tiered storage acts on this state: the leader would wait for the store again after each restart.
       const isRecovering = image.leaderRecoveryState === LeaderRecoveryState.RECOVERING && tiering.leads(hosted);
-      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, isRecovering };
+      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, elr, isRecovering };
       const transition = hosted.replica.assign(assignment, nowMs);
       hosted.settle();
       if (isRecovering) isrChanges.note(hosted);

@@ -9,6 +9,7 @@ import {
   type RoleContext,
   type RunningRole,
 } from "@moldau/host";
+import { partitionKey } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import type { LogStore } from "@moldau/segment-store";
 import { createAlterReplicaLogDirs } from "./requests/alter-replica-log-dirs";
@@ -90,6 +91,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     // Otherwise this broker would stay eligible to lead, and the complete replicas would truncate their logs to match.
     if (event.type === "logsLost") facts = withLostLogs(facts, event);
     if (event.type === "directoryOffline") onDirectoryOffline(context, event.directory, running);
+    if (event.type === "directoryFull") running?.registration.heartbeatNow();
   });
 
   await tiering.markDisks(directories);
@@ -99,7 +101,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     brokerEpoch: facts.lostLogs ? -1 : facts.previousNodeEpoch,
     incarnationIds: [...(facts.lostLogs ? [] : facts.previousIncarnationIds), incarnationId],
   });
-  const registration = register(context, store, clusterId, facts);
+  const registration = register(context, { store, partitions }, clusterId, facts);
   const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering });
   running = parts;
   const core = createCore(context, parts);
@@ -201,7 +203,12 @@ async function recordRunningIncarnation(
   });
 }
 
-function register(context: RoleContext, store: LogStore, clusterId: string, facts: DirectoryFacts): NodeRegistration {
+function register(
+  context: RoleContext,
+  { store, partitions }: Pick<BrokerBase, "store" | "partitions">,
+  clusterId: string,
+  facts: DirectoryFacts,
+): NodeRegistration {
   const idsOf = (working: boolean) =>
     store
       .directories()
@@ -215,6 +222,10 @@ function register(context: RoleContext, store: LogStore, clusterId: string, fact
     previousIncarnationIds,
     lostLogs,
     offlineLogDirs: () => idsOf(false),
+    demotions: () => ({
+      fullLogDirs: store.directories().flatMap(({ isFull, directoryId }) => (isFull ? (directoryId ?? []) : [])),
+      partitions: [...partitions.demoted].map(partitionKey),
+    }),
     onRegistered: (brokerEpoch) =>
       void recordRunningIncarnation(context, store, { brokerEpoch, incarnationIds: [context.incarnationId] }),
   });

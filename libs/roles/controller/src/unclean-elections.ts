@@ -1,5 +1,5 @@
 import { NO_NODE } from "@moldau/base";
-import type { MetadataDelta, PartitionImage } from "@moldau/metadata";
+import { LeaderRecoveryState, type MetadataDelta, type PartitionImage } from "@moldau/metadata";
 import type { Telemetry } from "@moldau/telemetry";
 import type { MetadataLog } from "./metadata/metadata-log";
 import type { Quorum } from "./quorum";
@@ -36,13 +36,15 @@ function* uncleanElectionsIn({ before, after, topics }: MetadataDelta) {
     const [then, now] = [before.topicsById.get(id)!.partitions, after.topicsById.get(id)!.partitions];
     for (const partition of partitions) {
       const { leader } = now[partition]!;
-      if (isUnclean(then[partition], leader)) yield { topic, partition, leader };
+      if (isUnclean(then[partition], now[partition]!)) yield { topic, partition, leader };
     }
   }
 }
 
 /** Source: PartitionRegistration.electionWasClean. */
-function isUnclean(before: PartitionImage | undefined, leader: number): boolean {
+function isUnclean(before: PartitionImage | undefined, { leader, leaderRecoveryState }: PartitionImage): boolean {
   if (before === undefined || leader === NO_NODE || leader === before.leader) return false;
+  // A replica can join the ISR and be elected in one change, as at the end of a reassignment.
+  if (leaderRecoveryState === LeaderRecoveryState.RECOVERED) return false;
   return !before.isr.includes(leader) && !before.elr.includes(leader);
 }

@@ -1,7 +1,16 @@
 import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid } from "@moldau/base";
-import { type MetadataImage, type MetadataRecord, type NodeRegistration, record } from "@moldau/metadata";
+import {
+  applyRecords,
+  demotionRecords,
+  type Demotions,
+  type MetadataImage,
+  type MetadataRecord,
+  type NodeRegistration,
+  record,
+} from "@moldau/metadata";
 import { directoriesOffline } from "../replicas/assign-directories";
 import type { Decision } from "../decision";
+import { handOverDemotedInSteps } from "../replicas/demote";
 import { partitionChangesAfterInSteps } from "../replicas/leadership";
 import { checkNodeEpoch } from "./registration";
 import type { NodeSessions } from "./sessions";
@@ -15,6 +24,7 @@ export interface HeartbeatRequest {
   readonly wantFence: boolean;
   readonly wantShutDown: boolean;
   readonly offlineLogDirs: readonly Uuid[];
+  readonly demotions?: Demotions | undefined;
 }
 
 export interface HeartbeatOutcome {
@@ -59,8 +69,11 @@ export function* heartbeatInSteps(
   // A node whose log directories have all failed cannot serve anything. It can return with a new registration.
   const wantFence = request.wantFence || directories?.online.length === 0;
   if (wantFence) return answer(yield* fenceNodeInSteps(image, settings, nodeId), true);
-  const records = directories?.records ?? [];
-  if (!node.fenced) return answer(records, false);
+  const records = [...(directories?.records ?? []), ...demotionRecords(image, nodeId, request.demotions)];
+  if (!node.fenced) {
+    const after = records.length === 0 ? image : applyRecords(image, records, image).image;
+    return answer([...records, ...(yield* handOverDemotedInSteps(after, settings, nodeId))], false);
+  }
   if (!isCaughtUp || node.inControlledShutdown) return answer(records, true);
   return answer([...records, ...(yield* unfenceNodeInSteps(image, settings, nodeId))], false);
 }

@@ -2,6 +2,7 @@ import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type 
 import {
   hasOnlineDirectory,
   isActive,
+  isDemoted,
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
@@ -73,6 +74,7 @@ export function* alterPartitionInSteps(
       topicId,
       partition,
       isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
+      isDemoted: (id) => isDemoted(image, topic.id, partition, id),
       minIsr: configuredMinIsr(image, settings, topic.name),
       elrEnabled: elrEnabled(image),
       election: electionByConfig(image, settings, topic.name),
@@ -82,7 +84,7 @@ export function* alterPartitionInSteps(
     if (next !== undefined) records.push(next);
     const is = next === undefined ? partition : partitionAfter(partition, next.value);
     changed.set(former, is);
-    // The change was made, but it completed a reassignment that removed the leader. The error makes that broker read the new state.
+    // The change was made, but it elected a successor for a removed or demoted leader. The error makes that broker read the new state.
     if (is.leader !== brokerId) return refuse(KafkaError.NEW_LEADER_ELECTED);
     return outcome(topicId, is);
   };

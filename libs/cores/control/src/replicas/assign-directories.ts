@@ -1,5 +1,6 @@
 import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
+  isDemoted,
   type MetadataImage,
   type MetadataRecord,
   type NodeRegistration,
@@ -123,6 +124,7 @@ function changeOptionsOf(
   return {
     topicId: topic.id,
     partition,
+    isDemoted: (id: NodeId) => isDemoted(image, topic.id, partition, id),
     minIsr: configuredMinIsr(image, settings, topic.name),
     elrEnabled: elrEnabled(image),
     election: electionByConfig(image, settings, topic.name),

@@ -1,5 +1,5 @@
 import { atOnce, KafkaError, NO_NODE, type Steps } from "@moldau/base";
-import type { MetadataImage, MetadataRecord, TopicImage } from "@moldau/metadata";
+import { isDemoted, type MetadataImage, type MetadataRecord, type TopicImage } from "@moldau/metadata";
 import type { ElectLeadersRequest } from "@moldau/protocol";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { mayLead, partitionsOf } from "./leadership";
@@ -80,6 +80,7 @@ function electOne(
     topicId: topic.id,
     partition,
     isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
+    isDemoted: (id) => isDemoted(image, topic.id, partition, id),
     minIsr: configuredMinIsr(image, settings, topic.name),
     elrEnabled: elrEnabled(image),
     election,
@@ -122,6 +123,7 @@ export function balanceLeaders(
       topicId: topic.id,
       partition,
       isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
+      isDemoted: (id) => isDemoted(image, topic.id, partition, id),
       minIsr: configuredMinIsr(image, settings, topic.name),
       elrEnabled: elrEnabled(image),
       election: "preferred",

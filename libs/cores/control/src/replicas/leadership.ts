@@ -3,6 +3,7 @@ import {
   hasOnlineDirectory,
   hasRole,
   isActive,
+  isDemoted,
   type MetadataImage,
   type MetadataRecord,
   type PartitionImage,
@@ -81,6 +82,7 @@ export function* partitionChangesAfterInSteps(
         partition,
         isAcceptableLeader: (id) =>
           id === nodeId ? becomesActive && hasOnlineDirectory(image, partition, id) : mayLead(image, partition, id),
+        isDemoted: (id) => isDemoted(image, topic.id, partition, id),
         minIsr: configuredMinIsr(image, settings, topic.name),
         elrEnabled: elr,
         election: electionByConfig(image, settings, topic.name),

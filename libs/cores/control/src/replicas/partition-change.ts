@@ -21,7 +21,9 @@ export interface PartitionChange {
   readonly partition: PartitionImage;
   /** Whether a node is active and may lead this partition. */
   readonly isAcceptableLeader: (nodeId: NodeId) => boolean;
-  /** The configured min.insync.replicas. The effective value is at most the number of replicas after the change. */
+  /** Whether a replica should lead only if no other eligible one can, because its disk is full or its log is damaged. */
+  readonly isDemoted?: (nodeId: NodeId) => boolean;
+  /** The configured min.insync.replicas. The effective value is at most the number of replicas that are not being added. */
   readonly minIsr: number;
   readonly elrEnabled: boolean;
   readonly election?: Election;
@@ -143,8 +145,8 @@ function completeReassignment(target: Target): Target {
  * (KIP-966). The minimum depends on the replicas after the change, and removed replicas leave the ELR. Kafka's builder takes the
  * replicas of partition 0 before the change, and keeps removed ones in the ELR.
  */
-function targetElr(change: PartitionChange, { isr, replicas }: Target): readonly NodeId[] {
-  if (isr.length >= Math.max(1, Math.min(change.minIsr, replicas.length))) return [];
+function targetElr(change: PartitionChange, { isr, replicas, adding }: Target): readonly NodeId[] {
+  if (isr.length >= Math.max(1, Math.min(change.minIsr, replicas.length - adding.length))) return [];
   const { partition, uncleanShutdown = [] } = change;
   const candidates = [...new Set([...partition.elr, ...partition.isr])];
   return candidates.filter((each) => replicas.includes(each) && !isr.includes(each) && !uncleanShutdown.includes(each));
@@ -175,10 +177,8 @@ function elect(change: PartitionChange, { isr, replicas }: Target, elr: readonly
   const mayLead = (nodeId: NodeId) =>
     (isr.includes(nodeId) || (isr.length === 0 && elr.includes(nodeId))) && isAcceptableLeader(nodeId);
 
-  const preferred = replicas[0];
-  if (election === "preferred" && preferred !== undefined && mayLead(preferred)) return clean(preferred);
-  if (mayLead(leader)) return clean(leader);
-  const online = replicas.find(mayLead);
+  const candidates = [...(election === "preferred" ? replicas.slice(0, 1) : []), leader, ...replicas].filter(mayLead);
+  const online = candidates.find((each) => !change.isDemoted?.(each)) ?? (mayLead(leader) ? leader : candidates[0]);
   if (online !== undefined) return clean(online);
 
   const [lastKnown, ...others] =

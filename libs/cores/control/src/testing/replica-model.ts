@@ -131,7 +131,7 @@ export class ReplicaModel {
   check(): void {
     const { was, partition: is, world, crashed } = this;
     const { leader, isr, elr, replicas, adding, removing } = is;
-    const minIsr = Math.min(MIN_ISR, replicas.length);
+    const minIsr = Math.min(MIN_ISR, replicas.length - adding.length);
     for (const each of was.replicas) if (!replicas.includes(each)) this.holders.delete(each);
     for (const each of [...adding, ...removing]) assert(replicas.includes(each), "moving replicas are assigned");
     assert(is.directories.length === replicas.length, "each replica has a directory");

@@ -69,7 +69,7 @@ export class World {
     return decision.reply;
   }
 
-  node(nodeId: NodeId, options: { rack?: string; roles?: string[]; host?: string } = {}): void {
+  node(nodeId: NodeId, options: { rack?: string; roles?: string[]; host?: string; logDirs?: string[] } = {}): void {
     this.apply([
       record("RegisterBrokerRecord", {
         brokerId: nodeId,
@@ -80,7 +80,7 @@ export class World {
         rack: options.rack ?? null,
         fenced: true,
         inControlledShutdown: false,
-        logDirs: [],
+        logDirs: options.logDirs ?? [],
       }),
       record("NodeRolesRecord", { nodeId, roles: options.roles ?? ["broker"] }),
     ]);

@@ -1,5 +1,6 @@
 import { atOnce, KafkaError, type NodeId, type Steps } from "@moldau/base";
 import {
+  isDemoted,
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
@@ -109,6 +110,7 @@ export function reassignmentRecord(
   return changePartition({
     topicId: topic.id,
     isAcceptableLeader: (nodeId) => mayLead(image, requested.partition, nodeId),
+    isDemoted: (id) => isDemoted(image, topic.id, requested.partition, id),
     minIsr: configuredMinIsr(image, settings, topic.name),
     elrEnabled: elrEnabled(image),
     directoryOf: (nodeId) => onlyDirectory(image, nodeId),

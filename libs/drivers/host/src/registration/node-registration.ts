@@ -1,6 +1,6 @@
 import { backoffMs, formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
-import type { Endpoint } from "@moldau/contracts";
+import type { Demotions, Endpoint } from "@moldau/contracts";
 import {
   clusterFeatures,
   BROKERS_ONLY_MARKER,
@@ -36,6 +36,8 @@ export interface NodeRegistrationOptions {
   onRegistered?(nodeEpoch: number): void;
   /** Log directories that have failed since the start. */
   offlineLogDirs?(): readonly Uuid[];
+  /** The replicas that should not lead at present. */
+  demotions?(): Demotions;
 }
 
 /** A node's registration at the controller, until the node stops. */
@@ -301,6 +303,7 @@ class Registration implements NodeRegistration {
         wantFence: false,
         wantShutDown: this.#wantShutDown,
         offlineLogDirs: [...(this.#options.offlineLogDirs?.() ?? [])],
+        demotions: this.#options.demotions?.(),
         release: { features: [...clusterFeatures].map(([name, { max }]) => ({ name, maxLevel: max })) },
       },
       this.#call(),

@@ -19,6 +19,8 @@ interface Address {
  * waits for it: clients use a new topic within milliseconds, and an error would cost them a retry.
  */
 export class Partitions {
+  /** Replicas that should lead only if no other one can. Each heartbeat reports them to the controller. */
+  readonly demoted = new Set<HostedPartition>();
   readonly #open = new Map<Uuid, Map<number, HostedPartition>>();
   readonly #opening = new Map<Uuid, Map<number, Promise<void>>>();
   /** Partitions whose log could not be opened. */
@@ -120,6 +122,8 @@ export class Partitions {
   }
 
   remove({ topicId, partition }: Address): void {
+    const hosted = this.get(topicId, partition);
+    if (hosted) this.demoted.delete(hosted);
     for (const some of [this.#open, this.#opening, this.#failed]) {
       const partitions = some.get(topicId);
       if (partitions?.delete(partition) && partitions.size === 0) some.delete(topicId);

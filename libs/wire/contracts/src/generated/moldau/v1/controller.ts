@@ -74,6 +74,14 @@ export interface NodeHeartbeatRequest {
   offlineLogDirs: string[];
   /** Absent in older releases. A gateway without an RPC listener cannot be asked with Node.Describe. */
   release?: NodeRelease | undefined;
+  demotions?: Demotions | undefined;
+}
+
+/** The replicas of a broker that should lead only if no other replica can. */
+export interface Demotions {
+  fullLogDirs: string[];
+  /** As `topicId:partition`. */
+  partitions: string[];
 }
 
 export interface NodeRelease {
@@ -649,6 +657,7 @@ function createBaseNodeHeartbeatRequest(): NodeHeartbeatRequest {
     wantShutDown: false,
     offlineLogDirs: [],
     release: undefined,
+    demotions: undefined,
   };
 }
 
@@ -674,6 +683,9 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
     }
     if (message.release !== undefined) {
       NodeRelease.encode(message.release, writer.uint32(242).fork()).join();
+    }
+    if (message.demotions !== undefined) {
+      Demotions.encode(message.demotions, writer.uint32(482).fork()).join();
     }
     return writer;
   },
@@ -745,6 +757,71 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
             }
 
             message.release = NodeRelease.decode(reader, reader.uint32());
+            continue;
+          }
+          case 60: {
+            if (tag !== 482) {
+              break;
+            }
+
+            message.demotions = Demotions.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseDemotions(): Demotions {
+  return { fullLogDirs: [], partitions: [] };
+}
+
+export const Demotions: MessageFns<Demotions> = {
+  encode(message: Demotions, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.fullLogDirs) {
+      writer.uint32(10).string(v!);
+    }
+    for (const v of message.partitions) {
+      writer.uint32(18).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Demotions {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDemotions();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.fullLogDirs.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.partitions.push(reader.string());
             continue;
           }
         }
