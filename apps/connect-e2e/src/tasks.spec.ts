@@ -296,7 +296,7 @@ test.concurrent("a record's trace leads from the source to the sink, and a colle
   expect(fixture.logs).toContainEqual(expect.stringMatching(/^warn traces /));
 });
 
-test("the HTTP sink writes responses to its default report topics, and never reads them", async () => {
+test("the HTTP sink writes responses to its default report topics, never reads them, and needs them only if they are required", async () => {
   const server = createServer((request, response) => {
     void json(request).then((body) => response.writeHead((body as { n: number }).n === 1 ? 422 : 200).end("seen"));
   });
@@ -312,7 +312,6 @@ test("the HTTP sink writes responses to its default report topics, and never rea
   await fixture.send("hook", range(3));
   fixture.start(runtime, config);
   await eventually(async () => expect(await committed("hook")).toBe(3));
-  server.close();
   expect((await fixture.read("hook-success")).map(headersOf)).toMatchObject([
     { input_record_offset: "0" },
     { input_record_offset: "2" },
@@ -322,6 +321,14 @@ test("the HTTP sink writes responses to its default report topics, and never rea
   ]);
   const looping = fixture.start(runtime, { ...config, name: "loop", "reporter.result.topic.name": "hook" });
   expect(await looping.failure()).toContain("would read its own reports");
+
+  const rejected = { ...config, "reporter.error.topic.replication.factor": "9" };
+  fixture.start(runtime, { ...rejected, name: "optional" });
+  await eventually(async () => expect(await fixture.read("optional-success")).toHaveLength(2));
+  expect(fixture.logs).toContainEqual(expect.stringMatching(/^warn .*without their reports to optional-error/));
+  const required = fixture.start(runtime, { ...rejected, name: "required", "reporter.required": "true" });
+  expect(await required.failure()).toMatch(/replication.factor/i);
+  server.close();
 });
 
 test.concurrent("the offset of a barrier is stored before the next record, whatever the interval is", async () => {

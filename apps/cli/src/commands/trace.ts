@@ -2,9 +2,9 @@ import { labelOf, passesThrough, type Span, type Trace, type TraceFilter, traces
 import type { Command } from "commander";
 import { collect, examples, type Session, table, usageError, wholeNumber } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
+import { type Probe, traceEndOffsets, traceRecord } from "../traces/probes";
 import { readServiceSpans } from "../traces/read-service-spans";
 import { readSpans } from "../traces/read-spans";
-import { traceRecord } from "../traces/trace-record";
 import { ms, waterfall } from "../traces/waterfall";
 
 interface Options extends TraceFilter {
@@ -22,7 +22,7 @@ interface Options extends TraceFilter {
 type ReadSpans = (query: { sampleMs?: number; traceId?: string }) => Promise<Span[]>;
 
 const ADMIN = "127.0.0.1:9644";
-/** Spans of the record's last answers arrive a moment after it. */
+/** The spans of a probe's last responses arrive a moment after it. */
 const SETTLE_MS = 300;
 const WIDTH = 120;
 
@@ -74,12 +74,17 @@ async function run(session: Session, topic: string | undefined, options: Options
   if (topic !== undefined && !options.last)
     await session.withAdmin((client) => withTopic(client, topic, () => client.describeTopics([topic]), "create"));
   const traces = options.write ? [await ofRecord(session, read, topic!)] : await sample(session, read, options);
-  for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
   const wanted = options.request?.toLowerCase();
   const found = traces
     .filter(({ parts }) => wanted === undefined || parts.some(({ name }) => name.toLowerCase() === `kafka.${wanted}`))
     .filter((each) => passesThrough(each, { ...options, topic }))
     .sort((a, b) => workMs(b) - workMs(a));
+  const isNarrowed = [options.last, options.id, options.request, options.query, options.connector].some(Boolean);
+  if (found.length === 0 && topic !== undefined && !isNarrowed) {
+    await session.note(`${topic} had no requests, so a request for its end offsets is traced; --write traces a record`);
+    found.push(await completed(session, read, await traceEndOffsets(session, topic)));
+  }
+  for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
   const drawn = found.slice(0, options.count);
   const view = {
     data: drawn.map((each) => ({ ...each, slowest: { name: each.slowest.name, selfMs: each.slowest.selfMs } })),
@@ -119,7 +124,10 @@ async function sample(session: Session, read: ReadSpans, { seconds, last, id }: 
 async function ofRecord(session: Session, read: ReadSpans, topic: string): Promise<Trace> {
   // Find out that the port is wrong before writing anything.
   await read({ traceId: "none" });
-  const { traceId, spans } = await traceRecord(session, topic);
+  return completed(session, read, await traceRecord(session, topic));
+}
+
+async function completed(session: Session, read: ReadSpans, { traceId, spans }: Probe): Promise<Trace> {
   await session.terminal.sleep(SETTLE_MS, new AbortController().signal);
   return tracesOf([...spans, ...(await read({ traceId }))])[0]!;
 }

@@ -155,3 +155,11 @@ it("moldau trace draws the way of a record without a collector", async () => {
   const json = await promisify(execFile)(process.execPath, [moldau, "trace", "--last", "--json", ...where]);
   expect(JSON.parse(json.stdout)).toMatchObject([{ slowest: { selfMs: expect.any(Number) as number } }]);
 }, 60_000);
+
+it("moldau trace shows a request of its own for a quiet topic", async () => {
+  const run = (...args: string[]) =>
+    promisify(execFile)(process.execPath, [moldau, ...args, "--bootstrap", bootstrap.join()]);
+  await run("topic", "create", "quiet");
+  const { stdout } = await run("trace", "quiet", "--seconds", "1", "--admin", admin);
+  expect(stdout).toMatch(/list offsets quiet.*kafka\.ListOffsets/s);
+}, 60_000);

@@ -1,10 +1,12 @@
 // The result topic and the error topic, with the keys and the headers of Confluent's Connect Reporter.
-import { topicNameProblem } from "@moldau/base";
+import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import {
   ConfigError,
   type ConfigOf,
   type Context,
+  errorKindOf,
   formatJson,
+  type Report,
   type SinkContext,
   type SinkRecord,
 } from "@moldau/connect";
@@ -15,6 +17,16 @@ type Kind = "result" | "error";
 const DEFAULT_TOPICS = { result: "${connector}-success", error: "${connector}-error" };
 /** Even as JSON, a report then fits a topic's default limit. One that did not would make its request repeat without end. */
 const REPORT_LENGTH_MAX = 100_000;
+const RETRY_MS = 60_000;
+/** Only an administrator can resolve these. After any other error, the task restarts and writes the report. */
+const REJECTIONS = [
+  KafkaError.TOPIC_AUTHORIZATION_FAILED,
+  KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+  KafkaError.INVALID_REPLICATION_FACTOR,
+  KafkaError.INVALID_PARTITIONS,
+  KafkaError.INVALID_TOPIC_EXCEPTION,
+  KafkaError.POLICY_VIOLATION,
+];
 
 const low = { importance: "low", group: "Reports" } as const;
 const partitions = { ...low, type: "int", default: 1, min: 1, documentation: "For a new topic." } as const;
@@ -48,6 +60,12 @@ export const reporterKeys = {
   "reporter.error.topic.replication.factor": replicas,
   "reporter.error.topic.key.format": format,
   "reporter.error.topic.value.format": format,
+  "reporter.required": {
+    ...low,
+    type: "boolean",
+    documentation:
+      "Whether the task fails if a report topic cannot be used. The default is true if `reporter.result.topic.name` is set.",
+  },
   "report.errors.as": {
     ...low,
     type: "string",
@@ -58,9 +76,16 @@ export const reporterKeys = {
 } as const;
 
 type Settings = ConfigOf<typeof reporterKeys>;
+type Write = (reports: readonly Report[]) => Promise<void>;
+
+/** Release 0.3 rejected the name of a result topic. It ignored the other keys, so its connectors may lack the topics and ACLs. */
+function isRequired(config: Settings): boolean {
+  return config["reporter.required"] ?? Boolean(config["reporter.result.topic.name"]);
+}
 
 /** @throws ConfigError */
 export function checkReporter(context: Context<Settings>): void {
+  if (isRequired(context.config)) for (const kind of ["result", "error"] as const) checkName(kind, context);
   const topics = [topicOf("result", context), topicOf("error", context)];
   if (context.config["reporter.bootstrap.servers"] && topics.some(Boolean)) {
     context.log.warn(
@@ -74,11 +99,15 @@ export async function openReporter(kind: Kind, context: SinkContext<Settings>) {
   const { config, log } = context;
   const name = topicOf(kind, context);
   if (name === "") return undefined;
-  const write = await context.openReports!({
-    name,
-    partitions: config[`reporter.${kind}.topic.partitions`],
-    replicationFactor: config[`reporter.${kind}.topic.replication.factor`],
-  });
+  const open = async (): Promise<Write> => {
+    checkName(kind, context);
+    return context.openReports!({
+      name,
+      partitions: config[`reporter.${kind}.topic.partitions`],
+      replicationFactor: config[`reporter.${kind}.topic.replication.factor`],
+    });
+  };
+  const write = await (isRequired(config) ? open() : openOptional(name, open, context));
   const formatOf = (part: "key" | "value") =>
     config[`reporter.${kind}.topic.${part}.format`] === "json" ? formatJson : textOf;
   const reported = new WeakSet<SinkRecord>();
@@ -105,12 +134,41 @@ export async function openReporter(kind: Kind, context: SinkContext<Settings>) {
   };
 }
 
+/** Omits reports while the cluster rejects their topic. */
+async function openOptional(name: string, open: () => Promise<Write>, { log }: SinkContext<Settings>): Promise<Write> {
+  let opened: Write | undefined;
+  let retryAtMs = 0;
+  const write: Write = async (reports) => {
+    if (Date.now() < retryAtMs) return;
+    try {
+      opened ??= await open();
+      if (reports.length > 0) await opened(reports);
+    } catch (error) {
+      if (!isRejection(error as Error)) throw error;
+      retryAtMs = Date.now() + RETRY_MS;
+      log.warn(
+        `Records are delivered without their reports to ${name}: ${(error as Error).message} ` +
+          "Create the topic and permit the connector to write it, or remove the reporter keys.",
+      );
+    }
+  };
+  await write([]);
+  return write;
+}
+
+function isRejection(error: Error): boolean {
+  return errorKindOf(error) === "config" || [error, error.cause].some((each) => hasCode(each, ...REJECTIONS));
+}
+
 /** An empty name turns the topic off. */
 function topicOf(kind: Kind, { config, properties, connectorName }: Context<Settings>): string {
-  const key = `reporter.${kind}.topic.name` as const;
-  const pattern = properties[key]?.trim() ?? (config["reporter.bootstrap.servers"] ? DEFAULT_TOPICS[kind] : "");
-  const name = pattern.replaceAll("${connector}", () => connectorName);
+  const given = properties[`reporter.${kind}.topic.name`]?.trim();
+  const pattern = given ?? (config["reporter.bootstrap.servers"] ? DEFAULT_TOPICS[kind] : "");
+  return pattern.replaceAll("${connector}", () => connectorName);
+}
+
+function checkName(kind: Kind, context: Context<Settings>): void {
+  const [key, name] = [`reporter.${kind}.topic.name`, topicOf(kind, context)];
   const problem = name && topicNameProblem(name);
   if (problem) throw new ConfigError(`Set ${key} to a valid topic name: ${problem}`, { key });
-  return name;
 }

@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
+import { usesFormerDefault } from "@moldau/base";
 import type { DataType } from "@moldau/rows";
 import type { Catalog, Environment, FunctionRegistry, LogEntry, PlanContext, Properties } from "@moldau/sql";
 import type { Ports, RegistryPort } from "./ports";
@@ -51,6 +52,7 @@ export function planContext(
     types,
     environment: {
       ...environment,
+      keepsKsqlNulls: usesFormerDefault("nullInPullQueries", process.env),
       properties: new Map(Object.entries(properties)),
       warn,
       report: (message, kind) => log?.({ stage: "processing", message, kind, isKept: kind === undefined }),

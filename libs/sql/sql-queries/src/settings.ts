@@ -1,3 +1,5 @@
+import { usesFormerDefault } from "@moldau/base";
+
 type Properties = Readonly<Record<string, string>>;
 
 export interface Limits {
@@ -55,8 +57,9 @@ export function limitsOf(properties: Properties): Limits {
 export function querySettingsOf(properties: Properties = {}): QuerySettings {
   const isEnabled = (feature: string) => properties[`ksql.query.pull.${feature}.enabled`] !== "false";
   const cacheBytes = properties["cache.max.bytes.buffering"];
+  const start = properties["auto.offset.reset"] as QuerySettings["start"];
   return {
-    start: properties["auto.offset.reset"] as QuerySettings["start"],
+    start: start ?? (usesFormerDefault("pushQueryStart", process.env) ? "latest" : undefined),
     cacheBytesMax: cacheBytes === undefined ? undefined : Number(cacheBytes),
     idleMs: Number(properties["moldau.upstream.idle.ms"] ?? 1000),
     allowsTableScan: isEnabled("table.scan"),

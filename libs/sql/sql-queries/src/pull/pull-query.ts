@@ -28,10 +28,10 @@ import { type Producer, type RowScan, type RowVisitor, scanOf } from "./row-scan
 import { readStores } from "./store-rows";
 
 export function preparePull(written: Query, request: QueryRequest, services: Services): PreparedQuery {
-  const standard = withStandardOperators(written);
+  const context = pullContext(contextOf(request.session));
+  const standard = withStandardOperators(written, context);
   const [query, source] = written.from ? [standard, request.sources[0]!] : overOneRow(standard);
   if (written.from) checkClauses(query, source, request.settings);
-  const context = pullContext(contextOf(request.session));
   const scan = scanOf(query, source, context);
   const isTable = source.kind === "TABLE";
   if (isTable) checkScan(scan.access, query, source, request.settings);

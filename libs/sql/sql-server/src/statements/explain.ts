@@ -3,13 +3,11 @@ import {
   formatPlan,
   type PersistentQuery,
   planTransient,
-  pullContext,
   type Query,
   queryOf,
   SqlError,
   type Statement,
   type StatementOf,
-  withStandardOperators,
 } from "@moldau/sql";
 import { contextOf, planSelect, prepare, resolveSources, topologyOf } from "@moldau/sql-engine";
 import type { TransientQueries } from "@moldau/sql-queries";
@@ -106,9 +104,7 @@ async function explainSelect(query: Query, { node, caller, properties, text }: S
     sources.map(({ topic }) => topic),
   );
   const { columns, logical } =
-    query.emit === undefined
-      ? planTransient(withStandardOperators(query), sources, pullContext(contextOf(session)))
-      : planSelect(query, sources, session);
+    query.emit === undefined ? planTransient(query, sources, contextOf(session)) : planSelect(query, sources, session);
   return entityOf({
     ...EMPTY_DESCRIPTION,
     statementText: text,

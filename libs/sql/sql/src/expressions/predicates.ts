@@ -1,6 +1,6 @@
 // Comparisons. One with a NULL value is NULL in standard SQL, and false in ksqlDB.
 import { type DataType, parseTimestamp, Types, type Value } from "@moldau/rows";
-import { rememberLast } from "../functions/definition";
+import { hasStandardNulls, rememberLast } from "../functions/definition";
 import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
 import { commonType, isTemporal, typeName } from "../values/common-type";
 import { compareValues, identityOf, isContainer, isPrimitive, valuesEqual } from "../values/compare";
@@ -33,7 +33,7 @@ function testOf(operator: Operator, type: DataType): Test {
 
 /** The result of a comparison with NULL. */
 function unknownOf({ scope }: Context): null | false {
-  return scope.environment.isStandard ? null : false;
+  return hasStandardNulls(scope.environment) ? null : false;
 }
 
 /** Compiles what `other` is compared with. The BIGINT time columns can be compared with times and with ISO 8601 strings. */

@@ -20,12 +20,19 @@ export interface Environment {
   readonly properties?: ReadonlyMap<string, unknown>;
   /** Whether expressions follow standard SQL where ksqlDB departs from it. That is so in pull queries and inserted values. */
   readonly isStandard?: boolean;
+  /** With `isStandard`, comparisons, `||` and aggregates of too few values still never return NULL, as in release 0.3. */
+  readonly keepsKsqlNulls?: boolean;
   /** The result of NOW() in a query that ends. In other queries, it is the time at which a record is processed. */
   readonly startMs?: number;
   /** Called while a statement is compiled, possibly several times with one message. */
   readonly warn?: ((message: string) => void) | undefined;
   /** Writes to the processing log that a result has wrapped around, or has been cut. */
   readonly report?: ((message: string, kind?: "cut") => void) | undefined;
+}
+
+/** Whether an unknown result is NULL. In ksqlDB, it is false, 0 or the other operand. */
+export function hasStandardNulls({ isStandard = false, keepsKsqlNulls = false }: Environment): boolean {
+  return isStandard && !keepsKsqlNulls;
 }
 
 /** One call in a statement, after implicit casts. */

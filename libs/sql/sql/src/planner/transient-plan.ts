@@ -34,7 +34,9 @@ export interface TransientPlan extends SelectShape {
 /** The caller applies ORDER BY and LIMIT. @throws SqlError */
 export function planTransient(written: Query, sources: readonly Source[], given: PlanContext): TransientPlan {
   // A pull query needs no topology, and is planned here only for EXPLAIN.
-  const [query, context] = written.emit ? [written, given] : [withStandardOperators(written), pullContext(given)];
+  const [query, context] = written.emit
+    ? [written, given]
+    : [withStandardOperators(written, given), pullContext(given)];
   const analysis = analyze(query, sources, languageOf(context), false);
   const { selected, orderBy, resultKind } = analysis;
   const results = [...selected, ...orderBy].map(({ expression }) => expression);

@@ -8,7 +8,8 @@ export function pullContext<Context extends QueryContext>(context: Context): Con
 }
 
 /** Gives `||` its standard meaning. The result can be formatted for another server. */
-export function withStandardOperators(query: Query): Query {
+export function withStandardOperators(query: Query, { environment }: QueryContext): Query {
+  if (environment.keepsKsqlNulls) return query;
   const standard = (written: Expression): Expression => {
     const node = mapChildren(written, standard);
     return isConcatenationOperator(node) ? { ...node, name: { ...node.name, text: "TEXTCAT" } } : node;

@@ -2,7 +2,7 @@ import { type DataType, Decimal, type Int64, int64, Types, type Value, ValueErro
 import { compareValues, type List } from "../../values/compare";
 
 import { integerOperations, overflowHandler } from "../../values/integers";
-import { aggregate, type Aggregator, bound, type CallSite, type Variant } from "../definition";
+import { aggregate, type Aggregator, bound, type CallSite, hasStandardNulls, type Variant } from "../definition";
 import { DEPARTURES } from "../departures";
 
 function summing<T extends Value>(
@@ -65,7 +65,7 @@ function standardSumOf(site: CallSite): Aggregator {
   const plus = (total: Value, value: Value) => (value === null ? total : merge(total ?? initial, value));
   return {
     stateType,
-    initial: null,
+    initial: hasStandardNulls(site.environment) ? null : initial,
     add: plus,
     merge: plus,
     result: (total) => (total === null ? null : result(total)),
@@ -127,8 +127,8 @@ const mean: Aggregator<Mean> = {
 
 /** Where standard SQL returns NULL for too few values, ksqlDB returns `fallback`. */
 function orElse(aggregator: Aggregator, fallback: number, { environment }: CallSite, warning: string): Aggregator {
-  if (environment.isStandard) return aggregator;
-  environment.warn?.(warning);
+  if (hasStandardNulls(environment)) return aggregator;
+  if (!environment.isStandard) environment.warn?.(warning);
   return { ...aggregator, result: (state) => aggregator.result(state) ?? fallback };
 }
 

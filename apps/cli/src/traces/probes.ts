@@ -5,12 +5,13 @@ import { CliError, type Session } from "@moldau/admin-kit";
 /** How long the record may take to come back. */
 const READ_MS = 10_000;
 
-/**
- * Writes a record into a topic and reads it again, in one trace. Returns the trace's id and this program's own part in it; the
- * cluster's is at its admin ports.
- */
-export async function traceRecord(session: Session, topic: string): Promise<{ traceId: string; spans: Span[] }> {
-  const client = await session.connect();
+/** The id of a trace that this program has begun, and its own spans. Those of the cluster are at its admin ports. */
+export interface Probe {
+  readonly traceId: string;
+  readonly spans: readonly Span[];
+}
+
+function beginTrace() {
   const traceId = randomBytes(16).toString("hex");
   const spans: Span[] = [];
   // Whole milliseconds, as of the terminal's clock, would hide where the time went.
@@ -35,6 +36,33 @@ export async function traceRecord(session: Session, topic: string): Promise<{ tr
     };
     return { spanId, traceparent: `00-${traceId}-${spanId}-01`, end };
   };
+  return { traceId, spans, open };
+}
+
+/** Asks the leader of each partition for its end. That writes nothing, and needs only the permission to describe the topic. */
+export async function traceEndOffsets(session: Session, topic: string): Promise<Probe> {
+  const client = await session.connect();
+  const common = await session.clientOptions();
+  const { traceId, spans, open } = beginTrace();
+  const request = open(`list offsets ${topic}`, "client");
+  const admin = client.createAdmin({ ...common, traceparent: () => request.traceparent });
+  try {
+    const [description] = await admin.describeTopics([topic]);
+    await admin.listOffsets(
+      description!.partitions.map(({ partition }) => ({ topic, partition })),
+      "latest",
+    );
+    request.end({ "messaging.destination.name": topic });
+  } finally {
+    await admin.close().catch(() => undefined);
+  }
+  return { traceId, spans };
+}
+
+/** Writes a record into a topic and reads it again, in one trace. */
+export async function traceRecord(session: Session, topic: string): Promise<Probe> {
+  const client = await session.connect();
+  const { traceId, spans, open } = beginTrace();
   const common = await session.clientOptions();
   const whole = open("write and read", "internal");
   const send = open(`send ${topic}`, "client", whole.spanId);
