@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import {
   BALANCER_PROFILE,
+  DAMAGE_PROFILE,
   describeFaults,
   minimise,
   MIRROR_PROFILE,
@@ -14,7 +15,14 @@ import { Summary } from "./summary";
 import type { Done, Job } from "./worker";
 import { bundleSimulation, Worker } from "./workers";
 
-const PROFILES = [...Object.keys(profiles), BALANCER_PROFILE, MIRROR_PROFILE, QUEUE_PROFILE, RECOVERY_PROFILE];
+const PROFILES = [
+  ...Object.keys(profiles),
+  BALANCER_PROFILE,
+  DAMAGE_PROFILE,
+  MIRROR_PROFILE,
+  QUEUE_PROFILE,
+  RECOVERY_PROFILE,
+];
 const HELP = `Runs clusters of real roles in virtual time, over a network and disks that fail, under seeds.
 
   npm run simulate -- --seeds 1000 --from 1        seeds 1 to 1000, on all cores

@@ -7,6 +7,8 @@ import { BalancerScenario } from "./balancer/balancer-scenario";
 import { nameOf } from "./clients/client";
 import type { Consumer } from "./clients/consumer";
 import { KafkaProducer } from "./clients/kafka-producer";
+import { DAMAGE_PROFILE, describeIncident, drawDamagePlan, kindsOf } from "./damage/damage-plan";
+import { runIncidents } from "./damage/run-damage";
 import { describeMirrorEvent, drawMirrorPlan, MIRROR_PROFILE } from "./mirror/mirror-plan";
 import { runMirror } from "./mirror/run-mirror";
 import { storedLog } from "./node/disk-logs";
@@ -75,7 +77,8 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
       const violations = [...result.violations, ...escapes()];
       return { ...result, seed, violations, steps: time.steps, virtualMs: time.nowMs, ackedMs: [], chaosFromMs: 0 };
     }
-    const { world, ...counts } = await (options.profile === QUEUE_PROFILE ? runQueue : runCluster)(seed, time, options);
+    const runWorld = { [QUEUE_PROFILE]: runQueue, [DAMAGE_PROFILE]: runDamage }[options.profile ?? ""] ?? runCluster;
+    const { world, ...counts } = await runWorld(seed, time, options);
     world.violations.push(...escapes());
     return {
       seed,
@@ -97,6 +100,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
 
 /** The faults of a seed, as `RunOptions.only` numbers them. */
 export function describeFaults(seed: number, profile: string): string[] {
+  if (profile === DAMAGE_PROFILE) return drawDamagePlan(seed).incidents.map(describeIncident);
   if (profile === RECOVERY_PROFILE) return drawEvents(seed).map(describeEvent);
   if (profile === MIRROR_PROFILE) return drawMirrorPlan(seed).events.map(describeMirrorEvent);
   if (profile === BALANCER_PROFILE) return drawBalancerPlan(seed).events.map(({ atMs, kind }) => `${atMs} ms ${kind}`);
@@ -118,6 +122,14 @@ async function runQueue(seed: number, time: VirtualTime, options: RunOptions): P
   const jobs = [...queue.model.jobs.values()];
   const polled = jobs.reduce((sum, { runs }) => sum + runs, 0);
   return { world: queue.world, faults: events, acked: jobs.length, ackedMs: [], polled };
+}
+
+async function runDamage(seed: number, time: VirtualTime, options: RunOptions): Promise<Ended> {
+  const plan = drawDamagePlan(seed);
+  const incidents = chosen(plan.incidents, options);
+  const world = new World(plan, time, { keepLines: options.verbose === true });
+  const { acked, polled } = await runIncidents(world, { ...plan, incidents });
+  return { world, faults: incidents.flatMap(kindsOf).map((kind) => ({ kind })), acked, ackedMs: [], polled };
 }
 
 /** What happens to the cluster while the clients run. */

@@ -65,6 +65,7 @@ export class World {
   #memberOffset = 0;
   readonly logLines: string[] = [];
   onControllerImage: ((image: MetadataImage) => void) | undefined;
+  onLog: ((node: SimulatedNode, line: LogLine) => void) | undefined;
   /** Start of the schedule. */
   chaosFromMs = 0;
   /** Random numbers used by faults while they happen. */
@@ -323,6 +324,7 @@ export class World {
   #onLog(node: SimulatedNode, { level, message, fields }: LogLine): void {
     const atMs = this.time.nowMs;
     const { nodeId } = node;
+    this.onLog?.(node, { level, message, fields });
     if (message === "leading") {
       const { partition, leaderEpoch } = fields as { partition: string; leaderEpoch: number };
       this.history.push({ type: "leader", node: nodeId, partition, leaderEpoch, atMs });

@@ -1,7 +1,5 @@
 import type { DecommissionRequest, NodeId } from "@moldau/base";
 import { cordonedBrokers, isActive, ownMovesOf } from "@moldau/metadata";
-import { ApiKey, DECOMMISSION_TAG, jsonTag, writeAlterPartitionReassignmentsRequest, Writer } from "@moldau/protocol";
-import { kafkaCall } from "../clients/admin";
 import type { SimulatedNode } from "../node/simulated-node";
 import { rackOf } from "../plan";
 import { SIMULATION } from "../time/virtual-time";
@@ -190,15 +188,8 @@ export class BalancerScenario {
 
   private decommission(brokerId: NodeId, cancelAfterMs: number | undefined): void {
     if (!this.mayLeave(brokerId)) return;
-    const send = (action: DecommissionRequest["action"]) => {
-      const writer = new Writer();
-      writeAlterPartitionReassignmentsRequest(
-        writer,
-        { topics: [], unknownTags: [jsonTag(DECOMMISSION_TAG, { brokerId, action })] },
-        0,
-      );
-      this.operate(() => this.world.admin.ask(kafkaCall(ApiKey.AlterPartitionReassignments, 0, writer.toBytes())));
-    };
+    const send = (action: DecommissionRequest["action"]) =>
+      this.operate(() => this.world.admin.decommission({ brokerId, action }));
     send("start");
     if (cancelAfterMs !== undefined) this.later(cancelAfterMs, () => send("cancel"));
   }

@@ -1,7 +1,9 @@
-import { KafkaError } from "@moldau/base";
+import { type DecommissionRequest, KafkaError } from "@moldau/base";
 import type { KafkaAnswer, KafkaCall } from "@moldau/contracts";
 import {
   ApiKey,
+  DECOMMISSION_TAG,
+  jsonTag,
   readAlterPartitionReassignmentsResponse,
   readCreateTopicsResponse,
   readElectLeadersResponse,
@@ -99,6 +101,16 @@ export class Admin {
     if (answer === undefined) return false;
     const reply = readAlterPartitionReassignmentsResponse(new Reader(answer.body), 0);
     return reply.errorCode === KafkaError.NONE && reply.responses[0]?.partitions[0]?.errorCode === KafkaError.NONE;
+  }
+
+  async decommission(request: DecommissionRequest): Promise<void> {
+    const writer = new Writer();
+    writeAlterPartitionReassignmentsRequest(
+      writer,
+      { topics: [], unknownTags: [jsonTag(DECOMMISSION_TAG, request)] },
+      0,
+    );
+    await this.ask(kafkaCall(ApiKey.AlterPartitionReassignments, 0, writer.toBytes()));
   }
 
   /** Undefined if the active controller did not answer. */

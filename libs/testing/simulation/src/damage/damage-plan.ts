@@ -1,0 +1,165 @@
+import { type NodeId, SeededRandom } from "@moldau/base";
+import { drawPlan, type Plan } from "../plan";
+
+export const DAMAGE_PROFILE = "damage";
+
+/** Each has one partition. `users` is compacted, and has tombstones and transactions. */
+export const TOPICS = ["events", "users", "__consumer_offsets"] as const;
+export type Topic = (typeof TOPICS)[number];
+
+const DAMAGES = [
+  "new-disk",
+  "outdated-disk",
+  "outdated-directory",
+  "removed-directory",
+  "emptied-directory",
+  "lost-start",
+  "lost-end",
+  "missing-segment",
+  "corrupt-byte",
+] as const;
+export type Damage = (typeof DAMAGES)[number];
+
+const STOPS = ["clean-stop", "kill", "power-failure"] as const;
+
+export interface Victim {
+  readonly nodeId: NodeId;
+  readonly stop: (typeof STOPS)[number];
+  readonly damage: Damage | undefined;
+}
+
+interface Common {
+  /** Determines the writes, and the places of the damage. */
+  readonly seed: number;
+  /** This broker is decommissioned during the incident. */
+  readonly leaving: NodeId | undefined;
+}
+
+export interface Outage extends Common {
+  readonly kind: "outage";
+  /** In the order in which they stop. */
+  readonly victims: readonly Victim[];
+  /** Otherwise, clients write between the stops. */
+  readonly isSimultaneous: boolean;
+  /** It lasts longer than tombstones are kept. */
+  readonly isLong: boolean;
+  /** The damage may destroy the last copy of records in `events`. */
+  readonly mayDestroy: boolean;
+  readonly returns: readonly NodeId[];
+}
+
+/** Each incident begins and ends with a healthy cluster. Only an outage stops processes. */
+export type Incident = Outage | (Common & { readonly kind: "bit-rot" | "full-disk"; readonly brokers: NodeId[] });
+
+export interface DamagePlan extends Plan {
+  readonly replicationFactor: number;
+  readonly minIsr: number;
+  readonly incidents: readonly Incident[];
+}
+
+/** What a run of a few virtual minutes with small logs needs. Half of the seeds change nothing else. */
+const SCALED = {
+  // The client writes the transaction markers itself.
+  "transaction.partition.verification.enable": false,
+  "moldau.disk.reserve.bytes": 4_096,
+  "log.cleaner.backoff.ms": 1_000,
+  "log.cleaner.dedupe.buffer.size": 12_000,
+};
+
+export function drawDamagePlan(seed: number): DamagePlan {
+  const base = drawPlan(seed, "calm");
+  const random = new SeededRandom(seed ^ 0x59f111f1);
+  const brokers = random.pick([
+    [1, 2, 3],
+    [1, 2, 3, 4],
+  ]);
+  const controllers = random.chance(0.3) ? [201, 202, 203] : [201];
+  const replicationFactor = random.pick([2, 3, 3, 3]);
+  const isTuned = random.chance(0.5);
+  const fsync = isTuned && random.chance(0.5);
+  const tuned = {
+    "moldau.durability": fsync ? "fsync" : "buffer",
+    "broker.session.timeout.ms": 2_000,
+    "broker.heartbeat.interval.ms": 500,
+    "replica.lag.time.max.ms": random.pick([2_000, 10_000]),
+    "replica.fetch.max.bytes": random.pick([300, 1_048_576]),
+    "moldau.replication.stream.enable": random.chance(0.7),
+    "moldau.balancer.mode": random.pick(["repair", "full"]),
+    "moldau.balancer.repair.after.ms": random.pick([1_000, 5_000]),
+    "leader.imbalance.check.interval.seconds": random.pick([2, 300]),
+    "metadata.log.max.record.bytes.between.snapshots": random.pick([2_000, 20_000]),
+  };
+  const addressOf = (nodeId: NodeId) => `machine-${nodeId}:${19_000 + nodeId}`;
+  const specOf = (role: Plan["nodes"][number]["role"]) => (nodeId: NodeId) => {
+    const settings = {
+      "node.id": nodeId,
+      "process.roles": role,
+      listeners: `RPC://${addressOf(nodeId)}`,
+      "controller.quorum.voters": controllers.map((id) => `${id}@${addressOf(id)}`).join(),
+      "log.dirs": "/data",
+      ...SCALED,
+      ...(isTuned && tuned),
+    };
+    const config = new Map(Object.entries(settings).map(([key, value]) => [key, String(value)]));
+    return { nodeId, role, config, voters: controllers, system: base.nodes[0]!.system, bootstrapPort: undefined };
+  };
+  const nodes = [
+    ...controllers.map(specOf("controller")),
+    ...brokers.map(specOf("broker")),
+    specOf("coordinator")(101),
+  ];
+  const plan = { ...base, controllers, nodes, fsync, replicationFactor };
+  return {
+    ...plan,
+    minIsr: Math.min(replicationFactor, random.pick([1, 1, 2, 2, 2, 3])),
+    incidents: Array.from({ length: 1 + random.below(3) }, () => drawIncident(random, plan)),
+  };
+}
+
+function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "replicationFactor">): Incident {
+  const all = plan.nodes.map(({ nodeId }) => nodeId);
+  const brokers = plan.nodes.flatMap(({ role, nodeId }) => (role === "broker" ? [nodeId] : []));
+  const some = shuffled(random, brokers).slice(random.below(brokers.length));
+  const leaving = brokers.length > plan.replicationFactor && random.chance(0.25) ? random.pick(brokers) : undefined;
+  const common = { seed: random.below(2 ** 31), leaving };
+  if (random.chance(0.1)) return { kind: "bit-rot", brokers: some, ...common };
+  if (random.chance(0.08)) return { kind: "full-disk", brokers: some.slice(0, 1), ...common };
+  const stopped = shuffled(random, random.pick([some, some, brokers, all]));
+  const stops = random.chance(0.6) ? [random.pick(STOPS)] : STOPS;
+  const damages = random.chance(0.4) ? [random.pick(DAMAGES)] : DAMAGES;
+  const damageChance = random.pick([0, 0.4, 0.4, 0.7, 1]);
+  return {
+    kind: "outage",
+    victims: stopped.map((nodeId) => ({
+      nodeId,
+      stop: random.pick(stops),
+      damage: brokers.includes(nodeId) && random.chance(damageChance) ? random.pick(damages) : undefined,
+    })),
+    isSimultaneous: random.chance(0.5),
+    isLong: random.chance(0.4),
+    mayDestroy: random.chance(0.15),
+    returns: shuffled(random, stopped),
+    ...common,
+  };
+}
+
+function shuffled<T>(random: SeededRandom, items: readonly T[]): T[] {
+  const rest = [...items];
+  return items.flatMap(() => rest.splice(random.below(rest.length), 1));
+}
+
+/** The names under which the summary counts an incident. */
+export function kindsOf(incident: Incident): string[] {
+  const kinds =
+    incident.kind === "outage" ? incident.victims.flatMap(({ stop, damage }) => [stop, damage]) : [incident.kind];
+  return [...kinds, incident.leaving && "decommission"].filter((kind) => typeof kind === "string");
+}
+
+export function describeIncident(incident: Incident): string {
+  const leaving = incident.leaving === undefined ? "" : `; decommission of ${incident.leaving}`;
+  if (incident.kind !== "outage") return `${incident.kind} on ${incident.brokers.join()}${leaving}`;
+  const { victims, isSimultaneous, isLong, returns } = incident;
+  const stops = victims.map(({ nodeId, stop, damage }) => `${stop} of ${nodeId}${damage ? ` (${damage})` : ""}`);
+  const back = `${isLong ? "late " : ""}return of ${returns.join()}`;
+  return `${stops.join(isSimultaneous ? " and " : ", then ")}; ${back}${leaving}`;
+}

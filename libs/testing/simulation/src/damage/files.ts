@@ -1,0 +1,113 @@
+// Reads and damages the files of a simulated machine. No virtual time passes meanwhile.
+import type { SeededRandom } from "@moldau/base";
+import { type MemoryDisk, writeFile } from "@moldau/disk";
+import { crc32c, HEADER_BYTES, isControl, Layout, LOG_OVERHEAD_BYTES, readRecords } from "@moldau/record-batch";
+import type { Damage } from "./damage-plan";
+import { type Entry, idOf } from "./model";
+
+/** A copy whose operations take no time. */
+export function snapshotOf(disk: MemoryDisk): MemoryDisk {
+  const copy = disk.copy("snapshot");
+  copy.latency = () => Promise.resolve();
+  return copy;
+}
+
+export function directoryOf(topic: string): string {
+  return `/data/${topic}-0`;
+}
+
+async function filesIn(disk: MemoryDisk, directory: string, pattern = /./): Promise<string[]> {
+  const entries = await disk.list(directory).catch(() => []);
+  return entries.flatMap(({ name }) => (pattern.test(name) ? [`${directory}/${name}`] : [])).sort();
+}
+
+/** The batches with a correct checksum. After a corrupt one, it searches for the next. */
+export function* intactBatches(bytes: Buffer): Generator<Buffer> {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
+    const end = at + LOG_OVERHEAD_BYTES + bytes.readInt32BE(at + LOG_OVERHEAD_BYTES - 4);
+    const isIntact =
+      end >= at + HEADER_BYTES &&
+      end <= bytes.length &&
+      bytes[at + Layout.magic] === 2 &&
+      crc32c(bytes, at + Layout.attributes, end) >>> 0 === bytes.readUInt32BE(at + Layout.crc);
+    if (isIntact) yield bytes.subarray(at, end);
+    at = isIntact ? end : at + 1;
+  }
+}
+
+export function entriesOf(batch: Buffer): Entry[] {
+  const text = (bytes: Uint8Array) => Buffer.from(bytes).toString("latin1");
+  return [...readRecords(batch, 0)].map(({ offset, key, value }) => ({
+    offset,
+    key: text(key!),
+    value: value && text(value),
+  }));
+}
+
+/** The offsets of the intact records and markers of a replica, by id. */
+export async function intactRecords(snapshot: MemoryDisk, topic: string): Promise<Map<string, number>> {
+  const found = new Map<string, number>();
+  for (const path of await filesIn(snapshot, directoryOf(topic), /^\d+\.log(\.swap)?$/)) {
+    for (const batch of intactBatches(snapshot.contentOf(path))) {
+      const isMarker = isControl(batch.readInt16BE(Layout.attributes));
+      for (const entry of entriesOf(batch)) {
+        // The id of an offset commit is its metadata.
+        const id = /<\d+>/.exec(entry.value ?? "")?.[0] ?? idOf(entry);
+        found.set(isMarker ? `marker at ${entry.offset}` : id, entry.offset);
+      }
+    }
+  }
+  return found;
+}
+
+/** Damages one log. `older` is an earlier snapshot of the same disk. */
+export async function damageDirectory(
+  disk: MemoryDisk,
+  directory: string,
+  damage: Exclude<Damage, "new-disk" | "outdated-disk">,
+  { older, random }: { older: MemoryDisk; random: SeededRandom },
+): Promise<void> {
+  const files = await filesIn(disk, directory);
+  const segments = files.filter((path) => path.endsWith(".log") && disk.contentOf(path).length > 0);
+  if (segments.length === 0) return;
+  const remove = (paths: string[]) => Promise.all(paths.map((path) => disk.unlink(path)));
+  const keepsIndexes = random.chance(0.5);
+  const stemOf = (path: string) => path.slice(0, path.indexOf("."));
+  const removeSegments = (paths: string[]) =>
+    remove(keepsIndexes ? paths : files.filter((file) => paths.map(stemOf).includes(stemOf(file))));
+  const at = random.below(segments.length);
+  const path = segments[at]!;
+  const bytes = Buffer.from(disk.contentOf(path));
+  const batches = [...intactBatches(bytes)];
+  const batch = batches.length > 0 ? random.pick(batches) : bytes;
+  switch (damage) {
+    case "emptied-directory":
+      return void (await remove(files));
+    case "removed-directory":
+      await remove(files);
+      return disk.removeDirectory(directory);
+    case "outdated-directory":
+      await remove(files);
+      for (const file of await filesIn(older, directory)) await writeFile(disk, file, older.contentOf(file), true);
+      return;
+    case "lost-start":
+      return void (await removeSegments(segments.slice(0, Math.max(1, at))));
+    case "missing-segment":
+      return void (await removeSegments([path]));
+    case "lost-end": {
+      await removeSegments(files.filter((file) => file.endsWith(".log") && file > path));
+      const tornBytes = random.chance(0.5) ? 0 : random.below(batch.length);
+      return disk.setContent(path, bytes.subarray(0, batch.byteOffset - bytes.byteOffset + tornBytes));
+    }
+    case "corrupt-byte":
+      // Kafka's format has no checksum for the offset and the leader epoch, which come before.
+      batch[Layout.magic + random.below(batch.length - Layout.magic)]! ^= 1 << random.below(8);
+      return disk.setContent(path, bytes);
+  }
+}
+
+/** Gives the segments of a running broker the content that they have in `snapshot`. */
+export async function overwriteSegments(disk: MemoryDisk, snapshot: MemoryDisk, directory: string): Promise<void> {
+  for (const path of await filesIn(snapshot, directory, /^\d+\.log$/))
+    snapshot.contentOf(path).copy(disk.contentOf(path));
+}

@@ -1,0 +1,101 @@
+import { type NodeId, SeededRandom } from "@moldau/base";
+import { cordonedBrokers } from "@moldau/metadata";
+import type { World } from "../world";
+import { type DamagePlan, describeIncident, TOPICS } from "./damage-plan";
+import { runIncident } from "./incidents";
+import { Broken } from "./model";
+import { Scene } from "./scene";
+
+const RUN_MS = 1_800_000;
+
+/** The model test of damaged replicas. It ends at the first violation, and adds the state of all replicas to it. */
+export async function runIncidents(world: World, plan: DamagePlan): Promise<{ acked: number; polled: number }> {
+  const scene = new Scene(world, plan);
+  let isDone = false;
+  world.startNodes();
+  world.admin.client.run(async () => {
+    await play(scene).catch((error: Error) => {
+      if (error instanceof Broken) world.violation(error.invariant, error.message);
+      else world.violation("escaped-error", error.stack!);
+    });
+    isDone = true;
+  });
+  const hasEnded = () => isDone || world.violations.length > 0;
+  await world.time.run(RUN_MS, hasEnded);
+  if (!hasEnded()) world.violation("stays-offline", "the run does not end");
+  const [first] = world.violations;
+  if (first) {
+    const settings = `min.insync.replicas=${plan.minIsr}, moldau.durability=${plan.fsync ? "fsync" : "buffer"}`;
+    world.violations[0] = { ...first, message: [first.message, settings, ...(await scene.describe())].join("\n    ") };
+  }
+  return scene.workload;
+}
+
+async function play(scene: Scene): Promise<void> {
+  const { world, plan, workload } = scene;
+  await expectReady(scene);
+  await createTopics(scene);
+  for (const topic of TOPICS) await scene.expectWrites(topic);
+  await workload.write(scene.random, 12);
+  for (const incident of plan.incidents) {
+    world.note(`incident: ${describeIncident(incident)}`);
+    const random = (scene.random = new SeededRandom(incident.seed));
+    await workload.write(random, random.below(10));
+    if (random.chance(0.2)) await workload.deleteRecords(random);
+    await runIncident(scene, incident);
+    await expectReady(scene);
+    if (incident.leaving !== undefined) await decommission(scene, incident.leaving);
+    for (const topic of TOPICS) await scene.expectReads(topic);
+    for (const topic of TOPICS) await scene.expectWrites(topic);
+    for (const topic of TOPICS) await scene.expectRepair(topic);
+    await readFromEachReplica(scene);
+    scene.alarms.reset();
+  }
+}
+
+async function createTopics({ world, plan, random }: Scene): Promise<void> {
+  const common = { "min.insync.replicas": `${plan.minIsr}`, "internal.segment.bytes": random.pick(["400", "900"]) };
+  const compacted = { "cleanup.policy": "compact", "min.cleanable.dirty.ratio": "0.01", "delete.retention.ms": "1000" };
+  await world.admin.createTopics(
+    TOPICS.map((name) => ({
+      name,
+      partitions: 1,
+      replicationFactor: plan.replicationFactor,
+      configs: Object.entries({ ...common, ...(name !== "events" && compacted) }),
+    })),
+  );
+}
+
+function expectReady(scene: Scene): Promise<void> {
+  return scene.until("stays-offline", () => {
+    const node = [...scene.world.nodes.values()].find(({ isReady }) => !isReady);
+    return node !== undefined && `${node.role} ${node.nodeId} is not ready: ${node.notReady.join()}`;
+  });
+}
+
+/** Drains a broker, and then puts it back into service for the next incident. */
+async function decommission(scene: Scene, brokerId: NodeId): Promise<void> {
+  const { admin } = scene.world;
+  const isCordoned = () => cordonedBrokers(scene.image).includes(brokerId);
+  await scene.until("replica-not-repaired", async () => {
+    const topic = TOPICS.find((each) => scene.partitionOf(each).replicas.includes(brokerId));
+    if (topic && !isCordoned()) await admin.decommission({ brokerId, action: "start" });
+    return topic !== undefined && `the decommissioned broker ${brokerId} keeps its replica of ${topic}`;
+  });
+  await admin.decommission({ brokerId, action: "cancel" });
+}
+
+/** Only a leader shows whether its replica has deleted keys or aborted records. The last round restores the order of the replicas. */
+async function readFromEachReplica(scene: Scene): Promise<void> {
+  const { admin } = scene.world;
+  for (let round = 0; round < scene.plan.replicationFactor; round++) {
+    for (const topic of TOPICS) {
+      const { replicas } = scene.partitionOf(topic);
+      if (replicas.length > scene.plan.replicationFactor) continue;
+      await admin.reassign({ topic, partition: 0 }, [...replicas.slice(1), replicas[0]!]);
+    }
+    await admin.electLeaders();
+    await scene.sleep(50);
+    for (const topic of TOPICS) await scene.expectReads(topic);
+  }
+}

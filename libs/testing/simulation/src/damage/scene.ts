@@ -1,0 +1,167 @@
+import { type NodeId, SeededRandom } from "@moldau/base";
+import type { MemoryDisk } from "@moldau/disk";
+import type { MetadataImage, PartitionImage } from "@moldau/metadata";
+import type { World } from "../world";
+import { Alarms } from "./alarms";
+import { type DamagePlan, type Topic, TOPICS } from "./damage-plan";
+import { intactRecords, snapshotOf } from "./files";
+import { Broken, type DamageInvariant, describeEntries, describeOffsets, idOf } from "./model";
+import { Workload } from "./workload";
+
+/** Longer than a session and replica.lag.time.max.ms together, with their defaults. */
+const DEADLINE_MS = 75_000;
+
+/** The ids of records, by topic. */
+export type Copies = ReadonlyMap<Topic, ReadonlySet<string>>;
+
+/** The cluster of a run, with its client, and the comparisons of its disks and responses with the model. */
+export class Scene {
+  readonly workload: Workload;
+  readonly alarms = new Alarms();
+  /** Each incident has its own, so that it stays the same when others are left out. */
+  random: SeededRandom;
+  /** What the active controller has committed last. */
+  image!: MetadataImage;
+
+  constructor(
+    readonly world: World,
+    readonly plan: DamagePlan,
+  ) {
+    this.random = new SeededRandom(plan.seed);
+    this.workload = new Workload(world.admin.client);
+    world.onControllerImage = (image) => {
+      const before = this.image && TOPICS.map((topic) => this.partitionOf(topic));
+      this.image = image;
+      this.alarms.observe(image);
+      for (const [at, topic] of TOPICS.entries()) {
+        if (this.partitionOf(topic) !== before?.[at]) world.note(this.#describePartition(topic));
+      }
+    };
+    world.onLog = ({ role, nodeId }, line) => {
+      if (!this.alarms.isFalse(line)) return;
+      const report = `${role} ${nodeId} reports "${line.message}" ${JSON.stringify(line.fields)}`;
+      world.violation("false-alarm" satisfies DamageInvariant, report);
+    };
+  }
+
+  partitionOf(topic: Topic): PartitionImage {
+    return this.image.topicsByName.get(topic)?.partitions[0] as PartitionImage;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return this.world.admin.client.sleep(ms);
+  }
+
+  /** Waits until `problem` returns none. */
+  async until(invariant: DamageInvariant, problem: () => Promise<string | false> | string | false): Promise<void> {
+    const { time } = this.world;
+    for (const beganMs = time.nowMs; ; await this.sleep(50 + (time.nowMs - beganMs) / 4)) {
+      const found = await problem();
+      if (found === false) return;
+      if (time.nowMs < beganMs + DEADLINE_MS) continue;
+      await this.checkCopies();
+      throw new Broken(invariant, found);
+    }
+  }
+
+  /** The intact records on the assigned brokers, or what they would be if a broker had another disk. */
+  async copies(replaced?: { nodeId: NodeId; disk: MemoryDisk }): Promise<Copies> {
+    const copies = new Map(TOPICS.map((topic) => [topic, new Set<string>()]));
+    for (const { nodeId, disk } of this.world.brokers) {
+      const snapshot = snapshotOf(nodeId === replaced?.nodeId ? replaced.disk : disk);
+      for (const [topic, ids] of copies) {
+        if (!this.partitionOf(topic).replicas.includes(nodeId)) continue;
+        for (const id of (await intactRecords(snapshot, topic)).keys()) ids.add(id);
+      }
+    }
+    return copies;
+  }
+
+  /** Each required record must have an intact copy. */
+  async checkCopies(): Promise<Copies> {
+    const copies = await this.copies();
+    for (const [topic, ids] of copies) {
+      const erased = this.workload.models[topic].absentFrom(ids);
+      if (erased.length === 0) continue;
+      throw new Broken("copy-erased", `no assigned replica of ${topic} has ${describeEntries(erased)} any more`);
+    }
+    return copies;
+  }
+
+  /** Runs a fault that takes no time, and excuses exactly the records whose last copy it destroys. */
+  async inflict(fault: (before: Copies) => Promise<void> | void): Promise<void> {
+    const before = await this.checkCopies();
+    await fault(before);
+    for (const [topic, ids] of difference(before, await this.copies())) {
+      this.world.note(`destroyed: the last copies of ${ids.size} records of ${topic}`);
+      this.workload.models[topic].excuse((write) => ids.has(idOf(write)));
+      if (topic === "users") this.workload.reopenTransactions();
+    }
+  }
+
+  /** Partitions may be offline, but whatever is served must be right. */
+  async checkSafety(): Promise<void> {
+    await Promise.all(TOPICS.map((topic) => this.workload.read(topic)));
+    await this.checkCopies();
+  }
+
+  async expectReads(topic: Topic): Promise<void> {
+    const { workload } = this;
+    await this.until("stays-offline", async () => {
+      if (topic === "users") await workload.endTransactions();
+      return !(await workload.read(topic)) && `${topic} cannot be read: ${workload.lastError}`;
+    });
+  }
+
+  async expectWrites(topic: Topic): Promise<void> {
+    const { workload } = this;
+    await this.until(
+      "stays-offline",
+      async () => !(await workload.writeTo(topic, this.random)) && `${topic} rejects writes: ${workload.lastError}`,
+    );
+  }
+
+  /** All replicas must get in sync, and have all records. */
+  async expectRepair(topic: Topic): Promise<void> {
+    await this.until("replica-not-repaired", async () => {
+      const { replicas, isr } = this.partitionOf(topic);
+      for (const nodeId of replicas) {
+        if (!isr.includes(nodeId)) return `broker ${nodeId} is not in the ISR of ${topic}`;
+        const absent = this.workload.models[topic].absentFrom(new Set((await this.#recordsOn(nodeId, topic)).keys()));
+        if (absent.length > 0) return `broker ${nodeId} lacks ${describeEntries(absent)} of ${topic}`;
+      }
+      return replicas.length !== this.plan.replicationFactor && `${topic} has ${replicas.length} replicas`;
+    });
+  }
+
+  /** One line for each partition, with the intact offsets on each broker. */
+  async describe(): Promise<string[]> {
+    const lines: string[] = [];
+    for (const topic of TOPICS) {
+      let line = this.#describePartition(topic);
+      for (const { nodeId, alive } of this.world.brokers) {
+        const offsets = describeOffsets([...(await this.#recordsOn(nodeId, topic)).values()]);
+        line += `; ${nodeId}${alive ? "" : " (down)"} has ${offsets}`;
+      }
+      lines.push(line);
+    }
+    return lines;
+  }
+
+  #describePartition(topic: Topic): string {
+    const fields = ["leader", "leaderEpoch", "replicas", "isr", "elr", "lastKnownElr"];
+    return `${topic}: ${JSON.stringify(this.partitionOf(topic) ?? {}, fields).replaceAll('"', "")}`;
+  }
+
+  #recordsOn(nodeId: NodeId, topic: Topic): Promise<Map<string, number>> {
+    return intactRecords(snapshotOf(this.world.nodes.get(nodeId)!.disk), topic);
+  }
+}
+
+/** The records that are only in `before`. Topics without any are left out. */
+export function difference(before: Copies, after: Copies): Copies {
+  const lost = [...before].map(
+    ([topic, ids]) => [topic, new Set([...ids].filter((id) => !after.get(topic)!.has(id)))] as const,
+  );
+  return new Map(lost.filter(([, ids]) => ids.size > 0));
+}
