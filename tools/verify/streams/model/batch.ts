@@ -1,5 +1,5 @@
 // The model: each pipeline as a computation over arrays. It knows nothing of partitions, tasks or stream time.
-import type { Input, Pipeline, Plan, Route, Row } from "./plan";
+import type { ComposedStep, Input, Pipeline, Plan, Route, Row } from "./plan";
 
 export type Result = readonly [key: string, ids: readonly number[]];
 
@@ -7,6 +7,13 @@ export interface Expectation {
   /** In a table, the last record of each key counts. In a stream, every record does. */
   readonly form: "table" | "stream";
   readonly results: readonly Result[];
+}
+
+/** A record between the steps of a composed pipeline. */
+interface Item {
+  readonly key: string;
+  readonly ids: readonly number[];
+  readonly timeMs: number;
 }
 
 function grouped(pairs: readonly (readonly [string, number])[]): Result[] {
@@ -49,25 +56,68 @@ function windowsOf(
   }
 }
 
+function finalResults(items: readonly Item[], shape: "tumbling" | "session", sizeMs: number): Item[] {
+  const sorted = items.toSorted((x, y) => x.timeMs - y.timeMs);
+  const results = new Map<string, Item>();
+  for (const { key, ids, timeMs } of sorted) {
+    const times = sorted.filter((item) => item.key === key).map((item) => item.timeMs);
+    const name = `${key}@${windowsOf(shape, timeMs, times, sizeMs).join()}`;
+    results.set(name, { key, timeMs, ids: [...(results.get(name)?.ids ?? []), ...ids] });
+  }
+  return [...results.values()];
+}
+
 export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Plan): Expectation {
   const rowsOf = (topic: Input) => chunks.flat().filter((row) => row.topic === topic);
   const routed = (topic: Input, route: Route) =>
     rowsOf(topic)
-      .filter(({ id, kind }) => !pipeline.filters || id % 3 !== 0 || kind === "closing")
-      .map((row) =>
-        route === "direct" || (route === "chained" && row.kind === "closing") ? row : { ...row, key: row.group },
-      );
+      .filter(({ id }) => !pipeline.filters || id % 3 !== 0)
+      .map((row) => (route === "direct" ? row : { ...row, key: row.group }));
   const rows = routed("a", pipeline.route);
   const table = (results: Result[]): Expectation => ({ form: "table", results });
   const stream = (results: Result[]): Expectation => ({ form: "stream", results });
   const pair = (row: Row, other: Row | undefined): Result => [row.key, other ? [row.id, other.id] : [row.id]];
-  const partners = (row: Row, side: Row[]) =>
+  const partners = (row: Row | Item, side: Row[]) =>
     side.filter(({ key, timeMs }) => key === row.key && Math.abs(timeMs - row.timeMs) <= windowMs);
-  const versions = byTime(rowsOf("t"));
+  // The topology keeps rows from the future out of a table without versions.
+  const hasVersions = pipeline.kind !== "lookup" || pipeline.isVersioned;
+  const versions = byTime(rowsOf("t").filter(({ kind }) => hasVersions || kind !== "future"));
   const versionOf = (key: string, atMs: number) => tableOf(versions.filter(({ timeMs }) => timeMs < atMs)).get(key);
   const left = [...tableOf(rowsOf("t")).values()];
   const right = tableOf(rowsOf("u"));
+  const apply = (items: Item[], step: ComposedStep, index: number): Item[] => {
+    switch (step) {
+      case "async":
+      case "process":
+      case "branches":
+        return items;
+      case "filter":
+        return items.filter(({ ids }) => Math.min(...ids) % 20 < 7);
+      case "rekey":
+        return items.map((item) => ({ ...item, key: keys[(Math.min(...item.ids) + index) % keys.length]! }));
+      case "versions":
+        return items.map((item) => ({ ...item, ids: item.ids.concat(versionOf(item.key, item.timeMs)?.id ?? []) }));
+      case "finalWindow":
+      case "suppressedWindow":
+        return finalResults(items, "tumbling", windowMs);
+      case "finalSession":
+        return finalResults(items, "session", windowMs);
+      case "unmatched":
+        return items.flatMap((item) => {
+          const pairs = partners(item, rowsOf("b")).map(({ key, id, timeMs }) => ({
+            key,
+            ids: [...item.ids, id],
+            timeMs: Math.max(timeMs, item.timeMs),
+          }));
+          return pairs.length > 0 ? pairs : item;
+        });
+    }
+  };
   switch (pipeline.kind) {
+    case "composed": {
+      const items = rows.map(({ key, id, timeMs }): Item => ({ key, ids: [id], timeMs }));
+      return stream(pipeline.steps.reduce(apply, items).map(({ key, ids }) => [key, ids]));
+    }
     case "copy":
       return stream(rows.filter(({ kind }) => kind !== "large").map(({ key, id }) => [key, [id]]));
     case "aggregate":
@@ -128,12 +178,4 @@ export function expectationOf(pipeline: Pipeline, { chunks, windowMs, keys }: Pl
         left.filter(({ group }) => !pipeline.filters || right.has(group)).map((row) => pair(row, right.get(row.group))),
       );
   }
-}
-
-/** Whether a pipeline holds results back. Those of the closing and future rows then remain open, and are not compared. */
-export function holdsResults(pipeline: Pipeline): boolean {
-  if (pipeline.kind === "window") return pipeline.emit !== "updates";
-  return pipeline.kind === "streamJoin"
-    ? pipeline.type !== "join"
-    : pipeline.kind === "rollup" || pipeline.kind === "lookup" || pipeline.kind === "twoLookups";
 }

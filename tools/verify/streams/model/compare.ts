@@ -1,37 +1,71 @@
-import { expectationOf, holdsResults, type Result } from "./batch";
-import type { Pipeline, Plan } from "./plan";
+import { expectationOf, type Result } from "./batch";
+import { dueAfter } from "./due";
+import type { Pipeline, Plan, Row } from "./plan";
 
 export type Written = readonly [key: string, ids: readonly number[] | null];
 
-function without(all: readonly string[], removed: readonly string[]): string[] {
-  const counts = new Map<string, number>();
-  for (const each of removed) counts.set(each, (counts.get(each) ?? 0) + 1);
-  return all.filter((each) => counts.set(each, (counts.get(each) ?? 0) - 1).get(each)! < 0);
+export interface Circumstances {
+  /** Whether a fault has made at-least-once process records again. */
+  readonly mayRepeat: boolean;
+  /** While traffic continues, the rows whose deadline has passed. All rows by default. */
+  readonly written?: readonly Row[];
 }
 
-/**
- * Returns a function that describes how the output of a pipeline differs from the model. If records may be repeated, an aggregate may
- * have an id twice and a stream may have further records, but nothing may be missing.
- */
-export function comparisonOf(
+const withoutWindow = (key: string): string => key.split("@")[0]!;
+
+const isPartOf = ([key, ids]: Result, [otherKey, all]: Result): boolean =>
+  withoutWindow(key) === withoutWindow(otherKey) && ids.every((id) => all.includes(id));
+
+/** Describes how the output of a pipeline differs from the model. A result that is not due yet may be missing, but not wrong. */
+export function differenceOf(
+  output: readonly Written[],
   pipeline: Pipeline,
   plan: Plan,
-  mayRepeat: boolean,
-): (output: readonly Written[]) => string | undefined {
+  { mayRepeat, written }: Circumstances,
+): string | undefined {
   const { form, results } = expectationOf(pipeline, plan);
-  const openRows = plan.chunks.flat().filter(({ kind }) => kind === "closing" || kind === "future");
-  const open = new Set(holdsResults(pipeline) ? openRows.map(({ id }) => id) : []);
-  const linesOf = (written: readonly Written[]): string[] =>
-    written
-      .filter((result): result is Result => result[1] !== null && result[1].length > 0 && !open.has(result[1][0]!))
-      .map(([key, ids]) => `${key}=${[...(mayRepeat ? new Set(ids) : ids)].sort((x, y) => x - y).join("+")}`);
-  const expected = linesOf(results);
-  return (output) => {
-    const actual = linesOf(form === "table" ? [...new Map(output)] : output);
-    const missing = without(expected, actual);
-    const extra = without(actual, expected);
-    if (missing.length === 0 && (extra.length === 0 || (mayRepeat && form === "stream"))) return undefined;
-    const list = (lines: string[]): string => `${lines.length} (${lines.slice(0, 3).join(", ").slice(0, 160)})`;
-    return `${pipeline.name} should have ${expected.length} results, but lacks ${list(missing)} and has ${list(extra)} others`;
+  const byId = new Map(plan.chunks.flat().map((row) => [row.id, row]));
+  const rowsOf = (ids: readonly number[]): Row[] => ids.flatMap((id) => byId.get(id) ?? []);
+  const isDue = dueAfter(written ?? plan.chunks.flat(), pipeline, plan);
+  const looksUp = pipeline.kind === "lookup" || pipeline.kind === "twoLookups";
+  const withoutVersions = (ids: readonly number[]) => {
+    const { key, group } = byId.get(ids[0]!) ?? {};
+    return ids.filter((id) => byId.get(id)?.topic !== "t" || ![key, group].includes(byId.get(id)!.key));
   };
+  const lineOf = ([key, all]: Result): string => {
+    // A row from a wrong clock has no defined place among the updates of a table.
+    const ids = looksUp && byId.get(all[0]!)?.kind === "future" ? withoutVersions(all) : all;
+    return `${key}=${[...(mayRepeat ? new Set(ids) : ids)].sort((x, y) => x - y).join("+")}`;
+  };
+  const without = (all: readonly Result[], removed: readonly Result[]): Result[] => {
+    const counts = new Map<string, number>();
+    const add = (line: string, count: number) => counts.set(line, (counts.get(line) ?? 0) + count).get(line)!;
+    for (const each of removed) add(lineOf(each), 1);
+    return all.filter((each) => add(lineOf(each), -1) < 0);
+  };
+  /** A repeated record may find a later version of a table, or come after its partners have expired. */
+  const isReplayed = ([key, ids]: Result): boolean => {
+    const mayBePartial = looksUp || (pipeline.kind === "streamJoin" && pipeline.type !== "join");
+    return results.some((result) =>
+      mayBePartial ? isPartOf([key, withoutVersions(ids)], result) : lineOf([key, ids]) === lineOf(result),
+    );
+  };
+  const pending = results.filter(([, ids]) => !isDue(rowsOf(ids)));
+  const isExcused = (result: Result): boolean =>
+    form === "stream"
+      ? mayRepeat && isReplayed(result)
+      : pending.some((each) => each[0] === result[0] && isPartOf(result, each));
+
+  const actual =
+    form === "table"
+      ? [...new Map(output)].filter((result): result is [string, readonly number[]] => Boolean(result[1]?.length))
+      : output.map(([key, ids]): Result => [key, ids ?? []]);
+  // Rows that are still to come change a table. That of a window only grows, so its finished rows can be judged already.
+  const isChanging = form === "table" && written !== undefined;
+  if (isChanging && ["tableGroups", "tableJoin", "foreignKeyJoin"].includes(pipeline.kind)) return undefined;
+  const missing = without(without(results, pending), actual);
+  const extra = isChanging ? [] : without(actual, results).filter((result) => !isExcused(result));
+  if (missing.length + extra.length === 0) return undefined;
+  const list = (some: Result[]): string => `${some.length} (${some.slice(0, 3).map(lineOf).join(", ").slice(0, 160)})`;
+  return `${pipeline.name} should have ${results.length - pending.length} results, but lacks ${list(missing)} and has ${list(extra)} others`;
 }

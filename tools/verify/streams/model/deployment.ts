@@ -4,7 +4,7 @@ import { partitionOfKey } from "@moldau/base";
 import { type Admin, createAdmin, createPartitionReaders, createProducer, type Producer } from "@moldau/client";
 import { createRegistryClient, schemaSerde } from "@moldau/serdes";
 import type { ClientCluster, Owner } from "@moldau/simulation";
-import type { Serde, StreamsState, Topology } from "@moldau/streams";
+import type { Serde, StreamsState, StreamsWarning, Topology } from "@moldau/streams";
 import { type ApplicationProcess, createProcess } from "./application-process";
 import type { Written } from "./compare";
 import { type Files, mount } from "./memory-directory";
@@ -24,7 +24,7 @@ const BACKLOG_BATCH_ROWS = 40;
 export class Verdict extends Error {
   constructor(
     /** "reported" is a right outcome: the application has reported a problem after an event that justifies it. */
-    readonly kind: "reported" | "stopped" | "stuck" | "wrong-result" | "false-late",
+    readonly kind: "reported" | "stopped" | "stuck" | "wrong-result" | "overdue" | "false-warning",
     message: string,
   ) {
     super(message);
@@ -51,10 +51,11 @@ export class Deployment {
   readonly justified = { final: new Set<string>(), passing: new Set<string>() };
   /** Each function delivers the requests that the network has held back. */
   readonly delayed: (() => void)[] = [];
-  readonly lateWarnings: string[] = [];
+  /** The first message with each code. */
+  readonly warnings = new Map<StreamsWarning["code"], string>();
   /** Whether a second topology writes an input of the application. */
   readonly isChained: boolean;
-  mayRepeat: boolean;
+  mayRepeat = false;
   topologyVersion = 0;
   /** Over how many partitions the rows of stream "a" are spread. */
   spread: number;
@@ -71,9 +72,8 @@ export class Deployment {
   ) {
     const { bootstrap } = cluster;
     this.admin = createAdmin({ bootstrap });
-    this.producer = createProducer({ bootstrap });
+    this.producer = createProducer({ bootstrap, compression: plan.compression });
     this.writer = this.createWriter();
-    this.mayRepeat = plan.options.processingGuarantee === undefined;
     this.spread = plan.partitions;
     const sources = this.sourceTopics();
     this.isChained = sources.includes(HOP);
@@ -103,7 +103,8 @@ export class Deployment {
       const count = topic === "a" ? this.spread : this.plan.partitions;
       // A partition that was added gets the most frequent key.
       const isMoved = count > this.plan.partitions && key === this.plan.keys[0];
-      const partition = isMoved ? count - 1 : partitionOfKey(Buffer.from(key), count);
+      const usual = topic === "a" && this.plan.isRoundRobin ? row.id % count : partitionOfKey(Buffer.from(key), count);
+      const partition = isMoved ? count - 1 : usual;
       records.push({
         topic,
         partition,
@@ -123,7 +124,7 @@ export class Deployment {
   /** Replaces the producer by one that knows the current topics. */
   async reconnect(): Promise<void> {
     await Promise.all([this.producer.close(), delay(50)]);
-    this.producer = createProducer({ bootstrap: this.cluster.bootstrap });
+    this.producer = createProducer({ bootstrap: this.cluster.bootstrap, compression: this.plan.compression });
   }
 
   /** All inputs get one more field from now on. */
@@ -155,7 +156,7 @@ export class Deployment {
       stateDir: mount(files),
       onWarning: ({ code, message }) => {
         this.log(`${name} warns ${code}: ${message}`);
-        if (code === "LATE_RECORD") this.lateWarnings.push(message);
+        if (!this.warnings.has(code)) this.warnings.set(code, message);
       },
     });
     this.instances.add({ owner: cluster.spawn(() => void process.start()), process, files });

@@ -25,7 +25,7 @@ function* simplerThan(plan: Plan): Iterable<Plan> {
   if (pipelines.length > 1) for (const pipeline of pipelines) yield { ...plan, pipelines: [pipeline] };
   if (plan.instances > 1) yield { ...plan, instances: 1 };
   if (plan.partitions > 1) yield { ...plan, partitions: Math.ceil(plan.partitions / 2) };
-  const rows = chunks.flat().filter(({ kind }) => kind !== "closing");
+  const rows = chunks.flat();
   const size = Math.ceil(rows.length / 3);
   for (let at = 0; at < rows.length; at += size) {
     const removed = new Set(rows.slice(at, at + size));
@@ -41,7 +41,7 @@ async function shrink(plan: Plan): Promise<Plan> {
 async function explain(seed: number, shrinks: boolean): Promise<boolean> {
   const plan = shrinks ? await shrink(drawPlan(seed)) : drawPlan(seed);
   console.log(summaryOf(plan));
-  if (shrinks) console.table(plan.chunks.flat().filter(({ kind }) => kind !== "closing"));
+  if (shrinks) console.table(plan.chunks.flat());
   const outcome = await runPlan(plan, console.log);
   console.log(outcome);
   return outcome.violations.length === 0;

@@ -14,16 +14,21 @@ export interface Row {
   readonly id: number;
   /** A second key, from the same range. */
   readonly group: string;
-  /** Unique, because the order of equal timestamps is not defined. */
+  /** A stream and a table never share one, because the result would depend on which is written first. */
   readonly timeMs: number;
-  /** "closing" rows end all windows, "future" ones come from a wrong clock, and a "large" one has a copy that is too large to write. */
-  readonly kind: "plain" | "tombstone" | "closing" | "future" | "large";
+  /** "future" rows come from a wrong clock, and a "large" one has a copy that is too large to write. */
+  readonly kind: "plain" | "tombstone" | "future" | "large";
 }
 
 /** How a stream reaches its operator: as it is, by its group through one repartition topic or two, or through another topology. */
 export type Route = "direct" | "regrouped" | "twice" | "chained";
 
+const PASSING_STEPS = ["filter", "rekey", "rekey", "async", "process", "branches", "versions"] as const;
+export const HOLDING_STEPS = ["finalWindow", "suppressedWindow", "finalSession", "unmatched"] as const;
+export type ComposedStep = (typeof PASSING_STEPS | typeof HOLDING_STEPS)[number];
+
 export type Operation =
+  | { kind: "composed"; steps: readonly ComposedStep[] }
   | {
       kind:
         | "copy"
@@ -76,6 +81,17 @@ const EVENTS = [
 ] as const;
 export type EventKind = (typeof EVENTS)[number];
 
+/** The events after which at-least-once may process a record again. */
+export const REPLAYING: readonly EventKind[] = [
+  "kill",
+  "freeze",
+  "delayRequests",
+  "rejectWrites",
+  "restartNode",
+  "recreateInput",
+  "extendInput",
+];
+
 export interface PlannedEvent {
   readonly kind: EventKind;
   /** It happens after this chunk of the input. */
@@ -91,6 +107,11 @@ export interface Plan {
   readonly windowMs: number;
   readonly graceMs: number;
   readonly keys: readonly string[];
+  /** "live" rows are written one by one at the time that they carry. Those of a "history" are hours old, and come in chunks. */
+  readonly traffic: "live" | "history";
+  readonly compression: "none" | "snappy" | "lz4";
+  /** Whether the producer of stream "a" ignores the keys. */
+  readonly isRoundRobin: boolean;
   readonly pipelines: readonly Pipeline[];
   /** The first is written before the application starts. */
   readonly chunks: readonly (readonly Row[])[];
@@ -100,6 +121,11 @@ export interface Plan {
 
 const SERIES_LENGTH = 10_000;
 const ROUTES = ["direct", "regrouped", "regrouped", "twice"] as const;
+
+function drawComposed(random: SeededRandom): Operation {
+  const draw = () => random.pick<ComposedStep>(random.chance(0.45) ? HOLDING_STEPS : PASSING_STEPS);
+  return { kind: "composed", steps: Array.from({ length: 2 + random.below(4) }, draw) };
+}
 
 function drawOperation(random: SeededRandom, isInOrder: boolean): Operation {
   switch (random.pick(["window", "window", "streamJoin", "lookup", "cycle", "other", "other"] as const)) {
@@ -133,49 +159,44 @@ function drawOperation(random: SeededRandom, isInOrder: boolean): Operation {
   }
 }
 
+const isTable = (topic: Input): boolean => topic === "t" || topic === "u";
+
 /** In the order in which they are written. Few keys leave partitions idle, and the first keys are the most frequent. */
-function drawRows(random: SeededRandom, keys: readonly string[], disorderMs: number): Row[] {
+function drawRows(random: SeededRandom, keys: readonly string[], disorderMs: number, isLive: boolean): Row[] {
   const skewedKey = (): string => keys[Math.floor(random.next() ** 2 * keys.length)]!;
-  const count = random.pick([40, 120, 120, 400]);
-  const future = random.chance(0.3) ? random.below(count) : -1;
-  let timeMs = WALL_START_MS - 6 * 3_600_000;
+  const count = isLive ? 50 : random.pick([60, 120, 120, 400]);
+  let timeMs = isLive ? WALL_START_MS + 3000 : WALL_START_MS - 6 * 3_600_000;
+  let wasTable = false;
   const drawn = Array.from({ length: count }, (_, id) => {
-    timeMs += 2 + random.below(random.chance(0.03) ? 60_000 : 1500);
     const topic = random.pick(["a", "a", "a", "b", "t", "t", "u"] as const);
-    const kind =
-      topic === "t" || topic === "u"
-        ? random.chance(0.2)
-          ? "tombstone"
-          : "plain"
-        : random.chance(0.02)
-          ? "large"
-          : "plain";
+    if (isTable(topic) !== wasTable || random.chance(0.6))
+      timeMs += 2 + random.below(!isLive && random.chance(0.03) ? 60_000 : 1300);
+    wasTable = isTable(topic);
+    const kind = random.chance(wasTable ? 0.8 : 0.98) ? "plain" : wasTable ? "tombstone" : "large";
     const row: Row = { topic, key: skewedKey(), id, group: skewedKey(), timeMs, kind };
-    const wrongClock: Row = { ...row, kind: "future", timeMs: WALL_START_MS + 1_800_000 };
-    return { row: id === future ? wrongClock : row, arrivalMs: timeMs + random.below(disorderMs + 1) };
+    return { row, arrivalMs: timeMs + random.below(disorderMs + 1) };
   });
-  const rows = drawn.sort((x, y) => x.arrivalMs - y.arrivalMs).map(({ row }) => row);
-  // All closing rows have one group, so only the watermark can close the windows of the others. A rollup needs a second round.
-  for (const afterMs of [600_000, 1_200_000]) {
-    for (const topic of ["a", "b"] as const) {
-      for (const key of keys)
-        rows.push({
-          topic,
-          key,
-          id: rows.length,
-          group: keys[0]!,
-          timeMs: timeMs + afterMs + rows.length,
-          kind: "closing",
-        });
-    }
-  }
-  return rows;
+  return drawn.sort((x, y) => x.arrivalMs - y.arrivalMs).map(({ row }) => row);
+}
+
+/**
+ * Inserts one row or a batch from a wrong clock. If the application's clock cannot show that they are wrong (`isPlausible`), only the
+ * next records of their partition can, so three of those follow.
+ */
+function addWrongClock(random: SeededRandom, rows: Row[], isPlausible: boolean): void {
+  const at = random.below(rows.length);
+  const row = rows[at]!;
+  const timeMs = isPlausible ? row.timeMs + 180_000 : WALL_START_MS + 1_800_000;
+  const wrong = Array<Row>(random.pick([1, 8])).fill({ ...row, kind: "future", timeMs });
+  const added = [...wrong, ...(isPlausible ? [row, row] : [])];
+  rows.splice(at, 0, ...added.map((each, index) => ({ ...each, id: rows.length + index })));
 }
 
 function drawOptions(random: SeededRandom): Plan["options"] {
   const sometimes = <T>(...values: T[]): T | undefined => (random.chance(0.3) ? random.pick(values) : undefined);
+  if (random.chance(0.55)) return {};
   return {
-    processingGuarantee: random.chance(0.6) ? "exactly_once_v2" : undefined,
+    processingGuarantee: random.chance(0.8) ? "exactly_once_v2" : undefined,
     // Waiting for sessions to expire would otherwise take most of a run.
     sessionTimeoutMs: random.chance(0.8) ? 1500 : undefined,
     cacheBytesMax: sometimes(0, 20_000),
@@ -201,22 +222,35 @@ export function drawPlan(seed: number, profile?: string): Plan {
 
 function drawAny(seed: number): Plan {
   const random = new SeededRandom(seed);
-  const windowMs = random.pick([3000, 10_000]);
-  const disorderMs = random.pick([0, 2500]);
+  const options = drawOptions(random);
+  const isLive = random.chance(0.25);
+  const isComposed = random.chance(0.45);
+  const windowMs = isLive ? 1000 : random.pick([3000, 10_000]);
+  const disorderMs = isLive ? 0 : random.pick([0, 2500]);
   const keys = Array.from({ length: random.pick([2, 5, 12]) }, (_, index) => `k${index}`);
-  const pipelines = Array.from({ length: random.pick([1, 2]) }, (_, index) => ({
+  const pipelines = Array.from({ length: isComposed ? 1 : random.pick([1, 2]) }, (_, index) => ({
     name: `out${index}`,
-    ...drawOperation(random, disorderMs === 0),
+    ...(isComposed ? drawComposed(random) : drawOperation(random, disorderMs === 0)),
     route: random.pick([...ROUTES, "direct", "chained"] as const),
     filters: random.chance(0.3),
     isAsync: random.chance(0.15),
   }));
-  const rows = drawRows(random, keys, disorderMs);
-  const backlog = rows.splice(0, Math.floor(rows.length * random.pick([0, 0, 0.5, 1])));
+  const rows = drawRows(random, keys, disorderMs, isLive);
+  const backlogShare = isLive ? 0 : random.pick([0, 0, 0.5, 1]);
+  const hasWrongClock = random.chance(0.4);
+  if (hasWrongClock) addWrongClock(random, rows, (isLive || backlogShare === 1) && random.chance(0.7));
+  const backlog = rows.splice(0, Math.floor(rows.length * backlogShare));
+  // The model cannot predict what later operators make of a repeated result.
+  const kinds = [...EVENTS, "kill" as const, "freeze" as const].filter(
+    (kind) => !isComposed || options.processingGuarantee !== undefined || !REPLAYING.includes(kind),
+  );
+  const needsKeys = pipelines.some(
+    ({ route, kind }) => route === "direct" || kind === "selfJoin" || kind === "twoLookups",
+  );
   const chunks = [backlog, ...[5, 4, 3, 2, 1].map((left) => rows.splice(0, Math.ceil(rows.length / left)))];
-  const events = Array.from({ length: random.below(5) }, () => {
+  const events = Array.from({ length: random.below(isLive ? 2 : 5) }, () => {
     return {
-      kind: random.pick([...EVENTS, "kill", "freeze"] as const),
+      kind: random.pick(kinds),
       chunk: random.below(5),
       seed: random.below(2 ** 30),
     };
@@ -231,6 +265,9 @@ function drawAny(seed: number): Plan {
     pipelines,
     chunks,
     events: events.sort((x, y) => x.chunk - y.chunk),
-    options: drawOptions(random),
+    options,
+    traffic: isLive ? "live" : "history",
+    compression: random.pick(["none", "snappy", "lz4"] as const),
+    isRoundRobin: !needsKeys && !hasWrongClock && random.chance(0.4),
   };
 }

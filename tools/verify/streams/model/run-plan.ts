@@ -1,13 +1,15 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { SeededRandom } from "@moldau/base";
 import { ClientCluster } from "@moldau/simulation";
-import { comparisonOf } from "./compare";
+import { differenceOf } from "./compare";
 import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
 import { events } from "./events";
 import { unmountAll } from "./memory-directory";
-import type { Plan } from "./plan";
+import { type Plan, REPLAYING, type Row } from "./plan";
 
 const RUN_MS_MAX = 600_000;
+/** Without an event, a result must exist this long after the record that makes it due. */
+const DEADLINE_MS = 8000;
 const CLUSTER_CONFIG = {
   "auto.create.topics.enable": "false",
   "group.initial.rebalance.delay.ms": "0",
@@ -28,19 +30,54 @@ export interface Outcome {
   readonly reported?: string;
 }
 
+async function difference(app: Deployment, written?: readonly Row[]): Promise<string | undefined> {
+  const { plan, mayRepeat } = app;
+  const outputs = await Promise.all(plan.pipelines.map(({ name }) => app.read(name)));
+  return plan.pipelines
+    .map((pipeline, index) => differenceOf(outputs[index]!, pipeline, plan, { mayRepeat, written }))
+    .find(Boolean);
+}
+
+/** Writes each row at its time, and then judges the results that are due. */
+async function writeLive(app: Deployment, rows: readonly Row[], isUndisturbed: boolean): Promise<void> {
+  for (const row of rows) {
+    if (row.kind !== "future") await delay(Math.max(0, row.timeMs - Date.now()));
+    await app.write([row]);
+  }
+  const written = app.plan.chunks.flat().filter(({ timeMs }) => isUndisturbed && timeMs < Date.now() - DEADLINE_MS);
+  const found = await difference(app, written);
+  if (found !== undefined) throw new Verdict("overdue", found);
+}
+
+function checkWarnings({ plan, warnings, mayRepeat }: Deployment): void {
+  const hasWrongClock = plan.chunks.flat().some(({ kind }) => kind === "future");
+  for (const [code, message] of warnings) {
+    const hasCause =
+      code === "LATE_RECORD" ? mayRepeat : code === "FUTURE_TIMESTAMP" ? hasWrongClock : plan.events.length > 0;
+    if (!hasCause) throw new Verdict("false-warning", `${code} ${message}`);
+  }
+}
+
 async function play(app: Deployment): Promise<void> {
   const { plan } = app;
   const random = new SeededRandom(plan.seed);
   await app.prepare();
   for (let i = 0; i < plan.instances; i++) app.start();
   for (const [index, rows] of plan.chunks.entries()) {
-    if (index > 0) await app.write(rows);
+    if (plan.traffic === "live")
+      await writeLive(
+        app,
+        rows,
+        plan.events.every(({ chunk }) => chunk >= index),
+      );
+    else if (index > 0) await app.write(rows);
     app.log(`chunk ${index} is written: ids up to ${rows.at(-1)?.id}`);
     await delay(random.below(random.pick([20, 200, 1200])));
     for (const { files } of app.instances) app.backups.push(structuredClone(files));
     for (const { kind, seed } of plan.events.filter(({ chunk }) => chunk === index)) {
       const own = new SeededRandom(seed);
       app.log(`event ${kind}`);
+      app.mayRepeat ||= plan.options.processingGuarantee === undefined && REPLAYING.includes(kind);
       await events[kind](app, own, own.pick([...app.instances]));
     }
   }
@@ -48,21 +85,16 @@ async function play(app: Deployment): Promise<void> {
 
 async function check(app: Deployment): Promise<void> {
   const { plan, instances, mayRepeat } = app;
-  const comparisons = plan.pipelines.map((pipeline) => comparisonOf(pipeline, plan, mayRepeat));
-  const difference = async (): Promise<string | undefined> => {
-    const outputs = await Promise.all(plan.pipelines.map(({ name }) => app.read(name)));
-    return comparisons.map((compare, index) => compare(outputs[index]!)).find(Boolean);
-  };
   // An instance that is still frozen has yet to do its harm.
   await delay(Math.max(...[...instances].map(({ owner }) => owner.pausedUntilMs)) - performance.now());
   await app.drained();
-  await app.waitUntil(difference, "wrong-result");
+  await app.waitUntil(() => difference(app), "wrong-result");
   await Promise.all([...instances].map((instance) => app.stop(instance)));
   for (const deliver of app.delayed) deliver();
   if (app.delayed.length > 0) await delay(500);
-  const found = await difference();
+  const found = await difference(app);
   if (found !== undefined) throw new Verdict("wrong-result", `after the shutdown, ${found}`);
-  if (!mayRepeat && app.lateWarnings.length > 0) throw new Verdict("false-late", app.lateWarnings[0]!);
+  checkWarnings(app);
   const large = plan.chunks.flat().filter(({ topic, kind }) => topic === "a" && kind === "large");
   const rejected = plan.pipelines.flatMap(({ kind, filters }) =>
     large.filter(({ id }) => kind === "copy" && (!filters || id % 3 !== 0)),

@@ -14,7 +14,7 @@ import {
   type Topology,
   type Windowed,
 } from "@moldau/streams";
-import type { Input, Pipeline, Plan, Route, Row } from "./plan";
+import type { ComposedStep, Input, Pipeline, Plan, Route, Row } from "./plan";
 
 export type Value = Pick<Row, "id" | "group" | "kind">;
 type Ids = number[];
@@ -66,6 +66,11 @@ class Pipelines {
     const rows = (): Rows => this.routed(pipeline, "a", pipeline.route);
     const table = (topic: Input) => this.source(topic).toTable({ name: `${name}-${topic}` });
     switch (pipeline.kind) {
+      case "composed":
+        return pipeline.steps.reduce(
+          (items, step, index) => this.apply(items, step, index),
+          rows().mapValues(({ id }) => [id]),
+        );
       case "copy":
         return rows().mapValues(({ id, kind }) =>
           kind === "large" ? Array<number>(COPY_BYTES_MAX / 10).fill(1e9) : [id],
@@ -175,6 +180,51 @@ class Pipelines {
     }
   }
 
+  private apply(items: KStream<string, Ids>, step: ComposedStep, index: number): KStream<string, Ids> {
+    const { windowMs, graceMs, keys } = this.plan;
+    const store = { name: `step${index}`, ...ofIds };
+    const concat = (x: Ids, y: Ids): Ids => [...x, ...y];
+    const append = (ids: Ids, other: Value | null): Ids => ids.concat(other?.id ?? []);
+    const unwindowed = (table: KTable<Windowed<string>, Ids | null>) =>
+      table.toStream().map(({ key }, ids) => [key, ids!]);
+    const tumbling = TimeWindows.of({ sizeMs: windowMs, graceMs });
+    const onClose = { emit: "onWindowClose" } as const;
+    switch (step) {
+      case "filter":
+        return items.filter((_key, ids) => Math.min(...ids) % 20 < 7);
+      case "rekey":
+        return items.selectKey((_key, ids) => keys[(Math.min(...ids) + index) % keys.length]!).repartition(store);
+      case "async":
+        return items.mapValuesAsync((ids) => delay(ids[0]! % 7, ids));
+      case "process":
+        return items.processValues<Ids>((context) => ({ process: (record) => context.forward(record) }));
+      case "branches":
+        return items.filter((_key, ids) => ids[0]! % 2 === 0).merge(items.filter((_key, ids) => ids[0]! % 2 === 1));
+      case "versions": {
+        const versions = this.source("t").toTable({ name: `versions${index}`, key, historyRetentionMs: 3_600_000 });
+        return items.leftJoin(versions, append, { ...store, graceMs });
+      }
+      case "finalWindow":
+        return unwindowed(items.groupByKey(ofIds).windowedBy(tumbling, onClose).reduce(concat, store));
+      case "suppressedWindow":
+        return unwindowed(
+          items
+            .groupByKey(ofIds)
+            .windowedBy(tumbling)
+            .reduce(concat, store)
+            .suppress({ name: `final${index}`, untilWindowCloses: true }),
+        );
+      case "finalSession": {
+        const sessions = SessionWindows.of({ inactivityGapMs: windowMs, graceMs });
+        return unwindowed(items.groupByKey(ofIds).windowedBy(sessions, onClose).reduce(concat, store));
+      }
+      case "unmatched": {
+        const window = JoinWindows.of({ timeDifferenceMs: windowMs, graceMs });
+        return items.leftJoin(this.source("b"), append, { ...store, window, otherValue: ofRows.value });
+      }
+    }
+  }
+
   private once<T>(topic: string, create: () => T): T {
     if (!this.sources.has(topic)) this.sources.set(topic, create());
     return this.sources.get(topic) as T;
@@ -186,7 +236,7 @@ class Pipelines {
 
   private routed({ name, filters, isAsync }: Pipeline, topic: Input, route: Route): Rows {
     let rows = route === "chained" ? this.once(HOP, () => this.builder.stream(HOP, ofRows)) : this.source(topic);
-    if (filters) rows = rows.filter((_key, { id, kind }) => id % 3 !== 0 || kind === "closing");
+    if (filters) rows = rows.filter((_key, { id }) => id % 3 !== 0);
     if (isAsync) rows = rows.mapValuesAsync((value) => delay(value.id % 7, value));
     if (route === "twice")
       rows = rows.selectKey((_key, { id }) => `x${id % 4}`).repartition({ name: `${name}-${topic}`, ...ofRows });
@@ -214,12 +264,11 @@ class Pipelines {
   }
 }
 
-/** The windows after an input topic are closed by its own records, so the closing rows keep their keys. */
 export function upstreamTopologyOf(value: Serde<Value>): Topology {
   const builder = new StreamsBuilder();
   builder
     .stream("a", { key, value })
-    .selectKey((key, { group, kind }) => (kind === "closing" ? key : group))
+    .selectKey((_key, { group }) => group)
     .to(HOP, ofRows);
   return builder.build();
 }
