@@ -1,7 +1,7 @@
 // Validates options, which may come from plain JavaScript, and fills in the defaults.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { topicNameProblem } from "@moldau/base";
+import { topicNameProblem, usesFormerDefault } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type { KafkaStreamsOptions, SharedOptions, StreamsRuntimeOptions, TopologyOptions } from "./api/options";
 import { StreamsRuntimeError } from "./errors";
@@ -125,7 +125,11 @@ export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSetting
 }
 
 export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
-  return read(given, topologyRules);
+  return withFormerDefaults(read(given, topologyRules));
+}
+
+function withFormerDefaults(options: TopologyOptions): TopologyOptions {
+  return usesFormerDefault("futureTimestamps", process.env) ? { futureMsMax: Infinity, ...options } : options;
 }
 
 export function readStreamsOptions(given: KafkaStreamsOptions): {
@@ -133,7 +137,10 @@ export function readStreamsOptions(given: KafkaStreamsOptions): {
   topology: TopologyOptions;
 } {
   const options = read(given, { applicationId: name, ...sharedRules, ...topologyRules });
-  return { runtime: withDefaults(readName("applicationId", options.applicationId), options), topology: options };
+  return {
+    runtime: withDefaults(readName("applicationId", options.applicationId), options),
+    topology: withFormerDefaults(options),
+  };
 }
 
 /** A misspelled `authenticate` must not leave the stores open. */

@@ -3,7 +3,6 @@ import type { AsyncCall, AsyncOptions } from "../operators/async";
 import type { FixedKeyProcessorContext, Processor, ProcessorSupplier } from "../operators/processor";
 import type { TopicNameExtractor } from "../operators/sink";
 import type { SessionWindows, SlidingWindows, TimeWindows } from "../operators/windows";
-import type { SerdeContext } from "../serdes/serde";
 import type { Windowed } from "../serdes/windowed";
 import type {
   Aggregated,
@@ -35,11 +34,6 @@ export interface Keyed<K> {
 /** As `Keyed`, under a name that explains the compiler's error. That error may show only a method's last overload, which must use it. */
 interface SameKeyTypeOnBothSides<K> {
   readonly [keyType]?: (key: NonNullable<K>) => NonNullable<K>;
-}
-
-/** No serde of a defined type fits this if `K` includes undefined. A record without a key has the key null. */
-interface KeyMustNotBeUndefined<K> {
-  readonly serialize: (key: Extract<K, undefined>, context: SerdeContext) => unknown;
 }
 
 /** A value that is present. Steps that drop nulls and tombstones pass it to their functions. */
@@ -113,10 +107,10 @@ export interface KStream<K, V> extends Keyed<K> {
 
   /** Groups by the current key. Records without a key are dropped. */
   groupByKey(options?: Grouped<K, V>): KGroupedStream<Present<K>, V>;
-  /** Groups by a new key, through a repartition topic. */
+  /** Groups by a new key, through a repartition topic. A null key drops its record, and an undefined one fails it. */
   groupBy<KR>(
     selector: (key: K, value: V) => KR,
-    options: Grouped<KR, V> & { readonly key: SerdeFor<KR> & KeyMustNotBeUndefined<NoInfer<KR>> },
+    options: Grouped<KR, V> & { readonly key: SerdeFor<KR> },
   ): KGroupedStream<Present<KR>, V>;
 
   /** Joins each record with the table's current value for its key, or with the value at its time if the table is versioned. */

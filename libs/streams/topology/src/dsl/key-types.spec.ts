@@ -20,10 +20,10 @@ it("groups and joins by a union of strings", () => {
   expect(harness.output()).toEqual(["long=1 L@2"]);
 });
 
-it("does not compile keys that would fail", () => {
+it("rejects a key of another type when it compiles, and an undefined key when it runs", () => {
   const builder = new StreamsBuilder();
   const words = builder.stream("in", strings);
-  // @ts-expect-error The key may be undefined.
+  // The compiler cannot know whether a filter has removed the undefined keys.
   words.groupBy((_key, value) => value.at(9), strings).count({ name: "tenth" });
   // @ts-expect-error The keys of the table are numbers.
   words.join(builder.table("numbers", { name: "numbers", key: Serdes.int }), () => "");

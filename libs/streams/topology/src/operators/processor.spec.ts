@@ -2,17 +2,17 @@ import { StreamsBuilder } from "../dsl/streams-builder";
 import { Stores } from "../stores/stores";
 import { Harness, strings } from "../testing/harness";
 
-it("rejects a context or store that is used after its call", () => {
+it("permits only reads between its calls, and nothing after its task is closed", () => {
   const seen = Stores.keyValue({ name: "seen", ...strings });
   const uses: (() => unknown)[] = [];
-  let scan!: Iterable<unknown>;
+  let read!: () => unknown;
   const builder = new StreamsBuilder();
   builder
     .stream("in", strings)
     .processValues(
       (context) => {
         const store = context.getStore(seen);
-        scan = store.all();
+        read = () => [context.getStore(seen).get("k"), [...store.all()].length];
         uses.push(
           () => store.put("k", "v"),
           () => context.forward({ value: store.get("k")! }),
@@ -27,7 +27,8 @@ it("rejects a context or store that is used after its call", () => {
   const harness = new Harness(builder);
   harness.pipe("in", "a", "x", 1);
   for (const use of uses) expect(use).toThrow(/^Step step used .* outside of/);
-  expect(() => [...scan]).toThrow("used store seen outside of");
+  expect(read()).toEqual(["v", 1]);
   harness.task.close();
+  expect(read).toThrow("after its task was closed");
   expect(harness.output()).toEqual(["a=v@1", "a=w@1"]);
 });

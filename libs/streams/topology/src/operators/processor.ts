@@ -13,7 +13,7 @@ export interface ProcessorRecord<K, V> {
   readonly headers: readonly Header[];
 }
 
-/** What every processor can do. The context and its stores throw if they are used while the task is not calling the processor. */
+/** What every processor can do. While the task is not calling the processor, it can only read its stores. */
 export interface ProcessingContext {
   readonly applicationId: string;
   /** Such as `1_4`: the subtopology and the partition. */
@@ -58,6 +58,8 @@ export type ProcessorSupplier<KIn, VIn, KOut, VOut> = (context: ProcessorContext
 
 const NO_RECORD = Symbol("no record");
 
+const WRITES = new Set(["put", "putIfAbsent", "delete", "remove"]);
+
 function isGenerator(value: unknown): value is Generator {
   return (value as { [Symbol.toStringTag]?: string } | null | undefined)?.[Symbol.toStringTag] === "Generator";
 }
@@ -65,6 +67,7 @@ function isGenerator(value: unknown): value is Generator {
 class Context implements ProcessorContext<unknown, unknown> {
   readonly applicationId: string;
   readonly taskId: string;
+  isClosed = false;
   private key: unknown = NO_RECORD;
   /** Whether the task is calling the processor. At other times, its work would belong to another record, or to no commit. */
   private isInCall = false;
@@ -95,7 +98,7 @@ class Context implements ProcessorContext<unknown, unknown> {
 
   getStore<S>(store: StoreBuilder<S> | string): S {
     const name = typeof store === "string" ? store : store.name;
-    this.checkInCall("getStore");
+    this.checkOpen(`store ${name}`);
     if (this.stores.has(name)) return this.stores.get(name) as S;
     const definition = this.node.stores.find((each) => each.name === name);
     const api = (definition ? this.step.task.store(definition) : this.step.task.globalStore(name))?.api;
@@ -163,28 +166,36 @@ class Context implements ProcessorContext<unknown, unknown> {
     );
   }
 
+  private checkOpen(subject: string): void {
+    if (!this.isClosed || this.isInCall) return;
+    throw new UsageError(
+      `Step ${this.step.label} used ${subject} after its task was closed. Stop its timers in the processor's close method.`,
+    );
+  }
+
   private guarded(name: string, api: StoreView): StoreView {
     const subject = `store ${name}`;
     const guard =
-      (method: (...args: unknown[]) => unknown) =>
+      (method: (...args: unknown[]) => unknown, writes: boolean) =>
       (...args: unknown[]) => {
-        this.checkInCall(subject);
+        if (writes) this.checkInCall(subject);
+        else this.checkOpen(subject);
         const result = method(...args);
         return isGenerator(result) ? this.guardedScan(subject, result) : result;
       };
     const members = Object.entries(api).map(([key, member]) => [
       key,
-      typeof member === "function" ? guard(member) : member,
+      typeof member === "function" ? guard(member, WRITES.has(key)) : member,
     ]);
     return Object.fromEntries(members) as StoreView;
   }
 
   /** A scan reads its store while it is iterated. */
   private *guardedScan(subject: string, entries: Iterable<unknown>): Iterable<unknown> {
-    this.checkInCall(subject);
+    this.checkOpen(subject);
     for (const entry of entries) {
       yield entry;
-      this.checkInCall(subject);
+      this.checkOpen(subject);
     }
   }
 
@@ -209,7 +220,10 @@ export function processor(
       if (typeof instance?.process !== "function")
         throw new TypeError("its supplier must return an object with a process method");
     });
-    step.onClose(() => context.callWithoutRecord(step.task.timestampMs, () => instance?.close?.()));
+    step.onClose(() => {
+      context.isClosed = true;
+      context.callWithoutRecord(step.task.timestampMs, () => instance?.close?.());
+    });
     return (key, value, timestampMs, headers) => {
       if (!instance) throw new UsageError("it received a record before it had started; a supplier cannot forward");
       context.process(instance, { key, value, timestampMs, headers });
