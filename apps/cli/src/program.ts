@@ -9,6 +9,7 @@ import { backupCommands } from "./commands/backup";
 import { clusterHealth } from "./commands/cluster-health";
 import { clusterInfo } from "./commands/cluster-info";
 import { clusterQuorum } from "./commands/cluster-quorum";
+import { clusterReplicas } from "./commands/cluster-replicas";
 import { clusterStorage } from "./commands/cluster-storage";
 import { clusterUpload } from "./commands/cluster-upload";
 import { clusterPrograms } from "./commands/cluster-programs";
@@ -116,7 +117,15 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const txn = program.command("txn").description("list, describe and abort transactions, find hanging ones");
   for (const add of [txnList, txnDescribe, txnAbort, txnFindHanging]) add(txn, session);
   const cluster = program.command("cluster").description("show the nodes, health and quorum of a cluster");
-  for (const add of [clusterInfo, clusterHealth, clusterStorage, clusterUpload, clusterQuorum, clusterFinalize])
+  for (const add of [
+    clusterInfo,
+    clusterHealth,
+    clusterReplicas,
+    clusterStorage,
+    clusterUpload,
+    clusterQuorum,
+    clusterFinalize,
+  ])
     add(cluster, session);
   const partition = program
     .command("partition")

@@ -1,25 +1,17 @@
 // The commands that can reduce the safety of partitions, against a real cluster.
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Admin, createAdmin } from "@moldau/client";
 import { until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+import { runMoldau } from "./testing/run-moldau";
 
-const launcher = join(__dirname, "../../cli/bin/moldau.cjs");
 const folder = mkdtempSync(join(tmpdir(), "moldau-safety-"));
 let cluster: TestCluster;
 let admin: Admin;
 
-function moldau(line: string, ...more: string[]): Promise<{ isSuccess: boolean; output: string }> {
-  const env = { ...process.env, MOLDAU_BOOTSTRAP: cluster.bootstrap.join() };
-  return new Promise((resolve) => {
-    execFile(process.execPath, [launcher, ...line.split(" "), ...more], { env }, (error, stdout, stderr) =>
-      resolve({ isSuccess: error === null, output: stdout + stderr }),
-    );
-  });
-}
+const moldau = (line: string, ...more: string[]) => runMoldau(cluster, line, ...more);
 
 beforeAll(async () => {
   cluster = await startCluster({ mode: "split", brokers: 3, racks: ["a", "b"] });

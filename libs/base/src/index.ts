@@ -2,6 +2,7 @@ export * from "./address";
 export * from "./assert";
 export * from "./backoff";
 export * from "./balancer-status";
+export type * from "./replica-comparison";
 export * from "./bounded-map";
 export * from "./buffer-pool";
 export * from "./failure-domains";

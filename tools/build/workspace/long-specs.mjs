@@ -4,6 +4,7 @@ export const longSpecs = [
   // They start programs or clusters many times.
   "/apps/standalone/",
   "/apps/backup-e2e/src/(?!backup\\.spec)",
+  "/apps/cluster-e2e/src/replica-comparison\\.spec",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
   "/apps/mirror-e2e/src/(access|groups|restored-source|schemas|secrets)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",

@@ -217,6 +217,7 @@ export class FakeCluster {
         return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
       mirror: async (request) => this.onMirror(request),
+      compareReplicas: async () => undefined,
       describeBalancer: async () => this.balancer,
       decommissionBroker: () => Promise.reject(new Error("this cluster has no balancer")),
       describePipeline: async () => ({

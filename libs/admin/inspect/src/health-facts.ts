@@ -8,6 +8,7 @@ import {
   KafkaError,
   type MirrorStatus,
   type PipelineDescription,
+  type ReplicaComparison,
 } from "@moldau/base";
 import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
 import { withinOrThrow } from "@moldau/timers";
@@ -31,6 +32,7 @@ export interface HealthFacts {
   minInSync: ReadonlyMap<string, number>;
   logDirs?: readonly BrokerLogDirs[];
   stuckDeadLetters?: readonly StuckDeadLetters[];
+  replicas?: ReplicaComparison | undefined;
   balancer?: BalancerStatus | undefined;
   /** An error if the cluster has mirrors, but has not described them. */
   mirrors?: readonly MirrorStatus[] | Error;
@@ -90,6 +92,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
     logDirs: logDirs.flatMap((each) => each ?? []),
     stuckDeadLetters: await responseWithin(DETAILS_WAIT_MS, findStuckDeadLetters(admin, topics)).catch(() => []),
     balancer: await responseWithin(DETAILS_WAIT_MS, admin.describeBalancer()).catch(() => undefined),
+    replicas: await responseWithin(DETAILS_WAIT_MS, admin.compareReplicas()).catch(() => undefined),
     mirrors,
     pipeline,
     gaps,

@@ -6,6 +6,7 @@ import { diskFindings, hiddenTopicFindings, outages, weaknesses } from "./cluste
 import { type CheckCounts, checksOf, findingsFor, worstFirst } from "./health-checks";
 import { type HealthFacts, readHealthFacts } from "./health-facts";
 import { mirrorFindings } from "./mirror-findings";
+import { replicaFindings } from "./replica-findings";
 import { partitionStorageOf } from "./tiered-storage";
 
 export interface Health extends ClusterFigures {
@@ -52,6 +53,7 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
   ];
   const others = [
     ...diskFindings(facts),
+    ...replicaFindings(facts),
     ...balancerFindings(facts.balancer),
     ...findingsOfMirrors(facts),
     ...(facts.pipeline?.findings ?? []),

@@ -14,6 +14,8 @@ export * from "./replicas/elect-leaders";
 export * from "./replicas/eligible-replicas";
 export * from "./configuration/features";
 export * from "./replicas/leadership";
+export { endOf } from "./replicas/compare-logs";
+export * from "./replicas/recover-leaders";
 export * from "./replicas/partition-change";
 export * from "./topics/placement";
 export * from "./nodes/producer-ids";

@@ -151,7 +151,7 @@ describe("leaders", () => {
     expect(world.partition("a")).toBe("2/2/3");
   });
 
-  it("may come from a replica that was killed before it learned its epoch, since it lost no records", () => {
+  it("may come from a replica that was killed before it learned its epoch, but only after a comparison", () => {
     world = new World({ "min.insync.replicas": "2" });
     world.apply([record("FeatureLevelRecord", { name: "eligible.leader.replicas.version", featureLevel: 1 })]);
     for (const nodeId of [1, 2]) world.node(nodeId);
@@ -168,9 +168,10 @@ describe("leaders", () => {
       previousIncarnationIds: ["BA".padStart(22, "B")],
     };
     register(2, next);
-    expect(world.partition("a")).toBe("1/1/2");
+    const partition = () => world.image.topicsByName.get("a")!.partitions[0]!;
+    expect(partition()).toMatchObject({ elr: [], lastKnownElr: [2] });
     register(2, { incarnationId: "DA".padStart(22, "D"), previousNodeEpoch, previousIncarnationIds: [] });
-    expect(world.partition("a")).toBe("1/1/");
+    expect(partition()).toMatchObject({ elr: [], lastKnownElr: [] });
   });
 
   it("come from outside the ISR only if that is requested or configured", () => {

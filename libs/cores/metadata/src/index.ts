@@ -1,3 +1,4 @@
+export * from "./absences";
 export * from "./accounts";
 export * from "./balancer-intent";
 export * from "./bucket-claim";

@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
+import { assert, KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { NO_PRODUCER_ID, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
 import { closestReplica, type RackAwareReader } from "./closest-replica";
 import { EffectCollector, type Effects } from "./effects";
@@ -248,6 +248,10 @@ export class PartitionReplica {
       return { kind: "unchanged" };
     }
     const { leaderEpoch, leaderId, isRecovering: isRecoveryUnreported = false } = assignment;
+    assert(
+      leaderEpoch !== state.leaderEpoch || this.leaderId < 0 || this.leaderId === leaderId,
+      "a leader epoch must have one leader",
+    );
     // A coordinator's verification may be outdated if another replica has led meanwhile.
     if (leaderEpoch !== state.leaderEpoch) this.#producerState.clearVerifications();
     if (leaderEpoch !== state.leaderEpoch || leaderId !== this.nodeId) this.#endStreams("leader-epoch-changed", nowMs);
@@ -548,6 +552,7 @@ export class PartitionReplica {
    * batch, so it must be loaded again with importProducers and replay.
    */
   onTruncated(logEndOffset: number): void {
+    assert(!this.isLeader || logEndOffset >= this.highWatermark, "a leader must not truncate committed records");
     this.#endStreams("gap", -Infinity);
     this.#log.truncate(logEndOffset);
     this.#leaderHighWatermark = Math.min(this.#leaderHighWatermark, logEndOffset);

@@ -61,6 +61,7 @@ export class ReplicaLog {
 
   /** A batch has got its offsets and is being written. */
   assign(header: BatchHeader): void {
+    assert(header.baseOffset >= this.assignedEnd, "a batch must not overlap the log");
     this.assignedEnd = lastOffset(header) + 1;
     this.#uncommitted.add(header.baseOffset, header.sizeBytes);
   }
@@ -81,6 +82,7 @@ export class ReplicaLog {
 
   raiseHighWatermark(to: number): void {
     if (to <= this.highWatermark) return;
+    assert(to <= this.writtenEnd, "the high watermark must not pass the written records");
     this.highWatermark = to;
     const effects = this.#effects.current;
     effects.highWatermarkMoved = true;

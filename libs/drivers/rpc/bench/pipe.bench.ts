@@ -38,6 +38,7 @@ function implementation(): Broker {
     share: refuse,
     describeSharePartitions: refuse,
     reportLoad: refuse,
+    describeReplicas: refuse,
     appendMirrored: refuse,
     describeMirrored: refuse,
     awaitMirrored: refuse,

@@ -27,7 +27,7 @@ export type {
   Service,
   ServiceRegistry,
 } from "./service";
-export { MessageTooLong, noContext, PeerUnavailable, RemoteError } from "./service";
+export { isUnknownMethod, MessageTooLong, noContext, PeerUnavailable, RemoteError } from "./service";
 export { withSerialization } from "./with-serialization";
 export type { WireOptions } from "./wire-options";
 export type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";

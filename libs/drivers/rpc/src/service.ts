@@ -150,3 +150,10 @@ export interface RpcAddress {
   readonly host: string;
   readonly port: number;
 }
+
+/** Begins the error with which every release rejects a method of a later one. */
+export const NO_METHOD = "this node has no method";
+
+export function isUnknownMethod(error: unknown): boolean {
+  return error instanceof RemoteError && error.message.includes(NO_METHOD);
+}

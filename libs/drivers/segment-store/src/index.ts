@@ -14,6 +14,8 @@ export { selectBatches } from "./segment/batch-range";
 export { emptyRead, type ReadResult } from "./segment/read-result";
 export { LogStore, type DirectoryStatus, type LogStoreOptions, type NewLog } from "./store/log-store";
 export { createLogDirectory } from "./store/log-names";
+export { listSetAside, type SetAsideFile } from "./log/set-aside";
+export { Coalesced } from "./coalesced";
 export { partsOf } from "./log/parts";
 export type { ReadRequest, VisitedBatch } from "./log/log-reads";
 export { PartitionLog } from "./log/partition-log";

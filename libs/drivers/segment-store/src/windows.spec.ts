@@ -3,6 +3,7 @@ import "./cleaner/clean-log.spec";
 import "./cleaner/crash.spec";
 import "./cleaner/kafka-cleaned.spec";
 import "./log/partition-log.spec";
+import "./log/set-aside.spec";
 import "./recovery/recovery.spec";
 import "./store/full-disk.spec";
 import "./store/log-store.spec";

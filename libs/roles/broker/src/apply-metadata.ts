@@ -27,6 +27,7 @@ import type { DirectoryMoves } from "./directories/directory-moves";
 import { withoutRetention } from "./mirroring/local-access";
 import { beginOwnEpoch, followMirroredTopic } from "./mirroring/take-over";
 import { HostedPartition, type PartitionHost } from "./partitions/hosted-partition";
+import type { AbsentReplicas } from "./replication/absent-replicas";
 import type { IsrChanges } from "./replication/isr-changes";
 import type { Partitions } from "./partitions/partitions";
 import type { ReplicaFetchers } from "./replication/replica-fetchers";
@@ -43,6 +44,7 @@ export interface MetadataApplierOptions {
   partitions: Partitions;
   fetchers: ReplicaFetchers;
   isrChanges: IsrChanges;
+  absent: AbsentReplicas;
   directories: DirectoryAssignments;
   moves: DirectoryMoves;
   registration: NodeRegistration;
@@ -173,6 +175,7 @@ export class MetadataApplier {
       if (!hosted.replica.isLeader || hosted.replica.replicas.length < 2) continue;
       hosted.replica.onNodesChanged(epochOf, nowMs);
       hosted.settle();
+      this.#options.absent.note(hosted);
     }
   }
 
@@ -341,6 +344,7 @@ export class MetadataApplier {
       const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, elr, isRecovering };
       const transition = hosted.replica.assign(assignment, nowMs);
       hosted.settle();
+      this.#options.absent.note(hosted);
       if (isRecovering) isrChanges.note(hosted);
       const { log } = context.telemetry;
       switch (transition.kind) {

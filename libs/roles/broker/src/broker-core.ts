@@ -8,6 +8,8 @@ import type { ResponseMemory } from "./requests/response-memory";
 import type { BrokerMetrics } from "./broker-metrics";
 import type { LoadReporter } from "./load-report";
 import type { Partitions } from "./partitions/partitions";
+import type { AbsentReplicas } from "./replication/absent-replicas";
+import type { SetAsideFiles } from "./replication/set-aside-files";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
 import type { SchemaValidation } from "./schemas/schema-validation";
 import type { Tiering } from "./tiering/tiering";
@@ -31,6 +33,8 @@ export interface BrokerCore {
   /** Announced to followers; undefined if this broker accepts no replication streams. */
   readonly streamVersion: number | undefined;
   readonly throttles: ReplicationThrottles;
+  readonly absent: AbsentReplicas;
+  readonly setAside: SetAsideFiles;
   readonly load: LoadReporter;
   readonly config: RoleContext["config"];
   readonly tiering: Tiering;

@@ -22,12 +22,15 @@ import { brokerMetrics, type BrokerMetrics } from "./broker-metrics";
 import { createClaim } from "./requests/claim";
 import { createDeleteRecords } from "./requests/delete-records";
 import { createDescribeProducers } from "./requests/describe-producers";
+import { createDescribeReplicas } from "./requests/describe-replicas";
 import { directoryGauges } from "./directories/directory-gauges";
 import { DirectoryAssignments } from "./directories/directory-assignments";
 import { DirectoryMoves } from "./directories/directory-moves";
 import { createEpochEnds } from "./requests/epoch-ends";
 import { Housekeeping } from "./partitions/housekeeping";
 import { forgetIncarnation, recordIncarnation, type SurvivingIncarnations } from "./directories/incarnation-file";
+import { AbsentReplicas } from "./replication/absent-replicas";
+import { SetAsideFiles } from "./replication/set-aside-files";
 import { IsrChanges } from "./replication/isr-changes";
 import { IsrGate } from "./replication/isr-gate";
 import { createListOffsets } from "./requests/list-offsets";
@@ -95,6 +98,8 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   });
 
   await tiering.markDisks(directories);
+  const absent = await AbsentReplicas.open(context, store);
+  const setAside = await SetAsideFiles.open(context, store);
   // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
   // If it ends before it has reported lost logs, its next start counts as unclean, because the checkpoints may no longer show them.
   await recordRunningIncarnation(context, store, {
@@ -102,7 +107,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     incarnationIds: [...(facts.lostLogs ? [] : facts.previousIncarnationIds), incarnationId],
   });
   const registration = register(context, { store, partitions }, clusterId, facts);
-  const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering });
+  const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering, absent, setAside });
   running = parts;
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);
@@ -153,6 +158,8 @@ interface BrokerBase {
   timers: TimerWheel;
   metrics: BrokerMetrics;
   tiering: Tiering;
+  absent: AbsentReplicas;
+  setAside: SetAsideFiles;
 }
 
 /** Everything that runs in a broker. */
@@ -247,7 +254,7 @@ function isrGate(context: RoleContext, { partitions, store }: BrokerBase): IsrGa
 }
 
 function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
-  const { store, registration, partitions, metrics, tiering } = base;
+  const { store, registration, partitions, metrics, tiering, absent, setAside } = base;
   const isrChanges = new IsrChanges(context, registration);
   const assignments = new DirectoryAssignments(context, registration, store);
   const moves = new DirectoryMoves(context, store, partitions, assignments);
@@ -256,6 +263,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     registration,
     fsync: isFsync(context.config),
     throttles,
+    setAside,
     metrics,
     tiering,
   });
@@ -265,6 +273,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     partitions,
     fetchers,
     isrChanges,
+    absent,
     directories: assignments,
     moves,
     registration,
@@ -273,7 +282,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     tiering,
   });
   const cleaner = new LogCleaner(context, store, partitions);
-  const housekeeping = new Housekeeping(context, store, partitions, isrChanges);
+  const housekeeping = new Housekeeping(context, store, partitions, isrChanges, setAside);
   return { ...base, isrChanges, assignments, moves, throttles, fetchers, applier, cleaner, housekeeping };
 }
 
@@ -296,6 +305,8 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     throttles,
     config,
     tiering: parts.tiering,
+    absent: parts.absent,
+    setAside: parts.setAside,
     load: new LoadReporter(context, partitions, store),
     responseMemory: new ResponseMemory(),
     verification: new TransactionVerification(context, timers),
@@ -345,6 +356,7 @@ async function stopParts(parts: BrokerParts): Promise<void> {
   for (const hosted of partitions.all()) await hosted.whenIdle();
   await housekeeping.writeSnapshots();
   for (const hosted of partitions.all()) hosted.remove(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  await parts.absent.stop();
   await store.close(registration.nodeEpoch);
   timers.stop();
 }
@@ -375,6 +387,7 @@ function brokerService(
     share: (request, call) => shares.share(request, call),
     describeSharePartitions: (request) => shares.describe(request),
     reportLoad: (request) => core.load.report(request),
+    describeReplicas: createDescribeReplicas(core),
     appendMirrored: createAppendMirrored(core),
     describeMirrored: createDescribeMirrored(core),
     awaitMirrored: createAwaitMirrored(core),

@@ -36,6 +36,8 @@ import { type Quorum, QuorumStorageError, startQuorum, VoterChanges } from "./qu
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
 import { mirrorChanges } from "./change-mirror";
 import { quotaDivision } from "./quota-shares";
+import { LeaderRecovery } from "./replicas/leader-recovery";
+import { surveyLogs } from "./replicas/survey-logs";
 import { startSnapshots } from "./metadata/snapshots";
 import { reportUncleanElections } from "./unclean-elections";
 import { watchMetadata } from "./metadata/watch-metadata";
@@ -96,6 +98,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
   followLeadership(context, parts, bucket);
   followVoters(context, parts);
   const elections = startElections(context, parts);
+  const recovery = new LeaderRecovery(context, parts);
   const balancer = startBalancer(context, parts);
   const tokenExpiry = startTokenExpiry({
     queue,
@@ -138,6 +141,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
       probes.stop();
       parts.fencing.stop();
       elections.stop();
+      recovery.stop();
       balancer.stop();
       tokenExpiry.stop();
       topicExpiry?.stop();
@@ -302,7 +306,6 @@ function startElections({ config, telemetry }: RoleContext, parts: ControllerPar
       ? config.number("leader.imbalance.check.interval.seconds") * 1000
       : 0,
     imbalancePercent: config.number("leader.imbalance.per.broker.percentage"),
-    uncleanMs: config.number("unclean.leader.election.interval.ms"),
     log: telemetry.log,
   });
 }
@@ -332,6 +335,8 @@ function controllerService(
     newUuid: () => randomUuid(random),
     balancer,
     mutations,
+    image: () => metadata.image,
+    surveyLogs: (request) => surveyLogs(context, request),
     olderReleases: (wanted) =>
       olderReleases(
         {

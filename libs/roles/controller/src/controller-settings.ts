@@ -13,6 +13,7 @@ export function controlSettingsOf(config: Config): ControlSettings {
     deleteTopicEnabled: config.boolean("delete.topic.enable"),
     ...(config.isSet(GRACE_KEY) && { deletedTopicRetentionMs: config.number(GRACE_KEY) }),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),
+    trustsKilledReplicas: !config.boolean("moldau.compare.replicas.after.kill"),
     topicDefaults,
     configRules: configRulesOf(config, topicDefaults),
   };

@@ -24,3 +24,4 @@ export type { KeyedRecordCodec, MetadataRecordCodec } from "./record-codecs";
 export * from "./writer";
 export * from "./data-loss-tag";
 export * from "./balancer-tags";
+export * from "./replicas-tag";

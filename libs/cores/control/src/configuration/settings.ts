@@ -14,6 +14,8 @@ export interface ControlSettings {
   readonly deletedTopicRetentionMs?: number;
   /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: number;
+  /** The opposite of moldau.compare.replicas.after.kill. */
+  readonly trustsKilledReplicas?: boolean;
   /** The defaults for topics in this controller's own configuration, by topic key. */
   readonly topicDefaults: ReadonlyMap<string, string>;
   readonly configRules: ConfigRules;

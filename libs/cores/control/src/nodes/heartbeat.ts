@@ -5,6 +5,7 @@ import {
   type Demotions,
   type MetadataImage,
   type MetadataRecord,
+  newAbsenceRecord,
   type NodeRegistration,
   record,
 } from "@moldau/metadata";
@@ -101,6 +102,7 @@ export function* fenceNodeInSteps(
   return [
     ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "inactive", nodeId })),
     record("BrokerRegistrationChangeRecord", { brokerId: nodeId, brokerEpoch: node.epoch, fenced: 1 }),
+    ...absenceRecords(image, node),
   ];
 }
 
@@ -136,5 +138,10 @@ function* shutDown(image: MetadataImage, settings: HeartbeatSettings, node: Node
       fenced: node.fenced ? 0 : 1,
       inControlledShutdown: node.inControlledShutdown ? 0 : 1,
     }),
+    ...absenceRecords(image, node),
   ];
+}
+
+function absenceRecords(image: MetadataImage, { nodeId, fenced, roles }: NodeRegistration): MetadataRecord[] {
+  return fenced || !roles.includes("broker") ? [] : [newAbsenceRecord(image, nodeId)];
 }

@@ -1,7 +1,7 @@
-import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid } from "@moldau/base";
+import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
 import { type MetadataImage, type MetadataRecord, type NodeRegistration, record } from "@moldau/metadata";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
-import { type LostLogs, partitionChangesAfterInSteps } from "../replicas/leadership";
+import { type NodeEvent, partitionChangesAfterInSteps } from "../replicas/leadership";
 import { portOffsetConflict } from "./port-offsets";
 import type { NodeSessions } from "./sessions";
 import type { ControlSettings } from "../configuration/settings";
@@ -19,7 +19,8 @@ export interface RegistrationRequest {
   readonly previousNodeEpoch: number;
   /** Later incarnations that ended before they learned their epochs, and so lost no records either. */
   readonly previousIncarnationIds: readonly Uuid[];
-  readonly lostLogs?: LostLogs | undefined;
+  /** Logs that have lost records nevertheless, as `topic-partition`. */
+  readonly lostLogs?: { readonly shortened: readonly string[]; readonly emptied: readonly string[] } | undefined;
 }
 
 export interface RegistrationOutcome extends ApiError {
@@ -32,12 +33,12 @@ const knownRoles: ReadonlySet<string> = new Set(["broker", "coordinator", "gatew
 /**
  * Registers a node. It is fenced until its heartbeats show that it has applied its own registration. A new incarnation replaces the
  * registered one if that is dead, fenced or shutting down, or had the same address; otherwise it is refused. Partitions that the
- * former incarnation led get other leaders. After an unclean shutdown it also leaves the ELRs, because it may have lost records.
+ * former incarnation led get other leaders. Its replicas also leave the ELRs, unless they are known to be intact.
  * Source: KIP-631, KIP-966.
  */
 export function* registerNodeInSteps(
   image: MetadataImage,
-  settings: Pick<ControlSettings, "topicDefaults">,
+  settings: Pick<ControlSettings, "topicDefaults" | "trustsKilledReplicas">,
   sessions: NodeSessions,
   request: RegistrationRequest,
   nowMs: number,
@@ -58,15 +59,8 @@ export function* registerNodeInSteps(
       const message = `Another live process has node id ${request.nodeId}, incarnation ${former.incarnationId}.`;
       return { records, reply: { ...apiError(KafkaError.DUPLICATE_BROKER_REGISTRATION, message), nodeEpoch: -1 } };
     }
-    const clean =
-      request.previousNodeEpoch === former.epoch || request.previousIncarnationIds.includes(former.incarnationId);
-    const { nodeId, lostLogs } = request;
-    for (const each of yield* partitionChangesAfterInSteps(image, settings, {
-      kind: clean ? "inactive" : "unclean-shutdown",
-      nodeId,
-      ...(clean && { lostLogs }),
-    }))
-      records.push(each);
+    const event = restartOf(former, request, settings.trustsKilledReplicas ?? false);
+    for (const each of yield* partitionChangesAfterInSteps(image, settings, event)) records.push(each);
   }
   records.push(
     record("RegisterBrokerRecord", {
@@ -86,6 +80,25 @@ export function* registerNodeInSteps(
 
 export function registerNode(...request: Parameters<typeof registerNodeInSteps>): Decision<RegistrationOutcome> {
   return atOnce(registerNodeInSteps(...request));
+}
+
+function restartOf(former: NodeRegistration, request: RegistrationRequest, trustsKilled: boolean): NodeEvent {
+  const { nodeId, logDirs, lostLogs, previousNodeEpoch, previousIncarnationIds } = request;
+  if (previousNodeEpoch !== former.epoch && !previousIncarnationIds.includes(former.incarnationId))
+    return { kind: "unclean-shutdown", nodeId };
+  const lost = new Set(lostLogs && [...lostLogs.shortened, ...lostLogs.emptied]);
+  const lacksDirectory = former.logDirs.some((id) => !logDirs.includes(id));
+  // Only a killed broker leaves the ids of its incarnations on its disks.
+  const otherwise = previousIncarnationIds.length > 0 && !trustsKilled ? "unverified" : "intact";
+  return {
+    kind: "restarted",
+    nodeId,
+    stateOf({ name }, { partition, replicas, directories }) {
+      const directory = directories[replicas.indexOf(nodeId)] ?? ZERO_UUID;
+      const isOnOtherDisk = directory === ZERO_UUID ? lacksDirectory : !logDirs.includes(directory);
+      return isOnOtherDisk || lost.has(`${name}-${partition}`) ? "may-lack-records" : otherwise;
+    },
+  };
 }
 
 /** The existing registration with new endpoints. Source: ClusterControlManager.registerBroker. */

@@ -4,7 +4,8 @@ import type { ElectLeadersRequest } from "@moldau/protocol";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { mayLead, partitionsOf } from "./leadership";
 import { changePartition, type Election } from "./partition-change";
-import { type ControlSettings, configuredMinIsr, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
+import { compareReplicas, type LogSurvey, withoutWaiting } from "./recover-leaders";
+import { type ControlSettings, configuredMinIsr, elrEnabled } from "../configuration/settings";
 
 export interface ElectedPartition extends ApiError {
   readonly partitionId: number;
@@ -17,11 +18,12 @@ export interface Elections {
 
 type ElectionSettings = Pick<ControlSettings, "topicDefaults">;
 
-/** Elects the preferred leaders (type 0), or any live replicas, which can lose records (type 1). Source: ElectLeaders 0–2, KIP-460. */
+/** Elects the preferred leaders (type 0), or the most complete live replicas, which can lose records (type 1). Source: ElectLeaders 0–2, KIP-460. */
 export function* electLeadersInSteps(
   image: MetadataImage,
   settings: ElectionSettings,
   request: ElectLeadersRequest,
+  survey: LogSurvey = new Map(),
 ): Steps<Decision<Elections>> {
   if (request.electionType !== 0 && request.electionType !== 1) {
     return { records: [], reply: { errorCode: KafkaError.INVALID_REQUEST, replicaElectionResults: [] } };
@@ -41,7 +43,7 @@ export function* electLeadersInSteps(
     const partitionResult: ElectedPartition[] = [];
     for (const partitionId of new Set(partitions)) {
       yield;
-      const error = electOne(image, settings, { topic, name, partitionId, election }, records);
+      const error = electOne(image, settings, { topic, name, partitionId, election, survey }, records);
       // If all partitions are requested, Kafka lists every topic, but only the partitions that needed an election.
       if (all && error.errorCode === KafkaError.ELECTION_NOT_NEEDED) continue;
       partitionResult.push({ partitionId, ...error });
@@ -60,6 +62,7 @@ interface Wanted {
   name: string;
   partitionId: number;
   election: Election;
+  survey: LogSurvey;
 }
 
 function electOne(
@@ -68,7 +71,7 @@ function electOne(
   wanted: Wanted,
   records: MetadataRecord[],
 ): ApiError {
-  const { topic, name, partitionId, election } = wanted;
+  const { topic, name, partitionId, election, survey } = wanted;
   if (topic === undefined) return apiError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${name}`);
   const partition = topic.partitions[partitionId];
   if (partition === undefined) {
@@ -84,6 +87,7 @@ function electOne(
     minIsr: configuredMinIsr(image, settings, topic.name),
     elrEnabled: elrEnabled(image),
     election,
+    lastResort: election === "unclean" ? withoutWaiting(compareReplicas(image, survey, [topic, partition])) : undefined,
   });
   if (change === undefined) {
     return election === "preferred"
@@ -129,26 +133,6 @@ export function balanceLeaders(
       election: "preferred",
     });
     if (change !== undefined) records.push(change);
-  }
-  return { records, reply: { more: false } };
-}
-
-/** Elects any live replica for partitions without a leader, if their topics allow this: that configuration may have changed. */
-export function electUncleanWhereAllowed(
-  image: MetadataImage,
-  settings: ElectionSettings,
-  limit: number,
-): Decision<{ more: boolean }> {
-  const records: MetadataRecord[] = [];
-  for (const [topic, partition] of partitionsOf(image)) {
-    if (partition.leader !== NO_NODE || !uncleanElectionEnabled(image, settings, topic.name)) continue;
-    if (records.length >= limit) return { records, reply: { more: true } };
-    electOne(
-      image,
-      settings,
-      { topic, name: topic.name, partitionId: partition.partition, election: "unclean" },
-      records,
-    );
   }
   return { records, reply: { more: false } };
 }

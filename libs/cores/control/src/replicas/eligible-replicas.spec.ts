@@ -85,7 +85,7 @@ describe("the election from the ELR", () => {
     expect(partition()).toMatchObject({ lastKnownElr: [], leaderRecoveryState: 0 });
   });
 
-  it("skips replicas after an unclean shutdown; the last known leader may return, and the partition is marked as recovering", () => {
+  it("skips replicas after an unclean shutdown, including the last leader", () => {
     for (const nodeId of [3, 2, 1]) world.fence(nodeId);
     for (const nodeId of [1, 2]) {
       world.apply(partitionChangesAfter(world.image, world.settings, { kind: "unclean-shutdown", nodeId }));
@@ -94,8 +94,7 @@ describe("the election from the ELR", () => {
     world.unfence(2);
     expect(world.partition("t")).toBe("-1//");
     world.unfence(1);
-    expect(world.partition("t")).toBe("1/1/");
-    expect(partition().leaderRecoveryState).toBe(1);
+    expect(world.partition("t")).toBe("-1//");
   });
 
   it("keeps the last complete replica registered, also while its broker is down", () => {

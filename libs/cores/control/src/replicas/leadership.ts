@@ -12,16 +12,20 @@ import {
 import { changePartition, type Election } from "./partition-change";
 import { type ControlSettings, configuredMinIsr, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
 
-/** Logs that have lost records although their broker stopped cleanly, as `topic-partition`. */
-export interface LostLogs {
-  readonly shortened: readonly string[];
-  readonly emptied: readonly string[];
-}
+/** What a new incarnation of a broker knows about one of its logs. */
+export type LogState =
+  /** The broker stopped cleanly, and the log ends where it ended then. */
+  | "intact"
+  /** The broker was killed without losing writes. Nothing on its disk can prove that the disk is not an older state. */
+  | "unverified"
+  | "may-lack-records";
 
 /** A change of a node's state that can change leaders and ISRs. */
 export type NodeEvent =
-  /** The node is fenced, shuts down, or has a new incarnation after a clean shutdown. */
-  | { kind: "inactive"; nodeId: NodeId; lostLogs?: LostLogs | undefined }
+  /** The node is fenced, or shuts down. */
+  | { kind: "inactive"; nodeId: NodeId }
+  /** The node has a new incarnation, and the writes of the former one have survived. */
+  | { kind: "restarted"; nodeId: NodeId; stateOf(topic: TopicImage, partition: PartitionImage): LogState }
   /** The node is unregistered, or has a new incarnation after an unclean shutdown: it may have lost records. */
   | { kind: "unclean-shutdown"; nodeId: NodeId }
   /** The node may lead partitions again. */
@@ -53,7 +57,7 @@ export function electionByConfig(image: MetadataImage, settings: LeadershipSetti
 
 /**
  * The changes of leaders and ISRs that follow from a change of a node's state. `image` is the one before that change. If a partition
- * loses its only in-sync replica, that replica stays in the ISR or moves to the ELR, and leads again when it returns.
+ * loses its only in-sync replica, that replica stays in the ISR or moves to the ELR, and leads again if it returns intact.
  */
 export function* partitionChangesAfterInSteps(
   image: MetadataImage,
@@ -62,20 +66,18 @@ export function* partitionChangesAfterInSteps(
 ): Steps<MetadataRecord[]> {
   const { nodeId } = event;
   const becomesActive = event.kind === "active";
-  const lost = event.kind === "inactive" ? event.lostLogs : undefined;
-  const [shortened, emptied] = [new Set(lost?.shortened), new Set(lost?.emptied)];
   const elr = elrEnabled(image);
   const records: MetadataRecord[] = [];
   for (const topic of image.topicsById.values()) {
     yield;
     for (const partition of topic.partitions) {
-      const name = lost === undefined ? "" : `${topic.name}-${partition.partition}`;
-      const isEmptied = emptied.has(name);
-      const unclean = event.kind === "unclean-shutdown" || isEmptied || shortened.has(name);
+      const { leader, isr, elr: eligible, lastKnownElr } = partition;
       const touched = becomesActive
-        ? partition.leader === NO_NODE
-        : partition.isr.includes(nodeId) || partition.leader === nodeId || (unclean && partition.elr.includes(nodeId));
-      if (!touched && !isEmptied) continue;
+        ? leader === NO_NODE
+        : leader === nodeId || isr.includes(nodeId) || eligible.includes(nodeId) || lastKnownElr.includes(nodeId);
+      if (!touched) continue;
+      const state = event.kind === "restarted" ? event.stateOf(topic, partition) : undefined;
+      const unclean = event.kind === "unclean-shutdown" || state === "may-lack-records";
       yield;
       const change = changePartition({
         topicId: topic.id,
@@ -88,7 +90,7 @@ export function* partitionChangesAfterInSteps(
         election: electionByConfig(image, settings, topic.name),
         targetIsr: becomesActive ? partition.isr : partition.isr.filter((each) => each !== nodeId),
         ...(unclean && { uncleanShutdown: [nodeId] }),
-        ...(isEmptied && { emptiedReplica: nodeId }),
+        ...(state === "unverified" && partition.replicas.length > 1 && { unverified: nodeId }),
       });
       if (change !== undefined) records.push(change);
     }

@@ -1,4 +1,4 @@
-import { NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
+import { assert, NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   LeaderRecoveryState,
   type MetadataRecord,
@@ -9,9 +9,9 @@ import {
 /**
  * How a leader is chosen:
  * - online: the current leader if it may continue; otherwise the first active replica of the ISR; if the ISR is empty, of the ELR;
- *   if both are empty, the last known leader;
  * - preferred: the same, but the preferred replica comes before the current leader;
- * - unclean: like `online`, but as a last resort any active replica, which can lose records.
+ * - unclean: like `online`, but as a last resort the only active replica, which can lose records.
+ * A choice among several replicas outside the ISR and ELR needs their logs; see `recover-leaders.ts`.
  * Source: KIP-460, KIP-966.
  */
 export type Election = "online" | "preferred" | "unclean";
@@ -39,8 +39,10 @@ export interface PartitionChange {
   readonly directoryOf?: (nodeId: NodeId) => Uuid;
   /** Replicas that may have lost records. They leave the ELR too. */
   readonly uncleanShutdown?: readonly NodeId[];
-  /** A replica that has lost its whole log. Any other replica is a better last resort. */
-  readonly emptiedReplica?: NodeId;
+  /** A replica that shows no sign of a loss, but cannot prove that it is complete. It moves from the ELR to the last known ELR. */
+  readonly unverified?: NodeId;
+  /** The leader if no replica of the ISR or ELR can lead. */
+  readonly lastResort?: Elected | undefined;
   readonly targetRecoveryState?: number;
 }
 
@@ -87,7 +89,7 @@ export function changePartition(change: PartitionChange): PartitionChangeRecord 
       if (partition.leaderRecoveryState !== LeaderRecoveryState.RECOVERING) {
         value.leaderRecoveryState = LeaderRecoveryState.RECOVERING;
       }
-    } else if (elr.includes(elected.leader)) {
+    } else if (elected.leader !== NO_NODE && !isr.includes(elected.leader)) {
       isr = [elected.leader];
       elr = elr.filter((each) => each !== elected.leader);
     }
@@ -102,11 +104,14 @@ export function changePartition(change: PartitionChange): PartitionChangeRecord 
     // Naming the leader starts a new leader epoch, so that late requests of the removed replica are rejected.
     value.leader = partition.leader;
   }
-  if (isr.length === 0 && !elrEnabled) isr = partition.isr;
+  if (isr.length === 0 && !elrEnabled)
+    isr = partition.isr.filter((each) => target.replicas.length === 1 || !isDistrusted(change, each));
+  assert(elected.leader === NO_NODE || isr.includes(elected.leader), "a leader must be in the ISR");
+  assert(!elr.some((each) => isr.includes(each)), "the ISR and the ELR must be disjoint");
 
   if (!sameMembers(isr, partition.isr)) value.isr = isr;
   if (!sameMembers(elr, partition.elr)) value.eligibleLeaderReplicas = elr;
-  const lastKnown = lastKnownLeader(change, isr, elected.leader);
+  const lastKnown = elected.unclean ? [] : lastKnownElr(change, { ...target, isr }, { leader: elected.leader, elr });
   if (!sameMembers(lastKnown, partition.lastKnownElr)) value.lastKnownElr = lastKnown;
   if (!sameMembers(target.replicas, partition.replicas)) value.replicas = target.replicas;
   if (!sameMembers(target.adding, partition.adding)) value.addingReplicas = target.adding;
@@ -145,11 +150,20 @@ function completeReassignment(target: Target): Target {
  * (KIP-966). The minimum depends on the replicas after the change, and removed replicas leave the ELR. Kafka's builder takes the
  * replicas of partition 0 before the change, and keeps removed ones in the ELR.
  */
-function targetElr(change: PartitionChange, { isr, replicas, adding }: Target): readonly NodeId[] {
-  if (isr.length >= Math.max(1, Math.min(change.minIsr, replicas.length - adding.length))) return [];
-  const { partition, uncleanShutdown = [] } = change;
+function targetElr(change: PartitionChange, target: Target): readonly NodeId[] {
+  if (canCommit(change, target)) return [];
+  const { partition } = change;
+  const { isr, replicas } = target;
   const candidates = [...new Set([...partition.elr, ...partition.isr])];
-  return candidates.filter((each) => replicas.includes(each) && !isr.includes(each) && !uncleanShutdown.includes(each));
+  return candidates.filter((each) => replicas.includes(each) && !isr.includes(each) && !isDistrusted(change, each));
+}
+
+function canCommit({ minIsr }: PartitionChange, { isr, replicas, adding }: Target): boolean {
+  return isr.length >= Math.max(1, Math.min(minIsr, replicas.length - adding.length));
+}
+
+function isDistrusted({ uncleanShutdown = [], unverified }: PartitionChange, nodeId: NodeId): boolean {
+  return nodeId === unverified || uncleanShutdown.includes(nodeId);
 }
 
 /** The log directory of each replica. Older records do not contain them. */
@@ -166,8 +180,9 @@ function targetDirectories(change: PartitionChange, replicas: readonly NodeId[])
   });
 }
 
-interface Elected {
+export interface Elected {
   leader: NodeId;
+  /** Whether it may lack committed records. */
   unclean: boolean;
 }
 
@@ -181,35 +196,36 @@ function elect(change: PartitionChange, { isr, replicas }: Target, elr: readonly
   const online = candidates.find((each) => !change.isDemoted?.(each)) ?? (mayLead(leader) ? leader : candidates[0]);
   if (online !== undefined) return clean(online);
 
-  const [lastKnown, ...others] =
-    change.emptiedReplica === undefined ? partition.lastKnownElr : lastKnownLeader(change, isr, NO_NODE);
-  const noSafeLeader = isr.length === 0 && elr.length === 0;
-  if (change.elrEnabled && noSafeLeader && lastKnown !== undefined && others.length === 0) {
-    if (isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true };
-  }
-  if (election === "unclean") {
-    const any = replicas.find(isAcceptableLeader);
-    if (any !== undefined) return { leader: any, unclean: true };
-  }
-  return clean(NO_NODE);
+  if (change.lastResort !== undefined) return change.lastResort;
+  if (election !== "unclean" && replicas.length > 1) return clean(NO_NODE);
+  const [only, ...others] = replicas.filter(isAcceptableLeader);
+  if (only === undefined || others.length > 0) return clean(NO_NODE);
+  return { leader: only, unclean: replicas.length === 1 || !partition.lastKnownElr.includes(only) };
 }
 
 function clean(leader: NodeId): Elected {
   return { leader, unclean: false };
 }
 
-/** The leader at the time when the partition lost its last in-sync replica, until the partition has a leader again. */
-function lastKnownLeader(change: PartitionChange, isr: readonly NodeId[], leader: NodeId): readonly NodeId[] {
-  const { partition } = change;
-  if (!change.elrEnabled || leader !== NO_NODE) return [];
-  const known = isr.length === 0 && partition.leader !== NO_NODE ? [partition.leader] : partition.lastKnownElr;
-  if (known.length !== 1 || known[0] !== change.emptiedReplica) return known;
-  // The search begins after that replica, so that each gets its turn if several were emptied.
-  const { elr, replicas, adding } = partition;
-  const next = [...elr, ...replicas.slice(replicas.indexOf(known[0]!)), ...replicas].find(
-    (each) => each !== known[0] && !adding.includes(each),
-  );
-  return next === undefined ? known : [next];
+/**
+ * The replicas that had all committed records when they left the ISR or ELR, and have shown no sign of a loss since. While the
+ * partition has no leader, the last leader comes first. The list ends when records can be committed without them (KIP-966).
+ */
+function lastKnownElr(
+  change: PartitionChange,
+  target: Target,
+  { leader, elr }: Pick<PartitionImage, "leader" | "elr">,
+): readonly NodeId[] {
+  const { partition, elrEnabled, unverified, uncleanShutdown = [] } = change;
+  const { isr, replicas } = target;
+  if (leader !== NO_NODE && (!elrEnabled || canCommit(change, target))) return [];
+  const known = new Set([
+    ...(elrEnabled && isr.length === 0 ? [partition.leader] : []),
+    ...partition.lastKnownElr,
+    ...[...partition.isr, ...partition.elr].filter((each) => each === unverified),
+  ]);
+  const dropped = leader === NO_NODE ? uncleanShutdown : [...uncleanShutdown, ...isr, ...elr];
+  return [...known].filter((each) => replicas.includes(each) && !dropped.includes(each));
 }
 
 function sameMembers<T>(a: readonly T[], b: readonly T[]): boolean {

@@ -1,9 +1,10 @@
-import { assert } from "@moldau/base";
-import { isActive, type PartitionImage, record } from "@moldau/metadata";
+import { assert, atOnce } from "@moldau/base";
+import { isActive, type PartitionImage, partitionKey, record } from "@moldau/metadata";
 import { alterPartition } from "../replicas/alter-partition";
 import { electLeaders } from "../replicas/elect-leaders";
 import { heartbeat } from "../nodes/heartbeat";
 import { isActiveBroker } from "../replicas/leadership";
+import { leaderlessPartitions, type LogSurvey, recoverLeadersInSteps } from "../replicas/recover-leaders";
 import { alterPartitionReassignments } from "../topics/reassign-partitions";
 import { registerNode } from "../nodes/registration";
 import { NodeSessions } from "../nodes/sessions";
@@ -79,6 +80,27 @@ export class ReplicaModel {
     const nodeEpoch = world.image.brokers.get(nodeId)!.epoch;
     const request = { nodeId, nodeEpoch, metadataOffset: nodeEpoch, wantFence: false, offlineLogDirs: [] };
     world.decide(heartbeat(world.image, world.settings, sessions, { wantShutDown: false, ...request, ...change }, 0));
+    if (this.partition.leader >= 0) return;
+    const round = { partitions: leaderlessPartitions(world.image), survey: this.survey(), isOverdue: false };
+    world.decide(atOnce(recoverLeadersInSteps(world.image, world.settings, round)));
+    const { leader, replicas } = this.partition;
+    const isComplete = this.holders.has(leader) || !replicas.some((each) => this.holders.has(each));
+    assert(leader < 0 || isComplete, "a comparison elects a replica with all records if one exists");
+  }
+
+  private survey(): LogSurvey {
+    const { image } = this.world;
+    const key = partitionKey({ topicId: image.topicsByName.get("t")!.id, partition: 0 });
+    const empty = { logStartOffset: 0, highWatermark: 0, epochs: [], damagedOffsets: 0, sizeBytes: 0, absent: [] };
+    const { leaderEpoch } = this.partition;
+    return new Map(
+      this.nodes
+        .filter((each) => !this.crashed.has(each))
+        .map((brokerId) => {
+          const log = { brokerId, leaderEpoch, logEndOffset: this.holders.has(brokerId) ? 1 : 0, ...empty };
+          return [brokerId, { brokerEpoch: image.brokers.get(brokerId)!.epoch, logs: new Map([[key, log]]) }];
+        }),
+    );
   }
 
   /** The leader requests an ISR: with `grow`, of all live replicas, otherwise without those that have crashed. */

@@ -70,6 +70,20 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "Keys whose stored dynamic values this node ignores, so that the node can start and the values can be deleted.",
   ),
   define(
+    "boolean",
+    "moldau.compare.replicas.after.kill",
+    true,
+    "Whether the replica of a killed broker is compared with the others before it leads. If false, it leads without them " +
+      "unless it shows a sign of loss, so a disk that was reverted to a snapshot can override complete replicas.",
+  ),
+  define(
+    "long",
+    "moldau.set.aside.retention.ms",
+    604_800_000,
+    "How long a follower keeps the records that it has removed from its log because the leader lacks them.",
+    { min: 0 },
+  ),
+  define(
     "long",
     "moldau.disk.reserve.bytes",
     -1,

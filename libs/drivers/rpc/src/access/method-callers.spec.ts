@@ -40,6 +40,7 @@ it("shows who may call what", () => {
     "Broker.share: gateway",
     "Broker.describeSharePartitions: coordinator",
     "Broker.reportLoad: controller",
+    "Broker.describeReplicas: controller",
     "Broker.appendMirrored: gateway",
     "Broker.describeMirrored: gateway",
     "Broker.awaitMirrored: gateway",

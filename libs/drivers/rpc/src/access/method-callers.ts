@@ -88,6 +88,7 @@ const broker: Rules<typeof BrokerDefinition> = {
   share: { callers: ["gateway"] },
   describeSharePartitions: { callers: ["coordinator"] },
   reportLoad: { callers: ["controller"] },
+  describeReplicas: { callers: ["controller"] },
   appendMirrored: { callers: ["gateway"] },
   describeMirrored: { callers: ["gateway"] },
   awaitMirrored: { callers: ["gateway"] },

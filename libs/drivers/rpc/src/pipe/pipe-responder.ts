@@ -18,7 +18,7 @@ import {
   SILENT_TICKS,
 } from "./pipe";
 import { TurnAllowance } from "./turn-allowance";
-import type { CallContext } from "../service";
+import { type CallContext, NO_METHOD } from "../service";
 
 export interface PipeResponderOptions {
   methods: readonly Method[];
@@ -206,7 +206,7 @@ export class PipeResponder {
       if (refusal !== undefined || !this.methods.has(frame.method)) {
         if (this.replyBytes > this.windowBytes) return this.end();
         claimParcels(this.options.transport, frame, (parcels) => parcels?.forEach((parcel) => parcel.giveBack()));
-        const unknown = `this node has no method ${JSON.stringify(frame.method)}`;
+        const unknown = `${NO_METHOD} ${JSON.stringify(frame.method)}`;
         this.reply(this.error(frame.correlationId, refusal === undefined ? unknown : REFUSED + refusal));
         return;
       }

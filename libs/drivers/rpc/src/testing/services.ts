@@ -18,6 +18,7 @@ export function broker(methods: Partial<Service<typeof BrokerDefinition>>): Serv
     share: unused,
     describeSharePartitions: unused,
     reportLoad: unused,
+    describeReplicas: unused,
     appendMirrored: unused,
     describeMirrored: unused,
     awaitMirrored: unused,

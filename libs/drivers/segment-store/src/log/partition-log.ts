@@ -19,6 +19,7 @@ import type { ReadRequest, VisitedBatch } from "./log-reads";
 import { deleteExpired } from "./log-retention";
 import { restartLog, truncateLog } from "./log-truncation";
 import { openLog, type LoadedLog, type OpenLog } from "./open-log";
+import { type SetAsideFile, setAsideLastSegment } from "./set-aside";
 
 /**
  * The log of one partition. Appends are ordered and asynchronous. Truncating, closing and deleting wait for the writes before them, and
@@ -256,6 +257,18 @@ export class PartitionLog {
    */
   async truncateTo(offset: number): Promise<void> {
     await this.#runExclusively("Truncating", () => truncateLog(this.#log, offset));
+  }
+
+  /**
+   * One step of a truncation to `offset` that first copies the removed batches to a synced file. It removes at most one segment,
+   * so that a log of any size needs little free space. Undefined if no batch was removed.
+   */
+  async setAsideLastSegment(offset: number): Promise<SetAsideFile | undefined> {
+    let file: SetAsideFile | undefined;
+    await this.#runExclusively("Setting records aside", async () => {
+      file = await setAsideLastSegment(this.#log, { topicId: this.#topicId!, partition: this.partition, offset });
+    });
+    return file;
   }
 
   /** Deletes all records and continues at `offset`: for a follower whose leader has deleted the next records. `producers` is their state there. */

@@ -1,5 +1,6 @@
 import type { Environment } from "../environment";
 import { loadIndexes } from "../caches/index-cache";
+import type { OffsetIndex, OffsetPosition } from "../files/offset-index";
 import { scanBatches } from "./scan";
 import type { Segment } from "./segment";
 
@@ -14,15 +15,7 @@ export async function truncateSegment(environment: Environment, segment: Segment
     environment.indexes.drop(segment);
   }
   const { offset: offsetIndex, time: timeIndex } = segment.indexes;
-  let endPosition = segment.writtenBytes;
-  let endOffset = offset;
-  const range = { from: offsetIndex.lookup(offset).position, to: endPosition, verify: false };
-  await scanBatches(environment, segment.logPath, range, ({ header, filePosition }) => {
-    if (header.baseOffset + header.lastOffsetDelta < offset) return true;
-    endPosition = filePosition;
-    endOffset = Math.min(offset, header.baseOffset);
-    return false;
-  });
+  const { position: endPosition, offset: endOffset } = await findBatchStart(environment, segment, offsetIndex, offset);
   await segment.transactions.hold(environment);
   segment.transactions.truncateTo(endOffset);
   await segment.transactions.writeOut(environment, { sync: false });
@@ -43,6 +36,23 @@ export async function truncateSegment(environment: Environment, segment: Segment
   segment.forgetWrittenIndexes();
   await segment.writeIndexes(environment, { sync: false });
   return endOffset;
+}
+
+/** Where the batch begins that contains `offset` or follows it; the segment's end if there is none. The offset is at most `offset`. */
+export async function findBatchStart(
+  environment: Environment,
+  segment: Segment,
+  index: OffsetIndex,
+  offset: number,
+): Promise<OffsetPosition> {
+  let found = { offset, position: segment.writtenBytes };
+  const range = { from: index.lookup(offset).position, to: segment.writtenBytes, verify: false };
+  await scanBatches(environment, segment.logPath, range, ({ header, filePosition }) => {
+    if (header.baseOffset + header.lastOffsetDelta < offset) return true;
+    found = { offset: Math.min(offset, header.baseOffset), position: filePosition };
+    return false;
+  });
+  return found;
 }
 
 /** Updates the first and the largest timestamp. The largest is in the last index entry, or in a batch after it. */

@@ -20,9 +20,8 @@ interface IncarnationFile {
 
 /**
  * Writes the file. A broker that was killed has lost none of its writes if the machine kept running, since they are in the page cache. So
- * a restart on the same boot counts as one after a clean stop, and the broker keeps its place in the ISR. Kafka takes every unclean stop
- * for a loss of records (KIP-966): if all processes of a cluster are killed, no replica is in sync any more. One case is not noticed: a
- * volume that was removed without unmounting it, and attached again during the same boot.
+ * its election after a restart on the same boot is not reported as unclean, whereas Kafka takes every unclean stop for a loss of records
+ * (KIP-966). A disk that was reverted to a snapshot looks the same, so the controller first compares the log with the other replicas.
  */
 export async function recordIncarnation(
   disk: Disk,

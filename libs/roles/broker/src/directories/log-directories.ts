@@ -8,6 +8,8 @@ import {
   LogStore,
   readCleanShutdown,
   readMetaProperties,
+  readOffsets,
+  RECOVERY_POINT_FILE,
   type StoreEvent,
 } from "@moldau/segment-store";
 import { type SurvivingIncarnations, survivingIncarnations } from "./incarnation-file";
@@ -56,11 +58,12 @@ export async function inspectDirectories(disk: Disk, directories: readonly strin
     clusterId ??= meta === undefined ? undefined : readMetaProperties(meta)?.clusterId;
     const marker = await read(".kafka_cleanshutdown");
     const stopped = marker === undefined ? undefined : readCleanShutdown(marker);
-    found.push(
-      stopped === undefined
-        ? await survivingIncarnations(disk, directory)
-        : { brokerEpoch: stopped, incarnationIds: [] },
-    );
+    if (stopped === undefined) found.push(await survivingIncarnations(disk, directory));
+    else {
+      // Without this checkpoint, a removed or shortened log would go unnoticed.
+      const canVerify = readOffsets((await read(RECOVERY_POINT_FILE)) ?? "") !== undefined;
+      found.push({ brokerEpoch: canVerify ? stopped : -1, incarnationIds: [] });
+    }
   }
   const epoch = found[0]?.brokerEpoch ?? -1;
   const previousNodeEpoch = found.every(({ brokerEpoch }) => brokerEpoch === epoch) ? epoch : -1;

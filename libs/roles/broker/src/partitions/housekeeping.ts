@@ -3,6 +3,7 @@ import type { RoleContext } from "@moldau/host";
 import type { LogStore } from "@moldau/segment-store";
 import type { HostedPartition } from "./hosted-partition";
 import type { IsrChanges } from "../replication/isr-changes";
+import type { SetAsideFiles } from "../replication/set-aside-files";
 import type { Partitions } from "./partitions";
 
 const TICK_MS = 1_000;
@@ -34,7 +35,13 @@ export class Housekeeping {
   readonly #chores: Chore[];
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(context: RoleContext, store: LogStore, partitions: Partitions, isrChanges: IsrChanges) {
+  constructor(
+    context: RoleContext,
+    store: LogStore,
+    partitions: Partitions,
+    isrChanges: IsrChanges,
+    setAside: SetAsideFiles,
+  ) {
     this.#context = context;
     this.#store = store;
     this.#partitions = partitions;
@@ -57,6 +64,7 @@ export class Housekeeping {
         () => this.retain(),
       ),
       chore(config.number("producer.id.expiration.check.interval.ms"), () => this.#expireProducers()),
+      chore(retentionMs, () => setAside.expire()),
       chore(SHRINK_INTERVAL_MS, () => store.shrinkBuffers()),
       chore(SNAPSHOT_INTERVAL_MS, () => this.#shortenReplays()),
       chore(config.number("replica.lag.time.max.ms") / 2, () => this.#lookForLaggards()),

@@ -16,6 +16,8 @@ const PARTITIONS_PER_DELAY = 200;
 const DELAY_FACTOR_MAX = 10;
 /** The most partitions in a read that does not wait. */
 const ROUND_PARTITIONS_MAX = 1_000;
+/** The delay of a truncation that has no space to set its records aside. */
+const FULL_DISK_RETRY_MS = 5_000;
 /** The timestamp with which ListOffsets returns the local log start offset. */
 const EARLIEST_LOCAL = -4;
 
@@ -277,7 +279,7 @@ export class FetchLoop {
     switch (result.errorCode) {
       case KafkaError.NONE:
         if (result.divergingEpoch >= 0) {
-          this.#truncate(hosted, { epoch: result.divergingEpoch, endOffset: result.divergingEndOffset });
+          this.#truncate(following, { epoch: result.divergingEpoch, endOffset: result.divergingEndOffset });
           return undefined;
         }
         if (result.records.length === 0 || hasSpaceFor(hosted.log, "replica", this.#options.schemaTopic))
@@ -298,7 +300,8 @@ export class FetchLoop {
     }
   }
 
-  #truncate(hosted: HostedPartition, diverging: { epoch: number; endOffset: number }): void {
+  #truncate(following: Following, diverging: { epoch: number; endOffset: number }): void {
+    const { hosted } = following;
     hosted.step(async () => {
       const { log, replica } = hosted;
       const end = log.endOffsetForEpoch(diverging.epoch);
@@ -309,12 +312,13 @@ export class FetchLoop {
         { partition: hosted.name, diverging, from: bounds.logEndOffset, to: offset },
         "truncating a log where it diverges from the leader's",
       );
-      if (offset < bounds.highWatermark) {
-        const lost = { partition: hosted.name, leader: this.#leaderId, from: offset, to: bounds.highWatermark };
-        telemetry.log.warn(lost, "committed records are lost: the elected leader does not have them");
-      }
-      await hosted.truncate(() => log.truncateTo(offset));
+      await this.#truncateTo(following, offset);
     });
+  }
+
+  async #truncateTo(following: Following, offset: number): Promise<void> {
+    if (await this.#options.setAside.truncate(following.hosted, offset)) return;
+    following.notBeforeMs = this.#context.clock.monotonicMs() + FULL_DISK_RETRY_MS;
   }
 
   /** The leader's log begins after the end of this one, or ends before it (unclean election). Source: AbstractFetcherThread. */
@@ -344,7 +348,7 @@ export class FetchLoop {
           { partition: hosted.name, from: log.logEndOffset, to: leaderEnd },
           "truncating a log to the end of the leader's, after an unclean election",
         );
-        await hosted.truncate(() => log.truncateTo(leaderEnd));
+        await this.#truncateTo(following, leaderEnd);
         return;
       }
       const leaderStart = await ask(EARLIEST_LOCAL);

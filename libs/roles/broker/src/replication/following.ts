@@ -3,6 +3,7 @@ import type { BrokerMetrics } from "../broker-metrics";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Tiering } from "../tiering/tiering";
 import type { ReplicationThrottles } from "./replication-throttles";
+import type { SetAsideFiles } from "./set-aside-files";
 
 /** Delay after an error that the next metadata update will explain. */
 export const RETRY_MS = 100;
@@ -45,6 +46,7 @@ export interface FetchOptions {
   schemaTopic: string;
   metrics: BrokerMetrics;
   throttles: ReplicationThrottles;
+  setAside: SetAsideFiles;
   tiering: Tiering;
   settings: FetchSettings;
 }

@@ -13,7 +13,7 @@ export class ReplicaFetchers {
 
   constructor(
     context: RoleContext,
-    parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "metrics" | "tiering">,
+    parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "setAside" | "metrics" | "tiering">,
   ) {
     const { config } = context;
     const settings = {

@@ -280,6 +280,7 @@ function noteFollower(one: PartitionRead): StepResult {
   const fetch = { replicaId, fetchOffset, logStartOffset, nodeEpoch: replicaEpoch, eligible };
   const refused = replica.onFollowerFetch(fetch, core.clock.nowMs());
   if (refused !== KafkaError.NONE) return refuse(one, refused);
+  if (!eligible) core.absent.note(hosted, replicaId);
   hosted.traced?.onFollowerFetch(replicaId, fetchOffset);
   hosted.settle();
   hosted.noteLogStarts();

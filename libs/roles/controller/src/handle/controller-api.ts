@@ -3,7 +3,7 @@ import type { Config } from "@moldau/config";
 import type { KafkaCall } from "@moldau/contracts";
 import type { ControlSettings, MayUseTopic, NewUuid } from "@moldau/control";
 import type { AuditLog } from "@moldau/host";
-import type { DelegationTokenImage } from "@moldau/metadata";
+import type { DelegationTokenImage, MetadataImage } from "@moldau/metadata";
 import type { QuotaClient } from "@moldau/quotas";
 import {
   type Access,
@@ -19,6 +19,7 @@ import type { DelegationTokens } from "../delegation-tokens";
 import type { ControllerQueue } from "../metadata/controller-queue";
 import type { Quorum, VoterChanges } from "../quorum";
 import type { WantedLevel } from "../nodes/older-releases";
+import type { surveyLogs, SurveyRequest } from "../replicas/survey-logs";
 import { runInTurns, nextTurn } from "../turns";
 import { recordChange } from "./audited-changes";
 import { writeInSteps } from "./write-in-steps";
@@ -41,6 +42,9 @@ export interface ControllerContext {
   readonly newUuid: NewUuid;
   readonly mutations: Mutations;
   readonly balancer: Pick<Balancer, "active">;
+  /** The committed metadata. */
+  image(): MetadataImage;
+  surveyLogs(request: SurveyRequest): ReturnType<typeof surveyLogs>;
   /** Why some node cannot work with these feature levels; undefined if all can. */
   olderReleases(wanted: readonly WantedLevel[]): Promise<string | undefined>;
   /** Whether a name is an IP address or can be resolved. */

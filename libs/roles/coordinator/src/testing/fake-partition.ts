@@ -80,6 +80,7 @@ export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Se
     share: unused,
     describeSharePartitions: unused,
     reportLoad: unused,
+    describeReplicas: unused,
     appendMirrored: unused,
     describeMirrored: unused,
     awaitMirrored: unused,

@@ -5,6 +5,7 @@ import type {
   MirrorRequest,
   MirrorResponse,
   PipelineDescription,
+  ReplicaComparison,
   ServiceReport,
 } from "@moldau/base";
 import type { RebalanceSummary } from "@moldau/protocol";
@@ -253,7 +254,7 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   ): Promise<(PartitionOutcome & { lowWatermark: number })[]>;
   /**
    * Elects leaders for these partitions, or with null for all partitions that need an election (KIP-460). A preferred
-   * election chooses the preferred replica. An unclean election chooses any live replica, which may lose records. A
+   * election chooses the preferred replica. An unclean election chooses the most complete live replica, which may lose records. A
    * partition that needs no election returns ELECTION_NOT_NEEDED.
    */
   electLeaders(
@@ -291,6 +292,11 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
    * a partition, Moldau rejects the request with `POLICY_VIOLATION`, unless `acceptDataLoss` is set.
    */
   unregisterBroker(brokerId: number, options?: { acceptDataLoss?: boolean }): Promise<void>;
+  /**
+   * The logs of these topics' replicas side by side, or by default those of all offline partitions, and the records that
+   * followers have set aside. Undefined for Apache Kafka and for earlier releases.
+   */
+  compareReplicas(topics?: readonly string[]): Promise<ReplicaComparison | undefined>;
   /** The balancer's moves and obstacles, with their reasons. Undefined for Apache Kafka and for earlier releases. */
   describeBalancer(): Promise<BalancerStatus | undefined>;
   /**

@@ -278,6 +278,66 @@ export interface AlterReplicaLogDirsReply {
   errorCodes: number[];
 }
 
+export interface DescribeReplicasRequest {
+  partitions: ReplicaAddress[];
+  /** Also lists the set-aside records, of all partitions. */
+  includeSetAside: boolean;
+}
+
+export interface ReplicaAddress {
+  topicId: string;
+  partition: number;
+}
+
+export interface DescribeReplicasReply {
+  brokerEpoch: number;
+  /** Without the logs that are not open, or are being truncated. */
+  logs: ReplicaLog[];
+  setAside: SetAsideFile[];
+}
+
+export interface ReplicaLog {
+  topicId: string;
+  partition: number;
+  /** The partition's leader epoch, as far as the broker knows. */
+  leaderEpoch: number;
+  logStartOffset: number;
+  highWatermark: number;
+  logEndOffset: number;
+  /** The latest epochs of the log, in ascending order. */
+  epochs: ReplicaEpoch[];
+  /** The number of offsets whose records are corrupt or missing. */
+  damagedOffsets: number;
+  sizeBytes: number;
+  absent: AbsentReplica[];
+}
+
+export interface ReplicaEpoch {
+  epoch: number;
+  startOffset: number;
+}
+
+/** The replica of a fenced broker has no committed record at or above `offset`. */
+export interface AbsentReplica {
+  brokerId: number;
+  /** See `absenceOf` in libs/cores/metadata. */
+  absence: string;
+  offset: number;
+  /** The leader epoch of the record before `offset`; -1 if it was deleted. */
+  epoch: number;
+}
+
+/** See `SetAsideRecords` in libs/base. */
+export interface SetAsideFile {
+  topicId: string;
+  partition: number;
+  path: string;
+  from: number;
+  to: number;
+  committedTo: number;
+  expiresMs: number;
+}
+
 export interface LoadRequest {
   /** The id of the last report that the caller has received. Unless that is the broker's last one, all sizes are reported. */
   previousId: string;
@@ -3000,6 +3060,592 @@ export const AlterReplicaLogDirsReply: MessageFns<AlterReplicaLogDirsReply> = {
   },
 };
 
+function createBaseDescribeReplicasRequest(): DescribeReplicasRequest {
+  return { partitions: [], includeSetAside: false };
+}
+
+export const DescribeReplicasRequest: MessageFns<DescribeReplicasRequest> = {
+  encode(message: DescribeReplicasRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.partitions) {
+      ReplicaAddress.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.includeSetAside !== false) {
+      writer.uint32(16).bool(message.includeSetAside);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DescribeReplicasRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDescribeReplicasRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.partitions.push(ReplicaAddress.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.includeSetAside = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReplicaAddress(): ReplicaAddress {
+  return { topicId: "", partition: 0 };
+}
+
+export const ReplicaAddress: MessageFns<ReplicaAddress> = {
+  encode(message: ReplicaAddress, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplicaAddress {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplicaAddress();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseDescribeReplicasReply(): DescribeReplicasReply {
+  return { brokerEpoch: 0, logs: [], setAside: [] };
+}
+
+export const DescribeReplicasReply: MessageFns<DescribeReplicasReply> = {
+  encode(message: DescribeReplicasReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.brokerEpoch !== 0) {
+      writer.uint32(8).int64(message.brokerEpoch);
+    }
+    for (const v of message.logs) {
+      ReplicaLog.encode(v!, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.setAside) {
+      SetAsideFile.encode(v!, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): DescribeReplicasReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseDescribeReplicasReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.brokerEpoch = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.logs.push(ReplicaLog.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.setAside.push(SetAsideFile.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReplicaLog(): ReplicaLog {
+  return {
+    topicId: "",
+    partition: 0,
+    leaderEpoch: 0,
+    logStartOffset: 0,
+    highWatermark: 0,
+    logEndOffset: 0,
+    epochs: [],
+    damagedOffsets: 0,
+    sizeBytes: 0,
+    absent: [],
+  };
+}
+
+export const ReplicaLog: MessageFns<ReplicaLog> = {
+  encode(message: ReplicaLog, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.leaderEpoch !== 0) {
+      writer.uint32(24).int32(message.leaderEpoch);
+    }
+    if (message.logStartOffset !== 0) {
+      writer.uint32(32).int64(message.logStartOffset);
+    }
+    if (message.highWatermark !== 0) {
+      writer.uint32(40).int64(message.highWatermark);
+    }
+    if (message.logEndOffset !== 0) {
+      writer.uint32(48).int64(message.logEndOffset);
+    }
+    for (const v of message.epochs) {
+      ReplicaEpoch.encode(v!, writer.uint32(58).fork()).join();
+    }
+    if (message.damagedOffsets !== 0) {
+      writer.uint32(64).int64(message.damagedOffsets);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(72).int64(message.sizeBytes);
+    }
+    for (const v of message.absent) {
+      AbsentReplica.encode(v!, writer.uint32(82).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplicaLog {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplicaLog();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.leaderEpoch = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.logStartOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.highWatermark = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.logEndOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.epochs.push(ReplicaEpoch.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.damagedOffsets = longToNumber(reader.int64());
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.int64());
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.absent.push(AbsentReplica.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReplicaEpoch(): ReplicaEpoch {
+  return { epoch: 0, startOffset: 0 };
+}
+
+export const ReplicaEpoch: MessageFns<ReplicaEpoch> = {
+  encode(message: ReplicaEpoch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.epoch !== 0) {
+      writer.uint32(8).int32(message.epoch);
+    }
+    if (message.startOffset !== 0) {
+      writer.uint32(16).int64(message.startOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplicaEpoch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplicaEpoch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.epoch = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.startOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAbsentReplica(): AbsentReplica {
+  return { brokerId: 0, absence: "", offset: 0, epoch: 0 };
+}
+
+export const AbsentReplica: MessageFns<AbsentReplica> = {
+  encode(message: AbsentReplica, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.brokerId !== 0) {
+      writer.uint32(8).int32(message.brokerId);
+    }
+    if (message.absence !== "") {
+      writer.uint32(18).string(message.absence);
+    }
+    if (message.offset !== 0) {
+      writer.uint32(24).int64(message.offset);
+    }
+    if (message.epoch !== 0) {
+      writer.uint32(32).int32(message.epoch);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AbsentReplica {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAbsentReplica();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.brokerId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.absence = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.epoch = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseSetAsideFile(): SetAsideFile {
+  return { topicId: "", partition: 0, path: "", from: 0, to: 0, committedTo: 0, expiresMs: 0 };
+}
+
+export const SetAsideFile: MessageFns<SetAsideFile> = {
+  encode(message: SetAsideFile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.path !== "") {
+      writer.uint32(26).string(message.path);
+    }
+    if (message.from !== 0) {
+      writer.uint32(32).int64(message.from);
+    }
+    if (message.to !== 0) {
+      writer.uint32(40).int64(message.to);
+    }
+    if (message.committedTo !== 0) {
+      writer.uint32(48).int64(message.committedTo);
+    }
+    if (message.expiresMs !== 0) {
+      writer.uint32(56).int64(message.expiresMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): SetAsideFile {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseSetAsideFile();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.path = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.from = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.to = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.committedTo = longToNumber(reader.int64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.expiresMs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseLoadRequest(): LoadRequest {
   return { previousId: "" };
 }
@@ -4828,6 +5474,15 @@ export const BrokerDefinition = {
       requestType: LoadRequest as typeof LoadRequest,
       requestStream: false,
       responseType: LoadReply as typeof LoadReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Describes logs whatever their role, so that the controller can elect the most complete one. */
+    describeReplicas: {
+      name: "DescribeReplicas",
+      requestType: DescribeReplicasRequest as typeof DescribeReplicasRequest,
+      requestStream: false,
+      responseType: DescribeReplicasReply as typeof DescribeReplicasReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,78 @@
+// Elections after all replicas have stopped, with real processes and files.
+import { existsSync, readFileSync, renameSync, rmSync, truncateSync } from "node:fs";
+import { join } from "node:path";
+import { type Admin, createAdmin, createProducer } from "@moldau/client";
+import { eventually, until } from "@moldau/e2e-support";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+import { runMoldau } from "./testing/run-moldau";
+
+jest.setTimeout(180_000);
+
+let cluster: TestCluster;
+let admin: Admin;
+const moldau = async (line: string, ...more: string[]) => (await runMoldau(cluster, line, ...more)).output;
+const diskOf = (brokerId: number) => join(cluster.dataDir, `broker-${brokerId}`);
+const state = async () => (await admin.describeTopics(["orders"]))[0]!.partitions[0]!;
+const values = async () => (await cluster.waitForRecords("orders", 2)).map(({ value }) => String(value));
+
+async function begin(config: Record<string, string> = {}): Promise<void> {
+  cluster = await startCluster({ mode: "split", brokers: 2, readyMs: 90_000, config });
+  admin = createAdmin(cluster.client);
+  await admin.createTopic({ name: "orders", assignments: [[1, 2]] });
+  const producer = createProducer(cluster.client);
+  for (const value of ["first", "second"]) await producer.send({ topic: "orders", value });
+  await producer.close();
+}
+
+afterEach(async () => {
+  await admin.close();
+  await cluster.stop();
+});
+
+it("does not wait for a broker that is known to be behind, unless the last leader has lost records", async () => {
+  // Without a checkpoint, the broker cannot notice the loss itself.
+  await begin({ "replica.high.watermark.checkpoint.interval.ms": "3600000" });
+  await cluster.killNode(2);
+  await until(() => existsSync(join(diskOf(1), ".moldau_absent_replicas")));
+  await cluster.killNode(1);
+  await cluster.startNode(1);
+  expect(await values()).toEqual(["first", "second"]);
+
+  await cluster.killNode(1);
+  const segment = join(diskOf(1), "orders-0", `${"0".repeat(20)}.log`);
+  truncateSync(segment, 12 + readFileSync(segment).readInt32BE(8));
+  await cluster.startNode(1);
+  await eventually(async () => expect(await moldau("cluster health")).toMatch(/wait for broker 2/));
+  await cluster.startNode(2);
+  await until(async () => (await state()).isr.length === 2);
+  expect(await values()).toEqual(["first", "second"]);
+});
+
+it("ends the wait on request, and keeps the records of the broker that returns later until they expire", async () => {
+  await begin({ "log.retention.check.interval.ms": "1000" });
+  await eventually(async () => expect(await moldau("cluster replicas orders")).toMatch(/2 +in-sync +0 +2 +2 /));
+  await cluster.stopNode(2);
+  await cluster.stopNode(1);
+  rmSync(diskOf(1), { recursive: true });
+  await cluster.startNode(1);
+  await eventually(async () =>
+    expect(await moldau("cluster replicas")).toMatch(/most complete\n.*awaited: the broker is down/),
+  );
+  expect(await moldau("cluster replicas --stop-waiting")).toMatch(/orders-0: the most complete/);
+  await cluster.startNode(2);
+  await until(async () => (await state()).isr.length === 2);
+
+  await cluster.restartNode(2);
+  await eventually(async () => expect(await moldau("cluster health")).toMatch(/lost committed records.*orders-0/));
+  const { setAside } = (await admin.compareReplicas())!;
+  expect(setAside).toMatchObject([{ brokerId: 2, from: 0, to: 2, committedTo: 2 }]);
+  const { path } = setAside[0]!;
+  expect(await moldau("log dump --print-data-log --files", path)).toMatch(/payload: first[^]*payload: second/);
+
+  // The file's name ends with the time of its creation.
+  const expired = path.replace(/\d+\.log$/, "1.log");
+  renameSync(path, expired);
+  expect(await moldau("cluster health")).not.toMatch(/lost committed records/);
+  await cluster.restartNode(2);
+  await until(() => !existsSync(expired));
+});

@@ -1,0 +1,54 @@
+// The logs of a partition's replicas side by side, as the controller reports them to administrators.
+
+/** A file with records that a follower has removed from its log, because the leader lacks them. */
+export interface SetAsideRecords {
+  /** On the broker's machine. */
+  path: string;
+  from: number;
+  /** Exclusive. */
+  to: number;
+  /** The records below this offset were committed. The follower did not learn whether later ones were. */
+  committedTo: number;
+  /** When the broker deletes the file, in milliseconds since the epoch. */
+  expiresMs: number;
+}
+
+export interface ComparedLog {
+  logStartOffset: number;
+  highWatermark: number;
+  logEndOffset: number;
+  /** The leader epoch of the last record; -1 if there is none. */
+  lastEpoch: number;
+  /** The number of offsets whose records are corrupt or missing. */
+  damagedOffsets: number;
+  sizeBytes: number;
+}
+
+/** Why a replica's log is unknown. */
+export type ReplicaSilence = "down" | "unregistered" | "no-response" | "disk-offline" | "earlier-release";
+
+export interface ComparedReplica {
+  brokerId: number;
+  /** `eligible`: outside the ISR, but known to have all committed records (KIP-966). */
+  state: "leader" | "in-sync" | "eligible" | "unverified";
+  log: ComparedLog | ReplicaSilence;
+}
+
+export interface ComparedPartition {
+  topic: string;
+  partition: number;
+  /** -1 if the partition is offline. */
+  leader: number;
+  replicas: ComparedReplica[];
+  /** The brokers for which an offline partition waits, because they may have records that the others lack. */
+  awaited: number[];
+  /** The broker that an unclean election would choose; -1 if there is none, or the partition has a leader. */
+  mostComplete: number;
+}
+
+export interface ReplicaComparison {
+  partitions: ComparedPartition[];
+  /** The number of further partitions that did not fit into the response. */
+  omitted: number;
+  setAside: (SetAsideRecords & { topic: string; partition: number; brokerId: number })[];
+}

@@ -1,0 +1,59 @@
+// Which of several logs of one partition is the most complete. Source: KIP-101, and the unclean recovery of KIP-966.
+import type { NodeId } from "@moldau/base";
+
+/** An end offset (exclusive) with the leader epoch of the record before it; the epoch is -1 if that record was deleted. */
+export interface LogPosition {
+  readonly epoch: number;
+  readonly offset: number;
+}
+
+/** A replica's log, as its broker describes it. */
+export interface DescribedLog {
+  readonly brokerId: NodeId;
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+  readonly logEndOffset: number;
+  /** Its latest leader epochs, in ascending order. */
+  readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
+  readonly damagedOffsets: number;
+  readonly sizeBytes: number;
+  /** How far the logs of absent brokers reach at most, as this replica has noted while it led. */
+  readonly absent: readonly (LogPosition & { readonly brokerId: NodeId; readonly absence: string })[];
+}
+
+function positionAt({ epochs }: DescribedLog, offset: number): LogPosition {
+  return { offset, epoch: epochs.findLast(({ startOffset }) => startOffset < offset)?.epoch ?? -1 };
+}
+
+export function endOf(log: DescribedLog): LogPosition {
+  return positionAt(log, log.logEndOffset);
+}
+
+export function committedEndOf(log: DescribedLog): LogPosition {
+  return positionAt(log, log.highWatermark);
+}
+
+/** Whether a log has everything up to a position of another log. An epoch has one leader, so equal epochs imply equal records. */
+export function reaches(log: DescribedLog, { epoch, offset }: LogPosition): boolean {
+  if (log.logEndOffset < offset) return false;
+  const own = positionAt(log, offset).epoch;
+  return own === epoch || own < 0 || epoch < 0;
+}
+
+/**
+ * The log whose election loses the fewest committed records; among equal logs, the first. The latest epoch alone does not
+ * decide between diverging logs, because a leader commits the records of earlier epochs without writing one of its own.
+ * `wasEligible` lists the replicas that had all committed records before their last stop, and show no sign of a loss.
+ */
+export function mostComplete(logs: readonly DescribedLog[], wasEligible: readonly NodeId[]): DescribedLog | undefined {
+  const eligible = logs.filter(({ brokerId }) => wasEligible.includes(brokerId));
+  const preferences: ((log: DescribedLog) => boolean)[] = [
+    (log) => !logs.some((other) => other.logEndOffset > log.logEndOffset && reaches(other, endOf(log))),
+    (log) => logs.every((other) => reaches(log, committedEndOf(other))),
+    (log) => eligible.some((other) => reaches(log, endOf(other))),
+  ];
+  const remaining = preferences.reduce((left, holds) => (left.some(holds) ? left.filter(holds) : left), logs);
+  return [...remaining].sort(
+    (a, b) => endOf(b).epoch - endOf(a).epoch || b.logEndOffset - a.logEndOffset || a.damagedOffsets - b.damagedOffsets,
+  )[0];
+}

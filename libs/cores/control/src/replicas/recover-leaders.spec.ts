@@ -1,0 +1,187 @@
+import { atOnce, type NodeId } from "@moldau/base";
+import { absenceOf, partitionKey, record } from "@moldau/metadata";
+import { type RegistrationRequest, registerNode, unregisterNode } from "../nodes/registration";
+import { NodeSessions } from "../nodes/sessions";
+import { on, World } from "../testing/world";
+import { type DescribedLog, mostComplete } from "./compare-logs";
+import { electLeaders } from "./elect-leaders";
+import { type BrokerLogs, leaderlessPartitions, recoverLeadersInSteps } from "./recover-leaders";
+
+/** Each digit is a record with its leader epoch, and `|` marks the high watermark. */
+function logOf(brokerId: NodeId, text: string, more?: Partial<DescribedLog>): DescribedLog {
+  const records = [...text.replace("|", "")].map(Number);
+  return {
+    brokerId,
+    logStartOffset: 0,
+    highWatermark: Math.max(0, text.indexOf("|")),
+    logEndOffset: records.length,
+    epochs: [...new Set(records)].map((epoch) => ({ epoch, startOffset: records.indexOf(epoch) })),
+    damagedOffsets: 0,
+    sizeBytes: records.length,
+    absent: [],
+    ...more,
+  };
+}
+
+describe("the most complete log", () => {
+  it.each([
+    ["is the longest of one history", ["", "0011", "001"], [0], 1],
+    ["has the later epoch if the histories diverge", ["00000", "001"], [], 1],
+    ["has the committed records, even with an earlier epoch", ["0011", "000|"], [], 1],
+    ["continues an eligible log, even with an earlier epoch", ["0011", "000", "0000"], [1], 2],
+    ["has the committed records, even if an eligible log lacks them", ["000", "001|"], [0], 1],
+    ["follows an earlier unclean election", ["0000|", "22|"], [], 1],
+  ])("%s", (_, texts, eligible, winner) => {
+    const logs = texts.map((text, id) => logOf(id, text));
+    expect(mostComplete(logs, eligible)?.brokerId).toBe(winner);
+    expect(mostComplete(logs.reverse(), eligible)?.brokerId).toBe(winner);
+  });
+
+  it("has the least damage among equally long ones, since peers can repair a gap but not an end", () => {
+    const damaged = logOf(0, "000", { damagedOffsets: 2 });
+    expect(mostComplete([damaged, logOf(1, "000")], [])?.brokerId).toBe(1);
+    expect(mostComplete([logOf(1, "00"), damaged], [])?.brokerId).toBe(0);
+  });
+});
+
+describe.each([
+  { minIsr: 1, elr: 1 },
+  { minIsr: 2, elr: 1 },
+  { minIsr: 3, elr: 1 },
+  { minIsr: 2, elr: 0 },
+])("after all brokers have failed, with min.insync.replicas $minIsr and ELR version $elr", ({ minIsr, elr }) => {
+  let world: World;
+  let starts = 0;
+  const topic = () => world.image.topicsByName.get("t")!;
+  const partition = () => topic().partitions[0]!;
+  const outcome = () => `${partition().leader}${partition().leaderRecoveryState ? " unclean" : ""}`;
+
+  function begin(defaults: Record<string, string> = {}): void {
+    world = new World({ "min.insync.replicas": String(minIsr), ...defaults });
+    world.apply([record("FeatureLevelRecord", { name: "eligible.leader.replicas.version", featureLevel: elr })]);
+    for (const nodeId of [1, 2, 3]) start(nodeId, "power failure");
+    world.create({ name: "t", assignments: on([1, 2, 3]) });
+    for (const nodeId of [3, 2, 1]) world.fence(nodeId);
+  }
+  beforeEach(() => begin());
+
+  function start(
+    nodeId: NodeId,
+    after: "clean stop" | "kill" | "power failure",
+    more?: Partial<RegistrationRequest> & { trustsKilledReplicas?: boolean },
+  ): void {
+    const former = world.image.brokers.get(nodeId);
+    const request = {
+      nodeId,
+      clusterId: "",
+      incarnationId: `I${++starts}A`.padStart(22, "A"),
+      roles: ["broker"],
+      endpoints: [],
+      logDirs: [`${nodeId}A`.padStart(22, "D")],
+      previousNodeEpoch: after === "power failure" ? -1 : former!.epoch,
+      previousIncarnationIds: after === "kill" ? [former!.incarnationId] : [],
+      ...more,
+    };
+    world.decide(registerNode(world.image, { ...world.settings, ...more }, new NodeSessions(1), request, 0));
+    world.unfence(nodeId);
+  }
+
+  function surveyOf(...logs: DescribedLog[]): Map<NodeId, BrokerLogs | "earlier-release"> {
+    const key = partitionKey({ topicId: topic().id, partition: 0 });
+    const { leaderEpoch } = partition();
+    return new Map(
+      logs.map((log) => [
+        log.brokerId,
+        { brokerEpoch: world.image.brokers.get(log.brokerId)!.epoch, logs: new Map([[key, { leaderEpoch, ...log }]]) },
+      ]),
+    );
+  }
+
+  function recover(survey: ReturnType<typeof surveyOf>): string {
+    const round = { partitions: leaderlessPartitions(world.image), survey, isOverdue: false };
+    const { awaited } = world.decide(atOnce(recoverLeadersInSteps(world.image, world.settings, round)));
+    return awaited.size > 0 ? `waits for ${[...awaited].join()}` : outcome();
+  }
+
+  it("the last leader leads at once after a clean stop", () => {
+    start(1, "clean stop");
+    expect(outcome()).toBe("1");
+  });
+
+  it.each([
+    ["a power failure", "power failure", {}],
+    ["a kill", "kill", {}],
+    ["the loss of its log", "clean stop", { lostLogs: { shortened: ["t-0"], emptied: [] } }],
+  ] as const)("the last leader waits for the others after %s, also if it restarts again", (_, after, more) => {
+    start(1, after, more);
+    start(1, "clean stop");
+    expect(recover(surveyOf(logOf(1, "0")))).toBe("waits for 2,3");
+    start(2, "power failure");
+    expect(recover(surveyOf(logOf(1, "0"), logOf(2, "00")))).toBe("waits for 3");
+    start(3, "power failure");
+    recover(surveyOf(logOf(1, "0"), logOf(2, "00"), logOf(3, "000")));
+    expect(world.partition("t")).toBe("3/3/");
+  });
+
+  it("a replica on another disk is not eligible, even after a clean stop", () => {
+    start(1, "clean stop", { logDirs: ["A".padStart(22, "N")] });
+    const { isr, elr: eligible, lastKnownElr } = partition();
+    expect([...isr, ...eligible, ...lastKnownElr]).not.toContain(1);
+  });
+
+  it.each([
+    ["kill", "1"],
+    ["power failure", "1 unclean"],
+  ] as const)("the election after a %s is reported as %s", (after, expected) => {
+    for (const nodeId of [1, 2, 3]) start(nodeId, after);
+    expect(recover(surveyOf(logOf(1, "00"), logOf(2, "00"), logOf(3, "0")))).toBe(expected);
+  });
+
+  it("a response counts only for the incarnation that gave it", () => {
+    for (const nodeId of [1, 2, 3]) start(nodeId, "kill");
+    const survey = surveyOf(logOf(1, "00"), logOf(2, "0"), logOf(3, "0"));
+    start(1, "power failure");
+    expect(recover(survey)).toBe("waits for 1");
+  });
+
+  it("a broker is not awaited if its log is known to be shorter, and it has not been active since", () => {
+    start(3, "power failure");
+    world.fence(3);
+    const bound = () => ({ absent: [{ brokerId: 3, absence: absenceOf(world.image, 3)!, epoch: 0, offset: 2 }] });
+    const outdated = bound();
+    world.unfence(3);
+    world.fence(3);
+    for (const nodeId of [1, 2]) start(nodeId, "kill");
+    expect(recover(surveyOf(logOf(1, "000", outdated), logOf(2, "0")))).toBe("waits for 3");
+    expect(recover(surveyOf(logOf(1, "0", bound()), logOf(2, "0")))).toBe("waits for 3");
+    expect(recover(surveyOf(logOf(1, "000", bound()), logOf(2, "0")))).toBe("1");
+  });
+
+  it.each(["an unclean election", "unregistering the broker"])("%s ends the wait with the longer log", (remedy) => {
+    for (const nodeId of [2, 3]) start(nodeId, "power failure");
+    const survey = surveyOf(logOf(2, "0"), logOf(3, "00"));
+    expect(recover(survey)).toBe("waits for 1");
+    const request = { electionType: 1, topicPartitions: null, timeoutMs: 0 };
+    if (remedy === "an unclean election") world.decide(electLeaders(world.image, world.settings, request, survey));
+    else world.decide(unregisterNode(world.image, world.settings, 1, { acceptDataLoss: true }));
+    expect(recover(survey)).toBe("3 unclean");
+  });
+
+  it("unclean.leader.election.enable chooses the longer log of those that run", () => {
+    begin({ "unclean.leader.election.enable": "true" });
+    for (const nodeId of [1, 2, 3]) start(nodeId, "power failure");
+    world.fence(1);
+    expect(recover(surveyOf(logOf(2, "0")))).toBe("waits for 1,3");
+    expect(recover(surveyOf(logOf(2, "0"), logOf(3, "00")))).toBe("3 unclean");
+  });
+
+  it("a killed replica is trusted during an upgrade", () => {
+    start(1, "kill");
+    expect(recover(new Map([[1, "earlier-release"]]))).toBe("1");
+  });
+
+  it("a killed replica is trusted if the comparison is turned off", () => {
+    start(1, "kill", { trustsKilledReplicas: true });
+    expect(outcome()).toBe("1");
+  });
+});

@@ -1,0 +1,92 @@
+import { join } from "node:path";
+import type { AbsentReplica } from "@moldau/contracts";
+import { readText, replaceFile } from "@moldau/disk";
+import type { RoleContext } from "@moldau/host";
+import { absenceOf, partitionKey } from "@moldau/metadata";
+import { Coalesced, type LogStore } from "@moldau/segment-store";
+import type { HostedPartition } from "../partitions/hosted-partition";
+
+const FILE = ".moldau_absent_replicas";
+
+/**
+ * A leader notes its log's end when a follower's broker is fenced, because that follower has no committed record beyond it. If the
+ * other brokers crash later, the controller need not wait for the absent one. Without the file, it merely waits.
+ */
+export class AbsentReplicas {
+  readonly #save = new Coalesced(() => this.#write());
+  #isDirty = false;
+
+  private constructor(
+    private readonly context: RoleContext,
+    private readonly store: LogStore,
+    /** By `partitionKey`. */
+    private readonly bounds: Map<string, AbsentReplica[]>,
+  ) {}
+
+  static async open(context: RoleContext, store: LogStore): Promise<AbsentReplicas> {
+    const bounds = await readText(context.disk, pathIn(store))
+      .then(parse)
+      .catch(() => new Map<string, AbsentReplica[]>());
+    return new AbsentReplicas(context, store, bounds);
+  }
+
+  of(hosted: HostedPartition): AbsentReplica[] {
+    return this.bounds.get(partitionKey(hosted)) ?? [];
+  }
+
+  /** Call this when the partition or the brokers have changed, and with `reader` before a fenced follower receives records. */
+  note(hosted: HostedPartition, reader = -1): void {
+    const { replica, log } = hosted;
+    const { observer, nodeId } = this.context;
+    // A replica that has not applied the newest metadata yet may have been replaced by the absent one.
+    if (
+      !replica.isLeader ||
+      observer.image.partition(hosted.topicId, hosted.partition)?.leaderEpoch !== replica.leaderEpoch
+    )
+      return;
+    for (const brokerId of replica.replicas) {
+      const absence = absenceOf(observer.image, brokerId);
+      if (absence === undefined || brokerId === nodeId) continue;
+      const offset = log.logEndOffset;
+      const before = this.of(hosted).find((each) => each.brokerId === brokerId);
+      if (before?.absence === absence && (brokerId === reader ? before.offset === offset : before.offset <= offset))
+        continue;
+      const bound = { brokerId, absence, offset, epoch: log.epochForOffset(offset - 1) ?? -1 };
+      this.bounds.set(partitionKey(hosted), [...this.of(hosted).filter((each) => each !== before), bound]);
+      if (!this.#isDirty) void this.#save.run();
+      this.#isDirty = true;
+    }
+  }
+
+  stop(): Promise<void> {
+    return this.#save.idle();
+  }
+
+  async #write(): Promise<void> {
+    const { disk, observer, telemetry } = this.context;
+    // The partitions of one metadata update share a write.
+    await Promise.resolve();
+    this.#isDirty = false;
+    for (const [key, some] of this.bounds) {
+      if (some.every(({ brokerId, absence }) => absence !== absenceOf(observer.image, brokerId)))
+        this.bounds.delete(key);
+    }
+    const text = JSON.stringify({ version: 0, bounds: [...this.bounds] });
+    await replaceFile(disk, pathIn(this.store), text).catch((error: unknown) =>
+      telemetry.log.debug({ err: error }, `cannot write ${FILE}`),
+    );
+  }
+}
+
+function pathIn(store: LogStore): string {
+  const all = store.directories();
+  return join((all.find(({ offline }) => !offline) ?? all[0]!).path, FILE);
+}
+
+/** Throws if the text is damaged. */
+function parse(text: string): Map<string, AbsentReplica[]> {
+  const { version, bounds } = JSON.parse(text) as { version: number; bounds: [string, AbsentReplica[]][] };
+  const isValid = ({ brokerId, absence, epoch, offset }: AbsentReplica) =>
+    typeof absence === "string" && [brokerId, epoch, offset].every(Number.isSafeInteger);
+  return new Map(version === 0 ? bounds.map(([key, some]) => [key, some.filter(isValid)]) : []);
+}

@@ -1,0 +1,50 @@
+import type { NodeId } from "@moldau/base";
+import type { ReplicaAddress, ReplicaLog, SetAsideFile } from "@moldau/contracts";
+import { type BrokerLogs, isActiveBroker, type LogSurvey, type TopicPartitionImage } from "@moldau/control";
+import type { RoleContext } from "@moldau/host";
+import { type MetadataImage, partitionKey } from "@moldau/metadata";
+import { isUnknownMethod, noContext } from "@moldau/rpc";
+
+/** The most partitions in one message. */
+export const SURVEY_PARTITIONS_MAX = 2_000;
+
+export interface SurveyRequest {
+  image: MetadataImage;
+  partitions: readonly TopicPartitionImage[];
+  deadlineMs: number;
+  includeSetAside?: boolean;
+}
+
+/** Requests the logs of these partitions from the running brokers. Brokers that do not respond are omitted. */
+export async function surveyLogs(
+  { peers, nodeId, telemetry }: Pick<RoleContext, "peers" | "nodeId" | "telemetry">,
+  { image, partitions, deadlineMs, includeSetAside = false }: SurveyRequest,
+): Promise<{ survey: LogSurvey; setAside: ReadonlyMap<NodeId, SetAsideFile[]> }> {
+  const wanted = new Map<NodeId, ReplicaAddress[]>();
+  for (const id of image.brokers.keys()) if (isActiveBroker(image, id)) wanted.set(id, []);
+  for (const [{ id: topicId }, { partition, replicas }] of partitions)
+    for (const id of replicas) wanted.get(id)?.push({ topicId, partition });
+  const survey = new Map<NodeId, BrokerLogs | "earlier-release">();
+  const setAside = new Map<NodeId, SetAsideFile[]>();
+  const call = { ...noContext, deadlineMs, callerNodeId: nodeId };
+  await Promise.all(
+    [...wanted].map(async ([brokerId, addresses]) => {
+      if (addresses.length === 0 && !includeSetAside) return;
+      try {
+        const logs = new Map<string, ReplicaLog & { brokerId: NodeId }>();
+        do {
+          const request = { partitions: addresses.splice(0, SURVEY_PARTITIONS_MAX), includeSetAside };
+          const reply = await peers.broker(brokerId).describeReplicas(request, call);
+          if (reply.brokerEpoch !== image.brokers.get(brokerId)!.epoch) return;
+          for (const log of reply.logs) logs.set(partitionKey(log), { brokerId, ...log });
+          survey.set(brokerId, { brokerEpoch: reply.brokerEpoch, logs });
+          setAside.set(brokerId, reply.setAside);
+        } while (addresses.length > 0);
+      } catch (error) {
+        if (isUnknownMethod(error)) survey.set(brokerId, "earlier-release");
+        else telemetry.log.debug({ err: error, brokerId }, "a broker has not described its replicas");
+      }
+    }),
+  );
+  return { survey, setAside };
+}
