@@ -43,4 +43,5 @@ export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";
 export * from "./version";
 export * from "./words";
+export * from "./workloads";
 export { isServiceTopic, STOPPED_BY_RESTORE } from "./service-topics";

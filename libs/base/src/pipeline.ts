@@ -1,11 +1,14 @@
 // The stages through which records flow, as services report them and as gateways describe them. Releases exchange
 // these types as JSON, so they may only gain optional fields.
 import type { HealthCheckName, HealthFinding, ServiceKind } from "./health-checks";
+import type { WorkloadDeclaration } from "./workloads";
 
 export const SERVICE_REPORT_INTERVAL_MS = 3_000;
 
 /** What one process of an HTTP service reports about itself. */
-export interface ServiceReport {
+export interface ServiceReport extends Partial<
+  Pick<WorkloadDeclaration, "groups" | "contents" | "replicationFactor" | "isStandalone">
+> {
   kind: ServiceKind;
   /** The group that the service's processes share. Reporting requires the Read permission on it. */
   groupId: string;
@@ -17,11 +20,17 @@ export interface ServiceReport {
   isStopped?: boolean | undefined;
   /** Why the process cannot do its work, as the predicate of a sentence: "has no leader". */
   problem?: string | undefined;
+  /** The report of a leader replaces the stored records of the service and of its workloads. */
+  isLeader?: boolean | undefined;
+  /** For each certificate of its listeners: the time until it expires. */
+  certificateDays?: number[] | undefined;
   workloads: WorkloadReport[];
 }
 
 /** A persistent query or a connector. The figures cover the tasks of the reporting process. */
-export interface WorkloadReport {
+export interface WorkloadReport extends Partial<
+  Pick<WorkloadDeclaration, "groups" | "stateTopics" | "replicationFactor" | "isPartial">
+> {
   name: string;
   /** For example the connector's class. */
   detail: string;

@@ -34,3 +34,4 @@ export * from "./balancing/decommission";
 export * from "./balancing/execute-plan";
 export * from "./balancing/move-progress";
 export { changeMirror } from "./mirrors/change-mirror";
+export { changeWorkloads } from "./workloads/change-workloads";

@@ -32,3 +32,5 @@ export { type ShardMove, shardMoves } from "./shard-moves";
 export { byShareStateOwner, type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
 export { recordsOf } from "./snapshot";
 export { BROKERS_ONLY_MARKER, isMarker, PLACEMENT_MARKER, portOffsetMarker, portOffsetOf } from "./markers";
+export * from "./workload-changes";
+export * from "./workloads";

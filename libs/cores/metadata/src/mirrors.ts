@@ -15,7 +15,8 @@ import type {
   MirrorStop,
   Uuid,
 } from "@moldau/base";
-import type { MetadataImage, TopicImage } from "./image";
+import type { ConfigResource, MetadataImage, TopicImage } from "./image";
+import { longValue, longValueRecords } from "./long-values";
 import { type MetadataRecord, record } from "./records";
 
 export const MIRROR_RESOURCE_TYPE = 102;
@@ -32,8 +33,6 @@ export const MirrorResource = {
 
 const MIRRORS = "mirrors";
 const PRODUCER_IDS = "producer-ids";
-/** A value has at most 32,767 bytes, and a character at most three. */
-const PART_LENGTH = 10_000;
 
 type Configs = Pick<MetadataImage, "configs">;
 
@@ -112,27 +111,8 @@ function valueRecord(resourceName: string, name: string, value: unknown): Metada
   return record("ConfigRecord", { resourceType: MIRROR_RESOURCE_TYPE, resourceName, name, value: text });
 }
 
-/** Replaces a value of any length, which is stored in parts. Undefined removes it. */
-function longValueRecords(image: Configs, resourceName: string, key: string, value: unknown): MetadataRecord[] {
-  // Escaped, so that no part ends within a surrogate pair.
-  const escape = (unit: string) => `\\u${unit.charCodeAt(0).toString(16)}`;
-  const text = value === undefined ? "" : JSON.stringify(value).replace(/[\ud800-\udfff]/g, escape);
-  const values = image.configs(MIRROR_RESOURCE_TYPE, resourceName);
-  const records: MetadataRecord[] = [];
-  for (let i = 0; i * PART_LENGTH < text.length || values.has(`${key}.${i}`); i++) {
-    const name = `${key}.${i}`;
-    const part = text.slice(i * PART_LENGTH, (i + 1) * PART_LENGTH) || null;
-    if (part === values.get(name)) continue;
-    records.push(record("ConfigRecord", { resourceType: MIRROR_RESOURCE_TYPE, resourceName, name, value: part }));
-  }
-  return records;
-}
-
-function longValue<T>(image: Configs, resource: string, key: string): T | undefined {
-  const values = image.configs(MIRROR_RESOURCE_TYPE, resource);
-  let text = "";
-  for (let i = 0; values.has(`${key}.${i}`); i++) text += values.get(`${key}.${i}`);
-  return json<T>(text || undefined);
+function resourceOf(name: string): ConfigResource {
+  return { type: MIRROR_RESOURCE_TYPE, name };
 }
 
 /** The names of the resources with this prefix, without it. The cost grows with all configured resources. */
@@ -161,11 +141,11 @@ export function mirrorRecord(name: string, mirror: Mirror | undefined): Metadata
 }
 
 export function mirrorSourceOf(image: Configs, name: string): MirrorSource | undefined {
-  return longValue(image, MirrorResource.source + name, "part");
+  return longValue(image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.source + name), "part");
 }
 
 export function mirrorSourceRecords(image: Configs, name: string, source: MirrorSource): MetadataRecord[] {
-  return longValueRecords(image, MirrorResource.source + name, "part", source);
+  return longValueRecords(image, resourceOf(MirrorResource.source + name), "part", source);
 }
 
 /** Whether the values of this resource may be credentials. */
@@ -178,14 +158,14 @@ export const MIRROR_TASKS = ["source", "topics", "groups", "acls", "schemas", "h
 export type MirrorTask = (typeof MIRROR_TASKS)[number];
 
 export function mirrorNotesOf(image: Configs, name: string, task: MirrorTask): MirrorNote[] {
-  return longValue(image, MirrorResource.notes + name, task) ?? [];
+  return longValue(image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.notes + name), task) ?? [];
 }
 
 export function mirrorNotesRecords(
   image: Configs,
   { name, task, notes }: { name: string; task: MirrorTask; notes: readonly MirrorNote[] },
 ): MetadataRecord[] {
-  return longValueRecords(image, MirrorResource.notes + name, task, notes.length > 0 ? notes : undefined);
+  return longValueRecords(image, resourceOf(MirrorResource.notes + name), task, notes.length > 0 ? notes : undefined);
 }
 
 // ---- producer ids ------------------------------------------------------------------------------------------------------
@@ -235,11 +215,11 @@ export function topicsOfMirror(image: MetadataImage, name: string): TopicOfMirro
 
 /** The source's settings of a topic when they were last copied. Only later changes replace local ones. */
 export function copiedConfigsOf(image: Configs, topicId: Uuid): Record<string, string> {
-  return longValue(image, MirrorResource.topic + topicId, "configs") ?? {};
+  return longValue(image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.topic + topicId), "configs") ?? {};
 }
 
 export function copiedConfigsRecords(image: Configs, topicId: Uuid, configs: Record<string, string>): MetadataRecord[] {
-  return longValueRecords(image, MirrorResource.topic + topicId, "configs", configs);
+  return longValueRecords(image, resourceOf(MirrorResource.topic + topicId), "configs", configs);
 }
 
 interface PartitionRef {

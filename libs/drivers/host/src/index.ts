@@ -66,3 +66,4 @@ export { nodeCertificateFiles } from "./protection/node-certificate";
 export { mergeMetrics } from "./process/merge-metrics";
 export { within } from "@moldau/timers";
 export { reportWaiting } from "./process/report-waiting";
+export { storeWorkloadChanges } from "./store-workload-changes";

@@ -5,15 +5,16 @@ import {
   applyRecords,
   BALANCER_RESOURCE_TYPE,
   BUCKET_RESOURCE_TYPE,
-  MIRROR_RESOURCE_TYPE,
   emptyImage,
   imageOf,
+  isOwnFeature,
   type MetadataImage,
   type MetadataRecord,
+  MIRROR_RESOURCE_TYPE,
   readMetadataRecord,
   recordsOf,
-  isOwnFeature,
   unpackEntry,
+  WORKLOAD_RESOURCE_TYPE,
 } from "@moldau/metadata";
 import type { Output } from "./dump/dump-command";
 import { OfflineError } from "./errors";
@@ -36,7 +37,9 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 
 function isOwn(record: MetadataRecord): boolean {
   if (record.name === "ConfigRecord")
-    return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE, MIRROR_RESOURCE_TYPE].includes(record.value.resourceType);
+    return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE, MIRROR_RESOURCE_TYPE, WORKLOAD_RESOURCE_TYPE].includes(
+      record.value.resourceType,
+    );
   return OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && isOwnFeature(record.value.name));
 }
 

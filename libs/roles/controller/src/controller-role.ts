@@ -9,6 +9,7 @@ import { bucketClaimOf, isRestoring, type MetadataImage, type MetadataRecord } f
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
 import { type Balancer, startBalancer } from "./balancer/start-balancer";
+import { workloadChanges } from "./change-workloads";
 import { startAutoJoin } from "./nodes/auto-join";
 import { metadataDisk } from "./metadata-disk";
 import { ClusterIdentity, DataDirectoryError } from "./cluster-id";
@@ -372,6 +373,7 @@ function controllerService(
       }
     },
     changeMirror: mirrorChanges(handling, quorum, log),
+    changeWorkloads: workloadChanges(handling, quorum),
     divideQuotas: quotaDivision(quorum, clock),
     watchMetadata: (request, { signal }) => watchMetadata(source, request, signal),
   };

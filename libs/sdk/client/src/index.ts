@@ -19,6 +19,7 @@ export { type EventLog, logEvents } from "./log-events";
 export { inTraceOf } from "./spans";
 export { createGroupHolder } from "./group-holder";
 export { joinGroup } from "./join-group";
+export { createWorkloadReporter } from "./workload-reporter";
 export { consumerProtocol } from "./consumer/consumer-protocol";
 export { createPartitionReaders } from "./consumer/partition-readers";
 export { activeTraceparent, isTracingEnabled } from "./opentelemetry";

@@ -8,6 +8,8 @@ export const SERVICE_REPORT_TAG = 77_021;
 
 /** A `MirrorRequest` in a request, and a `MirrorResponse` in its response. */
 export const MIRROR_TAG = 77_022;
+/** A `WorkloadChange` and `true`, or `{ action: "describe" }` and a `WorkloadsDescription`. */
+export const WORKLOADS_TAG = 77_070;
 
 export function jsonTag(tag: number, value: unknown): TaggedField {
   return { tag, data: new TextEncoder().encode(JSON.stringify(value)) };

@@ -51,6 +51,7 @@ it("shows who may call what", () => {
     "Controller.allocateProducerIds: coordinator gateway",
     "Controller.divideQuotas: gateway",
     "Controller.changeMirror: gateway",
+    "Controller.changeWorkloads: broker gateway",
     "Controller.handle: gateway controller",
     "Controller.watchMetadata: controller broker coordinator gateway",
     "Coordinator.handle: gateway broker coordinator",

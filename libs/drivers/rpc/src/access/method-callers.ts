@@ -43,6 +43,7 @@ const controller: Rules<typeof ControllerDefinition> = {
   allocateProducerIds: { callers: ["coordinator", "gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   divideQuotas: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   changeMirror: { callers: ["gateway"] },
+  changeWorkloads: { callers: ["broker", "gateway"] },
   // Client calls name a user, which only a gateway has seen log in.
   handle: {
     callers: ["gateway", "controller"],

@@ -37,6 +37,7 @@ export function controller(
     allocateProducerIds: unused,
     divideQuotas: unused,
     changeMirror: unused,
+    changeWorkloads: unused,
     handle: unused,
 
     watchMetadata() {

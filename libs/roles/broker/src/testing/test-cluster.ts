@@ -384,6 +384,7 @@ export class TestCluster {
       return { errorCode: 0, results: [], leaderId: 100 };
     },
     changeMirror: () => Promise.reject(new Error("not in this test")),
+    changeWorkloads: () => Promise.reject(new Error("not in this test")),
     divideQuotas: () => Promise.reject(new Error("not in this test")),
     allocateProducerIds: () => Promise.reject(new Error("not in this test")),
     handle: () => Promise.reject(new Error("not in this test")),

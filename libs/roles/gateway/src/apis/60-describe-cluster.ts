@@ -1,7 +1,7 @@
 /**
  * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. Moldau's
  * own client can ask for the nodes of all roles, which needs Describe on the cluster, and for the pipeline with its
- * health, and manage mirrors. The HTTP services report their state, which needs Read on their group.
+ * health, and manage mirrors. Workloads declare themselves and report their state, which needs Read on their group.
  * KIPs: 700, 919, 1073.
  */
 import { KafkaError } from "@moldau/base";
@@ -10,27 +10,34 @@ import {
   MIRROR_TAG,
   nodesTag,
   PIPELINE_TAG,
-  readJsonTag,
-  SERVICE_REPORT_TAG,
   readDescribeClusterRequest,
+  readJsonTag,
   type RegisteredNode,
+  SERVICE_REPORT_TAG,
   wantsNodes,
+  WORKLOADS_TAG,
   writeDescribeClusterResponse,
 } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
-import { GROUP, mayUseCluster } from "../requests/authorization";
+import { mayUseCluster } from "../requests/authorization";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
 import { handleMirrorRequest, MIRROR_REQUEST_BYTES_MAX } from "../mirrors/mirror-requests";
-import { isServiceReport, REPORT_BYTES_MAX } from "../pipeline/service-reports";
+import { REPORT_BYTES_MAX } from "../pipeline/service-reports";
 import { visiblePipeline } from "../pipeline/visible-pipeline";
+import { handleServiceReport, handleWorkloadRequest } from "../workloads/workload-requests";
 import { controllerNodeId } from "./03-metadata";
 
 const brokersEndpoint = 1;
 const controllersEndpoint = 2;
 const QUERY_BYTES_MAX = 1024;
+const TAGGED_REQUESTS = [
+  { tag: SERVICE_REPORT_TAG, bytesMax: REPORT_BYTES_MAX, handle: handleServiceReport },
+  { tag: WORKLOADS_TAG, bytesMax: REPORT_BYTES_MAX, handle: handleWorkloadRequest },
+  { tag: MIRROR_TAG, bytesMax: MIRROR_REQUEST_BYTES_MAX, handle: handleMirrorRequest },
+];
 
 export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | Promise<ResponseFrame> {
   const request = decode(call, readDescribeClusterRequest);
@@ -49,14 +56,11 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
       endpointType: brokersEndpoint,
     });
   }
-  const report = readJsonTag(request.unknownTags, SERVICE_REPORT_TAG, REPORT_BYTES_MAX);
-  if (report !== undefined)
-    return encodeResponse(call, writeDescribeClusterResponse, receiveReport(call, gateway, report));
-  const ofMirrors = readJsonTag(request.unknownTags, MIRROR_TAG, MIRROR_REQUEST_BYTES_MAX);
-  if (ofMirrors !== undefined)
-    return handleMirrorRequest(call, gateway, ofMirrors).then((fields) =>
-      encodeResponse(call, writeDescribeClusterResponse, fields),
-    );
+  for (const { tag, bytesMax, handle } of TAGGED_REQUESTS) {
+    const tagged = readJsonTag(request.unknownTags, tag, bytesMax);
+    if (tagged !== undefined)
+      return handle(call, gateway, tagged).then((fields) => encodeResponse(call, writeDescribeClusterResponse, fields));
+  }
   const query = readJsonTag(request.unknownTags, PIPELINE_TAG, QUERY_BYTES_MAX) as { stages?: unknown } | undefined;
   if (query) return describePipeline(call, gateway, query.stages === true);
   const { image } = gateway;
@@ -77,20 +81,6 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
       : noOperations,
     unknownTags: hasNodes ? [nodesTag(registeredNodes(call, gateway))] : [],
   });
-}
-
-function receiveReport({ requester }: Call, { access, pipeline, clock }: Gateway, report: unknown) {
-  if (!isServiceReport(report)) {
-    const errorMessage = `The report is malformed, or has more than ${REPORT_BYTES_MAX} bytes.`;
-    return { errorCode: KafkaError.INVALID_REQUEST, errorMessage };
-  }
-  if (!access.allows(requester, AclOperation.READ, GROUP, report.groupId, { quiet: true })) {
-    const errorMessage = "A service needs the Read permission on its group to report its state.";
-    return { errorCode: KafkaError.GROUP_AUTHORIZATION_FAILED, errorMessage };
-  }
-  if (pipeline.services.receive(report, clock.monotonicMs()))
-    return { unknownTags: [jsonTag(SERVICE_REPORT_TAG, true)] };
-  return { errorCode: KafkaError.POLICY_VIOLATION, errorMessage: "The gateway has no room for more service reports." };
 }
 
 async function describePipeline(call: Call, gateway: Gateway, wantsStages: boolean): Promise<ResponseFrame> {

@@ -1,3 +1,4 @@
+import type { HealthFinding } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { isActive } from "@moldau/metadata";
 import type { GaugeReading } from "@moldau/telemetry";
@@ -12,6 +13,8 @@ const REUSE_MS = 500;
 const READINGS_KEEP_MS = 300_000;
 /** If every gateway examined the cluster at each scrape, the calls would grow with the square of its size. */
 const EXPORTING_GATEWAYS = 2;
+/** Workloads repeat a rejected change sooner. */
+const UNSTORED_KEEP_MS = 60_000;
 
 /** What a gateway knows about the pipeline. It examines the cluster only for a request or a scrape. */
 export class PipelineMonitor {
@@ -20,6 +23,7 @@ export class PipelineMonitor {
   private current: Promise<Pipeline> | undefined;
   private readings: GaugeReading[] = [];
   private examinedMs = -Infinity;
+  private unstored = { message: "", atMs: -Infinity };
 
   constructor(private readonly context: RoleContext) {}
 
@@ -28,7 +32,10 @@ export class PipelineMonitor {
     facts?.provide(() => {
       const nowMs = clock.monotonicMs();
       const overflowing = this.traffic.isOverflowing(nowMs) ? [nodeId] : [];
-      return { flows: this.traffic.flows(nowMs), overflowing };
+      const { message, atMs } = this.unstored;
+      const findings: HealthFinding[] =
+        nowMs - atMs < UNSTORED_KEEP_MS ? [{ check: "processes", level: "warning", subject: "", message }] : [];
+      return { flows: this.traffic.flows(nowMs), overflowing, findings };
     });
     facts?.preserve(() => this.services.sightings(clock.monotonicMs()));
     telemetry.metrics.gauge(
@@ -43,6 +50,11 @@ export class PipelineMonitor {
       ["mirror", "kind"],
       () => mirrorProblemReadings(this.context.observer.image),
     );
+  }
+
+  /** The controller has no room for a workload's record or incident, so the health checks may miss something. */
+  noteUnstored(message: string): void {
+    this.unstored = { message, atMs: this.context.clock.monotonicMs() };
   }
 
   /** Undefined if the role runs without a host. */

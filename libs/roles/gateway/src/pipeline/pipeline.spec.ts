@@ -2,8 +2,9 @@ import type { ServiceReport, WorkloadReport } from "@moldau/base";
 import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
+import { isServiceReport } from "../workloads/request-rules";
 import { examinePipeline } from "./examine-pipeline";
-import { isServiceReport, ServiceReports } from "./service-reports";
+import { ServiceReports } from "./service-reports";
 import { visiblePipeline } from "./visible-pipeline";
 
 const TOPICS = ["in", "out", "app-sums-changelog", "app-v2-sums-changelog", "app-events", "configs"];

@@ -1,6 +1,6 @@
 // The last report of each process of the HTTP services. A process reports to any one gateway, and gateways adopt each
 // other's reports whenever they examine the cluster.
-import { SERVICE_KINDS, SERVICE_REPORT_INTERVAL_MS, type ServiceReport } from "@moldau/base";
+import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport } from "@moldau/base";
 import type { ServiceSighting } from "@moldau/host";
 
 export const REPORT_BYTES_MAX = 2 * 1024 * 1024;
@@ -72,54 +72,3 @@ export class ServiceReports {
 function keyOf({ kind, groupId, instance }: ServiceReport): string {
   return JSON.stringify([kind, groupId, instance]);
 }
-
-type Rule = (value: unknown) => boolean;
-
-const text: Rule = (value) => typeof value === "string";
-const optional =
-  (rule: Rule): Rule =>
-  (value) =>
-    value === undefined || rule(value);
-const listOf =
-  (rule: Rule): Rule =>
-  (value) =>
-    Array.isArray(value) && value.every(rule);
-const oneOf =
-  (values: readonly unknown[]): Rule =>
-  (value) =>
-    values.includes(value);
-/** Fields of later releases are accepted if they are flat: deep nesting would overflow the stack of `JSON.stringify`. */
-const flat: Rule = (value) => [value].flat().every((each) => typeof each !== "object");
-const fields =
-  (rules: Record<string, Rule>): Rule =>
-  (value) =>
-    typeof value === "object" &&
-    value !== null &&
-    Object.entries(rules).every(([name, rule]) => rule((value as Record<string, unknown>)[name])) &&
-    Object.entries(value).every(([name, each]) => Object.hasOwn(rules, name) || flat(each));
-
-const workload = fields({
-  name: text,
-  detail: text,
-  state: oneOf(["running", "paused", "unassigned", "retrying", "failed"]),
-  error: optional(text),
-  groupId: optional(text),
-  clientId: optional(text),
-  reads: listOf(text),
-  writes: listOf(text),
-  rate: Number.isFinite,
-  lag: optional(Number.isFinite),
-  lagSeconds: optional(Number.isFinite),
-  errors: Number.isFinite,
-});
-
-export const isServiceReport = fields({
-  kind: oneOf(SERVICE_KINDS),
-  groupId: text,
-  instance: text,
-  clientId: text,
-  internalTopics: listOf(text),
-  isStopped: optional(oneOf([true, false])),
-  problem: optional(text),
-  workloads: listOf(workload),
-}) as (value: unknown) => value is ServiceReport;

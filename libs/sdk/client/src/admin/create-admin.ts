@@ -26,7 +26,7 @@ import { listConfigResources } from "./list-config-resources";
 import { listOffsets } from "./list-offsets";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs";
 import { offsetsFor } from "./offsets-for";
-import { describePipeline, reportService } from "./pipeline";
+import { changeWorkload, describePipeline, describeWorkloads, reportService } from "./pipeline";
 import { readRecords } from "./read-records";
 import { recordTimestamps } from "./record-timestamps";
 import { removeGroupMember } from "./remove-group-member";
@@ -61,6 +61,8 @@ export function adminOf(cluster: Cluster): Admin {
     describeNodes: () => describeNodes(cluster),
     describePipeline: (options) => describePipeline(cluster, options),
     reportService: (report) => reportService(cluster, report),
+    describeWorkloads: (options) => describeWorkloads(cluster, options),
+    changeWorkload: (change) => changeWorkload(cluster, change),
     listTopics: () => listTopics(cluster),
     describeTopics: (names) => describeTopics(cluster, names),
     createTopic: (topic) => createTopic(cluster, topic),

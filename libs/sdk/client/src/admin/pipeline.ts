@@ -1,5 +1,12 @@
-import { KafkaError, type PipelineDescription, type ServiceReport } from "@moldau/base";
-import { jsonTag, PIPELINE_TAG, readJsonTag, SERVICE_REPORT_TAG } from "@moldau/protocol";
+import {
+  KafkaError,
+  type PipelineDescription,
+  type ServiceReport,
+  type WorkloadChange,
+  workloadIdOf,
+  type WorkloadsDescription,
+} from "@moldau/base";
+import { jsonTag, PIPELINE_TAG, readJsonTag, SERVICE_REPORT_TAG, WORKLOADS_TAG } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check, isClientError } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -14,6 +21,20 @@ export async function describePipeline(
 
 export async function reportService(cluster: Cluster, report: ServiceReport): Promise<boolean> {
   return (await exchange(cluster, SERVICE_REPORT_TAG, report)) === true;
+}
+
+export async function describeWorkloads(
+  cluster: Cluster,
+  { withIncidents }: { withIncidents?: boolean } = {},
+): Promise<WorkloadsDescription | undefined> {
+  const described = await exchange(cluster, WORKLOADS_TAG, { action: "describe", withIncidents });
+  return (described ?? undefined) as WorkloadsDescription | undefined;
+}
+
+export async function changeWorkload(cluster: Cluster, change: WorkloadChange): Promise<boolean> {
+  // The caller may pass a whole record as the id.
+  const request = Object.assign({}, change, { workload: workloadIdOf(change.workload) });
+  return (await exchange(cluster, WORKLOADS_TAG, request)) === true;
 }
 
 /** Undefined if the cluster does not know the tag. */

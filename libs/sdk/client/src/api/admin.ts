@@ -7,6 +7,8 @@ import type {
   PipelineDescription,
   ReplicaComparison,
   ServiceReport,
+  WorkloadChange,
+  WorkloadsDescription,
 } from "@moldau/base";
 import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
@@ -177,6 +179,13 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   describePipeline(options?: { stages?: boolean }): Promise<PipelineDescription | undefined>;
   /** Moldau's HTTP services report their state with this call. False if the cluster does not support reports. */
   reportService(report: ServiceReport): Promise<boolean>;
+  /**
+   * The stored records of services, queries, connectors, streams applications and queues; with `withIncidents`, only
+   * those that have incidents. Undefined for Apache Kafka and for earlier releases.
+   */
+  describeWorkloads(options?: { withIncidents?: boolean }): Promise<WorkloadsDescription | undefined>;
+  /** Changes the record of a workload, or its incidents. False if the cluster does not store such records. */
+  changeWorkload(change: WorkloadChange): Promise<boolean>;
   listTopics(): Promise<{ name: string; internal: boolean; partitions: number }[]>;
   /**
    * Describes the named topics, or all topics if `names` is omitted. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a named

@@ -22,6 +22,7 @@ export type * from "./serialization";
 export type * from "./share-admin";
 export type * from "./sharing";
 export type * from "./streams-groups";
+export type * from "./workloads";
 export type { RebalanceSummary } from "@moldau/protocol";
 
 export interface CreateAdmin {

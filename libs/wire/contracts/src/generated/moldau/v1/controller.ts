@@ -214,6 +214,21 @@ export interface ChangeMirrorReply {
   metadataOffset: number;
 }
 
+export interface ChangeWorkloadsRequest {
+  /** The owner of the records that the changes declare. */
+  principal: string;
+  /** A list of `WorkloadChange` (libs/base) in JSON. */
+  changes: string;
+}
+
+export interface ChangeWorkloadsReply {
+  errorCode: number;
+  errorMessage: string;
+  leaderId: number;
+  /** Metadata images show the outcome from this offset on. */
+  metadataOffset: number;
+}
+
 export interface WatchMetadataRequest {
   nodeId: number;
   /** First offset to send; 0 for a watcher without metadata. */
@@ -2196,6 +2211,142 @@ export const ChangeMirrorReply: MessageFns<ChangeMirrorReply> = {
   },
 };
 
+function createBaseChangeWorkloadsRequest(): ChangeWorkloadsRequest {
+  return { principal: "", changes: "" };
+}
+
+export const ChangeWorkloadsRequest: MessageFns<ChangeWorkloadsRequest> = {
+  encode(message: ChangeWorkloadsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.principal !== "") {
+      writer.uint32(10).string(message.principal);
+    }
+    if (message.changes !== "") {
+      writer.uint32(18).string(message.changes);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeWorkloadsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeWorkloadsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.principal = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.changes = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseChangeWorkloadsReply(): ChangeWorkloadsReply {
+  return { errorCode: 0, errorMessage: "", leaderId: 0, metadataOffset: 0 };
+}
+
+export const ChangeWorkloadsReply: MessageFns<ChangeWorkloadsReply> = {
+  encode(message: ChangeWorkloadsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.errorMessage !== "") {
+      writer.uint32(18).string(message.errorMessage);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(24).int32(message.leaderId);
+    }
+    if (message.metadataOffset !== 0) {
+      writer.uint32(32).int64(message.metadataOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeWorkloadsReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeWorkloadsReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.errorMessage = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseWatchMetadataRequest(): WatchMetadataRequest {
   return { nodeId: 0, fromOffset: 0, clusterId: "" };
 }
@@ -2478,6 +2629,15 @@ export const ControllerDefinition = {
       requestType: ChangeMirrorRequest as typeof ChangeMirrorRequest,
       requestStream: false,
       responseType: ChangeMirrorReply as typeof ChangeMirrorReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Changes the records of workloads, and their incidents. */
+    changeWorkloads: {
+      name: "ChangeWorkloads",
+      requestType: ChangeWorkloadsRequest as typeof ChangeWorkloadsRequest,
+      requestStream: false,
+      responseType: ChangeWorkloadsReply as typeof ChangeWorkloadsReply,
       responseStream: false,
       options: {},
     },

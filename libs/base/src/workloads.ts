@@ -1,0 +1,127 @@
+// The stored records of workloads, and their changes. They are stored and exchanged as JSON, so they may only gain
+// optional fields. docs/operations/workloads.md describes them.
+import { SERVICE_TITLES } from "./health-checks";
+
+export const WORKLOAD_TITLES = {
+  ...SERVICE_TITLES,
+  query: "query",
+  connector: "connector",
+  streams: "streams application",
+  queue: "queue",
+} as const;
+
+export type WorkloadKind = keyof typeof WORKLOAD_TITLES;
+
+/** Longer texts and lists are cut. Further incidents of a workload are combined into one. */
+export const WORKLOAD_LIMITS = { textLength: 1_000, listLength: 1_000, incidents: 100 } as const;
+
+export interface WorkloadId {
+  kind: WorkloadKind;
+  /** The name of a query or connector. Any other workload is named by its group id. */
+  name: string;
+  /** Of a query or connector: the group id of the service that runs it. */
+  service?: string | undefined;
+}
+
+/** What a service keeps in one of its state topics. */
+export type TopicContents = "schemas" | "commands" | "configs" | "offsets" | "statuses" | "other";
+
+export interface WorkloadDeclaration {
+  /** The first one has its offsets, or the members of a service. */
+  groups: string[];
+  inputs: string[];
+  outputs: string[];
+  stateTopics: string[];
+  /** Of a service: one entry for each state topic. */
+  contents?: TopicContents[] | undefined;
+  /** The replicas that its state topics should have. The default is that of its inputs. */
+  replicationFactor?: number | undefined;
+  /** It may use further topics, which it chooses at run time, or which its owner's ACLs do not cover. */
+  isPartial?: boolean | undefined;
+  /** Of a service: it has a process of its own, and does not wait for its first use. */
+  isStandalone?: boolean | undefined;
+}
+
+/** Whether a workload should be running. A crash leaves it `running`; a clean stop or a pause makes it `stopped`. */
+export type WorkloadTarget = "running" | "stopped" | "retired";
+
+/** Data was lost, skipped or falsified. */
+export interface Incident {
+  /** Identifies the damage within its workload, for example `stale-rows:public.orders`. */
+  key: string;
+  message: string;
+  /** A sentence that names the command or the action. */
+  repair: string;
+  /** The outputs whose readers are affected. The default is all of them. */
+  topics?: string[] | undefined;
+  /** When it happened. An acknowledged incident is opened again only by a report with another time. */
+  atMs: number;
+  isAcknowledged?: boolean | undefined;
+}
+
+export interface WorkloadRecord extends WorkloadId, WorkloadDeclaration {
+  /** The principal that has declared it. */
+  owner: string;
+  target: WorkloadTarget;
+  changedMs: number;
+  incidents: Incident[];
+  /** It was restored or mirrored, and has not declared itself in this cluster. */
+  isCopy?: boolean | undefined;
+}
+
+/** Every change can be repeated. */
+export type WorkloadChange = { workload: WorkloadId } & (
+  | {
+      action: "declare";
+      declaration: WorkloadDeclaration;
+      /** The default keeps the target of an existing record, and is `running` for a new one. */
+      target?: "running" | "stopped" | undefined;
+      /** Keeps an existing declaration, so that instances of two versions do not keep replacing each other's. */
+      ifAbsent?: boolean | undefined;
+    }
+  | { action: "stop" }
+  | { action: "open-incident"; incident: Incident }
+  /** The damage was repaired. Without a key, this applies to all incidents. */
+  | { action: "resolve"; key?: string | undefined }
+  /** The damage is accepted. */
+  | { action: "acknowledge"; key?: string | undefined }
+  /** The remaining actions need the Alter permission on the cluster. */
+  | { action: "retire" }
+  | { action: "remove" }
+  /** Stores the record of another cluster, unless the workload has declared itself in this one. */
+  | { action: "copy"; record: WorkloadRecord }
+);
+
+export interface WorkloadsDescription {
+  /** Those whose group the caller may describe. */
+  workloads: WorkloadRecord[];
+  /** The topics that an open incident affects, as far as the caller may describe them. */
+  affectedTopics: string[];
+}
+
+export function workloadKeyOf({ kind, name, service }: WorkloadId): string {
+  return JSON.stringify([kind, service ?? null, name]);
+}
+
+export function workloadIdOf({ kind, name, service }: WorkloadId): WorkloadId {
+  return { kind, name, service };
+}
+
+/** The group whose ACLs apply to the workload's record. */
+export function guardingGroupOf({ name, service }: WorkloadId): string {
+  return service ?? name;
+}
+
+export function openIncidentsOf({ incidents }: Pick<WorkloadRecord, "incidents">): Incident[] {
+  return incidents.filter(({ isAcknowledged }) => !isAcknowledged);
+}
+
+/** Whether `workload` is a query or connector of `service`. */
+export function isRunBy(workload: WorkloadId, { service }: { service: WorkloadId }): boolean {
+  return workload.service === service.name && service.kind === (workload.kind === "query" ? "sql" : "connect");
+}
+
+/** What the readers of one of the `affectedTopics` are shown. */
+export function affectedTopicWarning(topic: string): string {
+  return `the topic ${topic} may have wrong or missing records, because its writer has an open incident; see moldau workload list`;
+}

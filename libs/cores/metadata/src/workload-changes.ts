@@ -1,0 +1,109 @@
+// The effect of a change on a workload's record. The controller stores it, and gateways skip the changes without effect.
+import {
+  type Incident,
+  openIncidentsOf,
+  WORKLOAD_LIMITS,
+  type WorkloadChange,
+  type WorkloadDeclaration,
+  workloadIdOf,
+  type WorkloadRecord,
+} from "@moldau/base";
+
+export interface WorkloadAuthor {
+  readonly principal: string;
+  readonly nowMs: number;
+}
+
+/** An incident may arrive before its workload's declaration. */
+const UNDECLARED: WorkloadDeclaration = { groups: [], inputs: [], outputs: [], stateTopics: [], isPartial: true };
+
+/** Returns `before` itself if nothing changes, and undefined if the workload has no record afterwards. */
+export function workloadAfter(
+  before: WorkloadRecord | undefined,
+  change: WorkloadChange,
+  author: WorkloadAuthor,
+): WorkloadRecord | undefined {
+  const after = apply(before, change, author);
+  if (after === undefined) return undefined;
+  return before && contentOf(before) === contentOf(after) ? before : { ...after, changedMs: author.nowMs };
+}
+
+/** The record in a cluster to which it is restored or mirrored. No process has been started there. */
+export function copiedWorkload(record: WorkloadRecord): WorkloadRecord {
+  const hasProcesses = record.service === undefined && record.target === "running";
+  return { ...record, target: hasProcesses ? "stopped" : record.target, isCopy: true };
+}
+
+function apply(
+  before: WorkloadRecord | undefined,
+  change: WorkloadChange,
+  { principal: owner, nowMs: changedMs }: WorkloadAuthor,
+): WorkloadRecord | undefined {
+  const id = workloadIdOf(change.workload);
+  const record = before ?? { ...id, ...UNDECLARED, owner, target: "running", changedMs, incidents: [] };
+  const { incidents } = record;
+  const isMeant = ({ key }: Incident) => !("key" in change) || (change.key ?? key) === key;
+  switch (change.action) {
+    case "declare": {
+      const target = change.target ?? record.target;
+      if (change.ifAbsent && record.groups.length > 0 && !record.isCopy) return { ...record, target };
+      return { ...id, ...declarationOf(change.declaration), owner, target, changedMs, incidents };
+    }
+    case "stop":
+      return before?.target === "running" ? { ...before, target: "stopped" } : before;
+    case "open-incident":
+      return { ...record, incidents: withIncident(incidents, change.incident) };
+    case "resolve":
+      return before && { ...before, incidents: incidents.filter((each) => !isMeant(each)) };
+    case "acknowledge":
+      return before && { ...before, incidents: incidents.map((each) => (isMeant(each) ? acknowledged(each) : each)) };
+    case "retire":
+      return before && { ...before, target: "retired", incidents: incidents.map(acknowledged) };
+    case "remove":
+      return undefined;
+    case "copy":
+      return before && !before.isCopy ? before : copyOver(before, { ...change.record, ...id });
+  }
+}
+
+/** What an administrator has decided about the earlier copy stays in effect. */
+function copyOver(before: WorkloadRecord | undefined, original: WorkloadRecord): WorkloadRecord {
+  if (before?.target === "retired") return before;
+  const incidents = original.incidents.map(
+    (each) =>
+      before?.incidents.find((own) => own.isAcknowledged && own.key === each.key && own.atMs === each.atMs) ?? each,
+  );
+  return copiedWorkload({ ...original, incidents });
+}
+
+/** An open incident keeps its first report, so a repeated loss causes no further writes. */
+function withIncident(incidents: Incident[], { key, message, repair, topics, atMs }: Incident): Incident[] {
+  const known = incidents.find((each) => each.key === key);
+  if (known && (!known.isAcknowledged || known.atMs === atMs)) return incidents;
+  const others = incidents.filter((each) => each !== known);
+  const kept = others.length < WORKLOAD_LIMITS.incidents ? others : openIncidentsOf({ incidents: others });
+  if (kept.length >= WORKLOAD_LIMITS.incidents && key !== OVERFLOW.key)
+    return withIncident(kept, { ...OVERFLOW, atMs });
+  const cut = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
+  return [...kept, { key, message: cut(message), repair: cut(repair), topics, atMs }];
+}
+
+const OVERFLOW = {
+  key: "further-incidents",
+  message: `It has had more than ${WORKLOAD_LIMITS.incidents} incidents.`,
+  repair: "Find the others in its log, and acknowledge this one when they are repaired.",
+};
+
+function acknowledged(incident: Incident): Incident {
+  return { ...incident, isAcknowledged: true };
+}
+
+function declarationOf(declaration: WorkloadDeclaration): WorkloadDeclaration {
+  const { groups, inputs, outputs, stateTopics, contents, replicationFactor, isPartial, isStandalone } = declaration;
+  return { groups, inputs, outputs, stateTopics, contents, replicationFactor, isPartial, isStandalone };
+}
+
+/** The owner is left out, because the processes of one workload may have different principals. */
+function contentOf(record: WorkloadRecord): string {
+  return JSON.stringify([declarationOf(record), record.target, record.incidents, record.isCopy]);
+}

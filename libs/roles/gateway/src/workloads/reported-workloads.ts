@@ -1,0 +1,55 @@
+// A service declares itself, and its queries or connectors, with its periodic report. A record that is missing or
+// outdated, for example after a rollback, is therefore corrected within seconds.
+import {
+  isRunBy,
+  type ServiceReport,
+  WORKLOAD_LIMITS,
+  type WorkloadChange,
+  type WorkloadDeclaration,
+  type WorkloadId,
+  type WorkloadReport,
+} from "@moldau/base";
+import { type MetadataImage, workloadsOf } from "@moldau/metadata";
+
+export function declarationOfService(report: ServiceReport): WorkloadDeclaration {
+  const { groupId, groups = [groupId], internalTopics, contents, replicationFactor, isStandalone } = report;
+  return { groups, inputs: [], outputs: [], stateTopics: internalTopics, contents, replicationFactor, isStandalone };
+}
+
+export function declarationOfWorkload(report: WorkloadReport): WorkloadDeclaration {
+  const { groupId, groups = groupId === undefined ? [] : [groupId], reads, writes, stateTopics = [] } = report;
+  const { isPartial, replicationFactor } = report;
+  return { groups, inputs: reads, outputs: writes, stateTopics, isPartial, replicationFactor };
+}
+
+export function idOfWorkload({ kind, groupId }: ServiceReport, name: string): WorkloadId {
+  return { kind: kind === "sql" ? "query" : "connector", name, service: groupId };
+}
+
+/** If one of several processes stops, the next report of another one makes the service `running` again. */
+export function changesOfReport(report: ServiceReport, image: MetadataImage): WorkloadChange[] {
+  const { kind, groupId, isLeader, isStopped } = report;
+  const service = { kind, name: groupId };
+  const target = isStopped ? "stopped" : "running";
+  const changes: WorkloadChange[] = [
+    { action: "declare", workload: service, declaration: declarationOfService(report), target, ifAbsent: !isLeader },
+  ];
+  // Only the leader is certain to know all workloads.
+  if (isLeader && !isStopped && (kind === "sql" || kind === "connect")) {
+    const names = new Set(report.workloads.map(({ name }) => name));
+    for (const workload of workloadsOf(image)) {
+      if (isRunBy(workload, { service }) && !names.has(workload.name))
+        changes.push({ action: "remove", workload: idOfWorkload(report, workload.name) });
+    }
+    for (const each of report.workloads) {
+      const [workload, declaration] = [idOfWorkload(report, each.name), declarationOfWorkload(each)];
+      changes.push({
+        action: "declare",
+        workload,
+        declaration,
+        target: each.state === "paused" ? "stopped" : "running",
+      });
+    }
+  }
+  return changes.filter(({ workload }) => Math.max(workload.name.length, groupId.length) <= WORKLOAD_LIMITS.textLength);
+}

@@ -1,0 +1,42 @@
+import { guardingGroupOf, openIncidentsOf, type WorkloadRecord, type WorkloadsDescription } from "@moldau/base";
+import { AclOperation, CLUSTER_NAME } from "@moldau/security";
+import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
+import type { May } from "./permitted";
+
+const { DESCRIBE, READ, ALTER } = AclOperation;
+const WITHHELD = {
+  message: "The details need the Read permission on the workload's topics.",
+  repair: "Ask its owner.",
+};
+
+export function visibleWorkloads(records: readonly WorkloadRecord[], may: May): WorkloadsDescription {
+  const affected = records.flatMap((record) =>
+    openIncidentsOf(record).flatMap(({ topics }) => topics ?? record.outputs),
+  );
+  return {
+    workloads: records.flatMap((record) => visibleWorkload(record, may) ?? []),
+    affectedTopics: [...new Set(affected)].filter((name) => may(DESCRIBE, TOPIC, name)),
+  };
+}
+
+/** The part of a record that the caller's ACLs allow. An incident may quote a record of the workload's topics. */
+export function visibleWorkload(record: WorkloadRecord, may: May): WorkloadRecord | undefined {
+  if (may(ALTER, CLUSTER, CLUSTER_NAME)) return record;
+  const group = guardingGroupOf(record);
+  if (!may(DESCRIBE, GROUP, group)) return undefined;
+  const { inputs, outputs, stateTopics } = record;
+  const describes = (name: string) => may(DESCRIBE, TOPIC, name);
+  const seesDetails =
+    [...inputs, ...outputs].every((name) => may(READ, TOPIC, name)) && (!record.isPartial || may(READ, GROUP, group));
+  return Object.assign({}, record, {
+    groups: record.groups.filter((name) => may(DESCRIBE, GROUP, name)),
+    inputs: inputs.filter(describes),
+    outputs: outputs.filter(describes),
+    stateTopics: stateTopics.filter(describes),
+    contents: record.contents?.filter((_, i) => describes(stateTopics[i] ?? "")),
+    isPartial: record.isPartial || ![...inputs, ...outputs, ...stateTopics].every(describes) || undefined,
+    incidents: record.incidents.map((each) =>
+      Object.assign({}, each, { topics: each.topics?.filter(describes) }, seesDetails ? {} : WITHHELD),
+    ),
+  });
+}

@@ -1,0 +1,133 @@
+import { WORKLOAD_LIMITS, type WorkloadChange, type WorkloadDeclaration } from "@moldau/base";
+import { within } from "@moldau/timers";
+import { changeWorkload } from "./admin/pipeline";
+import type { WorkloadReporter, WorkloadReporterOptions } from "./api";
+import { KafkaClientError } from "./client-error";
+import { Cluster } from "./cluster";
+import { readOptions } from "./options";
+
+const REQUEST_MS = 5_000;
+/** The clean stop of one instance marks the workload as stopped, so the others keep declaring that it runs. */
+const REPEAT_MS = 10_000;
+/** A cluster that is down must not delay a stop for long. */
+const STOP_MS = 2_000;
+const DECLARATION = Symbol("declaration");
+
+/** It connects with the first change, on a connection of its own, because a change waits for the controller. */
+export function createWorkloadReporter(options: WorkloadReporterOptions): WorkloadReporter {
+  return new Reporter(options);
+}
+
+class Reporter implements WorkloadReporter {
+  /** The latest change of the declaration, and of each incident by its key. */
+  private readonly unsent = new Map<string | symbol, WorkloadChange>();
+  private declaration: WorkloadDeclaration | undefined;
+  private cluster: Cluster | undefined;
+  private sending: Promise<void> | undefined;
+  private timer: NodeJS.Timeout | undefined;
+  private closing: Promise<void> | undefined;
+  /** The cluster has not stored the last change, so only the timer tries again. */
+  private isBackingOff = false;
+  private lastProblem = "";
+
+  constructor(private readonly options: WorkloadReporterOptions) {}
+
+  declare(declaration: WorkloadDeclaration, { ifAbsent = false } = {}): void {
+    this.declaration = declaration;
+    this.add(DECLARATION, {
+      action: "declare",
+      workload: this.options.workload,
+      declaration,
+      target: "running",
+      ifAbsent,
+    });
+  }
+
+  openIncident(given: Parameters<WorkloadReporter["openIncident"]>[0]): void {
+    const [key, message, repair] = [cut(given.key), cut(given.message), cut(given.repair)];
+    const waiting = [...this.unsent.values()].filter(({ action }) => action === "open-incident");
+    if (waiting.length > WORKLOAD_LIMITS.incidents || waiting.includes(this.unsent.get(key)!)) return;
+    const incident = { key, message, repair, topics: given.topics, atMs: Date.now() };
+    this.add(key, { action: "open-incident", workload: this.options.workload, incident });
+  }
+
+  resolveIncident(key: string): void {
+    this.add(cut(key), { action: "resolve", workload: this.options.workload, key: cut(key) });
+  }
+
+  async flush(): Promise<void> {
+    if (this.hasUnsentIncidents && !this.isBackingOff) await this.sentWithin(REQUEST_MS);
+  }
+
+  close({ isClean }: { isClean: boolean }): Promise<void> {
+    return (this.closing ??= this.stop(isClean));
+  }
+
+  private get hasUnsentIncidents(): boolean {
+    return this.unsent.size > Number(this.unsent.has(DECLARATION));
+  }
+
+  private async stop(isClean: boolean): Promise<void> {
+    const { declaration, options } = this;
+    if (isClean && declaration) this.add(DECLARATION, { action: "stop", workload: options.workload });
+    clearInterval(this.timer);
+    this.send();
+    await this.sentWithin(this.hasUnsentIncidents ? REQUEST_MS : STOP_MS);
+    this.unsent.clear();
+    await this.cluster?.close();
+  }
+
+  private async sentWithin(ms: number): Promise<void> {
+    if (this.sending) await within(ms, this.sending, undefined);
+  }
+
+  private add(key: string | symbol, change: WorkloadChange): void {
+    if (this.closing) return;
+    this.unsent.set(key, change);
+    this.timer ??= setInterval(() => this.repeat(), REPEAT_MS).unref();
+    if (!this.isBackingOff) this.send();
+  }
+
+  private repeat(): void {
+    const { declaration, unsent } = this;
+    const { workload } = this.options;
+    if (declaration && !unsent.has(DECLARATION))
+      unsent.set(DECLARATION, { action: "declare", workload, declaration, target: "running", ifAbsent: true });
+    this.send();
+  }
+
+  private send(): void {
+    if (this.unsent.size > 0) this.sending ??= this.sendAll();
+  }
+
+  private async sendAll(): Promise<void> {
+    do {
+      const [key, change] = this.unsent.entries().next().value!;
+      this.isBackingOff = !(await this.store(change));
+      if (this.unsent.get(key) !== change) continue;
+      this.unsent.delete(key);
+      // A change that is rejected must not hold up the others for good.
+      if (this.isBackingOff) this.unsent.set(key, change);
+    } while (this.unsent.size > 0 && !this.isBackingOff);
+    this.sending = undefined;
+  }
+
+  private async store(change: WorkloadChange): Promise<boolean> {
+    const { client, onProblem } = this.options;
+    try {
+      const own = { timeoutMs: REQUEST_MS, traceparent: () => "", onEvent: undefined };
+      this.cluster ??= new Cluster(Object.assign({}, readOptions(client), own));
+      return await changeWorkload(this.cluster, change);
+    } catch (error) {
+      const { message } = error as Error;
+      const mayPass = this.closing !== undefined || (error instanceof KafkaClientError && error.retriable);
+      if (!mayPass && message !== this.lastProblem)
+        onProblem?.(`health checks do not cover this workload: ${(this.lastProblem = message)}`);
+      return false;
+    }
+  }
+}
+
+function cut(text: string): string {
+  return text.slice(0, WORKLOAD_LIMITS.textLength);
+}
