@@ -1,5 +1,6 @@
 export * from "./absences";
 export * from "./accounts";
+export * from "./acl-policy";
 export * from "./balancer-intent";
 export * from "./bucket-claim";
 export * from "./bucket-lineage";

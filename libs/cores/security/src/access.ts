@@ -17,7 +17,7 @@ export const NODE_PRINCIPAL = "Node:moldau";
  * super users throw `AclsUnknown`: a client would take a denial as final.
  */
 export interface Access {
-  /** Whether there is an authorizer (authorizer.class.name). Without one everybody may do everything. */
+  /** Whether ACLs apply, which can change while the process runs. Otherwise all operations are allowed. */
   readonly isOn: boolean;
   /** `quiet`: a denial is not logged, since the request is allowed or denied by another right. */
   allows(

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@moldau/config";
-import { emptyImage, imageOf, record } from "@moldau/metadata";
+import { aclPolicyRecord, applyRecords, emptyImage, imageOf, record } from "@moldau/metadata";
 import { AclOperation, AclResourceType, AclsUnknown } from "@moldau/security";
 import { openAuditLog, createTestTelemetry } from "@moldau/telemetry";
 import { createAccess } from "./access";
@@ -19,7 +19,9 @@ function accessWith(overrides: Record<string, string>, known = image) {
   const clock = { ms: 0, monotonicMs: () => clock.ms };
   const config = loadConfig({ overrides: new Map(Object.entries(overrides)) });
   const access = createAccess({ config, clock, telemetry, audit: openAuditLog(config, 1) }, () => known);
-  return { access, clock, lines };
+  const store = (...policy: Parameters<typeof aclPolicyRecord>) =>
+    (known = applyRecords(known, [aclPolicyRecord(...policy)], known).image);
+  return { access, clock, lines, store };
 }
 
 const on = {
@@ -35,6 +37,20 @@ it("is open without an authorizer, and closed with one, but for super users", ()
   expect(accessWith({ ...on, "allow.everyone.if.no.acl.found": "true" }).access.allows(bob, READ, TOPIC, "t")).toBe(
     true,
   );
+});
+
+it("follows the controllers' policy, unless it has its own", () => {
+  const nodes = [accessWith({ "super.users": "User:bob" }), accessWith(on)];
+  const allowedAfter = (superUsers: string[] | undefined) =>
+    nodes.map(({ access, store }) => {
+      store(superUsers && { superUsers, opensUncovered: false });
+      return access.allows(bob, READ, TOPIC, "t");
+    });
+  expect(allowedAfter(["User:admin"])).toEqual([false, false]);
+  expect(allowedAfter(["User:bob"])).toEqual([true, false]);
+  expect(nodes[0]!.access.isOn).toBe(true);
+  expect(allowedAfter(undefined)).toEqual([true, false]);
+  expect(nodes[0]!.access.isOn).toBe(false);
 });
 
 it("denies nobody before the metadata are loaded", () => {

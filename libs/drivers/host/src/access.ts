@@ -1,6 +1,6 @@
 import type { Clock } from "@moldau/base";
 import type { Config } from "@moldau/config";
-import type { MetadataImage } from "@moldau/metadata";
+import { type AclPolicy, isSameAclPolicy, type MetadataImage, storedAclPolicy } from "@moldau/metadata";
 import { type Access, AclAccess, openAccess } from "@moldau/security";
 import type { AuditLog, Logger } from "@moldau/telemetry";
 import { DenialLog } from "./denial-log";
@@ -12,23 +12,47 @@ export interface AccessParts {
   readonly audit?: AuditLog | undefined;
 }
 
-/** The access rights that the configuration asks for, by the ACLs in `image`. */
-export function createAccess({ config, clock, telemetry, audit }: AccessParts, image: () => MetadataImage): Access {
-  if (config.string("authorizer.class.name") === "") return openAccess;
-  const denials = new DenialLog(telemetry.log, clock, audit);
-  return new AclAccess({
-    superUsers: superUsersOf(config.string("super.users")),
+/** Undefined if the configuration names no authorizer. */
+export function configuredAclPolicy(config: AccessParts["config"]): AclPolicy | undefined {
+  if (config.string("authorizer.class.name") === "") return undefined;
+  const names = config.string("super.users").split(";");
+  return {
+    superUsers: [...new Set(names.map((each) => each.trim()))].filter((each) => each !== "").sort(),
     opensUncovered: config.boolean("allow.everyone.if.no.acl.found"),
-    image,
-    onDenied: (denial) => denials.add(denial),
-  });
+  };
 }
 
-function superUsersOf(text: string): ReadonlySet<string> {
-  return new Set(
-    text
-      .split(";")
-      .map((each) => each.trim())
-      .filter((each) => each !== ""),
-  );
+/** Enforces the ACLs in `image` with the node's own policy, or else with the controllers' if they have one. */
+export function createAccess({ config, clock, telemetry, audit }: AccessParts, image: () => MetadataImage): Access {
+  const denials = new DenialLog(telemetry.log, clock, audit);
+  const accessBy = ({ superUsers, opensUncovered }: AclPolicy) =>
+    new AclAccess({
+      superUsers: new Set(superUsers),
+      opensUncovered,
+      image,
+      onDenied: (denial) => denials.add(denial),
+    });
+  const own = configuredAclPolicy(config);
+  if (own !== undefined) return accessBy(own);
+
+  let seen: MetadataImage | undefined;
+  let policy: AclPolicy | undefined;
+  let access = openAccess;
+  function current(): Access {
+    if (seen === image()) return access;
+    const stored = storedAclPolicy((seen = image()));
+    if (isSameAclPolicy(stored, policy)) return access;
+    if (policy === undefined)
+      telemetry.log.warn("this node has no authorizer.class.name, so it enforces ACLs with the controllers' settings");
+    policy = stored;
+    return (access = stored === undefined ? openAccess : accessBy(stored));
+  }
+  return {
+    get isOn() {
+      return current().isOn;
+    },
+    allows: (who, operation, type, name, options) => current().allows(who, operation, type, name, options),
+    allowsAny: (who, operation, type) => current().allowsAny(who, operation, type),
+    operationBits: (who, type, name) => current().operationBits(who, type, name),
+  };
 }

@@ -36,6 +36,7 @@ import { sharedMachine } from "./nodes/voter-machines";
 import { type Quorum, QuorumStorageError, startQuorum, VoterChanges } from "./quorum";
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
 import { mirrorChanges } from "./change-mirror";
+import { publishAclPolicy } from "./publish-acl-policy";
 import { quotaDivision } from "./quota-shares";
 import { LeaderRecovery } from "./replicas/leader-recovery";
 import { surveyLogs } from "./replicas/survey-logs";
@@ -98,6 +99,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
   const bucket = startBucketKeeper?.({ ...parts, bootstrap: () => writeBootstrapRecords(context, parts) });
   followLeadership(context, parts, bucket);
   followVoters(context, parts);
+  const aclPolicy = publishAclPolicy(context, parts);
   const elections = startElections(context, parts);
   const recovery = new LeaderRecovery(context, parts);
   const balancer = startBalancer(context, parts);
@@ -141,6 +143,7 @@ async function startController(context: RoleContext, bucketOptions: BucketOption
       stopListening();
       probes.stop();
       parts.fencing.stop();
+      aclPolicy.stop();
       elections.stop();
       recovery.stop();
       balancer.stop();

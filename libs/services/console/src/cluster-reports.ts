@@ -29,6 +29,10 @@ export class ClusterReports {
     return this.cache.get("nodes", () => this.source.nodes());
   }
 
+  mayEnforceAcls(): Promise<boolean> {
+    return this.source.mayEnforceAcls?.() ?? Promise.resolve(false);
+  }
+
   reports(part: ReportPart): Promise<ProcessReport[]> {
     return this.cache.get(part, () => this.source.reports(part));
   }

@@ -78,6 +78,8 @@ export interface KnownNode {
 /** What Kafka's protocol does not tell about a cluster. */
 export interface ClusterSource<Span> {
   nodes(): Promise<KnownNode[]>;
+  /** Whether the controllers may have an authorizer, even if this process has none. Absent if all nodes share its configuration. */
+  mayEnforceAcls?(): Promise<boolean>;
   /** One for each process that answers. */
   reports(part: ReportPart): Promise<ProcessReport[]>;
   traces(query: { sampleMs: number; traceId: string }): Promise<Span[]>;

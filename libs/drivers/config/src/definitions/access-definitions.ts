@@ -23,7 +23,7 @@ export const accessRows: readonly ConfigDefinition[] = [
     "string",
     "authorizer.class.name",
     "",
-    `The authorizer. ${authorizers[0]} enforces ACLs; if empty, all operations are allowed.`,
+    `The authorizer. ${authorizers[0]} enforces ACLs; if empty, the controllers' setting applies, and without that all operations are allowed.`,
     { importance: "low", check: javaClass(authorizers, `${authorizers[0]} enforces ACLs`) },
   ),
   define(

@@ -5,6 +5,7 @@ import { BoundedMap, type Clock, type NodeId, SERVICE_REPORT_INTERVAL_MS, timerM
 import type { KnownNode } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import { noContext, type Peers } from "@moldau/rpc";
+import { differingSettings } from "./common-settings";
 import {
   type FactExchange,
   type FactSource,
@@ -116,7 +117,9 @@ export class ClusterFacts implements FactExchange {
       const reason = responses[i]!;
       return typeof reason === "string" && !covered.has(nodeId) ? { nodeId, roles, reason } : [];
     });
-    return { missing, ...mergeFacts(distinct) };
+    const facts = mergeFacts(distinct);
+    facts.findings.push(...differingSettings(facts.settings));
+    return { missing, ...facts };
   }
 
   private async ownPart(): Promise<ProcessPart> {

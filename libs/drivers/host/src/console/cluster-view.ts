@@ -3,12 +3,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Clock, formatAddress, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import { isMarker, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
+import { isMarker, type MetadataImage, type NodeRegistration, storedAclPolicy } from "@moldau/metadata";
 import { type MetadataObserver, type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import { noContext, type Peers } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
 import { controllersOf } from "../parse-listeners";
 import { ClusterFacts, type ProcessPart } from "./cluster-facts";
+import { settingDigests } from "./common-settings";
 import { LoadHistory, STEP_MS } from "./load-history";
 import { registerNodeMetrics } from "./node-metrics";
 import { processFacts } from "./process-facts";
@@ -50,6 +51,7 @@ export class ClusterView {
     const { metrics } = parts.telemetry;
     this.facts = new ClusterFacts({ ownIds, clock, peers, image: () => this.image, nodes: () => this.nodes() });
     this.facts.provide(() => processFacts({ nodeId: ownIds[0]!, metrics, history, nowMs: clock.nowMs() }));
+    this.facts.provide(() => ({ settings: parts.nodes.flatMap((node) => settingDigests(node, this.image)) }));
     registerNodeMetrics(metrics, ownIds, () => this.image);
   }
 
@@ -80,6 +82,12 @@ export class ClusterView {
     const { metrics } = this.parts.telemetry;
     const report = await processReport(part, { nodeIds: this.ownIds, metrics, history: this.history });
     return part === "pipeline" ? { pipeline: await this.facts.parts(), ...report } : report;
+  }
+
+  /** True also while the metadata are unknown. */
+  async mayEnforceAcls(): Promise<boolean> {
+    const image = (await this.observer())?.image;
+    return image === undefined || image.offset < 0 || storedAclPolicy(image) !== undefined;
   }
 
   async nodes(): Promise<KnownNode[]> {

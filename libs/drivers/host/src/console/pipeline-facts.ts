@@ -1,6 +1,7 @@
 // What each process contributes to the health checks and to the pipeline's graph. Releases exchange these types as
 // JSON, so they may only gain optional fields.
 import type { HealthFinding, NodeId, ServiceReport } from "@moldau/base";
+import type { SettingDigest } from "./common-settings";
 
 /** The traffic of one client id of one principal in one topic. */
 export interface ClientFlow {
@@ -58,6 +59,7 @@ export interface PipelineFacts {
   lostJobs: [groupId: string, count: number][];
   /** One entry for each certificate that was checked. */
   certificateDays: number[];
+  settings: SettingDigest[];
 }
 
 export type FactSource = () => Partial<PipelineFacts> | Promise<Partial<PipelineFacts>>;
@@ -88,5 +90,6 @@ export function mergeFacts(parts: readonly Partial<PipelineFacts>[]): PipelineFa
     failedJobs: all("failedJobs"),
     lostJobs: all("lostJobs"),
     certificateDays: all("certificateDays"),
+    settings: all("settings"),
   };
 }

@@ -133,6 +133,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
               log: telemetry.log,
               cluster: {
                 nodes: () => host.view.nodes(),
+                mayEnforceAcls: () => host.view.mayEnforceAcls(),
                 reports: (part) => host.view.reports(part),
                 traces: (query) => host.traces(query),
               },

@@ -30,6 +30,7 @@ export interface ControllerNode {
   readonly service: Service<typeof ControllerDefinition>;
   readonly telemetry: OwnedTelemetry;
   readonly failures: Error[];
+  readonly given: readonly { key: string; value: string }[];
 }
 
 /** Controller roles with real directories, and a network that can be disconnected. */
@@ -78,6 +79,9 @@ export class RoleCluster {
       clock: this.clock,
       telemetry,
       peers: {
+        node: (to: number) => ({
+          describe: async () => this.nodes.get(to) ?? Promise.reject(new PeerUnavailable(`${to} is stopped`, false)),
+        }),
         quorum: (to: number) => ({
           step: async (request: never, call: never) => {
             await new Promise((resolve) => setImmediate(resolve));
@@ -99,7 +103,8 @@ export class RoleCluster {
     this.registries.set(nodeId, services);
     const role = await controllerRole.start(context);
     const service = services.implementation(ControllerDefinition)!;
-    const node = { nodeId, role, service, telemetry, failures };
+    const given = Object.entries(overrides).map(([key, value]) => ({ key, value }));
+    const node = { nodeId, role, service, telemetry, failures, given };
     this.nodes.set(nodeId, node);
     return node;
   }

@@ -13,6 +13,8 @@ import {
   offsetsMirroredUntilMs,
   type PartitionImage,
   type TopicImage,
+  isSameAclPolicy,
+  storedAclPolicy,
 } from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
 import type { Matcher } from "../expressions/matcher";
@@ -116,7 +118,8 @@ export class ClusterTopics implements ClusterView {
 
   /** Must be called for each new image before the image is used. */
   onImage({ topics, nodes, before, after, aclsChanged }: MetadataDelta): void {
-    let changed = aclsChanged && this.access.isOn;
+    let changed =
+      (aclsChanged && this.access.isOn) || !isSameAclPolicy(storedAclPolicy(before), storedAclPolicy(after));
     if (changed) this.described = new WeakMap();
     const added: string[] = [];
     const removed: string[] = [];

@@ -111,7 +111,9 @@ export class UserContext {
   async clusterReportsIfAllowed(): Promise<ClusterReports | undefined> {
     const { caller, settings, clusterReports } = this.parts;
     // A cluster without security needs no check, so its nodes are visible while its gateways are down.
-    if (!settings.hasAuthorizer && caller.client.sasl === undefined) return clusterReports;
+    const isSecured =
+      settings.hasAuthorizer || caller.client.sasl !== undefined || (await clusterReports.mayEnforceAcls());
+    if (!isSecured) return clusterReports;
     return (await this.cache.get("right", () => this.mayDescribeCluster())) ? clusterReports : undefined;
   }
 

@@ -38,7 +38,7 @@ interface AclsOfMirror {
 /** Changes nothing. Rejects if the source does not respond. */
 export async function readSourceAcls(local: LocalCluster, source: Source, mirror: AclsOfMirror): Promise<SourceAcls> {
   const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
-  const hasAuthorizer = local.context.config.string("authorizer.class.name") !== "";
+  const hasAuthorizer = local.context.access.isOn;
   const without = (level: MirrorNote["level"], message: string, kind: MirrorNote["kind"] = "acl"): SourceAcls => {
     return { wanted: undefined, notes: [{ level, kind, subject: "", message }] };
   };

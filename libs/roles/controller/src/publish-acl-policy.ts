@@ -1,0 +1,66 @@
+import { configuredAclPolicy, type RoleContext } from "@moldau/host";
+import { aclPolicyRecord, isSameAclPolicy, storedAclPolicy } from "@moldau/metadata";
+import { noContext } from "@moldau/rpc";
+import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
+import type { MetadataLog } from "./metadata/metadata-log";
+import type { Quorum } from "./quorum";
+
+const RETRY_MS = 1_000;
+
+interface Parts {
+  metadata: Pick<MetadataLog, "image" | "onChange">;
+  queue: Pick<ControllerQueue, "decide">;
+  quorum: Pick<Quorum, "isActive" | "onLeadership" | "describe">;
+}
+
+/**
+ * The active controller stores its ACL policy for the nodes that have none. It removes the policy only when every voter is
+ * running without an authorizer, so that one controller with an incomplete configuration does not turn ACLs off.
+ */
+export function publishAclPolicy(context: RoleContext, { metadata, queue, quorum }: Parts): { stop(): void } {
+  const { config, nodeId, peers, telemetry } = context;
+  const own = configuredAclPolicy(config);
+  let [isRunning, isStopped] = [false, false];
+  let timer: NodeJS.Timeout | undefined;
+
+  async function mayHaveAuthorizer(id: number): Promise<boolean> {
+    try {
+      const { given } = await peers.node(id).describe({}, { ...noContext, deadlineMs: RETRY_MS });
+      return given.some(({ key, value }) => key === "authorizer.class.name" && value !== "");
+    } catch {
+      return true;
+    }
+  }
+
+  async function publish(): Promise<void> {
+    const others = own === undefined ? quorum.describe().voters.filter(({ id }) => id !== nodeId) : [];
+    for (const { id } of others) if (await mayHaveAuthorizer(id)) return;
+    await queue.decide(() => ({ records: [aclPolicyRecord(own)], reply: undefined }));
+    if (own === undefined) telemetry.log.warn("ACLs are turned off, because no controller has authorizer.class.name");
+  }
+
+  function check(): void {
+    const { image } = metadata;
+    if (isRunning || isStopped || !quorum.isActive || image.clusterId === "") return;
+    if (isSameAclPolicy(own, storedAclPolicy(image))) return;
+    isRunning = true;
+    void publish()
+      .catch((error: unknown) => {
+        if (!isTemporaryFailure(error)) telemetry.log.error({ err: error }, "cannot store the ACL policy");
+      })
+      .finally(() => {
+        isRunning = false;
+        clearTimeout(timer);
+        if (!isStopped) timer = setTimeout(check, RETRY_MS).unref();
+      });
+  }
+
+  metadata.onChange(check);
+  quorum.onLeadership(check);
+  return {
+    stop() {
+      isStopped = true;
+      clearTimeout(timer);
+    },
+  };
+}
