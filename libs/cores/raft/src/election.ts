@@ -1,5 +1,6 @@
 import { assert, NO_NODE, type NodeId, ZERO_UUID } from "@moldau/base";
 import { isSame, isVoter, tally } from "./configuration";
+import { isBehind } from "./entry-log";
 import { followConfiguration } from "./leader/members";
 import type { PreVote, PreVoteAck, TimeoutNow, Vote, VoteAck } from "./messages";
 import { inquire } from "./recovery";
@@ -94,7 +95,7 @@ export function standForElection(state: RaftState, options: { transfer: boolean 
  */
 function mayStand(state: RaftState): boolean {
   const { configurations, commit } = state;
-  if (state.recovering) return false;
+  if (state.recovering || state.lostEnd !== undefined) return false;
   let first = configurations.length - 1;
   while (first > 0 && configurations[first]!.index > commit) first--;
   return configurations.slice(first).some(({ configuration }) => isVoter(configuration, selfOf(state)));
@@ -102,6 +103,11 @@ function mayStand(state: RaftState): boolean {
 
 function otherVoters(state: RaftState): NodeId[] {
   return configurationOf(state).voters.flatMap(({ id }) => (id === state.nodeId ? [] : [id]));
+}
+
+/** Whether a candidate's log is at least as up to date as this node's is, or was before it lost entries. */
+function hasAllEntries({ log, lostEnd }: RaftState, { lastIndex: index, lastTerm: term }: PreVote | Vote): boolean {
+  return log.isUpToDate(index, term) && (lostEnd === undefined || !isBehind({ index, term }, lostEnd));
 }
 
 /** This node leads, or has had a message from its leader within the election timeout: it refuses to vote for another one. */
@@ -129,7 +135,7 @@ export function onPreVote(state: RaftState, message: PreVote): void {
     !state.recovering &&
     !goesFirst &&
     !hasLiveLeader(state) &&
-    log.isUpToDate(message.lastIndex, message.lastTerm);
+    hasAllEntries(state, message);
   if (granted && isRival) becomeFollower(state, state.term, NO_NODE);
   // In term 0 the answer waits until it is on disk that this node may vote: see recovery.ts.
   const answer = state.term === 0 ? sendAfterWrite : send;
@@ -150,8 +156,19 @@ export function onPreVoteAck(state: RaftState, message: PreVoteAck): void {
   if (!isFromVotersDisk(state, message)) return;
   state.role.votes.set(message.from, message.granted);
   const result = tally(configurationOf(state), state.role.votes);
-  if (result === "won") standForElection(state, { transfer: false });
+  if (result === "won" && !awaitsAllVoters(state, state.role.votes)) standForElection(state, { transfer: false });
   else if (result === "lost") becomeFollower(state, state.term, NO_NODE);
+}
+
+/**
+ * A voter cannot know that it has started on an outdated copy of its disk, so a majority of restarted voters may lack committed entries.
+ * A node that has had no leader since its start therefore gives the remaining voters the longest election timeout to stand themselves. The
+ * most complete log gets all pre-votes, and does not wait.
+ */
+function awaitsAllVoters(state: RaftState, votes: ReadonlyMap<NodeId, boolean>): boolean {
+  const { electionTicks, candidateTicks = electionTicks } = state.settings;
+  state.unanimousUntil ??= state.now + 2 * Math.max(electionTicks, candidateTicks);
+  return state.now < state.unanimousUntil && otherVoters(state).some((id) => votes.get(id) !== true);
 }
 
 export function onVote(state: RaftState, message: Vote): void {
@@ -166,7 +183,7 @@ export function onVote(state: RaftState, message: Vote): void {
     !state.recovering &&
     state.role.kind !== "leader" &&
     (state.vote === message.from || (state.vote === NO_NODE && state.leaderId === NO_NODE)) &&
-    state.log.isUpToDate(message.lastIndex, message.lastTerm);
+    hasAllEntries(state, message);
   if (granted) {
     if (state.vote !== message.from) state.hardStateChanged = true;
     state.vote = message.from;
@@ -207,6 +224,7 @@ function becomeLeader(state: RaftState): void {
     uncommittedBytes: 0,
   };
   state.role = leader;
+  state.unanimousUntil = 0;
   state.leaderId = state.nodeId;
   state.electionElapsed = 0;
   state.heartbeatElapsed = 0;

@@ -105,7 +105,7 @@ export class EntryLog {
 
   /** Whether a log that ends with (`index`, `term`) has all entries that may be committed in this one. */
   isUpToDate(index: number, term: number): boolean {
-    return term > this.lastTerm || (term === this.lastTerm && index >= this.lastIndex);
+    return !isBehind({ index, term }, { index: this.lastIndex, term: this.lastTerm });
   }
 
   /**
@@ -122,4 +122,15 @@ export class EntryLog {
 /** The size of an entry for limits: its payload and a fixed amount, so that empty entries count too. */
 export function entryBytes(entry: Entry): number {
   return entry.payload.length + 24;
+}
+
+/** The end of a log. */
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
+/** Whether a log that ends at `end` is less up to date than one that ends at `other` (Raft 5.4.1). */
+export function isBehind(end: LogPosition, other: LogPosition): boolean {
+  return end.term < other.term || (end.term === other.term && end.index < other.index);
 }

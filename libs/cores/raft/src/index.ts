@@ -32,3 +32,4 @@ export type {
   SnapshotRead,
   Write,
 } from "./state";
+export { isBehind, type LogPosition } from "./entry-log";

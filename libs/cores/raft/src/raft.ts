@@ -41,6 +41,7 @@ import {
   standForElection,
   standForPreVote,
 } from "./election";
+import { isBehind } from "./entry-log";
 import { onAppendAck, onHeartbeatAck } from "./leader/acknowledgements";
 import { broadcastHeartbeat, onHeartbeat } from "./leader/heartbeats";
 import { changeConfiguration, propose, transferLeadership } from "./leader/leader";
@@ -231,6 +232,8 @@ function onPersisted(state: RaftState, sequence: number): void {
       state.applied = write.restored.index;
     }
     state.log.markPersisted(write.lastIndex, write.lastTerm);
+    const end = { index: write.lastIndex, term: write.lastTerm };
+    if (state.lostEnd !== undefined && !isBehind(end, state.lostEnd)) state.lostEnd = undefined;
     if (write.selfVoteTerm === state.term) countVote(state, state.nodeId, true);
   }
   if (state.role.kind === "leader") advanceCommit(state, state.role);

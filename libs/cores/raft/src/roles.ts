@@ -33,6 +33,7 @@ export function followLeader(state: RaftState, term: number, leaderId: NodeId): 
   }
   state.electionElapsed = 0;
   state.shortTimeoutsUntil = 0;
+  state.unanimousUntil = 0;
 }
 
 /** Tells a leader of an older term about the newer one, so that it steps down. Otherwise this node would get no log any more. */

@@ -1,6 +1,6 @@
 import { assert, NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import { decodeConfiguration } from "./encoding";
-import { EntryLog } from "./entry-log";
+import { EntryLog, type LogPosition } from "./entry-log";
 import { normalizeConfiguration, type ReplicaKey } from "./configuration";
 import type { Configuration, Entry, HardState, RaftMessage, SnapshotMetadata, Voter } from "./messages";
 import type { Progress } from "./leader/progress";
@@ -137,6 +137,13 @@ export interface RaftState {
   recovering: boolean;
   /** While `recovering`: the voters that have never promised anything either. */
   readonly freshVoters: Set<NodeId>;
+  /**
+   * Where its log ended before the disk lost a part of it. Until the log is as up to date again, the node does not stand for election, and
+   * votes as if it still had those entries.
+   */
+  lostEnd: LogPosition | undefined;
+  /** Until this tick, its pre-vote needs all voters: see `awaitsAllVoters`. Undefined until a majority has granted one. */
+  unanimousUntil: number | undefined;
   term: number;
   vote: NodeId;
   leaderId: NodeId;
@@ -182,6 +189,8 @@ export interface RaftStart {
   snapshot: SnapshotMetadata | undefined;
   /** The entries after the snapshot, without gaps. */
   entries: readonly Entry[];
+  /** Where the log ended, if the disk has lost entries that were synced. */
+  lostEnd?: LogPosition | undefined;
   /** A random number in [0, 1) for the first election timeout. */
   random: number;
   settings?: Partial<RaftSettings>;
@@ -211,6 +220,8 @@ export function createRaft(start: RaftStart): RaftState {
     settings,
     recovering: start.hardState?.recovering ?? false,
     freshVoters: new Set(),
+    lostEnd: start.lostEnd,
+    unanimousUntil: term === 0 ? 0 : undefined,
     term,
     vote: term === start.hardState?.term ? start.hardState.vote : NO_NODE,
     leaderId: NO_NODE,

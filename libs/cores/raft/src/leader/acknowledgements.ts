@@ -42,7 +42,7 @@ function onRejected(state: RaftState, progress: Progress, message: AppendAck): v
   const { phase } = progress;
   if (phase.kind === "snapshot") return;
   if (message.index <= progress.match) {
-    if (message.hintIndex >= progress.match) return;
+    if (progress.match === 0) return;
     forgetMatch(progress, message.hintIndex);
   } else if (phase.kind === "replicate") {
     becomeProbe(progress, progress.match + 1);
@@ -55,7 +55,7 @@ function onRejected(state: RaftState, progress: Progress, message: AppendAck): v
 }
 
 /**
- * The member's log ends before an entry that it has acknowledged: its disk was replaced, and it gets the log again. An old answer that
+ * The member's log lacks an entry that it has acknowledged: its disk was replaced, and it gets the log again. An old answer that
  * arrives late looks the same; the next accepted append corrects this.
  */
 function forgetMatch(progress: Progress, lastIndex: number): void {

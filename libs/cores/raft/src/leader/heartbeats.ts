@@ -20,7 +20,8 @@ export function broadcastHeartbeat(state: RaftState, leader: Leader): void {
 export function onHeartbeat(state: RaftState, message: Heartbeat): void {
   if (message.term < state.term) return rejectStale(state, message.from);
   followLeader(state, message.term, message.from);
-  commitTo(state, message.commit);
+  // An outdated disk may have other entries than those that the leader saw acknowledged. An entry of its term proves that the logs agree.
+  if (state.log.lastTerm === message.term) commitTo(state, message.commit);
   send(state, {
     type: "heartbeat-ack",
     from: state.nodeId,

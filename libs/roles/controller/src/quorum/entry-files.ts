@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { assert } from "@moldau/base";
 import type { Disk } from "@moldau/disk";
 import type { Entry } from "@moldau/raft";
-import { namesIn, openEmpty, QuorumStorageError } from "./files";
+import { namesIn, type OnDamage, openEmpty } from "./files";
 import { FRAME_OVERHEAD, frameHeader, readFrame, wasSyncedBefore } from "./frames";
 
 const SUFFIX = ".raftlog";
@@ -43,11 +43,8 @@ export class EntryFiles {
     this.#bytes = segments.reduce((sum, segment) => sum + segment.size, 0);
   }
 
-  /**
-   * Reads all entries, and removes an interrupted write at the end.
-   * @throws QuorumStorageError if there is damage that a crash cannot cause
-   */
-  static async open(disk: Disk, directory: string, segmentBytes: number): Promise<OpenedEntries> {
+  /** Reads the entries up to the first damage or an interrupted write, and removes the rest. Entries up to `syncedIndex` were complete. */
+  static async open(disk: Disk, directory: string, { segmentBytes, syncedIndex, onDamage }: { segmentBytes: number; syncedIndex: number; onDamage: OnDamage }): Promise<OpenedEntries> {
     const names = await namesIn(disk, directory, namePattern);
     const segments: Segment[] = [];
     const entries: Entry[] = [];
@@ -57,21 +54,28 @@ export class EntryFiles {
       const bytes = Buffer.from(await disk.readFile(path));
       const segment: Segment = { name, firstIndex: Number(name.slice(0, 20)), positions: [], size: 0 };
       const before = entries[entries.length - 1];
-      if (before !== undefined && segment.firstIndex !== before.index + 1) {
-        throw new QuorumStorageError(`${path}: the previous file ends with entry ${before.index}. ${restoreAdvice}`);
+      const follows = before === undefined || segment.firstIndex === before.index + 1;
+      if (follows) {
+        readSegment(bytes, segment, entries);
+        segments.push(segment);
+        if (segment.size === bytes.length) continue;
       }
-      readSegment(bytes, segment, entries);
-      const torn = bytes.length - segment.size;
-      if (torn > 0) {
-        if (i < names.length - 1 || wasSyncedBefore(bytes, segment.size)) {
-          throw new QuorumStorageError(`${path}: damaged at byte ${segment.size}. ${restoreAdvice}`);
-        }
-        await truncateFile(disk, path, segment.size);
-        tornBytes = torn;
-      }
-      segments.push(segment);
+      const later = names.slice(i + 1).map((each) => join(directory, each));
+      const wasSynced = segment.firstIndex + segment.positions.length <= syncedIndex;
+      if (!follows) await onDamage(`${path}: the previous file ends with entry ${before.index}`, [path, ...later]);
+      else if (later.length > 0 || wasSynced || wasSyncedBefore(bytes, segment.size)) {
+        await onDamage(`${path}: damaged at byte ${segment.size}`, [path, ...later]);
+      } else tornBytes = bytes.length - segment.size;
+      for (const each of later.toReversed()) await disk.unlink(each);
+      await (follows ? truncateFile(disk, path, segment.size) : disk.unlink(path));
+      await disk.syncDirectory(directory);
+      break;
     }
     return { files: new EntryFiles(disk, directory, segmentBytes, segments), entries, tornBytes };
+  }
+
+  get paths(): string[] {
+    return this.#segments.map(({ name }) => join(this.#directory, name));
   }
 
   get firstIndex(): number | undefined {
@@ -178,10 +182,6 @@ export class EntryFiles {
     await this.#closeFile();
   }
 }
-
-const restoreAdvice =
-  "Synced entries are lost. If other controllers have the log, empty this directory and start again; " +
-  "otherwise restore it from a backup.";
 
 /** Reads frames up to the first that is missing, damaged or out of order. `segment.size` is then its position. */
 function readSegment(bytes: Buffer, segment: Segment, entries: Entry[]): void {

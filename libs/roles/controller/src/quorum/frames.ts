@@ -5,7 +5,7 @@
  *
  * Big-endian. `synced` is the length of the segment that was synced when the frame was written. It distinguishes an interrupted write
  * from damage. Bytes after the synced length may be missing after a crash, in any pattern. But if a frame is invalid and a later
- * frame says that its position had been synced, the log is damaged: then the node must not start, since it would forget entries that it
+ * frame says that its position had been synced, the log is damaged: the node has lost entries that it
  * has acknowledged. Kafka's record batches have no such field, which is why this log does not use them.
  */
 import { crc32 } from "node:zlib";

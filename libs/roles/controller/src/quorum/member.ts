@@ -243,7 +243,7 @@ export class QuorumMember implements Quorum {
     // The leader may send messages to this node, from an earlier contact, while this node does not know its address yet.
     const isLost =
       this.leaderId === NO_NODE
-        ? !isVoter(configurationOf(this.#state), this.#key)
+        ? this.#state.lostEnd !== undefined || !isVoter(configurationOf(this.#state), this.#key)
         : this.leaderId !== this.nodeId && this.#addresses.of(this.leaderId) === undefined;
     if (isLost && this.#state.now % DISCOVERY_TICKS === 0) this.#discovery?.send(this.#observe(NO_NODE));
   }

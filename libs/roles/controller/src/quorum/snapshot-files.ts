@@ -11,7 +11,7 @@ import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
 import { type Disk, isMissing } from "@moldau/disk";
 import { decodeConfiguration, encodeConfiguration, type SnapshotMetadata } from "@moldau/raft";
-import { namesIn, openEmpty, QuorumStorageError } from "./files";
+import { namesIn, type OnDamage, openEmpty, QuorumStorageError } from "./files";
 import { readNumber, writeNumber } from "./frames";
 
 const TRAILER = 24;
@@ -41,11 +41,7 @@ export function isMoldauSnapshot(file: Buffer): boolean {
 export function parseSnapshot(path: string, file: Buffer): StoredSnapshot {
   const name = basename(path);
   const trailer = file.length - TRAILER;
-  const damaged = (what: string): QuorumStorageError =>
-    new QuorumStorageError(
-      `${path}: ${what}. If other controllers have the metadata, empty this directory and start again; otherwise ` +
-        "restore it from a backup.",
-    );
+  const damaged = (what: string) => new QuorumStorageError(`${path}: ${what}`);
   if (trailer < 0 || !isMoldauSnapshot(file)) throw damaged("incomplete snapshot");
   if (crc32(file.subarray(0, trailer + 12)) !== file.readUInt32BE(trailer + 12)) throw damaged("damaged snapshot");
   const configurationLength = file.readUInt32BE(trailer);
@@ -68,13 +64,22 @@ export class SnapshotFiles {
     this.#directory = directory;
   }
 
-  /** Reads the newest snapshot, and deletes incomplete ones. @throws QuorumStorageError if it is damaged */
-  async open(): Promise<StoredSnapshot | undefined> {
+  /** Reads the newest intact snapshot, and deletes incomplete ones. */
+  async open(onDamage: OnDamage): Promise<StoredSnapshot | undefined> {
     for (const name of await namesIn(this.#disk, this.#directory, partPattern)) {
       await this.#disk.unlink(join(this.#directory, name));
     }
-    const newest = (await this.#names()).at(-1);
-    return newest === undefined ? undefined : this.#read(newest);
+    for (const name of (await this.#names()).reverse()) {
+      try {
+        return await this.#read(name);
+      } catch (error) {
+        if (!(error instanceof QuorumStorageError)) throw error;
+        const path = join(this.#directory, name);
+        await onDamage(error.message, [path]);
+        await this.#disk.unlink(path);
+      }
+    }
+    return undefined;
   }
 
   async #names(): Promise<string[]> {
@@ -159,7 +164,9 @@ export class SnapshotFiles {
     if (file === undefined) return undefined;
     try {
       const trailer = TRAILER + encodeConfiguration(snapshot.configuration).length;
-      const payloadLength = (await this.#disk.facts(path)).sizeBytes - trailer;
+      const { sizeBytes } = await this.#disk.facts(path);
+      if (offset === 0) await this.#verify(path, file, sizeBytes);
+      const payloadLength = sizeBytes - trailer;
       if (offset > payloadLength) return undefined;
       const bytes = Buffer.allocUnsafeSlow(Math.min(bytesMax, payloadLength - offset));
       const bytesRead = await this.#disk.read(file, bytes, offset);
@@ -167,6 +174,17 @@ export class SnapshotFiles {
       return { bytes, done: offset + bytes.length === payloadLength };
     } finally {
       await this.#disk.close(file);
+    }
+  }
+
+  /** The receiver of a snapshot computes a new checksum, so it would not notice damage. */
+  async #verify(path: string, file: number, sizeBytes: number): Promise<void> {
+    const bytes = Buffer.alloc(sizeBytes);
+    await this.#disk.read(file, bytes, 0);
+    try {
+      parseSnapshot(path, bytes);
+    } catch (error) {
+      throw new QuorumStorageError(`${(error as Error).message}. Start this controller again to repair it.`);
     }
   }
 

@@ -2,9 +2,10 @@ import { join } from "node:path";
 import { assert, randomUuid, type Clock, type NodeId, type Random } from "@moldau/base";
 import { QuorumDefinition } from "@moldau/contracts";
 import type { Disk } from "@moldau/disk";
-import { createRaft, staticVoter, type RaftSettings } from "@moldau/raft";
+import { configurationOf, createRaft, staticVoter, type RaftSettings, type RaftState } from "@moldau/raft";
 import type { ControllerAddress, ServiceRegistry } from "@moldau/rpc";
 import { clusterExists } from "./discovery";
+import { LOG_END_FILE } from "./log-end-file";
 import { QuorumMember, type QuorumLog, type QuorumPeers } from "./member";
 import type { Quorum } from "./quorum";
 import { QuorumStorage } from "./storage";
@@ -63,7 +64,18 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
     segmentBytes: options.segmentBytes ?? 16 * 1024 * 1024,
     newDirectoryId: () => randomUuid(options.random),
     recoverIfNew: isInitialVoter && options.voters.length > 1,
+    hasOtherVoters: () => configurationOf(state).voters.some(({ id }) => id !== options.nodeId),
   });
+  for (const problem of opened.damage) {
+    options.log.error({ problem }, "the metadata log is damaged; the affected files are kept with the suffix .damaged");
+  }
+  if (opened.lostEnd) {
+    options.log.error(
+      { lastIndex: opened.entries.at(-1)?.index ?? opened.snapshot?.metadata.index ?? 0, lostIndex: opened.lostEnd.index },
+      "entries of the metadata log are missing; this controller votes only for one that has them, and gets them from it. If all " +
+        `controllers run and none is elected, delete the file ${LOG_END_FILE} of each to continue with the longest remaining log`,
+    );
+  }
   if (opened.hardState.recovering) {
     options.log.warn(
       { directory: join(options.dir, METADATA_LOG_DIRECTORY) },
@@ -79,13 +91,14 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
     if (!isInitialVoter)
       options.log.info({}, "this controller's metadata log is empty, but the cluster already exists: joining it");
   }
-  const state = createRaft({
+  const state: RaftState = createRaft({
     nodeId: options.nodeId,
     directoryId: opened.directoryId,
     initialVoters: isInitialVoter ? options.voters.map(({ id }) => staticVoter(id)) : [],
     hardState: opened.hardState,
     snapshot: opened.snapshot?.metadata,
     entries: opened.entries,
+    lostEnd: opened.lostEnd,
     random: options.random.next(),
     settings: options.raft,
   });

@@ -1,9 +1,10 @@
 import { join } from "node:path";
 import { NO_NODE, type NodeId, type Uuid } from "@moldau/base";
-import { type Disk, errnoOf, isMissing, makeDurableDirectory, readText, replaceFile } from "@moldau/disk";
-import type { Entry, HardState, SnapshotMetadata, Write } from "@moldau/raft";
+import { type Disk, errnoOf, isMissing, makeDurableDirectory, readText, replaceFile, writeFile } from "@moldau/disk";
+import type { Entry, HardState, LogPosition, SnapshotMetadata, Write } from "@moldau/raft";
 import { EntryFiles } from "./entry-files";
-import { QuorumStorageError } from "./files";
+import { DAMAGE_ADVICE, type OnDamage, QuorumStorageError } from "./files";
+import { LOG_END_FILE, LogEndFile } from "./log-end-file";
 import { SnapshotFiles, type StoredSnapshot } from "./snapshot-files";
 
 const STATE_FILE = "quorum-state";
@@ -21,6 +22,8 @@ export interface StorageOptions {
   newDirectoryId: () => Uuid;
   /** Whether a node with a new directory has to recover before it votes, like a static voter: see `recovery.ts` in `libs/cores/raft`. */
   recoverIfNew: boolean;
+  /** Whether other voters have the entries that are being written, and could thus repair this log. Default: no. */
+  hasOtherVoters?: () => boolean;
 }
 
 export interface OpenedStorage {
@@ -31,6 +34,10 @@ export interface OpenedStorage {
   /** The entries after the snapshot. */
   readonly entries: readonly Entry[];
   readonly tornBytes: number;
+  /** What was wrong with the files that have been copied to `*.damaged`. */
+  readonly damage: readonly string[];
+  /** Where the log ended, if it has lost synced entries. */
+  readonly lostEnd: LogPosition | undefined;
 }
 
 /**
@@ -43,28 +50,33 @@ export class QuorumStorage {
   readonly #directoryId: Uuid;
   readonly #entries: EntryFiles;
   readonly #snapshots: SnapshotFiles;
+  readonly #end: LogEndFile;
 
-  private constructor(options: StorageOptions, directoryId: Uuid, entries: EntryFiles, snapshots: SnapshotFiles) {
+  private constructor(options: StorageOptions, directoryId: Uuid, entries: EntryFiles, snapshots: SnapshotFiles, end: LogEndFile) {
     this.#options = options;
     this.#directoryId = directoryId;
     this.#entries = entries;
     this.#snapshots = snapshots;
+    this.#end = end;
   }
 
   /**
    * Opens or creates the files. After a crash, it removes the part of the log that the newest snapshot replaces.
-   * @throws QuorumStorageError if the directory is damaged, or belongs to another node or cluster
+   * @throws QuorumStorageError if the directory is damaged and no other voter can repair it, or belongs to another node or cluster
    */
   static async open(options: StorageOptions): Promise<OpenedStorage> {
     const { disk, directory } = options;
     await makeDurableDirectory(disk, directory);
     const { hardState, directoryId } = await openState(options);
-    const snapshots = new SnapshotFiles(disk, directory);
-    const snapshot = await snapshots.open();
-    const { files, entries, tornBytes } = await EntryFiles.open(disk, directory, options.segmentBytes);
-    const remaining = await reconcile(files, entries, snapshot?.metadata, directory);
-    const storage = new QuorumStorage(options, directoryId, files, snapshots);
-    return { storage, hardState, directoryId, snapshot, entries: remaining, tornBytes };
+    const end = await LogEndFile.open(disk, directory);
+    try {
+      const { files, snapshots, ...found } = await openLog(options, end);
+      const storage = new QuorumStorage(options, directoryId, files, snapshots, end);
+      return { storage, hardState, directoryId, ...found };
+    } catch (error) {
+      await end.close();
+      throw error;
+    }
   }
 
   /** Size of the log in bytes. */
@@ -94,7 +106,14 @@ export class QuorumStorage {
     const hardState = writes.findLast((write) => write.hardState !== undefined)?.hardState;
     if (hardState !== undefined) await writeState(this.#options, hardState, this.#directoryId);
     let waiting: Entry[] = [];
+    let end: LogPosition | undefined;
     for (const write of writes) {
+      const restored = write.snapshotChunk?.done ? write.snapshotChunk.snapshot : undefined;
+      if (restored !== undefined || write.truncateFrom !== undefined) {
+        await this.#end.clear();
+        end = restored;
+      }
+      end = write.entries.at(-1) ?? end;
       if (write.snapshotChunk !== undefined || write.truncateFrom !== undefined) {
         await this.#entries.append(waiting);
         waiting = [];
@@ -107,6 +126,9 @@ export class QuorumStorage {
       for (const entry of write.entries) waiting.push(entry);
     }
     await this.#entries.append(waiting);
+    if (end === undefined) return;
+    const hasOtherVoters = this.#options.hasOtherVoters?.() ?? false;
+    await this.#end.record({ index: end.index, term: end.term, hasOtherVoters });
   }
 
   /** Deletes files without entries after `index`. Must not run at the same time as `write`. */
@@ -133,7 +155,33 @@ export class QuorumStorage {
   async close(): Promise<void> {
     await this.#entries.close();
     await this.#snapshots.close();
+    await this.#end.close();
   }
+}
+
+/** Reads the snapshot and the entries. A voter that knows where its log ended keeps the intact beginning, and gets the rest from a leader. */
+async function openLog({ disk, directory, segmentBytes }: StorageOptions, end: LogEndFile) {
+  const isRepairable = end.found?.hasOtherVoters === true;
+  const damage: string[] = [];
+  const onDamage: OnDamage = async (problem, paths) => {
+    if (!isRepairable) throw new QuorumStorageError(`${problem}. ${DAMAGE_ADVICE}`);
+    damage.push(problem);
+    for (const path of paths) await writeFile(disk, `${path}.damaged`, await disk.readFile(path), true);
+  };
+  const snapshots = new SnapshotFiles(disk, directory);
+  const snapshot = await snapshots.open(onDamage);
+  const syncedIndex = end.found?.index ?? 0;
+  const { files, tornBytes, ...read } = await EntryFiles.open(disk, directory, { segmentBytes, syncedIndex, onDamage });
+  const entries = await reconcile(files, read.entries, snapshot?.metadata, onDamage);
+  const last = entries.at(-1) ?? snapshot?.metadata ?? { index: 0, term: 0 };
+  const lostEnd = end.compare(last);
+  if (lostEnd && !isRepairable) {
+    throw new QuorumStorageError(
+      `${directory}: the metadata log ends with entry ${last.index}, but was written up to entry ${lostEnd.index}. Restore the directory from a ` +
+        `backup, or delete its file ${LOG_END_FILE} to continue without the lost entries.`,
+    );
+  }
+  return { files, snapshots, snapshot, entries, tornBytes, damage, lostEnd };
 }
 
 /**
@@ -144,7 +192,7 @@ async function reconcile(
   files: EntryFiles,
   entries: Entry[],
   snapshot: SnapshotMetadata | undefined,
-  directory: string,
+  onDamage: OnDamage,
 ): Promise<Entry[]> {
   const base = snapshot?.index ?? 0;
   const first = entries[0];
@@ -153,10 +201,9 @@ async function reconcile(
     return entries;
   }
   if (first.index > base + 1) {
-    throw new QuorumStorageError(
-      `${directory}: entries ${base + 1} to ${first.index - 1} are missing. If other controllers have the metadata, ` +
-        "empty this directory and start again; otherwise restore it from a backup.",
-    );
+    await onDamage(`${files.paths[0]}: the entries ${base + 1} to ${first.index - 1} before it are missing`, files.paths);
+    await files.reset();
+    return [];
   }
   const last = entries[entries.length - 1]!;
   const atBase = entries[base - first.index];
@@ -228,10 +275,7 @@ async function readState(options: StorageOptions): Promise<StateFile | undefined
   }
   const state = parseState(text);
   if (state === undefined) {
-    throw new QuorumStorageError(
-      `${path}: damaged. If other controllers have the metadata, empty this directory and start again; otherwise ` +
-        "restore it from a backup.",
-    );
+    throw new QuorumStorageError(`${path}: damaged. ${DAMAGE_ADVICE}`    );
   }
   if (state.data_version > STATE_VERSION) {
     throw new QuorumStorageError(
