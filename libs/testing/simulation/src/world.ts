@@ -66,6 +66,8 @@ export class World {
   readonly logLines: string[] = [];
   onControllerImage: ((image: MetadataImage) => void) | undefined;
   onLog: ((node: SimulatedNode, line: LogLine) => void) | undefined;
+  /** Returns true if the scenario expects that this node gives up, and stops it. */
+  handlesFatal: ((node: SimulatedNode, error: Error) => boolean) | undefined;
   /** Start of the schedule. */
   chaosFromMs = 0;
   /** Random numbers used by faults while they happen. */
@@ -343,6 +345,7 @@ export class World {
 
   #onFatal(node: SimulatedNode, error: Error): void {
     this.note(`${node.role} ${node.nodeId} gives up: ${error.message}`);
+    if (this.handlesFatal?.(node, error)) return;
     const expected = node.hadDiskTrouble && error.name !== "InvariantError";
     if (!expected) this.violation("gave-up", `${node.role} ${node.nodeId}: ${error.stack ?? error.message}`);
     const { process } = node;

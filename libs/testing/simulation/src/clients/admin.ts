@@ -10,6 +10,7 @@ import {
   Reader,
   writeAlterPartitionReassignmentsRequest,
   writeCreateTopicsRequest,
+  writeDeleteTopicsRequest,
   writeElectLeadersRequest,
   Writer,
 } from "@moldau/protocol";
@@ -71,6 +72,12 @@ export class Admin {
       }
       await this.client.sleep(100);
     }
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    const writer = new Writer();
+    writeDeleteTopicsRequest(writer, { topicNames: [name], timeoutMs: 5_000 }, 5);
+    await this.ask(kafkaCall(ApiKey.DeleteTopics, 5, writer.toBytes()));
   }
 
   /** Election type 0: preferred leaders. */

@@ -12,8 +12,11 @@ export class Alarms {
   /** The sets of replicas that had all committed records at some time of the incident. */
   readonly #complete = new Map(TOPICS.map((topic) => [topic, [] as NodeId[][]]));
 
+  readonly damagedVoters = new Set<NodeId>();
+
   /** The cluster is healthy again. */
   reset(): void {
+    this.damagedVoters.clear();
     for (const harmed of this.#harmed.values()) harmed.clear();
     for (const sets of this.#complete.values()) sets.splice(0, sets.length - 1);
   }
@@ -29,12 +32,13 @@ export class Alarms {
     }
   }
 
-  isFalse({ level, message, fields }: LogLine): boolean {
+  isFalse(nodeId: NodeId, { level, message, fields }: LogLine): boolean {
     if (level !== "warn" && level !== "error") return false;
     const facts = JSON.stringify(fields);
     const named = TOPICS.filter((topic) => facts.includes(topic));
     if (UNCLEAN_ELECTION.test(message)) return !named.some((topic) => this.#mayHaveLost(topic));
     if (!DAMAGE_REPORT.test(message)) return false;
+    if (message.includes("metadata log")) return !this.damagedVoters.has(nodeId);
     const isUnharmed = (topic: Topic) => this.#harmed.get(topic)!.size === 0;
     return named.length > 0 ? named.some(isUnharmed) : TOPICS.every(isUnharmed);
   }

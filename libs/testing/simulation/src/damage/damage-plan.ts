@@ -20,6 +20,7 @@ const DAMAGES = [
 ] as const;
 export type Damage = (typeof DAMAGES)[number];
 
+const VOTERS = [201, 202, 203];
 const STOPS = ["clean-stop", "kill", "power-failure"] as const;
 
 export interface Victim {
@@ -48,8 +49,8 @@ export interface Outage extends Common {
   readonly returns: readonly NodeId[];
 }
 
-/** Each incident begins and ends with a healthy cluster. Only an outage stops processes. */
-export type Incident = Outage | (Common & { readonly kind: "bit-rot" | "full-disk"; readonly brokers: NodeId[] });
+/** Each incident begins and ends with a healthy cluster. */
+export type Incident = Outage | (Common & { readonly kind: "bit-rot" | "full-disk" | "metadata-rollback"; readonly brokers: NodeId[] });
 
 export interface DamagePlan extends Plan {
   readonly replicationFactor: number;
@@ -73,7 +74,7 @@ export function drawDamagePlan(seed: number): DamagePlan {
     [1, 2, 3],
     [1, 2, 3, 4],
   ]);
-  const controllers = random.chance(0.3) ? [201, 202, 203] : [201];
+  const controllers = random.chance(0.3) ? VOTERS : VOTERS.slice(0, 1);
   const replicationFactor = random.pick([2, 3, 3, 3]);
   const isTuned = random.chance(0.5);
   const fsync = isTuned && random.chance(0.5);
@@ -90,12 +91,18 @@ export function drawDamagePlan(seed: number): DamagePlan {
     "metadata.log.max.record.bytes.between.snapshots": random.pick([2_000, 20_000]),
   };
   const addressOf = (nodeId: NodeId) => `machine-${nodeId}:${19_000 + nodeId}`;
+  const voters = controllers.map((id) => `${id}@${addressOf(id)}`).join();
+  const quorum = isTuned && random.chance(0.6) ? {
+    "controller.quorum.bootstrap.servers": controllers.map(addressOf).join(),
+    "moldau.controller.initial.voters": voters,
+    "controller.quorum.auto.join.enable": true,
+  } : { "controller.quorum.voters": voters };
   const specOf = (role: Plan["nodes"][number]["role"]) => (nodeId: NodeId) => {
     const settings = {
       "node.id": nodeId,
       "process.roles": role,
       listeners: `RPC://${addressOf(nodeId)}`,
-      "controller.quorum.voters": controllers.map((id) => `${id}@${addressOf(id)}`).join(),
+      ...quorum,
       "log.dirs": "/data",
       ...SCALED,
       ...(isTuned && tuned),
@@ -116,7 +123,7 @@ export function drawDamagePlan(seed: number): DamagePlan {
   };
 }
 
-function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "replicationFactor">): Incident {
+function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "controllers" | "replicationFactor">): Incident {
   const all = plan.nodes.map(({ nodeId }) => nodeId);
   const brokers = plan.nodes.flatMap(({ role, nodeId }) => (role === "broker" ? [nodeId] : []));
   const some = shuffled(random, brokers).slice(random.below(brokers.length));
@@ -124,7 +131,9 @@ function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "re
   const common = { seed: random.below(2 ** 31), leaving };
   if (random.chance(0.1)) return { kind: "bit-rot", brokers: some, ...common };
   if (random.chance(0.08)) return { kind: "full-disk", brokers: some.slice(0, 1), ...common };
-  const stopped = shuffled(random, random.pick([some, some, brokers, all]));
+  if (random.chance(0.06)) return { kind: "metadata-rollback", brokers: some.slice(random.below(2)), ...common };
+  const voters = plan.controllers.length > 1 ? shuffled(random, plan.controllers).slice(random.pick([0, 0, 1, 2, 3])) : [];
+  const stopped = shuffled(random, random.pick([some, [...some, ...voters], [...brokers, ...voters], all]));
   const stops = random.chance(0.6) ? [random.pick(STOPS)] : STOPS;
   const damages = random.chance(0.4) ? [random.pick(DAMAGES)] : DAMAGES;
   const damageChance = random.pick([0, 0.4, 0.4, 0.7, 1]);
@@ -133,7 +142,7 @@ function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "re
     victims: stopped.map((nodeId) => ({
       nodeId,
       stop: random.pick(stops),
-      damage: brokers.includes(nodeId) && random.chance(damageChance) ? random.pick(damages) : undefined,
+      damage: nodeId === voters[0] || (brokers.includes(nodeId) && random.chance(damageChance)) ? random.pick(damages) : undefined,
     })),
     isSimultaneous: random.chance(0.5),
     isLong: random.chance(0.4),
@@ -151,12 +160,13 @@ function shuffled<T>(random: SeededRandom, items: readonly T[]): T[] {
 /** The names under which the summary counts an incident. */
 export function kindsOf(incident: Incident): string[] {
   const kinds =
-    incident.kind === "outage" ? incident.victims.flatMap(({ stop, damage }) => [stop, damage]) : [incident.kind];
+    incident.kind === "outage" ? incident.victims.flatMap(({ nodeId, stop, damage }) => [stop, damage && (VOTERS.includes(nodeId) ? "damaged-voter" : damage)]) : [incident.kind];
   return [...kinds, incident.leaving && "decommission"].filter((kind) => typeof kind === "string");
 }
 
 export function describeIncident(incident: Incident): string {
   const leaving = incident.leaving === undefined ? "" : `; decommission of ${incident.leaving}`;
+  if (incident.kind === "metadata-rollback") return `${incident.kind} while [${incident.brokers.join()}] are down${leaving}`;
   if (incident.kind !== "outage") return `${incident.kind} on ${incident.brokers.join()}${leaving}`;
   const { victims, isSimultaneous, isLong, returns } = incident;
   const stops = victims.map(({ nodeId, stop, damage }) => `${stop} of ${nodeId}${damage ? ` (${damage})` : ""}`);

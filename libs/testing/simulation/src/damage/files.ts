@@ -5,6 +5,9 @@ import { crc32c, HEADER_BYTES, isControl, Layout, LOG_OVERHEAD_BYTES, readRecord
 import type { Damage } from "./damage-plan";
 import { type Entry, idOf } from "./model";
 
+/** The segments of a partition, and the entries and snapshots of the metadata log. */
+const LOG_FILE = /\d\.(log|raftlog|checkpoint)$/;
+
 /** A copy whose operations take no time. */
 export function snapshotOf(disk: MemoryDisk): MemoryDisk {
   const copy = disk.copy("snapshot");
@@ -68,7 +71,7 @@ export async function damageDirectory(
   { older, random }: { older: MemoryDisk; random: SeededRandom },
 ): Promise<void> {
   const files = await filesIn(disk, directory);
-  const segments = files.filter((path) => path.endsWith(".log") && disk.contentOf(path).length > 0);
+  const segments = files.filter((path) => LOG_FILE.test(path) && disk.contentOf(path).length > 0);
   if (segments.length === 0) return;
   const remove = (paths: string[]) => Promise.all(paths.map((path) => disk.unlink(path)));
   const keepsIndexes = random.chance(0.5);
@@ -95,7 +98,7 @@ export async function damageDirectory(
     case "missing-segment":
       return void (await removeSegments([path]));
     case "lost-end": {
-      await removeSegments(files.filter((file) => file.endsWith(".log") && file > path));
+      await removeSegments(files.filter((file) => LOG_FILE.test(file) && file > path));
       const tornBytes = random.chance(0.5) ? 0 : random.below(batch.length);
       return disk.setContent(path, bytes.subarray(0, batch.byteOffset - bytes.byteOffset + tornBytes));
     }

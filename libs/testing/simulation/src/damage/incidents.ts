@@ -1,16 +1,15 @@
 import type { NodeId } from "@moldau/base";
 import { MemoryDisk } from "@moldau/disk";
 import type { SimulatedNode } from "../node/simulated-node";
-import { type Damage, type Incident, type Outage, type Topic, TOPICS, type Victim } from "./damage-plan";
+import { damageVoter, rollBackMetadata } from "./controllers";
+import { type Damage, type Incident, type Outage, type Topic, TOPICS } from "./damage-plan";
 import { damageDirectory, directoryOf, overwriteSegments, snapshotOf } from "./files";
 import { difference, type Scene } from "./scene";
-
-/** A service manager kills a process whose clean stop takes longer, as it does without a controller. */
-const STOP_MS = 5_000;
 
 /** When it returns, all processes run again. */
 export async function runIncident(scene: Scene, incident: Incident): Promise<void> {
   if (incident.kind === "outage") return runOutage(scene, incident);
+  if (incident.kind === "metadata-rollback") return rollBackMetadata(scene, incident.brokers);
   const brokers = incident.brokers.map((nodeId) => scene.world.nodes.get(nodeId)!);
   if (incident.kind === "full-disk") return fillDisk(scene, brokers[0]!);
   for (const node of brokers) {
@@ -35,22 +34,25 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
   for (const group of outage.isSimultaneous ? [victims] : victims.map((victim) => [victim])) {
     const writing = workload.write(random, random.below(4));
     await scene.sleep(random.below(20));
-    await stop(scene, group);
+    await scene.stop(group);
     await writing;
     await carryOn(scene);
   }
   if (outage.isLong) await outlastTombstones(scene);
   for (const { nodeId, damage } of victims) {
     const node = nodeOf(nodeId);
-    if (damage) await damageBroker(scene, node, damage, { older: older.get(nodeId) ?? node.disk, mayDestroy });
+    const apply = node.role === "controller" ? damageVoter : damageBroker;
+    if (damage) await apply(scene, node, damage, { older: older.get(nodeId) ?? node.disk, mayDestroy });
   }
   for (const nodeId of outage.returns) {
     world.note(`start of ${nodeId}`);
     nodeOf(nodeId).start();
+    // Only the other voters can reveal that a voter is outdated.
+    if (nodeOf(nodeId).role === "controller" && older.has(nodeId)) for (const id of scene.plan.controllers) nodeOf(id).start();
     if (random.chance(0.15)) {
       // What a process has found out about its logs must survive its next stop.
       await scene.sleep(random.below(random.pick([30, 300, 1_500])));
-      await stop(scene, [{ nodeId, stop: random.pick(["kill", "clean-stop"] as const) }]);
+      await scene.stop([{ nodeId, stop: random.pick(["kill", "clean-stop"] as const) }]);
       nodeOf(nodeId).start();
     }
     if (random.chance(0.7)) await carryOn(scene);
@@ -60,7 +62,7 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
 /** A copy of a stopped node has the marker of a clean stop. */
 async function backUp(scene: Scene, node: SimulatedNode): Promise<MemoryDisk> {
   if (scene.random.chance(0.6)) return snapshotOf(node.disk);
-  await stop(scene, [{ nodeId: node.nodeId, stop: "clean-stop" }]);
+  await scene.stop([{ nodeId: node.nodeId, stop: "clean-stop" }]);
   const copy = snapshotOf(node.disk);
   node.start();
   await scene.until("stays-offline", () => !node.isReady && `node ${node.nodeId}: ${node.notReady.join()}`);
@@ -82,25 +84,6 @@ async function outlastTombstones(scene: Scene): Promise<void> {
     await scene.workload.endTransactions();
     await scene.sleep(1_500);
   }
-}
-
-async function stop(scene: Scene, victims: readonly Pick<Victim, "nodeId" | "stop">[]): Promise<void> {
-  const { world, random } = scene;
-  await scene.inflict(() => {
-    for (const { nodeId, stop: kind } of victims) {
-      const node = world.nodes.get(nodeId)!;
-      world.note(`${kind} of ${nodeId}`);
-      if (kind === "clean-stop") node.stop(() => undefined);
-      else if (kind === "kill") node.crash("process");
-      else {
-        node.crash(random.chance(0.5) ? "onlySynced" : () => random.next());
-        scene.alarms.harm(nodeId, TOPICS);
-      }
-    }
-  });
-  const nodes = victims.map(({ nodeId }) => world.nodes.get(nodeId)!);
-  for (let ms = 0; ms < STOP_MS && nodes.some(({ alive }) => alive); ms += 50) await scene.sleep(50);
-  for (const node of nodes) node.crash("process");
 }
 
 /** Damage that would destroy the last copy of a record is left out, unless `mayDestroy` allows it. */

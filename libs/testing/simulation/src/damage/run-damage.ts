@@ -1,6 +1,7 @@
 import { type NodeId, SeededRandom } from "@moldau/base";
 import { cordonedBrokers } from "@moldau/metadata";
 import type { World } from "../world";
+import { expectVote } from "./controllers";
 import { type DamagePlan, describeIncident, TOPICS } from "./damage-plan";
 import { runIncident } from "./incidents";
 import { Broken } from "./model";
@@ -33,7 +34,7 @@ export async function runIncidents(world: World, plan: DamagePlan): Promise<{ ac
 
 async function play(scene: Scene): Promise<void> {
   const { world, plan, workload } = scene;
-  await expectReady(scene);
+  await scene.expectReady();
   await createTopics(scene);
   for (const topic of TOPICS) await scene.expectWrites(topic);
   await workload.write(scene.random, 12);
@@ -43,12 +44,13 @@ async function play(scene: Scene): Promise<void> {
     await workload.write(random, random.below(10));
     if (random.chance(0.2)) await workload.deleteRecords(random);
     await runIncident(scene, incident);
-    await expectReady(scene);
+    await scene.expectReady();
     if (incident.leaving !== undefined) await decommission(scene, incident.leaving);
     for (const topic of TOPICS) await scene.expectReads(topic);
     for (const topic of TOPICS) await scene.expectWrites(topic);
     for (const topic of TOPICS) await scene.expectRepair(topic);
-    await readFromEachReplica(scene);
+    await scene.readFromEachReplica();
+    for (const nodeId of scene.alarms.damagedVoters) await expectVote(scene, nodeId);
     scene.alarms.reset();
   }
 }
@@ -66,13 +68,6 @@ async function createTopics({ world, plan, random }: Scene): Promise<void> {
   );
 }
 
-function expectReady(scene: Scene): Promise<void> {
-  return scene.until("stays-offline", () => {
-    const node = [...scene.world.nodes.values()].find(({ isReady }) => !isReady);
-    return node !== undefined && `${node.role} ${node.nodeId} is not ready: ${node.notReady.join()}`;
-  });
-}
-
 /** Drains a broker, and then puts it back into service for the next incident. */
 async function decommission(scene: Scene, brokerId: NodeId): Promise<void> {
   const { admin } = scene.world;
@@ -85,17 +80,3 @@ async function decommission(scene: Scene, brokerId: NodeId): Promise<void> {
   await admin.decommission({ brokerId, action: "cancel" });
 }
 
-/** Only a leader shows whether its replica has deleted keys or aborted records. The last round restores the order of the replicas. */
-async function readFromEachReplica(scene: Scene): Promise<void> {
-  const { admin } = scene.world;
-  for (let round = 0; round < scene.plan.replicationFactor; round++) {
-    for (const topic of TOPICS) {
-      const { replicas } = scene.partitionOf(topic);
-      if (replicas.length > scene.plan.replicationFactor) continue;
-      await admin.reassign({ topic, partition: 0 }, [...replicas.slice(1), replicas[0]!]);
-    }
-    await admin.electLeaders();
-    await scene.sleep(50);
-    for (const topic of TOPICS) await scene.expectReads(topic);
-  }
-}

@@ -3,13 +3,15 @@ import type { MemoryDisk } from "@moldau/disk";
 import type { MetadataImage, PartitionImage } from "@moldau/metadata";
 import type { World } from "../world";
 import { Alarms } from "./alarms";
-import { type DamagePlan, type Topic, TOPICS } from "./damage-plan";
+import { type DamagePlan, type Topic, TOPICS, type Victim } from "./damage-plan";
 import { intactRecords, snapshotOf } from "./files";
 import { Broken, type DamageInvariant, describeEntries, describeOffsets, idOf } from "./model";
 import { Workload } from "./workload";
 
 /** Longer than a session and replica.lag.time.max.ms together, with their defaults. */
 const DEADLINE_MS = 75_000;
+/** A service manager kills a process whose clean stop takes longer, as it does without a controller. */
+const STOP_MS = 5_000;
 
 /** The ids of records, by topic. */
 export type Copies = ReadonlyMap<Topic, ReadonlySet<string>>;
@@ -22,6 +24,8 @@ export class Scene {
   random: SeededRandom;
   /** What the active controller has committed last. */
   image!: MetadataImage;
+  /** No controller may become active with less metadata. */
+  committedOffset = -1;
 
   constructor(
     readonly world: World,
@@ -31,14 +35,19 @@ export class Scene {
     this.workload = new Workload(world.admin.client);
     world.onControllerImage = (image) => {
       const before = this.image && TOPICS.map((topic) => this.partitionOf(topic));
+      if (image.offset < this.committedOffset) {
+        const offsets = `${image.offset}, but ${this.committedOffset} was committed`;
+        world.violation("metadata-lost" satisfies DamageInvariant, `the active controller has the metadata up to ${offsets}`);
+      }
       this.image = image;
+      this.committedOffset = image.offset;
       this.alarms.observe(image);
       for (const [at, topic] of TOPICS.entries()) {
         if (this.partitionOf(topic) !== before?.[at]) world.note(this.#describePartition(topic));
       }
     };
     world.onLog = ({ role, nodeId }, line) => {
-      if (!this.alarms.isFalse(line)) return;
+      if (!this.alarms.isFalse(nodeId, line)) return;
       const report = `${role} ${nodeId} reports "${line.message}" ${JSON.stringify(line.fields)}`;
       world.violation("false-alarm" satisfies DamageInvariant, report);
     };
@@ -99,6 +108,25 @@ export class Scene {
     }
   }
 
+async stop(victims: readonly Pick<Victim, "nodeId" | "stop">[]): Promise<void> {
+  const { world, random } = this;
+  await this.inflict(() => {
+    for (const { nodeId, stop: kind } of victims) {
+      const node = world.nodes.get(nodeId)!;
+      world.note(`${kind} of ${nodeId}`);
+      if (kind === "clean-stop") node.stop(() => undefined);
+      else if (kind === "kill") node.crash("process");
+      else {
+        node.crash(random.chance(0.5) ? "onlySynced" : () => random.next());
+        if (node.role === "broker") this.alarms.harm(nodeId, TOPICS);
+      }
+    }
+  });
+  const nodes = victims.map(({ nodeId }) => world.nodes.get(nodeId)!);
+  for (let ms = 0; ms < STOP_MS && nodes.some(({ alive }) => alive); ms += 50) await this.sleep(50);
+  for (const node of nodes) node.crash("process");
+}
+
   /** Partitions may be offline, but whatever is served must be right. */
   async checkSafety(): Promise<void> {
     await Promise.all(TOPICS.map((topic) => this.workload.read(topic)));
@@ -133,6 +161,28 @@ export class Scene {
       return replicas.length !== this.plan.replicationFactor && `${topic} has ${replicas.length} replicas`;
     });
   }
+
+expectReady(): Promise<void> {
+  return this.until("stays-offline", () => {
+    const node = [...this.world.nodes.values()].find(({ isReady }) => !isReady);
+    return node !== undefined && `${node.role} ${node.nodeId} is not ready: ${node.notReady.join()}`;
+  });
+}
+
+/** Only a leader shows whether its replica has deleted keys or aborted records. The last round restores the order of the replicas. */
+async readFromEachReplica(): Promise<void> {
+  const { admin } = this.world;
+  for (let round = 0; round < this.plan.replicationFactor; round++) {
+    for (const topic of TOPICS) {
+      const { replicas } = this.partitionOf(topic);
+      if (replicas.length > this.plan.replicationFactor) continue;
+      await admin.reassign({ topic, partition: 0 }, [...replicas.slice(1), replicas[0]!]);
+    }
+    await admin.electLeaders();
+    await this.sleep(50);
+    for (const topic of TOPICS) await this.expectReads(topic);
+  }
+}
 
   /** One line for each partition, with the intact offsets on each broker. */
   async describe(): Promise<string[]> {

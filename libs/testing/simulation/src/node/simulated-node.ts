@@ -77,7 +77,7 @@ export class SimulatedNode {
   #observer: RunningMetadataObserver | undefined;
   #starts = 0;
   readonly #diskBytes: number;
-  readonly #config: Config;
+  #config: Config;
 
   constructor(
     readonly spec: NodeSpec,
@@ -107,6 +107,11 @@ export class SimulatedNode {
   /** The node's metadata; undefined while it is down, and for controllers, which do not expose it. */
   get image(): MetadataImage | undefined {
     return this.#running === undefined || this.role === "controller" ? undefined : this.#observer?.image;
+  }
+
+  /** Adds settings to those of the spec, from the next start on. */
+  configure(settings: Readonly<Record<string, string>>): void {
+    this.#config = loadConfig({ overrides: new Map([...this.spec.config, ...Object.entries(settings)]) });
   }
 
   start(): void {
