@@ -35,3 +35,4 @@ export * from "./balancing/execute-plan";
 export * from "./balancing/move-progress";
 export { changeMirror } from "./mirrors/change-mirror";
 export { changeWorkloads } from "./workloads/change-workloads";
+export { continueAboveLogs } from "./nodes/older-metadata";

@@ -22,6 +22,7 @@ export {
   advertisedEndpoints,
   type NodeRegistration,
   type NodeRegistrationOptions,
+  RegistrationRefused,
   startNodeRegistration,
 } from "./registration/node-registration";
 export {
@@ -67,3 +68,4 @@ export { mergeMetrics } from "./process/merge-metrics";
 export { within } from "@moldau/timers";
 export { reportWaiting } from "./process/report-waiting";
 export { storeWorkloadChanges } from "./store-workload-changes";
+export { entryChecksum } from "@moldau/metadata-observer";

@@ -11,6 +11,10 @@ export interface MetadataObserver {
   readonly leaderId: NodeId;
   /** Whether the image has ever reached the high watermark that a controller announced. */
   readonly caughtUp: boolean;
+  /** The `entryChecksum` of the image's last entry; undefined after a snapshot. */
+  readonly lastChecksum?: number | undefined;
+  /** Whether the controllers have lost metadata that an earlier image had. It is set before the listeners get the older image. */
+  readonly isRolledBack?: boolean;
   /**
    * Calls `listener` after each update, in order; the observer's `image` is already new. A late subscriber is called at once with
    * a delta from the empty image. If a listener throws, that is logged and the others are still called. Returns a function that

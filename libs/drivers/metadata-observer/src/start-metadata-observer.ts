@@ -3,6 +3,7 @@ import type { MetadataUpdate } from "@moldau/contracts";
 import { diffImages, emptyImage, type MetadataDelta, type MetadataImage } from "@moldau/metadata";
 import type { ControllerAddress, Peers } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
+import { entryChecksum } from "./entry-checksum";
 import type { MetadataListener, RunningMetadataObserver } from "./observer";
 import { UpdateReader } from "./update-reader";
 
@@ -46,6 +47,8 @@ class Observer implements RunningMetadataObserver {
   image: MetadataImage = emptyImage();
   leaderId: NodeId = -1;
   caughtUp = false;
+  lastChecksum: number | undefined;
+  isRolledBack = false;
 
   private readonly listeners = new Set<MetadataListener>();
   private readonly waiters = new Set<Waiter>();
@@ -137,6 +140,7 @@ class Observer implements RunningMetadataObserver {
           nodeId,
           fromOffset: startOver ? 0 : this.image.offset + 1,
           clusterId: this.image.clusterId,
+          lastChecksum: this.lastChecksum,
         },
         {
           traceparent: "",
@@ -150,6 +154,9 @@ class Observer implements RunningMetadataObserver {
       for (;;) {
         const next = await this.nextWithin(iterator, silenceMs, aborter.signal);
         if (next === undefined || next.done === true) return heard;
+        // The snapshot of a controller that lags would look like the deletion of the newest topics.
+        const { snapshotBegin, lastOffset, isRollback } = next.value;
+        if (snapshotBegin && lastOffset < this.image.offset && !isRollback) return heard;
         heard = true;
         this.applying = true;
         await this.take(reader, next.value);
@@ -213,7 +220,13 @@ class Observer implements RunningMetadataObserver {
     }
     const next = done.value;
     if (next !== undefined) {
+      if (update.isRollback) {
+        this.isRolledBack = true;
+        const offsets = { applied: this.image.offset, offset: next.image.offset };
+        this.options.log.error(offsets, "the controllers have lost metadata that this node had applied");
+      }
       this.image = next.image;
+      this.lastChecksum = update.snapshotEnd ? undefined : entryChecksum(update);
       for (const listener of this.listeners) this.notify(listener, next.delta);
       for (const waiter of [...this.waiters]) {
         if (waiter.offset > this.image.offset) continue;

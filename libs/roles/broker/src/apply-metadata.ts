@@ -51,6 +51,7 @@ export interface MetadataApplierOptions {
   metrics: BrokerMetrics;
   throttles: ReplicationThrottles;
   tiering: Tiering;
+  acceptsOlderMetadata: boolean;
 }
 
 /**
@@ -228,9 +229,14 @@ export class MetadataApplier {
     const settings = this.settingsOf(topic);
     const other = store.logByName(topic, partition);
     if (other?.topicId !== undefined && other.topicId !== topicId) {
-      // The topic was deleted and created again while this broker was down.
-      context.telemetry.log.warn({ path: other.path }, "deleting the log of a deleted topic with the same name");
-      await store.deleteLog(other.topicId, partition);
+      // The topic was deleted and created again while this broker was down, unless the metadata is older than the log.
+      await this.#registered;
+      if (this.#stopped || !context.observer.image.topicsById.has(topicId)) return;
+      if (this.#options.acceptsOlderMetadata) await store.setAside(other.topicId, partition);
+      else {
+        context.telemetry.log.warn({ path: other.path }, "deleting the log of a deleted topic with the same name");
+        await store.deleteLog(other.topicId, partition);
+      }
     }
     if (!(await this.#mayOpen(topicId, partition))) return;
     const isNew = store.log(topicId, partition) === undefined;

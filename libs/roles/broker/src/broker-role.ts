@@ -23,6 +23,7 @@ import { createClaim } from "./requests/claim";
 import { createDeleteRecords } from "./requests/delete-records";
 import { createDescribeProducers } from "./requests/describe-producers";
 import { createDescribeReplicas } from "./requests/describe-replicas";
+import { AppliedMetadata } from "./directories/applied-metadata";
 import { directoryGauges } from "./directories/directory-gauges";
 import { DirectoryAssignments } from "./directories/directory-assignments";
 import { DirectoryMoves } from "./directories/directory-moves";
@@ -100,14 +101,16 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   await tiering.markDisks(directories);
   const absent = await AbsentReplicas.open(context, store);
   const setAside = await SetAsideFiles.open(context, store);
+  const applied = await AppliedMetadata.open(context, store);
+  if (applied.acceptsOlder) facts = { ...facts, previousNodeEpoch: -1, previousIncarnationIds: [] };
   // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
   // If it ends before it has reported lost logs, its next start counts as unclean, because the checkpoints may no longer show them.
   await recordRunningIncarnation(context, store, {
     brokerEpoch: facts.lostLogs ? -1 : facts.previousNodeEpoch,
     incarnationIds: [...(facts.lostLogs ? [] : facts.previousIncarnationIds), incarnationId],
   });
-  const registration = register(context, { store, partitions }, clusterId, facts);
-  const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering, absent, setAside });
+  const registration = register(context, { store, partitions, applied }, clusterId, facts);
+  const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering, absent, setAside, applied });
   running = parts;
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);
@@ -118,6 +121,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     const windowBytes = config.number("moldau.replication.stream.window.bytes");
     services.offerStreams?.((followerId, sender) => new StreamToFollower(core, { followerId, sender, windowBytes }));
   }
+  applied.follow(() => parts.applier.stop());
   parts.applier.start();
   parts.housekeeping.start();
   parts.cleaner.start();
@@ -160,6 +164,7 @@ interface BrokerBase {
   tiering: Tiering;
   absent: AbsentReplicas;
   setAside: SetAsideFiles;
+  applied: AppliedMetadata;
 }
 
 /** Everything that runs in a broker. */
@@ -212,7 +217,7 @@ async function recordRunningIncarnation(
 
 function register(
   context: RoleContext,
-  { store, partitions }: Pick<BrokerBase, "store" | "partitions">,
+  { store, partitions, applied }: Pick<BrokerBase, "store" | "partitions" | "applied">,
   clusterId: string,
   facts: DirectoryFacts,
 ): NodeRegistration {
@@ -228,6 +233,7 @@ function register(
     previousNodeEpoch,
     previousIncarnationIds,
     lostLogs,
+    appliedMetadata: applied,
     offlineLogDirs: () => idsOf(false),
     demotions: () => ({
       fullLogDirs: store.directories().flatMap(({ isFull, directoryId }) => (isFull ? (directoryId ?? []) : [])),
@@ -275,6 +281,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     isrChanges,
     absent,
     directories: assignments,
+    acceptsOlderMetadata: base.applied.acceptsOlder,
     moves,
     registration,
     metrics,
@@ -347,6 +354,7 @@ async function stopParts(parts: BrokerParts): Promise<void> {
   applier.stop();
   isrChanges.stop();
   assignments.stop();
+  await parts.applied.stop();
   await parts.tiering.uploadBeforeStop();
   await parts.tiering.stop();
   await moves.stop();

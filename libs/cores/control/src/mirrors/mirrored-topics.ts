@@ -25,7 +25,6 @@ import {
   mirrorStopOf,
   mirrorStopRecord,
   type MirrorTopicChange,
-  type PartitionImage,
   record,
   type SourceTopic,
   type TopicImage,
@@ -34,6 +33,7 @@ import {
 } from "@moldau/metadata";
 import { incrementalAlterConfigs } from "../configuration/alter-configs";
 import { isActiveBroker } from "../replicas/leadership";
+import { withLeaderEpoch } from "../replicas/leader-epoch";
 import { createTopics, newPartition } from "../topics/create-topics";
 import { retainDeletedTopics } from "../topics/deleted-topics";
 import { placeReplicas } from "../topics/placement";
@@ -249,22 +249,3 @@ export function changePartitions(
   return [...records.values()];
 }
 
-/** A PartitionChangeRecord can only add 1 to the epoch, so the partition is written again. */
-function withLeaderEpoch(topicId: Uuid, partition: PartitionImage, leaderEpoch: number): MetadataRecord {
-  const { replicas, isr, leader, leaderRecoveryState, directories } = partition;
-  return record("PartitionRecord", {
-    partitionId: partition.partition,
-    topicId,
-    replicas,
-    isr,
-    removingReplicas: partition.removing,
-    addingReplicas: partition.adding,
-    leader,
-    leaderRecoveryState,
-    leaderEpoch,
-    partitionEpoch: partition.partitionEpoch + 1,
-    directories,
-    eligibleLeaderReplicas: partition.elr,
-    lastKnownElr: partition.lastKnownElr,
-  });
-}

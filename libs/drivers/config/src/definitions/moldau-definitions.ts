@@ -221,6 +221,12 @@ export const moldauRows: readonly ConfigDefinition[] = [
     "File for the audit log: JSON lines about authentication, denied requests and changes; empty " +
       "disables it. It is rotated like moldau.log.file, and recreated if it is renamed or removed.",
   ),
+  define(
+    "boolean",
+    "moldau.broker.accept.older.metadata",
+    false,
+    "Lets a broker start although the controllers have lost metadata that it had applied. Set it for one start of all brokers.",
+  ),
   define("int", "moldau.log.file.max.count", 10, "Number of log files to keep, including the current one.", {
     min: 1,
   }),

@@ -1,6 +1,6 @@
 import { backoffMs, formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
-import type { Demotions, Endpoint } from "@moldau/contracts";
+import type { Demotions, Endpoint, RegisterNodeRequest } from "@moldau/contracts";
 import {
   clusterFeatures,
   BROKERS_ONLY_MARKER,
@@ -32,6 +32,8 @@ export interface NodeRegistrationOptions {
   previousIncarnationIds?: readonly Uuid[];
   /** The logs that have lost records nevertheless. */
   lostLogs?: { shortened: string[]; emptied: string[] } | undefined;
+  /** What the controller compares with its metadata log. `onRollback` is called if the log lacks it. */
+  appliedMetadata?: { describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs">; onRollback(): void };
   /** Called after each registration, also repeated ones. */
   onRegistered?(nodeEpoch: number): void;
   /** Log directories that have failed since the start. */
@@ -258,6 +260,7 @@ class Registration implements NodeRegistration {
         lostLogs: this.#options.lostLogs,
         shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
         mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
+        ...this.#options.appliedMetadata?.describe(),
       },
       this.#call(),
     );
@@ -271,6 +274,11 @@ class Registration implements NodeRegistration {
             `${reply.errorMessage} Its data is in ${dirs}: choose other directories, or start the cluster that they belong to.`,
           ),
         );
+        return false;
+      }
+      if (reply.errorCode === KafkaError.OFFSET_OUT_OF_RANGE) {
+        this.stop();
+        this.#options.appliedMetadata?.onRollback();
         return false;
       }
       // The other rejections pass without the operator.

@@ -1,4 +1,5 @@
 import type { Steps } from "@moldau/base";
+import type { MetadataPosition } from "@moldau/contracts";
 import {
   commitPreparedChange,
   diffImages,
@@ -10,6 +11,7 @@ import {
   readMetadataRecord,
   unpackEntry,
 } from "@moldau/metadata";
+import { entryChecksum } from "@moldau/host";
 import type { CommittedEntry, LoadedSnapshot, Quorum } from "../quorum";
 
 /** A committed entry, as it is sent to watchers. */
@@ -71,6 +73,14 @@ export class MetadataLog {
   /** Whether all entries after `offset` are still in memory. */
   hasEntriesAfter(offset: number): boolean {
     return offset >= this.tailStart;
+  }
+
+  /** Whether this controller has applied that entry. One that is no longer in memory is assumed to be the same. */
+  includes({ offset, checksum }: MetadataPosition): boolean {
+    if (offset > this.image.offset) return false;
+    if (offset <= this.tailStart || checksum === undefined) return true;
+    const entry = this.next(offset - 1);
+    return entry?.offset === offset && entryChecksum(entry) === checksum;
   }
 
   /** The first entry after `offset`; undefined if there is none yet. */

@@ -1,4 +1,5 @@
 import type { MetadataUpdate } from "@moldau/contracts";
+import { entryChecksum } from "@moldau/host";
 import { MetadataLog } from "./metadata-log";
 import { startSnapshots } from "./snapshots";
 import { FakeQuorum, feature, settle } from "../testing/fake-quorum";
@@ -92,7 +93,21 @@ it("waits if the watcher is ahead, but sends it a snapshot if this controller is
   quorum.commitOthers(feature("c"));
   expect(kindOf(await later)).toBe("entry 3");
   quorum.isActive = true;
-  expect((await watch(50)()).snapshotBegin).toBe(true);
+  expect(await watch(50)()).toMatchObject({ snapshotBegin: true, isRollback: true });
+});
+
+it("does not roll a watcher back if this controller has been replaced without knowing it", async () => {
+  quorum.commitOthers(feature("a"));
+  quorum.readBarrier = () => Promise.reject(new Error("no majority"));
+  expect(kindOf(await watch(3)())).toBe("nothing new at 2");
+});
+
+it("rolls a watcher back that has another entry at its offset", async () => {
+  for (const name of ["a", "b"]) quorum.commitOthers(feature(name));
+  const source = { metadata, quorum, stopping: stopping.signal };
+  const first = async (lastChecksum: number) => (await watchMetadata(source, { fromOffset: 2, lastChecksum }).next()).value;
+  expect(await first(entryChecksum(metadata.next(0)!))).toMatchObject({ snapshotBegin: false, lastOffset: 2 });
+  expect(await first(entryChecksum(metadata.next(1)!))).toMatchObject({ snapshotBegin: true, isRollback: true });
 });
 
 it("sends heartbeats, and an update when the leader changes", async () => {

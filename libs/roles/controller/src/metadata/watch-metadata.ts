@@ -14,7 +14,7 @@ const LEADERLESS_HEARTBEATS_MAX = 6;
 
 export interface WatchSource {
   readonly metadata: MetadataLog;
-  readonly quorum: Pick<Quorum, "leaderId" | "isActive"> & Partial<Pick<Quorum, "describe" | "controllers">>;
+  readonly quorum: Pick<Quorum, "leaderId" | "isActive" | "readBarrier"> & Partial<Pick<Quorum, "describe" | "controllers">>;
   /** Aborted when this controller stops. Then all streams end. */
   readonly stopping: AbortSignal;
   readonly heartbeatMs?: number;
@@ -22,15 +22,15 @@ export interface WatchSource {
 }
 
 /**
- * Streams the committed metadata from the watcher's offset on. Any controller can do this, active or not. There are three cases:
+ * Streams the committed metadata from the watcher's offset on. Any controller can do this, active or not. There are four cases:
  * - The watcher has no metadata, or the entries after its offset are no longer in memory: it gets a snapshot, in several updates.
  * - The watcher follows the log: it gets one entry per update, as fast as it reads them. A slow one needs a snapshot in the end.
- * - The watcher is ahead of this controller: the stream waits for the entries. But if this controller is active, the watcher's entries are
- *   not in the log of this cluster, and it gets a snapshot.
+ * - The watcher is ahead of this controller: the stream waits for the entries.
+ * - The watcher has entries that the quorum has lost: it gets a snapshot that is marked as a rollback.
  */
 export async function* watchMetadata(
   source: WatchSource,
-  request: Pick<WatchMetadataRequest, "fromOffset">,
+  request: Pick<WatchMetadataRequest, "fromOffset" | "lastChecksum">,
   signal?: AbortSignal,
 ): AsyncGenerator<MetadataUpdate, void> {
   const { metadata, quorum, stopping, heartbeatMs = HEARTBEAT_MS } = source;
@@ -38,21 +38,26 @@ export async function* watchMetadata(
   let sentLeaderId: number | undefined;
   let leaderless = 0;
   const ended = () => stopping.aborted || signal?.aborted === true;
+  let isCompared = position < 0;
   while (!ended()) {
+    let isRollback = false;
+    if (!isCompared && (position <= metadata.image.offset || (await hasAllCommitted(source)))) {
+      isCompared = true;
+      isRollback = !metadata.includes({ offset: position, checksum: request.lastChecksum });
+    }
     const { image } = metadata;
-    const isAhead = quorum.isActive && position > image.offset;
-    if (position < 0 || !metadata.hasEntriesAfter(position) || isAhead) {
+    if (position < 0 || !metadata.hasEntriesAfter(position) || isRollback) {
       if (image.offset >= 0) {
         for (const update of snapshotUpdates(source, image)) {
           if (ended()) return;
-          yield update;
+          yield isRollback ? { isRollback, ...update } : update;
           if (!update.snapshotEnd) await nextTurn();
         }
         sentLeaderId = undefined;
         position = image.offset;
         continue;
       }
-    } else {
+    } else if (isCompared) {
       const entry = metadata.next(position);
       if (entry !== undefined) {
         position = entry.offset;
@@ -75,6 +80,15 @@ export async function* watchMetadata(
     sentLeaderId = quorum.leaderId;
     yield heartbeat(source, position);
   }
+}
+
+/** An active controller may have been replaced without knowing it, and a follower may have applied an entry before it. */
+async function hasAllCommitted({ quorum, metadata }: WatchSource): Promise<boolean> {
+  if (!quorum.isActive || metadata.image.offset < 0) return false;
+  return quorum.readBarrier().then(
+    () => true,
+    () => false,
+  );
 }
 
 function heartbeat(source: WatchSource, position: number): MetadataUpdate {

@@ -4,6 +4,7 @@ import {
   allocateProducerIds,
   alterPartitionInSteps,
   assignReplicasToDirsInSteps,
+  continueAboveLogs,
   type ControlSettings,
   heartbeatInSteps,
   mayChangeNode,
@@ -13,7 +14,7 @@ import {
 import type { MetadataImage } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
-import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
+import { type ControllerQueue, isTemporaryFailure, NotActiveError } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
 import type { LastHeartbeats } from "./older-releases";
@@ -27,8 +28,8 @@ import {
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
-  metadata: Pick<MetadataLog, "image">;
-  quorum: Pick<Quorum, "isActive" | "leaderId">;
+  metadata: Pick<MetadataLog, "image" | "includes">;
+  quorum: Pick<Quorum, "isActive" | "leaderId" | "readBarrier">;
   settings: ControlSettings;
   sessions: NodeSessions;
   heartbeats: LastHeartbeats;
@@ -66,11 +67,28 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     return rejection;
   };
 
+  /** A node of another cluster is rejected for that reason instead. */
+  const lacksMetadataOf = async ({ appliedMetadata, clusterId }: RegisterNodeRequest): Promise<boolean> => {
+    if (appliedMetadata === undefined || metadata.includes(appliedMetadata)) return false;
+    await quorum.readBarrier().catch((error: Error) => Promise.reject(new NotActiveError(error.message)));
+    // A new cluster has its id when its first records are committed.
+    await queue.decide(() => ({ records: [], reply: undefined }));
+    return clusterId === metadata.image.clusterId && !metadata.includes(appliedMetadata);
+  };
+  const notRegistered = (errorCode: number) => {
+    return { errorCode, errorMessage: "", nodeEpoch: -1, leaderId: quorum.leaderId, clusterId: metadata.image.clusterId };
+  };
+
   return {
     registerNode: (request) =>
       orNotActive(
         async () => {
-          const { nodeId, roles } = request;
+          const { nodeId, roles, logEpochs } = request;
+          if (await lacksMetadataOf(request)) {
+            log.warn({ nodeId }, "registration rejected: the broker has applied metadata that the controllers have lost");
+            return notRegistered(KafkaError.OFFSET_OUT_OF_RANGE);
+          }
+          if (logEpochs) await queue.decide((image) => continueAboveLogs(image, logEpochs.logs));
           const isOlder = isOlderNode(metadata.image, request) || lacksStreamsGroups(metadata.image, request);
           const withoutMirrors = lacksMirrors(metadata.image, request)
             ? await queue.decide((image) => admitNodeWithoutMirrors(image, nodeId))
@@ -101,13 +119,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
             clusterId: metadata.image.clusterId,
           };
         },
-        () => ({
-          errorCode: KafkaError.NOT_CONTROLLER,
-          errorMessage: "",
-          nodeEpoch: -1,
-          leaderId: quorum.leaderId,
-          clusterId: metadata.image.clusterId,
-        }),
+        () => notRegistered(KafkaError.NOT_CONTROLLER),
       ),
 
     heartbeat: (request) =>

@@ -42,6 +42,14 @@ function write(parts: Partial<Write>): Write {
   return { sequence: sequence++, entries: [], messagesAfter: [], ...parts };
 }
 
+/** Leaves the files as a crash does after the entries are written, and before the end of the log is recorded. */
+async function closeDuringWrite(storage: QuorumStorage, written: Entry[]): Promise<void> {
+  const end = await readFile(join(directory, "log-end"));
+  await storage.write([write({ entries: written })]);
+  await storage.close();
+  await writeFile(join(directory, "log-end"), end);
+}
+
 const snapshotAt = (index: number, term = 1): SnapshotMetadata => ({
   index,
   term,
@@ -106,8 +114,7 @@ it("removes a write that a crash interrupted at any byte, and keeps all entries 
   await storage.write([write({ entries: entries(1, 3) })]);
   const path = join(directory, "00000000000000000001.raftlog");
   const synced = (await stat(path)).size;
-  await storage.write([write({ entries: entries(4, 6) })]);
-  await storage.close();
+  await closeDuringWrite(storage, entries(4, 6));
   const whole = (await stat(path)).size;
   const frame = (whole - synced) / 3;
   for (let size = synced; size < whole; size += 5) {
@@ -131,8 +138,7 @@ it("removes a write that a crash interrupted at any byte, and keeps all entries 
 it("distinguishes an interrupted write, whose later part is on disk, from damage to synced entries", async () => {
   const { storage } = await open();
   await storage.write([write({ entries: entries(1, 3) })]);
-  await storage.write([write({ entries: entries(4, 6) })]);
-  await storage.close();
+  await closeDuringWrite(storage, entries(4, 6));
   const path = join(directory, "00000000000000000001.raftlog");
   const content = await readFile(path);
   const damagedAt = async (needle: string): Promise<OpenedStorage> => {
@@ -244,4 +250,40 @@ it("refuses a state file that is damaged, or belongs to another node", async () 
   );
   await writeFile(join(directory, "quorum-state"), "{");
   await expect(open()).rejects.toThrow(/quorum-state: damaged/);
+});
+
+it("stops a single voter whose log is shortened, until the operator accepts the loss", async () => {
+  const { storage } = await open();
+  await storage.write([write({ entries: entries(1, 4) })]);
+  await storage.close();
+  const path = join(directory, "00000000000000000001.raftlog");
+  await truncate(path, (await stat(path)).size / 2);
+  await expect(open()).rejects.toThrow(/ends with entry 2, but was written up to entry 4.* delete its file log-end/);
+  await rm(join(directory, "log-end"));
+  const again = await open();
+  expect(plain(again.entries)).toEqual(entries(1, 2));
+  await again.storage.close();
+});
+
+it("remembers the lost end of a log across restarts, until it has the entries again", async () => {
+  const lostEnds: unknown[] = [];
+  const run = async (written: Entry[]) => {
+    const { storage, lostEnd } = await open({ hasOtherVoters: () => true, segmentBytes: 100 });
+    lostEnds.push(lostEnd?.index);
+    await storage.write([write({ entries: written })]);
+    await storage.close();
+  };
+  await run(entries(1, 6));
+  await rm(join(directory, "00000000000000000003.raftlog"));
+  for (const written of [entries(3, 4), entries(5, 6), []]) await run(written);
+  expect(lostEnds).toEqual([undefined, 6, 6, undefined]);
+  expect(await readdir(directory)).toContain("00000000000000000005.raftlog.damaged");
+});
+
+it("does not send a snapshot that was damaged after the start", async () => {
+  const { storage } = await open();
+  await storage.saveSnapshot(snapshotAt(5), bytes("whole"));
+  await writeFile(join(directory, "00000000000000000005-0000000001.checkpoint"), "W", { flag: "r+" });
+  await expect(storage.readChunk(snapshotAt(5), 0, 100)).rejects.toThrow(/damaged snapshot/);
+  await storage.close();
 });

@@ -41,6 +41,10 @@ export class FakeQuorum {
     });
   }
 
+  readBarrier(): Promise<void> {
+    return Promise.resolve();
+  }
+
   onCommitted(listener: (entry: CommittedEntry) => ListenerResult): void {
     this.committed.push(listener);
   }

@@ -202,7 +202,8 @@ export class Network {
     return {
       broker: (nodeId) => service(nodeId, BrokerDefinition),
       coordinator: (nodeId) => service(nodeId, CoordinatorDefinition),
-      quorum: (nodeId) => service(nodeId, QuorumDefinition),
+      // The bootstrap addresses of a dynamic quorum have the ids from -2 down.
+      quorum: (nodeId) => service(voters[-2 - nodeId] ?? nodeId, QuorumDefinition),
       node: (nodeId) => service(nodeId, NodeDefinition),
       controller: () => controller,
       openStream: (leaderId, receiver) => {

@@ -44,7 +44,32 @@ export interface RegisterNodeRequest {
     | number
     | undefined;
   /** The same for moldau.mirror.version. */
-  mirrorVersion?: number | undefined;
+  mirrorVersion?:
+    | number
+    | undefined;
+  /** The newest metadata that the broker's logs have followed. If the metadata log lacks it, the error is OFFSET_OUT_OF_RANGE. */
+  appliedMetadata?:
+    | MetadataPosition
+    | undefined;
+  /** Sent instead by a broker that accepts older metadata. The controller continues above these epochs. */
+  logEpochs?: LogEpochs | undefined;
+}
+
+/** A committed entry of the metadata log. */
+export interface MetadataPosition {
+  offset: number;
+  /** CRC-32 of its records, starting from its epoch; absent if it was received in a snapshot. */
+  checksum?: number | undefined;
+}
+
+export interface LogEpochs {
+  logs: LogEpoch[];
+}
+
+export interface LogEpoch {
+  topicId: string;
+  partition: number;
+  leaderEpoch: number;
 }
 
 /** Logs that lack records which their checkpoints prove they had, as "topic-partition". */
@@ -234,6 +259,8 @@ export interface WatchMetadataRequest {
   /** First offset to send; 0 for a watcher without metadata. */
   fromOffset: number;
   clusterId: string;
+  /** Of the entry before `from_offset`, as in MetadataPosition. */
+  lastChecksum?: number | undefined;
 }
 
 export interface MetadataUpdate {
@@ -254,7 +281,11 @@ export interface MetadataUpdate {
   /** The highest committed offset. A watcher has caught up once it has applied it. */
   highWatermark: number;
   /** Addresses of the controllers, in the first update of a snapshot and in heartbeats; absent if the configuration lists them. */
-  controllers?: ControllerList | undefined;
+  controllers?:
+    | ControllerList
+    | undefined;
+  /** In a snapshot: the metadata log lacks entries that the watcher has applied. */
+  isRollback?: boolean | undefined;
 }
 
 function createBaseEndpoint(): Endpoint {
@@ -350,6 +381,8 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     lostLogs: undefined,
     shareVersion: undefined,
     mirrorVersion: undefined,
+    appliedMetadata: undefined,
+    logEpochs: undefined,
   };
 }
 
@@ -390,6 +423,12 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     if (message.mirrorVersion !== undefined) {
       writer.uint32(248).int32(message.mirrorVersion);
+    }
+    if (message.appliedMetadata !== undefined) {
+      MetadataPosition.encode(message.appliedMetadata, writer.uint32(562).fork()).join();
+    }
+    if (message.logEpochs !== undefined) {
+      LogEpochs.encode(message.logEpochs, writer.uint32(570).fork()).join();
     }
     return writer;
   },
@@ -501,6 +540,193 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             }
 
             message.mirrorVersion = reader.int32();
+            continue;
+          }
+          case 70: {
+            if (tag !== 562) {
+              break;
+            }
+
+            message.appliedMetadata = MetadataPosition.decode(reader, reader.uint32());
+            continue;
+          }
+          case 71: {
+            if (tag !== 570) {
+              break;
+            }
+
+            message.logEpochs = LogEpochs.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseMetadataPosition(): MetadataPosition {
+  return { offset: 0, checksum: undefined };
+}
+
+export const MetadataPosition: MessageFns<MetadataPosition> = {
+  encode(message: MetadataPosition, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.offset !== 0) {
+      writer.uint32(8).int64(message.offset);
+    }
+    if (message.checksum !== undefined) {
+      writer.uint32(16).uint32(message.checksum);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): MetadataPosition {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseMetadataPosition();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.checksum = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLogEpochs(): LogEpochs {
+  return { logs: [] };
+}
+
+export const LogEpochs: MessageFns<LogEpochs> = {
+  encode(message: LogEpochs, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.logs) {
+      LogEpoch.encode(v!, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogEpochs {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogEpochs();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.logs.push(LogEpoch.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLogEpoch(): LogEpoch {
+  return { topicId: "", partition: 0, leaderEpoch: 0 };
+}
+
+export const LogEpoch: MessageFns<LogEpoch> = {
+  encode(message: LogEpoch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.leaderEpoch !== 0) {
+      writer.uint32(24).int32(message.leaderEpoch);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LogEpoch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLogEpoch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.leaderEpoch = reader.int32();
             continue;
           }
         }
@@ -2348,7 +2574,7 @@ export const ChangeWorkloadsReply: MessageFns<ChangeWorkloadsReply> = {
 };
 
 function createBaseWatchMetadataRequest(): WatchMetadataRequest {
-  return { nodeId: 0, fromOffset: 0, clusterId: "" };
+  return { nodeId: 0, fromOffset: 0, clusterId: "", lastChecksum: undefined };
 }
 
 export const WatchMetadataRequest: MessageFns<WatchMetadataRequest> = {
@@ -2361,6 +2587,9 @@ export const WatchMetadataRequest: MessageFns<WatchMetadataRequest> = {
     }
     if (message.clusterId !== "") {
       writer.uint32(26).string(message.clusterId);
+    }
+    if (message.lastChecksum !== undefined) {
+      writer.uint32(32).uint32(message.lastChecksum);
     }
     return writer;
   },
@@ -2402,6 +2631,14 @@ export const WatchMetadataRequest: MessageFns<WatchMetadataRequest> = {
             message.clusterId = reader.string();
             continue;
           }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.lastChecksum = reader.uint32();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2426,6 +2663,7 @@ function createBaseMetadataUpdate(): MetadataUpdate {
     clusterId: "",
     highWatermark: 0,
     controllers: undefined,
+    isRollback: undefined,
   };
 }
 
@@ -2457,6 +2695,9 @@ export const MetadataUpdate: MessageFns<MetadataUpdate> = {
     }
     if (message.controllers !== undefined) {
       ControllerList.encode(message.controllers, writer.uint32(74).fork()).join();
+    }
+    if (message.isRollback !== undefined) {
+      writer.uint32(80).bool(message.isRollback);
     }
     return writer;
   },
@@ -2544,6 +2785,14 @@ export const MetadataUpdate: MessageFns<MetadataUpdate> = {
             }
 
             message.controllers = ControllerList.decode(reader, reader.uint32());
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.isRollback = reader.bool();
             continue;
           }
         }

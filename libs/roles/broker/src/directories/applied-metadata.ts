@@ -1,0 +1,102 @@
+import { join } from "node:path";
+import type { MetadataPosition, RegisterNodeRequest } from "@moldau/contracts";
+import { readText, replaceFile } from "@moldau/disk";
+import { RegistrationRefused, type RoleContext, seesOwnRegistration } from "@moldau/host";
+import type { LogStore } from "@moldau/segment-store";
+
+const FILE = ".moldau_applied_metadata";
+const ACCEPT_KEY = "moldau.broker.accept.older.metadata";
+/** A burst of metadata changes shares one write. */
+const WRITE_DELAY_MS = 200;
+
+/**
+ * Keeps the position of the newest applied metadata in each log directory, and stops the broker if the controllers lose that
+ * entry. With older metadata, it would delete the logs of newer topics, apply an older retention, and follow outdated leaders.
+ */
+export class AppliedMetadata {
+  /** The operator has allowed older metadata, so neither its ISRs nor its deletions can be trusted at this start. */
+  readonly acceptsOlder: boolean;
+  #position: MetadataPosition | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #writing: Promise<unknown> = Promise.resolve();
+  #unsubscribe: (() => void) | undefined;
+  #halt: (() => void) | undefined;
+
+  private constructor(
+    private readonly context: RoleContext,
+    private readonly store: LogStore,
+  ) {
+    this.acceptsOlder = context.config.boolean(ACCEPT_KEY);
+  }
+
+  static async open(context: RoleContext, store: LogStore): Promise<AppliedMetadata> {
+    const { config, disk, telemetry } = context;
+    const applied = new AppliedMetadata(context, store);
+    if (applied.acceptsOlder) telemetry.log.warn(`${ACCEPT_KEY} is set; remove it when all brokers have started`);
+    // With tiered storage, the controllers compare their metadata with the bucket, and a restore begins a new metadata log.
+    if (applied.acceptsOlder || config.boolean("remote.log.storage.system.enable")) return applied;
+    for (const path of applied.#paths()) {
+      const found = parse(await readText(disk, path).catch(() => ""));
+      if (found && found.offset > (applied.#position?.offset ?? -1)) applied.#position = found;
+    }
+    return applied;
+  }
+
+  /** Call this before anything else of the broker follows the metadata. `halt` must keep it from acting on the current image. */
+  follow(halt: () => void): void {
+    const { observer } = this.context;
+    this.#halt = halt;
+    this.#unsubscribe = observer.subscribe((_, { offset }) => {
+      if (observer.isRolledBack) return this.onRollback();
+      if (!seesOwnRegistration(this.context)) return;
+      this.#position = { offset, checksum: observer.lastChecksum };
+      this.#timer ??= setTimeout(() => this.#write(), WRITE_DELAY_MS);
+    });
+  }
+
+  describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs"> {
+    if (this.#position || !this.acceptsOlder) return { appliedMetadata: this.#position };
+    const logs = [...this.store.logs()].flatMap(({ topicId, partition, leaderEpochs: { latest } }) =>
+      topicId === undefined || latest === undefined ? [] : [{ topicId, partition, leaderEpoch: latest.epoch }],
+    );
+    return { logEpochs: { logs } };
+  }
+
+  onRollback(): void {
+    this.#unsubscribe?.();
+    this.#halt?.();
+    this.context.fatal(
+      new RegistrationRefused(
+        "The controllers have lost metadata that this broker had applied, so it stops to protect its logs. Start the controllers on " +
+          `their newest disks. If those are lost, stop all brokers, and start them once with ${ACCEPT_KEY}=true.`,
+      ),
+    );
+  }
+
+  async stop(): Promise<void> {
+    this.#unsubscribe?.();
+    if (this.#timer) this.#write();
+    await this.#writing;
+  }
+
+  /** After a failure, the file keeps an earlier position, which is still true. */
+  #write(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const write = (path: string) => replaceFile(this.context.disk, path, JSON.stringify(this.#position));
+    this.#writing = this.#writing.then(() => Promise.allSettled(this.#paths().map(write)));
+  }
+
+  #paths(): string[] {
+    return this.store.directories().flatMap(({ path, offline }) => (offline ? [] : [join(path, FILE)]));
+  }
+}
+
+function parse(text: string): MetadataPosition | undefined {
+  try {
+    const position = JSON.parse(text) as MetadataPosition;
+    return Number.isSafeInteger(position.offset) ? position : undefined;
+  } catch {
+    return undefined;
+  }
+}
