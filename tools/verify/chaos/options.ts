@@ -9,6 +9,7 @@ export const faultClasses = [
   "disk-full",
   "disk-error",
   "power-cut",
+  "damage",
   "clock",
   "client",
   "membership",

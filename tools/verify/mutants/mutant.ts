@@ -2,6 +2,7 @@ import type { Invariant } from "@moldau/history";
 import type {
   BalancerInvariant,
   BucketInvariant,
+  DamageInvariant,
   MirrorInvariant,
   QueueInvariant,
   RecoveryInvariant,
@@ -32,6 +33,7 @@ export interface Mutant extends Edit {
     | Invariant
     | BalancerInvariant
     | BucketInvariant
+    | DamageInvariant
     | MirrorInvariant
     | RecoveryInvariant
     | QueueInvariant

@@ -2,6 +2,8 @@ export { BALANCER_PROFILE } from "./balancer/balancer-plan";
 export type { BalancerInvariant } from "./balancer/move-checks";
 export { ClientCluster } from "./client-cluster";
 export { DAMAGE_PROFILE } from "./damage/damage-plan";
+export { damageDirectory } from "./damage/files";
+export type { DamageInvariant } from "./damage/model";
 export { minimise } from "./minimise";
 export { MIRROR_PROFILE } from "./mirror/mirror-plan";
 export type { MirrorInvariant } from "./mirror/model";

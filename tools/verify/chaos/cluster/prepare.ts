@@ -60,7 +60,8 @@ export async function prepare(
     options.hostile;
   const wanted = new Set(withoutFaults ? [] : options.faults);
   // Releases differ in what they need to listen beyond loopback, and the first one refuses keys that it does not know.
-  const noNamespaces = options.upgradeFrom === undefined ? await namespacesRefused() : "an upgrade runs on loopback";
+  const usesLoopback = options.upgradeFrom !== undefined || [...wanted].join() === "damage";
+  const noNamespaces = usesLoopback ? "this run uses loopback" : await namespacesRefused();
   const hasCertificates = options.overrides.some((item) => item.startsWith("moldau.cluster.certificates="));
   const noDisks = ["disk-full", "power-cut"].some((name) => wanted.has(name as FaultClass))
     ? await disksRefused(directory)

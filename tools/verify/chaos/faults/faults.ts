@@ -1,6 +1,7 @@
 // Injects the scheduled faults into the running cluster and heals them.
 import { createAdmin } from "@moldau/client";
 import { holdsWithin } from "@moldau/e2e-support";
+import { damageLogs } from "./damage";
 import type { LoopDisk } from "./disks";
 import type { FaultEnvironment, Heal } from "./fault-environment";
 import { delay } from "../cluster/machine";
@@ -62,6 +63,8 @@ async function begin(env: FaultEnvironment, fault: Fault, nodes: readonly Node[]
       return failCalls(env, nodes, fault.what);
     case "power-cut":
       return cutPower(env, nodes);
+    case "damage":
+      return damageLogs(env, nodes, () => inSync(env));
     case "clock":
       for (const node of nodes) env.clocks!.step(node.name, fault.stepMs);
       return () => {

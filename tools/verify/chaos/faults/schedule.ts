@@ -26,6 +26,7 @@ export type Fault =
   | { class: "disk-full"; targets: Target[]; forMs: number }
   | { class: "disk-error"; targets: Target[]; what: "write" | "sync" | "both"; forMs: number }
   | { class: "power-cut"; targets: Target[]; forMs: number }
+  | { class: "damage"; targets: Target[]; forMs: number }
   | { class: "clock"; targets: Target[]; stepMs: number; forMs: number }
   | { class: "client"; what: "kill" | "pause"; count: number; forMs: number }
   | { class: "membership"; what: "replicas" | "voters"; pick: number; forMs: number };
@@ -70,6 +71,8 @@ export function schedule(options: ScheduleOptions): Slot[] {
       const dealt = deck.pop()!;
       if (!classes.includes(dealt)) classes.push(dealt);
     }
+    // Another fault could harm the only intact replica, or start a process while its files change.
+    if (classes.includes("damage")) deck.push(...classes.splice(1));
     slots.push({ atMs, faults: classes.map((name) => makeFault(name, options, random)) });
   }
   return slots;
@@ -95,6 +98,8 @@ function makeFault(name: FaultClass, options: ScheduleOptions, random: SeededRan
       };
     case "power-cut":
       return { class: name, targets: powerTargets(options, random), forMs: Math.round(between(random, 500, 6_000)) };
+    case "damage":
+      return { class: name, targets: damageTargets(options), forMs: Math.round(between(random, 300, 2_000)) };
     case "clock": {
       const magnitude = 10 ** between(random, 2, 6.5);
       const stepMs = Math.round(random.chance(0.5) ? magnitude : -magnitude);
@@ -160,6 +165,13 @@ function powerTargets(options: ScheduleOptions, random: SeededRandom): Target[] 
   return shuffle(random, storageNodes(options)).slice(0, 3);
 }
 
+/** All brokers but one, and one controller. They are the same throughout a run, because a repair may outlast its slot. */
+function damageTargets(options: ScheduleOptions): Target[] {
+  const nodes = shuffle(new SeededRandom(options.seed), options.nodes);
+  const ofRole = (role: RoleName) => nodes.filter((name) => name.startsWith(role));
+  return [...ofRole("broker").slice(1), ...ofRole("controller").slice(0, 1)];
+}
+
 const storageNodes = (options: ScheduleOptions) => options.nodes.filter((name) => /^(broker|controller)-/.test(name));
 
 /** One line for the log. */
@@ -170,6 +182,7 @@ export function describe(fault: Fault): string {
     case "pause":
     case "disk-full":
     case "power-cut":
+    case "damage":
       return `${fault.class} ${fault.targets.join("+")} for ${seconds}`;
     case "disk-error":
       return `disk-error (${fault.what}) ${fault.targets.join("+")} for ${seconds}`;

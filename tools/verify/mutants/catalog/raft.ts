@@ -6,7 +6,7 @@ export const raftMutants: readonly Mutant[] = [
     name: "raft-vote-for-shorter-log",
     arena: "raft",
     file: "libs/cores/raft/src/entry-log.ts",
-    find: "return term > this.lastTerm || (term === this.lastTerm && index >= this.lastIndex);",
+    find: "return !isBehind({ index, term }, { index: this.lastIndex, term: this.lastTerm });",
     replace: "return index >= 0 && term >= 0;",
     breaks: ["metadata-agreement", "one-controller-per-term"],
     why: "a leader that lacks committed entries would remove them from all nodes (Raft 5.4.1)",

@@ -7,6 +7,7 @@ import {
   type Effects,
   type Entry,
   type HardState,
+  type LogPosition,
   type RaftMessage,
   type RaftState,
 } from "@moldau/raft";
@@ -15,7 +16,7 @@ import { expect, type Scenario } from "./scenario";
 const random = new SeededRandom(1);
 
 /** Starts node `nodeId` of three static voters. */
-function start(nodeId: number, disk: { hardState?: HardState; terms?: readonly number[] } = {}): RaftState {
+function start(nodeId: number, disk: { hardState?: HardState; terms?: readonly number[]; lostEnd?: LogPosition } = {}): RaftState {
   const entries = (disk.terms ?? []).map((term, i) => entry(i + 1, term));
   const state = createRaft({
     nodeId,
@@ -23,6 +24,7 @@ function start(nodeId: number, disk: { hardState?: HardState; terms?: readonly n
     hardState: disk.hardState,
     snapshot: undefined,
     entries,
+    lostEnd: disk.lostEnd,
     random: 0.5,
   });
   step(state, { type: "start" });
@@ -49,7 +51,7 @@ function elected(terms: readonly number[]): { leader: RaftState; term: number } 
   const isStanding = (): boolean => leader.role.kind === "pre-candidate";
   while (!isStanding()) step(leader, { type: "tick", random: random.next() });
   const term = last + 1;
-  receive(leader, { type: "pre-vote-ack", from: 2, to: 1, term, granted: true });
+  for (const from of [2, 3]) receive(leader, { type: "pre-vote-ack", from, to: 1, term, granted: true });
   persist(leader);
   receive(leader, { type: "vote-ack", from: 2, to: 1, term, granted: true });
   return { leader, term };
@@ -77,6 +79,20 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     const after = start(3, { hardState: effects.write?.hardState });
     expect(!granted(receive(after, vote(2))), "the second candidate of the term does not get it");
     expect(granted(receive(after, vote(1))), "the first one gets it again");
+  },
+
+  "a voter with a shortened log votes as if it were complete": () => {
+    const voter = start(3, { terms: [1], lostEnd: { index: 2, term: 1 } });
+    const vote = (lastIndex: number) => receive(voter, { type: "vote", from: lastIndex, to: 3, term: 2, lastIndex, lastTerm: 1, transfer: false });
+    expect(!granted(vote(1)), "a candidate without the lost entry does not get the vote");
+    expect(granted(vote(2)), "one with that entry gets it");
+  },
+
+  "a restarted majority waits for the remaining voter": () => {
+    const node = start(1, { terms: [1] });
+    while (node.role.kind === "follower") step(node, { type: "tick", random: 0 });
+    receive(node, { type: "pre-vote-ack", from: 2, to: 1, term: 2, granted: true });
+    expect(node.term === 1, "both may have outdated disks");
   },
 
   "an entry of an earlier term is not committed by a majority alone": () => {

@@ -8,6 +8,7 @@ import {
   type Configuration,
   type Effects,
   type Entry,
+  type LogPosition,
   type RaftEvent,
   type RaftMessage,
   type RaftState,
@@ -24,6 +25,8 @@ interface Node {
   writes: Write[];
   role: string;
   recovering?: boolean;
+  lostEnd?: LogPosition | undefined;
+  backup?: Pick<SimulatedDisk, "hardState" | "entries">;
 }
 
 /**
@@ -43,6 +46,8 @@ interface Node {
  *   lost NODE LEADER                 the node is told that the leader's process has ended
  *   snapshot NODE                    saves a snapshot of the applied state, and deletes the log before it
  *   crash NODE / wipe NODE [DISK] / restart NODE
+ *   shorten NODE INDEX               crashes; its log loses the entries after INDEX, but it knows where the log ended
+ *   backup NODE / restore NODE       copies its log; crashes, and gets that copy back without knowing it
  *   status
  *
  * `quietly COMMAND` prints nothing. Repeated lines of a `tick` or `drop` are printed once, with their count.
@@ -126,6 +131,17 @@ class Transcript {
       case "wipe":
         this.#crash(node(), command === "wipe" ? (words[1] ?? "b") : undefined);
         break;
+      case "shorten":
+        this.#crash(node(), undefined);
+        node().lostEnd = node().disk.entries.splice(Number(words[1])).at(-1);
+        break;
+      case "backup":
+        node().backup = node().disk.load();
+        break;
+      case "restore":
+        this.#crash(node(), undefined);
+        Object.assign(node().disk, node().backup);
+        break;
       case "restart":
         this.#start(node());
         break;
@@ -169,6 +185,7 @@ class Transcript {
       hardState: hardState ?? (this.#guarded ? empty : undefined),
       snapshot,
       entries,
+      lostEnd: node.lostEnd,
       random: 0.99,
       settings,
     });
@@ -192,6 +209,7 @@ class Transcript {
     const { recovering } = node.state;
     if (node.recovering && !recovering) this.#print(`${node.id}: has recovered`);
     node.recovering = recovering;
+    node.lostEnd = node.state.lostEnd;
     const { kind } = node.state.role;
     if (kind !== node.role) this.#print(`${node.id}: ${node.role} -> ${kind}, term ${node.state.term}`);
     node.role = kind;

@@ -56,8 +56,8 @@ export class AppliedMetadata {
 
   describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs"> {
     if (this.#position || !this.acceptsOlder) return { appliedMetadata: this.#position };
-    const logs = [...this.store.logs()].flatMap(({ topicId, partition, leaderEpochs: { latest } }) =>
-      topicId === undefined || latest === undefined ? [] : [{ topicId, partition, leaderEpoch: latest.epoch }],
+    const logs = [...this.store.logs()].flatMap(({ topicId, partition, leaderEpochs }) =>
+      topicId === undefined ? [] : [{ topicId, partition, leaderEpoch: leaderEpochs.latest()?.epoch ?? -1 }],
     );
     return { logEpochs: { logs } };
   }

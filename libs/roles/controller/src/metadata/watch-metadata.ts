@@ -9,8 +9,8 @@ import { nextTurn } from "../turns";
 const SNAPSHOT_UPDATE_BYTES = 128 * 1024;
 /** Interval of updates without records. */
 const HEARTBEAT_MS = 500;
-/** After this number of heartbeats without a leader, this controller may be disconnected. It ends the stream, and watchers ask another. */
-const LEADERLESS_HEARTBEATS_MAX = 6;
+/** After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another. */
+const STALLED_HEARTBEATS_MAX = 6;
 
 export interface WatchSource {
   readonly metadata: MetadataLog;
@@ -36,7 +36,7 @@ export async function* watchMetadata(
   const { metadata, quorum, stopping, heartbeatMs = HEARTBEAT_MS } = source;
   let position = request.fromOffset > 0 ? request.fromOffset - 1 : -1;
   let sentLeaderId: number | undefined;
-  let leaderless = 0;
+  let stalled = 0;
   const ended = () => stopping.aborted || signal?.aborted === true;
   let isCompared = position < 0;
   while (!ended()) {
@@ -75,8 +75,8 @@ export async function* watchMetadata(
       if (why === "changed") continue;
     }
     if (ended()) return;
-    leaderless = quorum.leaderId === NO_NODE ? leaderless + 1 : 0;
-    if (leaderless > LEADERLESS_HEARTBEATS_MAX) return;
+    stalled = quorum.leaderId === NO_NODE || !isCompared ? stalled + 1 : 0;
+    if (stalled > STALLED_HEARTBEATS_MAX) return;
     sentLeaderId = quorum.leaderId;
     yield heartbeat(source, position);
   }

@@ -78,8 +78,11 @@ it("starts from a snapshot, and deletes the log before it", async () => {
 it("removes an incomplete write, and keeps all entries before it", async () => {
   const first = await start();
   await until("leadership", () => first.quorum.isActive);
-  for (let i = 0; i < 5; i++) await first.quorum.propose(bytes(`entry ${i}`));
+  for (let i = 0; i < 4; i++) await first.quorum.propose(bytes(`entry ${i}`));
+  const endBefore = await readFile(join(logDirectory(), "log-end"));
+  await first.quorum.propose(bytes("entry 4"));
   await stop(first);
+  await writeFile(join(logDirectory(), "log-end"), endBefore);
   const path = join(logDirectory(), "00000000000000000001.raftlog");
   await truncate(path, (await stat(path)).size - 3);
 

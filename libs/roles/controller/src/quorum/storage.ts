@@ -170,7 +170,7 @@ async function openLog({ disk, directory, segmentBytes }: StorageOptions, end: L
   };
   const snapshots = new SnapshotFiles(disk, directory);
   const snapshot = await snapshots.open(onDamage);
-  const syncedIndex = end.found?.index ?? 0;
+  const syncedIndex = isRepairable ? end.found.index : 0;
   const { files, tornBytes, ...read } = await EntryFiles.open(disk, directory, { segmentBytes, syncedIndex, onDamage });
   const entries = await reconcile(files, read.entries, snapshot?.metadata, onDamage);
   const last = entries.at(-1) ?? snapshot?.metadata ?? { index: 0, term: 0 };

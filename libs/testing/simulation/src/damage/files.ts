@@ -1,6 +1,6 @@
 // Reads and damages the files of a simulated machine. No virtual time passes meanwhile.
 import type { SeededRandom } from "@moldau/base";
-import { type MemoryDisk, writeFile } from "@moldau/disk";
+import { type Disk, type MemoryDisk, writeFile } from "@moldau/disk";
 import { crc32c, HEADER_BYTES, isControl, Layout, LOG_OVERHEAD_BYTES, readRecords } from "@moldau/record-batch";
 import type { Damage } from "./damage-plan";
 import { type Entry, idOf } from "./model";
@@ -19,7 +19,7 @@ export function directoryOf(topic: string): string {
   return `/data/${topic}-0`;
 }
 
-async function filesIn(disk: MemoryDisk, directory: string, pattern = /./): Promise<string[]> {
+async function filesIn(disk: Disk, directory: string, pattern = /./): Promise<string[]> {
   const entries = await disk.list(directory).catch(() => []);
   return entries.flatMap(({ name }) => (pattern.test(name) ? [`${directory}/${name}`] : [])).sort();
 }
@@ -63,24 +63,25 @@ export async function intactRecords(snapshot: MemoryDisk, topic: string): Promis
   return found;
 }
 
-/** Damages one log. `older` is an earlier snapshot of the same disk. */
+/** Damages one log, also on a real disk. `older` is an earlier snapshot of the same disk. */
 export async function damageDirectory(
-  disk: MemoryDisk,
+  disk: Disk,
   directory: string,
   damage: Exclude<Damage, "new-disk" | "outdated-disk">,
-  { older, random }: { older: MemoryDisk; random: SeededRandom },
+  { older = disk, random }: { older?: Disk; random: SeededRandom },
 ): Promise<void> {
   const files = await filesIn(disk, directory);
-  const segments = files.filter((path) => LOG_FILE.test(path) && disk.contentOf(path).length > 0);
+  const segments: string[] = [];
+  for (const file of files) if (LOG_FILE.test(file) && (await disk.facts(file)).sizeBytes > 0) segments.push(file);
   if (segments.length === 0) return;
   const remove = (paths: string[]) => Promise.all(paths.map((path) => disk.unlink(path)));
   const keepsIndexes = random.chance(0.5);
-  const stemOf = (path: string) => path.slice(0, path.indexOf("."));
+  const stemOf = (path: string) => path.slice(0, path.lastIndexOf("."));
   const removeSegments = (paths: string[]) =>
     remove(keepsIndexes ? paths : files.filter((file) => paths.map(stemOf).includes(stemOf(file))));
   const at = random.below(segments.length);
   const path = segments[at]!;
-  const bytes = Buffer.from(disk.contentOf(path));
+  const bytes = Buffer.from(await disk.readFile(path));
   const batches = [...intactBatches(bytes)];
   const batch = batches.length > 0 ? random.pick(batches) : bytes;
   switch (damage) {
@@ -91,7 +92,7 @@ export async function damageDirectory(
       return disk.removeDirectory(directory);
     case "outdated-directory":
       await remove(files);
-      for (const file of await filesIn(older, directory)) await writeFile(disk, file, older.contentOf(file), true);
+      for (const file of await filesIn(older, directory)) await writeFile(disk, file, await older.readFile(file), true);
       return;
     case "lost-start":
       return void (await removeSegments(segments.slice(0, Math.max(1, at))));
@@ -100,12 +101,12 @@ export async function damageDirectory(
     case "lost-end": {
       await removeSegments(files.filter((file) => LOG_FILE.test(file) && file > path));
       const tornBytes = random.chance(0.5) ? 0 : random.below(batch.length);
-      return disk.setContent(path, bytes.subarray(0, batch.byteOffset - bytes.byteOffset + tornBytes));
+      return writeFile(disk, path, bytes.subarray(0, batch.byteOffset - bytes.byteOffset + tornBytes), true);
     }
     case "corrupt-byte":
       // Kafka's format has no checksum for the offset and the leader epoch, which come before.
       batch[Layout.magic + random.below(batch.length - Layout.magic)]! ^= 1 << random.below(8);
-      return disk.setContent(path, bytes);
+      return writeFile(disk, path, bytes, true);
   }
 }
 
