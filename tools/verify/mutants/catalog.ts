@@ -2,6 +2,7 @@ import { balancerMutants } from "./catalog/balancer";
 import { brokerMutants } from "./catalog/brokers";
 import { controllerMutants } from "./catalog/controllers";
 import { coordinatorMutants } from "./catalog/coordinators";
+import { damageMutants } from "./catalog/damage";
 import { gatewayMutants } from "./catalog/gateways";
 import { groupMutants } from "./catalog/groups";
 import { mirrorMutants } from "./catalog/mirrors";
@@ -32,6 +33,7 @@ export const mutants: readonly Mutant[] = [
   ...tieringMutants,
   ...recoveryMutants,
   ...balancerMutants,
+  ...damageMutants,
   ...mirrorMutants,
 ];
 

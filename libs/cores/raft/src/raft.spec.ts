@@ -88,7 +88,8 @@ it("does not commit an entry of an older term by counting copies (Raft, figure 8
   const start = { nodeId: 1, initialVoters: [1, 2, 3].map(staticVoter), snapshot: undefined, entries, random: 0 };
   const state = createRaft({ ...start, hardState: { term: 1, vote: 1, recovering: false } });
   for (let i = 0; i < 40 && state.role.kind === "follower"; i++) step(state, { type: "tick", random: 0 });
-  for (const from of [2, 3]) step(state, { type: "message", message: { type: "pre-vote-ack", from, to: 1, term: 2, granted: true } });
+  for (const from of [2, 3])
+    step(state, { type: "message", message: { type: "pre-vote-ack", from, to: 1, term: 2, granted: true } });
   step(state, { type: "persisted", sequence: 1 });
   step(state, { type: "message", message: { type: "vote-ack", from: 2, to: 1, term: 2, granted: true } });
   step(state, { type: "persisted", sequence: 2 });

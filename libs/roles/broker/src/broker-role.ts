@@ -110,7 +110,17 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     incarnationIds: [...(facts.lostLogs ? [] : facts.previousIncarnationIds), incarnationId],
   });
   const registration = register(context, { store, partitions, applied }, clusterId, facts);
-  const parts = createParts(context, { store, registration, partitions, timers, metrics, tiering, absent, setAside, applied });
+  const parts = createParts(context, {
+    store,
+    registration,
+    partitions,
+    timers,
+    metrics,
+    tiering,
+    absent,
+    setAside,
+    applied,
+  });
   running = parts;
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);

@@ -14,14 +14,21 @@ const outdatedByMs = 1_000;
 const intactLateByMs = 5_000;
 
 /** Kills all brokers and controllers while their replicas are in sync, and damages the logs of `nodes`. */
-export async function damageLogs(env: FaultEnvironment, nodes: readonly Node[], inSync: () => Promise<boolean>): Promise<Heal> {
+export async function damageLogs(
+  env: FaultEnvironment,
+  nodes: readonly Node[],
+  inSync: () => Promise<boolean>,
+): Promise<Heal> {
   const { cluster, random } = env;
   const storing = cluster.nodes.filter(({ role }) => role === "broker" || role === "controller");
-  const kinds = nodes.map(({ role }) => (role === "broker" ? random.pick(["new-disk", "outdated-disk", "logs", "logs"]) : "logs"));
+  const kinds = nodes.map(({ role }) =>
+    role === "broker" ? random.pick(["new-disk", "outdated-disk", "logs", "logs"]) : "logs",
+  );
   const copies = mkdtempSync(join(tmpdir(), "moldau-chaos-copies-"));
   try {
     await cluster.becomeReady(60_000);
-    for (const node of nodes.filter((_, at) => kinds[at] === "outdated-disk")) await copyDisk(node, join(copies, node.name));
+    for (const node of nodes.filter((_, at) => kinds[at] === "outdated-disk"))
+      await copyDisk(node, join(copies, node.name));
     await delay(outdatedByMs);
     if (!(await inSync())) {
       env.say("fault skipped: a replica is not in sync, so that damage could destroy the last copy of a record");

@@ -16,7 +16,10 @@ import { expect, type Scenario } from "./scenario";
 const random = new SeededRandom(1);
 
 /** Starts node `nodeId` of three static voters. */
-function start(nodeId: number, disk: { hardState?: HardState; terms?: readonly number[]; lostEnd?: LogPosition } = {}): RaftState {
+function start(
+  nodeId: number,
+  disk: { hardState?: HardState; terms?: readonly number[]; lostEnd?: LogPosition } = {},
+): RaftState {
   const entries = (disk.terms ?? []).map((term, i) => entry(i + 1, term));
   const state = createRaft({
     nodeId,
@@ -83,7 +86,8 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   "a voter with a shortened log votes as if it were complete": () => {
     const voter = start(3, { terms: [1], lostEnd: { index: 2, term: 1 } });
-    const vote = (lastIndex: number) => receive(voter, { type: "vote", from: lastIndex, to: 3, term: 2, lastIndex, lastTerm: 1, transfer: false });
+    const vote = (lastIndex: number) =>
+      receive(voter, { type: "vote", from: lastIndex, to: 3, term: 2, lastIndex, lastTerm: 1, transfer: false });
     expect(!granted(vote(1)), "a candidate without the lost entry does not get the vote");
     expect(granted(vote(2)), "one with that entry gets it");
   },

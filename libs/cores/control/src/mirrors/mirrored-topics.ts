@@ -248,4 +248,3 @@ export function changePartitions(
   }
   return [...records.values()];
 }
-

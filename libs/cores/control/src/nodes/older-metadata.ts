@@ -11,7 +11,7 @@ export function continueAboveLogs(
   image: MetadataImage,
   logs: readonly { topicId: Uuid; partition: number; leaderEpoch: number }[],
 ): Decision<undefined> {
-  const nextProducerId = image.nextProducerId + SKIPPED_PRODUCER_IDS;
+  const nextProducerId = image.producerIds.nextProducerId + SKIPPED_PRODUCER_IDS;
   const records: MetadataRecord[] = [record("ProducerIdsRecord", { brokerId: -1, brokerEpoch: -1, nextProducerId })];
   for (const { topicId, partition, leaderEpoch } of logs) {
     const state = image.partition(topicId, partition);

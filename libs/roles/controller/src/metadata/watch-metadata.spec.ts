@@ -105,7 +105,8 @@ it("does not roll a watcher back if this controller has been replaced without kn
 it("rolls a watcher back that has another entry at its offset", async () => {
   for (const name of ["a", "b"]) quorum.commitOthers(feature(name));
   const source = { metadata, quorum, stopping: stopping.signal };
-  const first = async (lastChecksum: number) => (await watchMetadata(source, { fromOffset: 2, lastChecksum }).next()).value;
+  const first = async (lastChecksum: number) =>
+    (await watchMetadata(source, { fromOffset: 2, lastChecksum }).next()).value;
   expect(await first(entryChecksum(metadata.next(0)!))).toMatchObject({ snapshotBegin: false, lastOffset: 2 });
   expect(await first(entryChecksum(metadata.next(1)!))).toMatchObject({ snapshotBegin: true, isRollback: true });
 });

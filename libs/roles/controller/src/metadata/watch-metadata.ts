@@ -14,7 +14,8 @@ const STALLED_HEARTBEATS_MAX = 6;
 
 export interface WatchSource {
   readonly metadata: MetadataLog;
-  readonly quorum: Pick<Quorum, "leaderId" | "isActive" | "readBarrier"> & Partial<Pick<Quorum, "describe" | "controllers">>;
+  readonly quorum: Pick<Quorum, "leaderId" | "isActive" | "readBarrier"> &
+    Partial<Pick<Quorum, "describe" | "controllers">>;
   /** Aborted when this controller stops. Then all streams end. */
   readonly stopping: AbortSignal;
   readonly heartbeatMs?: number;
@@ -41,7 +42,8 @@ export async function* watchMetadata(
   let isCompared = position < 0;
   while (!ended()) {
     let isRollback = false;
-    if (!isCompared && (position <= metadata.image.offset || (await hasAllCommitted(source)))) {
+    const hasAll = position > metadata.image.offset && (await hasAllCommitted(source));
+    if (!isCompared && (hasAll || position <= metadata.image.offset)) {
       isCompared = true;
       isRollback = !metadata.includes({ offset: position, checksum: request.lastChecksum });
     }

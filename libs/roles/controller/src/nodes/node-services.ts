@@ -76,7 +76,13 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     return clusterId === metadata.image.clusterId && !metadata.includes(appliedMetadata);
   };
   const notRegistered = (errorCode: number) => {
-    return { errorCode, errorMessage: "", nodeEpoch: -1, leaderId: quorum.leaderId, clusterId: metadata.image.clusterId };
+    return {
+      errorCode,
+      errorMessage: "",
+      nodeEpoch: -1,
+      leaderId: quorum.leaderId,
+      clusterId: metadata.image.clusterId,
+    };
   };
 
   return {
@@ -85,7 +91,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
         async () => {
           const { nodeId, roles, logEpochs } = request;
           if (await lacksMetadataOf(request)) {
-            log.warn({ nodeId }, "registration rejected: the broker has applied metadata that the controllers have lost");
+            log.warn(
+              { nodeId },
+              "registration rejected: the broker has applied metadata that the controllers have lost",
+            );
             return notRegistered(KafkaError.OFFSET_OUT_OF_RANGE);
           }
           if (logEpochs) await queue.decide((image) => continueAboveLogs(image, logEpochs.logs));

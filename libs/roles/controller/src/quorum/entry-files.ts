@@ -44,7 +44,11 @@ export class EntryFiles {
   }
 
   /** Reads the entries up to the first damage or an interrupted write, and removes the rest. Entries up to `syncedIndex` were complete. */
-  static async open(disk: Disk, directory: string, { segmentBytes, syncedIndex, onDamage }: { segmentBytes: number; syncedIndex: number; onDamage: OnDamage }): Promise<OpenedEntries> {
+  static async open(
+    disk: Disk,
+    directory: string,
+    { segmentBytes, syncedIndex, onDamage }: { segmentBytes: number; syncedIndex: number; onDamage: OnDamage },
+  ): Promise<OpenedEntries> {
     const names = await namesIn(disk, directory, namePattern);
     const segments: Segment[] = [];
     const entries: Entry[] = [];

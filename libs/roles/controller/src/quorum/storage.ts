@@ -52,7 +52,13 @@ export class QuorumStorage {
   readonly #snapshots: SnapshotFiles;
   readonly #end: LogEndFile;
 
-  private constructor(options: StorageOptions, directoryId: Uuid, entries: EntryFiles, snapshots: SnapshotFiles, end: LogEndFile) {
+  private constructor(
+    options: StorageOptions,
+    directoryId: Uuid,
+    entries: EntryFiles,
+    snapshots: SnapshotFiles,
+    end: LogEndFile,
+  ) {
     this.#options = options;
     this.#directoryId = directoryId;
     this.#entries = entries;
@@ -201,7 +207,10 @@ async function reconcile(
     return entries;
   }
   if (first.index > base + 1) {
-    await onDamage(`${files.paths[0]}: the entries ${base + 1} to ${first.index - 1} before it are missing`, files.paths);
+    await onDamage(
+      `${files.paths[0]}: the entries ${base + 1} to ${first.index - 1} before it are missing`,
+      files.paths,
+    );
     await files.reset();
     return [];
   }
@@ -275,7 +284,7 @@ async function readState(options: StorageOptions): Promise<StateFile | undefined
   }
   const state = parseState(text);
   if (state === undefined) {
-    throw new QuorumStorageError(`${path}: damaged. ${DAMAGE_ADVICE}`    );
+    throw new QuorumStorageError(`${path}: damaged. ${DAMAGE_ADVICE}`);
   }
   if (state.data_version > STATE_VERSION) {
     throw new QuorumStorageError(

@@ -1,5 +1,6 @@
 import { type DecommissionRequest, KafkaError } from "@moldau/base";
 import type { KafkaAnswer, KafkaCall } from "@moldau/contracts";
+import { ConfigResourceType } from "@moldau/metadata";
 import {
   ApiKey,
   DECOMMISSION_TAG,
@@ -12,6 +13,7 @@ import {
   writeCreateTopicsRequest,
   writeDeleteTopicsRequest,
   writeElectLeadersRequest,
+  writeIncrementalAlterConfigsRequest,
   Writer,
 } from "@moldau/protocol";
 import { Client, type ClientOptions, type TopicPartition } from "./client";
@@ -72,6 +74,17 @@ export class Admin {
       }
       await this.client.sleep(100);
     }
+  }
+
+  async configureTopic(topic: string, { name, value }: { name: string; value: string }): Promise<void> {
+    const resource = {
+      resourceType: ConfigResourceType.TOPIC,
+      resourceName: topic,
+      configs: [{ name, value, configOperation: 0 }],
+    };
+    const writer = new Writer();
+    writeIncrementalAlterConfigsRequest(writer, { resources: [resource] }, 1);
+    await this.ask(kafkaCall(ApiKey.IncrementalAlterConfigs, 1, writer.toBytes()));
   }
 
   async deleteTopic(name: string): Promise<void> {

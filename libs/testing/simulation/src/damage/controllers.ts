@@ -10,7 +10,12 @@ import type { Scene } from "./scene";
 /** Enough for a voter with a new disk to be removed from a dynamic quorum, and added again. */
 const REJOIN_MS = 5_000;
 
-export async function damageVoter(scene: Scene, node: SimulatedNode, damage: Damage, { older }: { older: MemoryDisk }): Promise<void> {
+export async function damageVoter(
+  scene: Scene,
+  node: SimulatedNode,
+  damage: Damage,
+  { older }: { older: MemoryDisk },
+): Promise<void> {
   scene.world.note(`damage: ${damage} of the metadata log on ${node.nodeId}`);
   scene.alarms.damagedVoters.add(node.nodeId);
   if (damage === "new-disk") node.disk = new MemoryDisk({ system: node.spec.system });
@@ -73,12 +78,20 @@ export async function rollBackMetadata(scene: Scene, stopped: readonly NodeId[])
   };
   restore(older);
   for (const node of world.brokers) node.start();
-  await scene.until("metadata-lost", () => world.brokers.some(({ alive }) => alive) && "a broker runs with older metadata");
+  await scene.until(
+    "metadata-lost",
+    () => world.brokers.some(({ alive }) => alive) && "a broker runs with older metadata",
+  );
   world.handlesFatal = undefined;
   for (const { nodeId, disk } of world.brokers) {
-    await snapshotOf(disk).list(directoryOf(name)).catch(() => {
-      throw new Broken("copy-erased", `broker ${nodeId} has removed the log of a topic that the older metadata lacks`);
-    });
+    await snapshotOf(disk)
+      .list(directoryOf(name))
+      .catch(() => {
+        throw new Broken(
+          "copy-erased",
+          `broker ${nodeId} has removed the log of a topic that the older metadata lacks`,
+        );
+      });
   }
 
   world.note(`remedy: ${accepts ? "the brokers accept the older metadata" : "the newest disks"}`);

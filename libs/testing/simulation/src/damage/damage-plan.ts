@@ -50,7 +50,9 @@ export interface Outage extends Common {
 }
 
 /** Each incident begins and ends with a healthy cluster. */
-export type Incident = Outage | (Common & { readonly kind: "bit-rot" | "full-disk" | "metadata-rollback"; readonly brokers: NodeId[] });
+export type Incident =
+  | Outage
+  | (Common & { readonly kind: "bit-rot" | "full-disk" | "metadata-rollback"; readonly brokers: NodeId[] });
 
 export interface DamagePlan extends Plan {
   readonly replicationFactor: number;
@@ -92,11 +94,14 @@ export function drawDamagePlan(seed: number): DamagePlan {
   };
   const addressOf = (nodeId: NodeId) => `machine-${nodeId}:${19_000 + nodeId}`;
   const voters = controllers.map((id) => `${id}@${addressOf(id)}`).join();
-  const quorum = isTuned && random.chance(0.6) ? {
-    "controller.quorum.bootstrap.servers": controllers.map(addressOf).join(),
-    "moldau.controller.initial.voters": voters,
-    "controller.quorum.auto.join.enable": true,
-  } : { "controller.quorum.voters": voters };
+  const quorum =
+    isTuned && random.chance(0.6)
+      ? {
+          "controller.quorum.bootstrap.servers": controllers.map(addressOf).join(),
+          "moldau.controller.initial.voters": voters,
+          "controller.quorum.auto.join.enable": true,
+        }
+      : { "controller.quorum.voters": voters };
   const specOf = (role: Plan["nodes"][number]["role"]) => (nodeId: NodeId) => {
     const settings = {
       "node.id": nodeId,
@@ -123,7 +128,10 @@ export function drawDamagePlan(seed: number): DamagePlan {
   };
 }
 
-function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "controllers" | "replicationFactor">): Incident {
+function drawIncident(
+  random: SeededRandom,
+  plan: Pick<DamagePlan, "nodes" | "controllers" | "replicationFactor">,
+): Incident {
   const all = plan.nodes.map(({ nodeId }) => nodeId);
   const brokers = plan.nodes.flatMap(({ role, nodeId }) => (role === "broker" ? [nodeId] : []));
   const some = shuffled(random, brokers).slice(random.below(brokers.length));
@@ -132,7 +140,8 @@ function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "co
   if (random.chance(0.1)) return { kind: "bit-rot", brokers: some, ...common };
   if (random.chance(0.08)) return { kind: "full-disk", brokers: some.slice(0, 1), ...common };
   if (random.chance(0.06)) return { kind: "metadata-rollback", brokers: some.slice(random.below(2)), ...common };
-  const voters = plan.controllers.length > 1 ? shuffled(random, plan.controllers).slice(random.pick([0, 0, 1, 2, 3])) : [];
+  const voters =
+    plan.controllers.length > 1 ? shuffled(random, plan.controllers).slice(random.pick([0, 0, 1, 2, 3])) : [];
   const stopped = shuffled(random, random.pick([some, [...some, ...voters], [...brokers, ...voters], all]));
   const stops = random.chance(0.6) ? [random.pick(STOPS)] : STOPS;
   const damages = random.chance(0.4) ? [random.pick(DAMAGES)] : DAMAGES;
@@ -142,7 +151,10 @@ function drawIncident(random: SeededRandom, plan: Pick<DamagePlan, "nodes" | "co
     victims: stopped.map((nodeId) => ({
       nodeId,
       stop: random.pick(stops),
-      damage: nodeId === voters[0] || (brokers.includes(nodeId) && random.chance(damageChance)) ? random.pick(damages) : undefined,
+      damage:
+        nodeId === voters[0] || (brokers.includes(nodeId) && random.chance(damageChance))
+          ? random.pick(damages)
+          : undefined,
     })),
     isSimultaneous: random.chance(0.5),
     isLong: random.chance(0.4),
@@ -160,13 +172,19 @@ function shuffled<T>(random: SeededRandom, items: readonly T[]): T[] {
 /** The names under which the summary counts an incident. */
 export function kindsOf(incident: Incident): string[] {
   const kinds =
-    incident.kind === "outage" ? incident.victims.flatMap(({ nodeId, stop, damage }) => [stop, damage && (VOTERS.includes(nodeId) ? "damaged-voter" : damage)]) : [incident.kind];
+    incident.kind === "outage"
+      ? incident.victims.flatMap(({ nodeId, stop, damage }) => [
+          stop,
+          damage && (VOTERS.includes(nodeId) ? "damaged-voter" : damage),
+        ])
+      : [incident.kind];
   return [...kinds, incident.leaving && "decommission"].filter((kind) => typeof kind === "string");
 }
 
 export function describeIncident(incident: Incident): string {
   const leaving = incident.leaving === undefined ? "" : `; decommission of ${incident.leaving}`;
-  if (incident.kind === "metadata-rollback") return `${incident.kind} while [${incident.brokers.join()}] are down${leaving}`;
+  if (incident.kind === "metadata-rollback")
+    return `${incident.kind} while [${incident.brokers.join()}] are down${leaving}`;
   if (incident.kind !== "outage") return `${incident.kind} on ${incident.brokers.join()}${leaving}`;
   const { victims, isSimultaneous, isLong, returns } = incident;
   const stops = victims.map(({ nodeId, stop, damage }) => `${stop} of ${nodeId}${damage ? ` (${damage})` : ""}`);

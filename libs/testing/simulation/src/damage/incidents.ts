@@ -48,7 +48,8 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
     world.note(`start of ${nodeId}`);
     nodeOf(nodeId).start();
     // Only the other voters can reveal that a voter is outdated.
-    if (nodeOf(nodeId).role === "controller" && older.has(nodeId)) for (const id of scene.plan.controllers) nodeOf(id).start();
+    if (nodeOf(nodeId).role === "controller" && older.has(nodeId))
+      for (const id of scene.plan.controllers) nodeOf(id).start();
     if (random.chance(0.15)) {
       // What a process has found out about its logs must survive its next stop.
       await scene.sleep(random.below(random.pick([30, 300, 1_500])));

@@ -44,6 +44,9 @@ async function play(scene: Scene): Promise<void> {
     await workload.write(random, random.below(10));
     if (random.chance(0.2)) await workload.deleteRecords(random);
     await runIncident(scene, incident);
+    await scene.expectReady(world.brokers);
+    if (scene.withLosses.has("events")) await scene.expectReads("events");
+    await acceptLosses(scene, "0:0-1000000");
     await scene.expectReady();
     if (incident.leaving !== undefined) await decommission(scene, incident.leaving);
     for (const topic of TOPICS) await scene.expectReads(topic);
@@ -51,6 +54,8 @@ async function play(scene: Scene): Promise<void> {
     for (const topic of TOPICS) await scene.expectRepair(topic);
     await scene.readFromEachReplica();
     for (const nodeId of scene.alarms.damagedVoters) await expectVote(scene, nodeId);
+    await acceptLosses(scene, "");
+    scene.withLosses.clear();
     scene.alarms.reset();
   }
 }
@@ -68,6 +73,12 @@ async function createTopics({ world, plan, random }: Scene): Promise<void> {
   );
 }
 
+/** The operator's only task: readers and new replicas do not pass records without any copy until their loss is accepted. */
+async function acceptLosses({ world, withLosses }: Scene, value: string): Promise<void> {
+  for (const topic of withLosses)
+    await world.admin.configureTopic(topic, { name: "moldau.accept.lost.offsets", value });
+}
+
 /** Drains a broker, and then puts it back into service for the next incident. */
 async function decommission(scene: Scene, brokerId: NodeId): Promise<void> {
   const { admin } = scene.world;
@@ -79,4 +90,3 @@ async function decommission(scene: Scene, brokerId: NodeId): Promise<void> {
   });
   await admin.decommission({ brokerId, action: "cancel" });
 }
-

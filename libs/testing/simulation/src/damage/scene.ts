@@ -20,6 +20,8 @@ export type Copies = ReadonlyMap<Topic, ReadonlySet<string>>;
 export class Scene {
   readonly workload: Workload;
   readonly alarms = new Alarms();
+  /** The topics in which the present incident has destroyed the last copy of a record. */
+  readonly withLosses = new Set<Topic>();
   /** Each incident has its own, so that it stays the same when others are left out. */
   random: SeededRandom;
   /** What the active controller has committed last. */
@@ -37,7 +39,10 @@ export class Scene {
       const before = this.image && TOPICS.map((topic) => this.partitionOf(topic));
       if (image.offset < this.committedOffset) {
         const offsets = `${image.offset}, but ${this.committedOffset} was committed`;
-        world.violation("metadata-lost" satisfies DamageInvariant, `the active controller has the metadata up to ${offsets}`);
+        world.violation(
+          "metadata-lost" satisfies DamageInvariant,
+          `the active controller has the metadata up to ${offsets}`,
+        );
       }
       this.image = image;
       this.committedOffset = image.offset;
@@ -104,28 +109,29 @@ export class Scene {
     for (const [topic, ids] of difference(before, await this.copies())) {
       this.world.note(`destroyed: the last copies of ${ids.size} records of ${topic}`);
       this.workload.models[topic].excuse((write) => ids.has(idOf(write)));
+      this.withLosses.add(topic);
       if (topic === "users") this.workload.reopenTransactions();
     }
   }
 
-async stop(victims: readonly Pick<Victim, "nodeId" | "stop">[]): Promise<void> {
-  const { world, random } = this;
-  await this.inflict(() => {
-    for (const { nodeId, stop: kind } of victims) {
-      const node = world.nodes.get(nodeId)!;
-      world.note(`${kind} of ${nodeId}`);
-      if (kind === "clean-stop") node.stop(() => undefined);
-      else if (kind === "kill") node.crash("process");
-      else {
-        node.crash(random.chance(0.5) ? "onlySynced" : () => random.next());
-        if (node.role === "broker") this.alarms.harm(nodeId, TOPICS);
+  async stop(victims: readonly Pick<Victim, "nodeId" | "stop">[]): Promise<void> {
+    const { world, random } = this;
+    await this.inflict(() => {
+      for (const { nodeId, stop: kind } of victims) {
+        const node = world.nodes.get(nodeId)!;
+        world.note(`${kind} of ${nodeId}`);
+        if (kind === "clean-stop") node.stop(() => undefined);
+        else if (kind === "kill") node.crash("process");
+        else {
+          node.crash(random.chance(0.5) ? "onlySynced" : () => random.next());
+          if (node.role === "broker") this.alarms.harm(nodeId, TOPICS);
+        }
       }
-    }
-  });
-  const nodes = victims.map(({ nodeId }) => world.nodes.get(nodeId)!);
-  for (let ms = 0; ms < STOP_MS && nodes.some(({ alive }) => alive); ms += 50) await this.sleep(50);
-  for (const node of nodes) node.crash("process");
-}
+    });
+    const nodes = victims.map(({ nodeId }) => world.nodes.get(nodeId)!);
+    for (let ms = 0; ms < STOP_MS && nodes.some(({ alive }) => alive); ms += 50) await this.sleep(50);
+    for (const node of nodes) node.crash("process");
+  }
 
   /** Partitions may be offline, but whatever is served must be right. */
   async checkSafety(): Promise<void> {
@@ -162,27 +168,27 @@ async stop(victims: readonly Pick<Victim, "nodeId" | "stop">[]): Promise<void> {
     });
   }
 
-expectReady(): Promise<void> {
-  return this.until("stays-offline", () => {
-    const node = [...this.world.nodes.values()].find(({ isReady }) => !isReady);
-    return node !== undefined && `${node.role} ${node.nodeId} is not ready: ${node.notReady.join()}`;
-  });
-}
-
-/** Only a leader shows whether its replica has deleted keys or aborted records. The last round restores the order of the replicas. */
-async readFromEachReplica(): Promise<void> {
-  const { admin } = this.world;
-  for (let round = 0; round < this.plan.replicationFactor; round++) {
-    for (const topic of TOPICS) {
-      const { replicas } = this.partitionOf(topic);
-      if (replicas.length > this.plan.replicationFactor) continue;
-      await admin.reassign({ topic, partition: 0 }, [...replicas.slice(1), replicas[0]!]);
-    }
-    await admin.electLeaders();
-    await this.sleep(50);
-    for (const topic of TOPICS) await this.expectReads(topic);
+  expectReady(nodes = [...this.world.nodes.values()]): Promise<void> {
+    return this.until("stays-offline", () => {
+      const node = nodes.find(({ isReady }) => !isReady);
+      return node !== undefined && `${node.role} ${node.nodeId} is not ready: ${node.notReady.join()}`;
+    });
   }
-}
+
+  /** Only a leader shows whether its replica has deleted keys or aborted records. The last round restores the order of the replicas. */
+  async readFromEachReplica(): Promise<void> {
+    const { admin } = this.world;
+    for (let round = 0; round < this.plan.replicationFactor; round++) {
+      for (const topic of TOPICS) {
+        const { replicas } = this.partitionOf(topic);
+        if (replicas.length > this.plan.replicationFactor) continue;
+        await admin.reassign({ topic, partition: 0 }, [...replicas.slice(1), replicas[0]!]);
+      }
+      await admin.electLeaders();
+      await this.sleep(50);
+      for (const topic of TOPICS) await this.expectReads(topic);
+    }
+  }
 
   /** One line for each partition, with the intact offsets on each broker. */
   async describe(): Promise<string[]> {
