@@ -134,6 +134,24 @@ tests:
             exp_annotations:
               summary: "7 partitions have a replica out of sync"
               runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsunderreplicated"
+  - name: MoldauReplicasDamaged
+    interval: 1m
+    input_series:
+      - series: 'moldau_damaged_replicas{job="moldau",instance="a:9644"}'
+        values: 0x4 2 2 2 0x4 2x9
+    alert_rule_test:
+      - alertname: MoldauReplicasDamaged
+        eval_time: 7m
+      - alertname: MoldauReplicasDamaged
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              check: replication
+              job: moldau
+            exp_annotations:
+              summary: "2 replicas have corrupt or missing records that are not repaired"
+              runbook_url: "docs/operations/troubleshooting.md#moldaureplicasdamaged"
   - name: MoldauUncleanElection
     interval: 1m
     input_series:

@@ -86,6 +86,15 @@ groups:
         annotations:
           summary: "{{ $value }} partitions have a replica out of sync"
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaupartitionsunderreplicated"
+      - alert: MoldauReplicasDamaged
+        expr: sum by (job, namespace, strimzi_io_cluster) (moldau_damaged_replicas) > 0
+        for: 5m
+        labels:
+          severity: critical
+          check: replication
+        annotations:
+          summary: "{{ $value }} replicas have corrupt or missing records that are not repaired"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaureplicasdamaged"
       - alert: MoldauUncleanElection
         expr: sum by (job, namespace, strimzi_io_cluster) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
         labels:

@@ -25,6 +25,7 @@ export * from "./java-regex/posix-classes";
 export * from "./java-regex/re2-syntax";
 export * from "./job-queues";
 export * from "./kafka-error";
+export * from "./lost-offsets";
 export * from "./md5";
 export * from "./mirror-properties";
 export * from "./mirrors";

@@ -3,6 +3,7 @@ import type { Admin } from "@moldau/client";
 import { balancerFindings } from "./balancer-findings";
 import { type ClusterFigures, figuresOf } from "./cluster-figures";
 import { diskFindings, hiddenTopicFindings, outages, weaknesses } from "./cluster-findings";
+import { damageFindings } from "./damage-findings";
 import { type CheckCounts, checksOf, findingsFor, worstFirst } from "./health-checks";
 import { type HealthFacts, readHealthFacts } from "./health-facts";
 import { mirrorFindings } from "./mirror-findings";
@@ -48,6 +49,7 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...outages(facts, figures),
     ...weaknesses(facts, figures),
     ...hiddenTopicFindings(facts),
+    ...damageFindings(facts.logDirs ?? []),
     ...unmetExpectations(facts, figures, options),
     ...(facts.gaps ?? []),
   ];

@@ -32,6 +32,8 @@ function implementation(): Broker {
     describeLogDirs: refuse,
     alterReplicaLogDirs: refuse,
     describeProducers: refuse,
+    inspectLog: refuse,
+    readForRepair: refuse,
     claim: refuse,
     writeMarkers: refuse,
     appendDeadLetters: refuse,

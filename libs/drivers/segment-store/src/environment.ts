@@ -3,6 +3,7 @@ import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-bat
 import type { ByteLru } from "./caches/byte-lru";
 import type { DescriptorCache } from "./caches/descriptor-cache";
 import type { Disk, DiskReserve, ResilientDisk, Semaphore } from "@moldau/disk";
+import type { OffsetRange } from "./damage/damaged-part";
 import type { IndexCache } from "./caches/index-cache";
 import type { RetentionReason } from "./segment/retention";
 import type { RollReason } from "./segment/roll";
@@ -39,6 +40,8 @@ export type StoreEvent =
     }
   /** While the store opens: logs, as `topic-partition`, that are missing or shorter than their checkpoints, and those of them without any record. */
   | { type: "logsLost"; directory: string; logs: string[]; emptied: string[] }
+  /** A segment of the log at `path` needs `PartitionLog.repair`. Without `ranges`, it has lost no records. */
+  | { type: "logDamaged"; path: string; file: string; ranges: OffsetRange[] }
   | { type: "indexRebuilt"; path: string; defect: string }
   /** A directory was left as it is. */
   | { type: "directoryIgnored"; path: string; reason: "stray" | "notAPartition" }

@@ -1,14 +1,16 @@
 export * from "./files/checkpoint-files";
 export { copyProducerSnapshots, copyStep, rewindCopy, type CopyStep } from "./log/copy-log";
-export type { ProducerLastRecord } from "./cleaner/batch-filter";
+export type { ProducerLastRecord, PurgeLimit } from "./cleaner/batch-filter";
 export type { Dirtiness } from "./cleaner/cleanable";
 export type { CleaningRound, CleaningStats } from "./cleaner/clean-log";
 export type { CleaningPace } from "./cleaner/cleaning-pace";
 export { CleaningAborted } from "./cleaner/cleaning-aborted";
 export { IoThrottle } from "./cleaner/io-throttle";
+export { overlap, type OffsetRange } from "./damage/damaged-part";
+export type { RepairPiece, RepairSource } from "./damage/repair-segment";
 export type { StoreEvent } from "./environment";
 export * from "./files/file-names";
-export { UNDEFINED_EPOCH, UNDEFINED_OFFSET, type EpochEndOffset } from "./files/leader-epochs";
+export { LeaderEpochs, UNDEFINED_EPOCH, UNDEFINED_OFFSET, type EpochEndOffset } from "./files/leader-epochs";
 export { defaultLogConfig, type LogConfig } from "./log/log-config";
 export { selectBatches } from "./segment/batch-range";
 export { emptyRead, type ReadResult } from "./segment/read-result";

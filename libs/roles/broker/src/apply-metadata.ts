@@ -30,6 +30,8 @@ import { HostedPartition, type PartitionHost } from "./partitions/hosted-partiti
 import type { AbsentReplicas } from "./replication/absent-replicas";
 import type { IsrChanges } from "./replication/isr-changes";
 import type { Partitions } from "./partitions/partitions";
+import type { LogRepairs } from "./repair/log-repairs";
+import { awaitIntactReplica } from "./repair/release-log";
 import type { ReplicaFetchers } from "./replication/replica-fetchers";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
 import { SharedSettings, type TopicSettings, withUploadInterval } from "./partitions/topic-settings";
@@ -41,6 +43,7 @@ const { TOPIC, BROKER } = ConfigResourceType;
 export interface MetadataApplierOptions {
   context: RoleContext;
   store: LogStore;
+  repairs: LogRepairs;
   partitions: Partitions;
   fetchers: ReplicaFetchers;
   isrChanges: IsrChanges;
@@ -76,6 +79,7 @@ export class MetadataApplier {
   readonly #registered = new Promise<void>((resolve) => (this.#onRegistered = resolve));
   #unsubscribe: (() => void) | undefined;
   #stopped = false;
+  readonly #stopping = new AbortController();
 
   constructor(options: MetadataApplierOptions) {
     this.#options = options;
@@ -98,6 +102,7 @@ export class MetadataApplier {
 
   stop(): void {
     this.#stopped = true;
+    this.#stopping.abort();
     this.#unsubscribe?.();
   }
 
@@ -247,6 +252,7 @@ export class MetadataApplier {
       await log.flush();
     const cells = metrics.ofTopic(topic);
     const hosted = await HostedPartition.open(this.#host, { topicId, topic, partition, log, settings, cells, isNew });
+    if (log.firstLostWrite !== undefined) await this.#options.repairs.endAtLostWrite(hosted);
     if (!isNew && context.config.boolean("remote.log.storage.system.enable"))
       hosted.mayBePartial = await hasInterruptedDownload(context.disk, log);
     if (this.#stopped) return;
@@ -258,6 +264,7 @@ export class MetadataApplier {
     this.#reconfigure(hosted);
     partitions.add(hosted);
     this.#assign(hosted);
+    this.#options.repairs.note(hosted);
     await moves.resume(hosted);
   }
 
@@ -425,7 +432,8 @@ export class MetadataApplier {
       .whenIdle()
       .then(() => lastUpload)
       .then(() => moves.end(hosted))
-      .then(() => store.deleteLog(hosted.topicId, hosted.partition))
+      .then(() => awaitIntactReplica(context, hosted.log, this.#stopping.signal))
+      .then((isSpare) => (isSpare ? store.deleteLog(hosted.topicId, hosted.partition) : undefined))
       .catch((failure: unknown) =>
         context.telemetry.log.error(
           { err: failure, partition: hosted.name },

@@ -11,6 +11,8 @@ import type { Partitions } from "./partitions/partitions";
 import type { AbsentReplicas } from "./replication/absent-replicas";
 import type { SetAsideFiles } from "./replication/set-aside-files";
 import type { ReplicationThrottles } from "./replication/replication-throttles";
+import type { LogChecker } from "./repair/log-checker";
+import type { LogRepairs } from "./repair/log-repairs";
 import type { SchemaValidation } from "./schemas/schema-validation";
 import type { Tiering } from "./tiering/tiering";
 import type { TimerWheel } from "./timer-wheel";
@@ -38,6 +40,8 @@ export interface BrokerCore {
   readonly load: LoadReporter;
   readonly config: RoleContext["config"];
   readonly tiering: Tiering;
+  readonly repairs: LogRepairs;
+  readonly checker: LogChecker;
   readonly responseMemory: ResponseMemory;
   readonly verification: TransactionVerification;
   readonly schemas: SchemaValidation;

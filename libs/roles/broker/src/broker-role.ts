@@ -51,6 +51,10 @@ import { createDescribeMirrored } from "./mirroring/describe-mirrored";
 import { mirrorGauges } from "./mirroring/mirror-gauges";
 import { partitionGauges } from "./partition-gauges";
 import { Partitions } from "./partitions/partitions";
+import { LogChecker } from "./repair/log-checker";
+import { LogRepairs } from "./repair/log-repairs";
+import { repairGauges } from "./repair/repair-gauges";
+import { createInspectLog, createReadForRepair } from "./repair/serve-peers";
 import { createRead } from "./requests/read";
 import { ReplicaFetchers } from "./replication/replica-fetchers";
 import { ReplicationThrottles } from "./replication/replication-throttles";
@@ -96,6 +100,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     if (event.type === "logsLost") facts = withLostLogs(facts, event);
     if (event.type === "directoryOffline") onDirectoryOffline(context, event.directory, running);
     if (event.type === "directoryFull") running?.registration.heartbeatNow();
+    if (event.type === "logDamaged") running?.repairs.onDamaged(event.path);
   });
 
   await tiering.markDisks(directories);
@@ -135,6 +140,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   parts.applier.start();
   parts.housekeeping.start();
   parts.cleaner.start();
+  parts.checker.start();
   tiering.start();
 
   const gate = isrGate(context, parts);
@@ -186,6 +192,8 @@ interface BrokerParts extends BrokerBase {
   fetchers: ReplicaFetchers;
   applier: MetadataApplier;
   cleaner: LogCleaner;
+  repairs: LogRepairs;
+  checker: LogChecker;
   housekeeping: Housekeeping;
 }
 
@@ -283,8 +291,11 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     metrics,
     tiering,
   });
+  const repairs = new LogRepairs(context, partitions, registration, base.setAside);
+  const checker = new LogChecker(context, store);
   const applier = new MetadataApplier({
     context,
+    repairs,
     store,
     partitions,
     fetchers,
@@ -300,7 +311,19 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
   });
   const cleaner = new LogCleaner(context, store, partitions);
   const housekeeping = new Housekeeping(context, store, partitions, isrChanges, setAside);
-  return { ...base, isrChanges, assignments, moves, throttles, fetchers, applier, cleaner, housekeeping };
+  return {
+    ...base,
+    isrChanges,
+    assignments,
+    moves,
+    throttles,
+    fetchers,
+    applier,
+    cleaner,
+    housekeeping,
+    repairs,
+    checker,
+  };
 }
 
 function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
@@ -325,6 +348,8 @@ function createCore(context: RoleContext, parts: BrokerParts): BrokerCore {
     absent: parts.absent,
     setAside: parts.setAside,
     load: new LoadReporter(context, partitions, store),
+    repairs: parts.repairs,
+    checker: parts.checker,
     responseMemory: new ResponseMemory(),
     verification: new TransactionVerification(context, timers),
     schemas: new SchemaValidation(context),
@@ -347,7 +372,9 @@ function registerGauges({ clock, config, disk, observer, telemetry }: RoleContex
   });
   const stopDirectoryGauges = directoryGauges(telemetry.metrics, { store, disk });
   const stopMirrorGauges = mirrorGauges(telemetry.metrics, { partitions, observer, clock });
+  const stopRepairGauges = repairGauges(telemetry.metrics, parts);
   return () => {
+    stopRepairGauges();
     stopMirrorGauges();
     stopDirectoryGauges();
     stopPartitionGauges();
@@ -367,6 +394,8 @@ async function stopParts(parts: BrokerParts): Promise<void> {
   await parts.applied.stop();
   await parts.tiering.uploadBeforeStop();
   await parts.tiering.stop();
+  parts.checker.stop();
+  await parts.repairs.stop();
   await moves.stop();
   await fetchers.stop();
   await housekeeping.stop();
@@ -400,6 +429,8 @@ function brokerService(
     describeLogDirs: createDescribeLogDirs(core),
     alterReplicaLogDirs: createAlterReplicaLogDirs(moves, core.clock),
     describeProducers: createDescribeProducers(core),
+    inspectLog: createInspectLog(core),
+    readForRepair: createReadForRepair(core),
     claim: createClaim(core),
     writeMarkers: createWriteMarkers(core),
     share: (request, call) => shares.share(request, call),

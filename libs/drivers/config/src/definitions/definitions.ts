@@ -17,6 +17,7 @@ import { loginRows } from "./login-definitions";
 import { moldauRows } from "./moldau-definitions";
 import { requestRows } from "./request-definitions";
 import { schemaBrokerRows, schemaTopicRows } from "./schema-definitions";
+import { repairBrokerRows, repairTopicRows } from "./repair-definitions";
 import { tieringBrokerRows, tieringTopicRows } from "./tiering-definitions";
 import { shareBrokerRows, shareGroupRows, shareTopicRows } from "./share-definitions";
 import { streamsBrokerRows, streamsGroupRows } from "./streams-definitions";
@@ -39,6 +40,7 @@ export const topicConfigDefinitions: ConfigDefinitions = table(
   topicRows,
   schemaTopicRows,
   tieringTopicRows,
+  repairTopicRows,
   shareTopicRows,
 );
 
@@ -60,6 +62,7 @@ export const brokerConfigDefinitions: ConfigDefinitions = table(
   requestRows,
   schemaBrokerRows,
   tieringBrokerRows,
+  repairBrokerRows,
   shareBrokerRows,
   streamsBrokerRows,
   tlsRows,

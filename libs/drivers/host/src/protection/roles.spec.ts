@@ -106,6 +106,7 @@ function nameOf({ service, method }: (typeof methods)[number]): string {
 /** What requests say about their sender, node 7. */
 const senders: Record<string, object> = {
   "Broker.read": { replicaId: -1 },
+  "Broker.inspectLog": { brokerId: 7 },
   "Broker.claim": { ownerId: 7 },
   "Coordinator.prepareShards": { leavingNodeId: 7 },
   "Controller.registerNode": { nodeId: 7 },

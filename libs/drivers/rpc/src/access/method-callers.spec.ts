@@ -34,6 +34,8 @@ it("shows who may call what", () => {
     "Broker.describeLogDirs: gateway",
     "Broker.alterReplicaLogDirs: gateway controller",
     "Broker.describeProducers: gateway",
+    "Broker.inspectLog: broker",
+    "Broker.readForRepair: broker",
     "Broker.claim: coordinator",
     "Broker.writeMarkers: coordinator gateway",
     "Broker.appendDeadLetters: broker",

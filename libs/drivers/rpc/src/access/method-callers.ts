@@ -83,6 +83,8 @@ const broker: Rules<typeof BrokerDefinition> = {
   describeLogDirs: { callers: ["gateway"] },
   alterReplicaLogDirs: { callers: ["gateway", "controller"] },
   describeProducers: { callers: ["gateway"] },
+  inspectLog: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
+  readForRepair: { callers: ["broker"] },
   claim: { callers: ["coordinator"], claims: ({ ownerId }) => ({ nodeId: ownerId }) },
   writeMarkers: { callers: ["coordinator", "gateway"] },
   appendDeadLetters: { callers: ["broker"] },

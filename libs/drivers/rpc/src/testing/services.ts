@@ -12,6 +12,8 @@ export function broker(methods: Partial<Service<typeof BrokerDefinition>>): Serv
     describeLogDirs: unused,
     alterReplicaLogDirs: unused,
     describeProducers: unused,
+    inspectLog: unused,
+    readForRepair: unused,
     claim: unused,
     writeMarkers: unused,
     appendDeadLetters: unused,

@@ -19,6 +19,12 @@ export interface ProducerLastRecord {
   lastOffset: number;
 }
 
+/** The tombstones and markers that no other replica needs: those below `offset` whose delete horizon was set by `atMs`. */
+export interface PurgeLimit {
+  offset: number;
+  atMs: number;
+}
+
 /** The inputs for decisions about batches, the same for a whole round. Times in milliseconds. */
 export interface FilterContext {
   keys: KeyOffsets;
@@ -29,6 +35,8 @@ export interface FilterContext {
   endOffset: number;
   nowMs: number;
   deleteRetentionMs: number;
+  purgeLimit?: PurgeLimit | undefined;
+  onPurged?: (offset: number) => void;
   opener: BatchOpener;
 }
 
@@ -52,7 +60,8 @@ export function controlKindOf(bytes: Uint8Array, at: number, header: BatchHeader
 /**
  * Decides what compaction keeps of a batch:
  * - the newest record of each key, unless it was aborted;
- * - tombstones and markers until their delete horizon, which is set when a round first finds a tombstone, or a marker without records;
+ * - tombstones and markers until their delete horizon, which is set when a round first finds a tombstone, or a marker without records,
+ *   and after it while another replica may need them;
  * - the last batch of each active producer and of the round, even if it becomes empty;
  * - everything above `keys.latestOffset`.
  *
@@ -73,7 +82,9 @@ export function filterBatch(
   const ended = control ? transactions.onControl(header, controlKindOf(bytes, at, header)) : undefined;
   const aborted = ended?.keep;
   const mayGo = ended ? ended.mayGo : transactions.onData(header);
-  const recordsGo = mayGo && (!control || (horizonMs !== undefined && horizonMs <= nowMs));
+  const isExpired = horizonMs !== undefined && horizonMs <= nowMs && mayPurge({ lastOffset, horizonMs }, context);
+  const recordsGo = mayGo && (!control || isExpired);
+  if (recordsGo && control) context.onPurged?.(lastOffset);
   const staysEmpty = lastOffset + 1 === context.endOffset || isProducersLast(header, lastOffset, context.producers);
   if (recordsGo) return staysEmpty ? emptied(header, aborted) : { ...NOTHING, aborted };
 
@@ -86,7 +97,10 @@ export function filterBatch(
       const isTombstone = valueLength < 0;
       if (!control && offset <= keys.latestOffset) {
         if (keyLength < 0) return true;
-        if (isTombstone && horizonMs !== undefined && nowMs >= horizonMs) return true;
+        if (isTombstone && isExpired) {
+          context.onPurged?.(offset);
+          return true;
+        }
         if (offset < keys.get(records.bytes, records.keyStart, keyLength)) return true;
       }
       if (isTombstone) hasTombstones = true;
@@ -135,6 +149,13 @@ export function collectKeys(
     });
   }
   return ended(true);
+}
+
+function mayPurge(batch: { lastOffset: number; horizonMs: number }, context: FilterContext): boolean {
+  const { purgeLimit, deleteRetentionMs } = context;
+  return (
+    !purgeLimit || (batch.lastOffset < purgeLimit.offset && batch.horizonMs <= purgeLimit.atMs + deleteRetentionMs)
+  );
 }
 
 function emptied(header: BatchHeader, aborted: AbortedTransaction | undefined): FilteredBatch {

@@ -4,10 +4,10 @@ import type { LogConfig } from "../log/log-config";
 import type { Segment } from "../segment/segment";
 import type { SegmentFileKind } from "../files/file-names";
 import { floorSegment } from "../segment/segment-list";
-import { errnoOf, StorageError } from "../storage-error";
+import { errnoOf } from "../storage-error";
 import type { AbortedTransaction } from "../files/transaction-index";
 import { BatchOpener, whenDone } from "./batch-opener";
-import { collectKeys, filterBatch, type FilterContext, type ProducerLastRecord } from "./batch-filter";
+import { collectKeys, filterBatch, type FilterContext, type ProducerLastRecord, type PurgeLimit } from "./batch-filter";
 import { CleanedSegment } from "./cleaned-segment";
 import { CleanedTransactions } from "./cleaned-transactions";
 import { CleaningAborted } from "./cleaning-aborted";
@@ -31,6 +31,8 @@ export interface CleaningRound {
   /** The producers that are active at the time of the call. */
   producers: () => Iterable<ProducerLastRecord>;
   pace: CleaningPace;
+  /** Undefined for a log without other replicas. */
+  purgeLimit?: PurgeLimit | undefined;
 }
 
 /** The result of a round. Sizes in bytes. */
@@ -54,6 +56,8 @@ export interface CleanedLog {
   readonly config: LogConfig;
   segments(): readonly Segment[];
   isAborted(): boolean;
+  /** The tombstone or marker at this offset is left out of the next replacement. */
+  onPurged: (offset: number) => void;
   abortedTransactions(range: { from: number; to: number }): Promise<readonly AbortedTransaction[]>;
   /** Replaces segments by a compacted one, whose `.cleaned` files are complete. */
   replace(cleaned: Segment, kinds: readonly SegmentFileKind[], sources: readonly Segment[]): Promise<void>;
@@ -166,6 +170,8 @@ class Cleaning {
         endOffset: this.#round.endOffset,
         nowMs: this.#round.nowMs,
         deleteRetentionMs,
+        purgeLimit: this.#round.purgeLimit,
+        onPurged: this.#log.onPurged,
         opener: this.#opener,
       };
       for (const source of sources) await this.#filterInto(cleaned, source, context);
@@ -175,9 +181,7 @@ class Cleaning {
       this.stats.segmentsBefore += sources.length;
       this.stats.segmentsAfter += 1;
     } catch (error) {
-      // After a disk error the files are left for the next start to delete.
-      if (!(error instanceof StorageError && error.errno !== undefined)) await cleaned.discard();
-      await cleaned.close().catch(() => undefined);
+      await cleaned.abandon(error);
       throw error;
     }
   }

@@ -6,7 +6,7 @@ import type { Environment } from "../environment";
 import { FileSuffix, segmentFileName, type SegmentFileKind } from "../files/file-names";
 import { RecoveryCollector } from "../segment/scan";
 import { Segment } from "../segment/segment";
-import { isMissing } from "../storage-error";
+import { isMissing, StorageError } from "../storage-error";
 import { TransactionIndex, type AbortedTransaction } from "../files/transaction-index";
 
 /** How much is synced at a time: one sync of a whole segment would delay the syncs of other logs. */
@@ -128,8 +128,13 @@ export class CleanedSegment {
     return { segment, kinds: ["log", ...files.map(([kind]) => kind)] };
   }
 
-  /** Deletes the files. */
-  async discard(): Promise<void> {
+  /** Deletes the files. After a disk error they are left for the next start to delete. */
+  async abandon(cause: unknown): Promise<void> {
+    if (!(cause instanceof StorageError && cause.errno !== undefined)) await this.#discard();
+    await this.close().catch(() => undefined);
+  }
+
+  async #discard(): Promise<void> {
     await this.close();
     for (const kind of KINDS) {
       await this.#environment.disk

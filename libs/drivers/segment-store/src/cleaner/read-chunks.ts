@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import { batchSizeAt, HEADER_BYTES } from "@moldau/record-batch";
 import type { Environment } from "../environment";
 import type { Segment } from "../segment/segment";
-import { StorageError } from "../storage-error";
+import { isMissing, StorageError } from "../storage-error";
 
 /**
  * Reads a segment in chunks of whole batches, `chunkBytes` at a time; a single batch may be larger. A chunk is valid until the visitor's
@@ -16,7 +16,9 @@ export async function readChunks(
 ): Promise<void> {
   const { buffers, files, disk } = environment;
   if (range.from >= range.to) return;
-  const file = await files.acquire(segment.logPath);
+  const file = await Promise.resolve(files.acquire(segment.logPath)).catch((error: unknown) => {
+    throw isMissing(error) ? corruptAt(segment, range.from) : error;
+  });
   let buffer = buffers.take(Math.max(HEADER_BYTES, Math.min(range.chunkBytes, range.to - range.from)));
   try {
     for (let position = range.from; position < range.to;) {
@@ -53,6 +55,6 @@ function wholeBatches(bytes: Uint8Array, length: number): number {
 /** The error for an invalid batch. The log is not compacted then: a rewritten batch would get a valid CRC. Kafka does not check it. */
 export function corruptAt(segment: Segment, position: number, cause?: unknown): StorageError {
   const why = cause instanceof Error ? `: ${cause.message}` : "";
-  const message = `${segment.logPath} has no valid batch at byte ${position}${why}; the log is no longer compacted`;
+  const message = `${segment.logPath} has no valid batch at byte ${position}${why}`;
   return new StorageError(KafkaError.CORRUPT_MESSAGE, segment.logPath, message, cause);
 }

@@ -14,6 +14,8 @@ export const FileSuffix = {
 
 export const LEADER_EPOCH_FILE = "leader-epoch-checkpoint";
 export const PARTITION_METADATA_FILE = "partition.metadata";
+/** Moldau's own file in the directory of a log. Kafka ignores it. */
+export const INVENTORY_FILE = "segment-inventory";
 export const RECOVERY_POINT_FILE = "recovery-point-offset-checkpoint";
 export const HIGH_WATERMARK_FILE = "replication-offset-checkpoint";
 export const LOG_START_FILE = "log-start-offset-checkpoint";

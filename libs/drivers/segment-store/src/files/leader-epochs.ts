@@ -50,6 +50,14 @@ export class LeaderEpochs {
     return true;
   }
 
+  /** A repair has inserted a batch, whose epoch may be unknown or begin earlier than was known. */
+  include(epoch: number, offset: number): void {
+    if (epoch <= (this.epochForOffset(offset) ?? -1)) return;
+    const later = this.#entries.filter(({ startOffset }) => startOffset > offset);
+    this.assign(epoch, offset);
+    for (const entry of later) this.assign(entry.epoch, entry.startOffset);
+  }
+
   /**
    * The largest epoch that is not above `epoch`, and its end offset; the latest epoch ends at the log's end. If `epoch` is newer than all
    * entries, the answer is (-1, -1); if it is older than all, itself and the start of the first.

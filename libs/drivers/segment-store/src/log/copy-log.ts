@@ -1,10 +1,8 @@
-import { KafkaError } from "@moldau/base";
-import { checkCrc, readBatchHeader } from "@moldau/record-batch";
+import { readBatchHeader } from "@moldau/record-batch";
 import { endOfTransaction } from "../segment/open-transactions";
 import type { PartitionLog } from "./partition-log";
 import { partsOf } from "./parts";
 import type { AppendPart } from "../segment/segment";
-import { StorageError } from "../storage-error";
 
 /** The result of a copy step. */
 export interface CopyStep {
@@ -36,7 +34,13 @@ export async function copyStep(log: PartitionLog, copy: PartitionLog, maxBytes: 
   let copiedBytes = 0;
   if (copy.logEndOffset < log.writtenOffset) {
     const { replacements } = log;
-    const read = await log.read({ fetchOffset: copy.logEndOffset, maxBytes, upToOffset: Infinity, atLeastOne: true });
+    const read = await log.read({
+      fetchOffset: copy.logEndOffset,
+      maxBytes,
+      upToOffset: Infinity,
+      atLeastOne: true,
+      verify: true,
+    });
     try {
       for (const chunk of read.chunks) if (!(await appendToCopy(log, copy, chunk, replacements))) break;
     } finally {
@@ -50,8 +54,9 @@ export async function copyStep(log: PartitionLog, copy: PartitionLog, maxBytes: 
   return { copiedBytes, caughtUp: copy.logEndOffset >= wanted };
 }
 
-/** Copies the producer snapshots, which a recovery needs to rebuild the transaction index. */
+/** Copies the producer snapshots, which a recovery needs to rebuild the transaction index, and `purgedOffset`. */
 export async function copyProducerSnapshots(log: PartitionLog, copy: PartitionLog): Promise<void> {
+  await copy.notePurged(log.purgedOffset);
   const snapshots = [];
   for (let upTo = copy.logEndOffset; upTo >= 0;) {
     const snapshot = await log.latestProducerSnapshot(upTo);
@@ -101,10 +106,6 @@ async function appendToCopy(
       await copy.truncateFullyAndStartAt(part.baseOffset);
     }
     const header = readBatchHeader(part.bytes, 0);
-    if (!checkCrc(part.bytes, 0, header)) {
-      const message = `${log.path}: the batch at offset ${part.baseOffset} is damaged; restart the broker to recover the log`;
-      throw new StorageError(KafkaError.CORRUPT_MESSAGE, log.path, message);
-    }
     if (endOfTransaction({ header, bytes: part.bytes, at: 0 }) === "abort") {
       const marker = { from: part.baseOffset, to: part.baseOffset + 1 };
       const aborted = await log.abortedTransactions(marker);

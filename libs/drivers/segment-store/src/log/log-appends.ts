@@ -75,7 +75,7 @@ export class LogAppends {
     this.#log.isUntouched = false;
     const closing = segments.active;
     const next = Segment.fresh(path, baseOffset, createdNow(environment, this.#owner.config));
-    if (closing.sizeBytes === 0) {
+    if (closing.sizeBytes === 0 && closing.damage.length === 0) {
       // The empty segment has the wrong base offset for the batch, so the new one replaces it.
       segments.remove([closing], [...segments.all.slice(0, -1), next]).catch(() => undefined);
       return next;

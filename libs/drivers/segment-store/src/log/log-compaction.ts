@@ -1,4 +1,6 @@
 import { assert } from "@moldau/base";
+import { needsRepair } from "../damage/inventory-file";
+import type { LogInventory } from "../damage/log-inventory";
 import type { TailOfLog } from "../caches/tail-cache";
 import { cleanLog, type CleaningRound, type CleaningStats } from "../cleaner/clean-log";
 import { dirtinessOf, type Dirtiness } from "../cleaner/cleanable";
@@ -24,6 +26,7 @@ interface CompactionOptions {
   /** The log is being truncated or closed. */
   isBlocked: () => boolean;
   flusher: LogFlusher;
+  inventory: LogInventory;
 }
 
 /** Compaction of one log: how much there is to do, and one round at a time, which other operations can abort. */
@@ -63,8 +66,8 @@ export class LogCompaction {
     }
   }
 
-  /** The log ends at `endOffset` now. */
-  async onTruncated(endOffset: number): Promise<void> {
+  /** The records from `endOffset` on were removed or replaced, so they are not clean. */
+  async reopenFrom(endOffset: number): Promise<void> {
     if (this.cleanOffset === undefined || this.cleanOffset <= endOffset) return;
     this.cleanOffset = endOffset;
     await this.#log.home.checkpointCleaner();
@@ -103,13 +106,26 @@ export class LogCompaction {
   async clean(round: CleaningRound): Promise<CleaningStats> {
     const { io, path, segments } = this.#log;
     io.throwIfRefused();
-    assert(!this.#running, `${path} is being compacted`);
     assert(
       round.endOffset <= segments.active.baseOffset,
       `${path}: a compaction up to ${round.endOffset} reaches the active segment`,
     );
+    if (this.#needsRepair) throw new CleaningAborted(path);
+    return this.rewrite("Compacting", () => this.#clean(round));
+  }
+
+  /** A round would turn the damage into an ordinary gap. */
+  get #needsRepair(): boolean {
+    return needsRepair(this.#log.segments.all, this.#log.inventory);
+  }
+
+  /** Runs work that replaces segments. Retention pauses meanwhile, and the work must end soon after `isAborted`. */
+  async rewrite<T>(doing: string, work: () => Promise<T>): Promise<T> {
+    const { io, path } = this.#log;
+    io.throwIfRefused();
+    assert(!this.#running, `${path} is being compacted`);
     if (this.#log.isBlocked()) throw new CleaningAborted(path);
-    const cleaning = io.run("Compacting", path, () => this.#clean(round));
+    const cleaning = io.run(doing, path, work);
     const over = cleaning.then(
       () => undefined,
       () => undefined,
@@ -123,7 +139,7 @@ export class LogCompaction {
   }
 
   async #clean(round: CleaningRound): Promise<CleaningStats> {
-    const { environment, home, path, segments, reads, tail } = this.#log;
+    const { environment, home, path, segments, reads, tail, inventory } = this.#log;
     // The recovery point moves beyond the compacted part first: a recovery would take its missing offsets for lost records.
     await this.#log.flusher.flushUpTo(round.endOffset);
     await home.checkpoint();
@@ -134,9 +150,13 @@ export class LogCompaction {
         config: this.#log.config(),
         segments: () => segments.all,
         isAborted: () => this.isAborted || !home.reserve.hasSpaceFor("system"),
+        onPurged: (offset) => (inventory.purgedOffset = Math.max(inventory.purgedOffset ?? 0, offset + 1)),
         abortedTransactions: async (range) => reads.abortedTransactions(range),
         replace: async (cleaned, kinds, sources) => {
-          const steps = { mayGoOn: () => !this.isAborted, onReplaced: () => tail.dropBelow(round.endOffset) };
+          const steps = {
+            mayGoOn: () => !this.isAborted && !this.#needsRepair,
+            onReplaced: () => tail.dropBelow(round.endOffset),
+          };
           if (!(await segments.replace(cleaned, kinds, sources, steps))) throw new CleaningAborted(path);
           environment.emit({
             type: "segmentsCleaned",

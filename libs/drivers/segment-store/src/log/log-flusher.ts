@@ -1,3 +1,4 @@
+import type { LogInventory } from "../damage/log-inventory";
 import { Coalesced } from "../coalesced";
 import type { Environment, LogHome } from "../environment";
 import type { Segment } from "../segment/segment";
@@ -14,6 +15,7 @@ export interface FlushedLog {
   readonly segments: SegmentList;
   readonly epochFile: EpochFile;
   readonly writer: LogWriter;
+  readonly inventory: LogInventory;
 }
 
 /** Syncs a log to the disk, and keeps the recovery point. Callers during a flush share the next one. */
@@ -58,7 +60,7 @@ export class LogFlusher {
   async flushUpTo(offset: number): Promise<void> {
     this.#io.throwIfRefused();
     await this.#log.writer.whenWritten(Math.min(offset, this.#log.bounds.logEndOffset));
-    if (this.isDue(offset)) await this.run();
+    if (this.isDue(offset) || this.#log.inventory.isDue) await this.run();
   }
 
   /** Resolves when everything that was written before this call is on the disk. */
@@ -100,6 +102,7 @@ export class LogFlusher {
     });
     this.recoveryPoint = Math.max(this.recoveryPoint, Math.min(target, this.#log.writer.writtenOffset));
     this.lastFlushMs = this.#environment.clock.nowMs();
+    if (this.#log.inventory.isDue) await this.#log.inventory.save();
   }
 
   async #syncSegment(segment: Segment): Promise<void> {

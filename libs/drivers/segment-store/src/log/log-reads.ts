@@ -1,10 +1,16 @@
 import { KafkaError } from "@moldau/base";
-import type { BatchHeader } from "@moldau/record-batch";
+import { type BatchHeader, checkCrc } from "@moldau/record-batch";
+import { damageError, spanOf } from "../damage/damaged-part";
+import { damageOf } from "../damage/inventory-file";
+import { type Irregularity, irregularityOf } from "../damage/irregularity";
+import type { LogChecks } from "../damage/log-checks";
+import type { LogInventory } from "../damage/log-inventory";
+import type { LeaderEpochs } from "../files/leader-epochs";
 import type { Environment, LogHome } from "../environment";
 import type { LogConfig } from "./log-config";
 import type { LogIo } from "./log-io";
 import { emptyRead, type ReadResult } from "../segment/read-result";
-import { ReadPositions, readSegment, type SegmentSelection } from "../segment/read-segment";
+import { ReadPositions, readSegment, type SegmentRead, type SegmentSelection } from "../segment/read-segment";
 import type { LogWriter } from "./log-writer";
 import { scanSegment } from "../segment/scan";
 import type { Segment } from "../segment/segment";
@@ -23,6 +29,8 @@ export interface ReadRequest {
   atLeastOne: boolean;
   /** The reader can send ranges of files. It may get one instead of bytes (`ReadResult.inFile`) if the range is in the page cache. */
   acceptsFileRanges?: boolean;
+  /** Checks the CRC of batches that are read from a file into memory. Otherwise that is left to the reader. */
+  verify?: boolean;
 }
 
 /** A batch that `forEachBatch` visits. */
@@ -59,6 +67,9 @@ export class LogReads {
   readonly #tail: TailOfLog;
   readonly #positions = new ReadPositions();
   readonly #config: () => LogConfig;
+  readonly #epochs: LeaderEpochs;
+  readonly #inventory: LogInventory;
+  readonly #checks: () => LogChecks;
 
   constructor(options: {
     environment: Environment;
@@ -70,6 +81,9 @@ export class LogReads {
     writer: LogWriter;
     tail: TailOfLog;
     config: () => LogConfig;
+    epochs: LeaderEpochs;
+    inventory: LogInventory;
+    checks: () => LogChecks;
   }) {
     this.#environment = options.environment;
     this.#home = options.home;
@@ -80,6 +94,9 @@ export class LogReads {
     this.#writer = options.writer;
     this.#tail = options.tail;
     this.#config = options.config;
+    this.#epochs = options.epochs;
+    this.#inventory = options.inventory;
+    this.#checks = options.checks;
   }
 
   /** The log was truncated: the remembered positions of readers are wrong. */
@@ -91,14 +108,14 @@ export class LogReads {
   async read(request: ReadRequest): Promise<ReadResult> {
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       const found = await this.#readOnce(request);
-      if (found !== "removed") return found;
+      if (found !== "again") return found;
     }
     this.#checkReadable(request.fetchOffset);
     return emptyRead(request.fetchOffset);
   }
 
-  /** "removed": the segment was removed or replaced during the read. */
-  async #readOnce(request: ReadRequest): Promise<ReadResult | "removed"> {
+  /** "again": the segment was removed, replaced or found damaged during the read. */
+  async #readOnce(request: ReadRequest): Promise<ReadResult | "again"> {
     this.#io.throwIfRefused();
     const { fetchOffset, maxBytes, atLeastOne, acceptsFileRanges } = request;
     this.#checkReadable(fetchOffset);
@@ -119,17 +136,26 @@ export class LogReads {
     for (let i = floorSegment(segments, fetchOffset); i < segments.length; i++) {
       const segment = segments[i]!;
       if (segment.baseOffset >= upToOffset) break;
+      const { damage } = segment;
       const found = await this.#readSegment(segment, selection);
-      if (found.kind === "removed") return "removed";
-      if (found.kind === "none") return emptyRead(fetchOffset, segment !== active);
-      if (found.kind === "corrupt") {
-        throw new StorageError(
-          KafkaError.CORRUPT_MESSAGE,
-          segment.logPath,
-          `${segment.logPath} has no valid batch at byte ${found.position}; move the file away or restart the broker to recover it`,
-        );
+      if (found.kind === "removed") return "again";
+      if (found.kind === "damaged") throw damageError(this.#path, found.part);
+      const irregularity = this.#irregularityOf(found, request, segments[i + 1]);
+      if (irregularity !== undefined && !this.#tolerates(segment, irregularity)) {
+        if (found.kind === "batches") found.result.release();
+        const isChecked = await this.#checks().check(segment);
+        if (segment.removed || segment.damage !== damage) return "again";
+        if (!isChecked) throw new StorageError(KafkaError.NOT_LEADER_OR_FOLLOWER, this.#path, `${this.#path} is busy`);
+        if (irregularity === "corrupt") throw damageError(segment.logPath, { from: fetchOffset, to: fetchOffset + 1 });
+        segment.tolerated = irregularity;
+        i--;
+        continue;
       }
-      if (found.kind === "passed") continue;
+      if (found.kind === "none") return emptyRead(fetchOffset, segment !== active);
+      if (found.kind !== "batches") {
+        selection.fetchOffset = segments[i + 1]?.baseOffset ?? fetchOffset;
+        continue;
+      }
       if (found.result.nextOffset >= this.#writer.writtenOffset) this.#tail.noteTailRead();
       found.result.fromOlderSegment = segment !== active;
       return found.result;
@@ -137,11 +163,25 @@ export class LogReads {
     return emptyRead(fetchOffset);
   }
 
+  #irregularityOf(found: SegmentRead, request: ReadRequest, next: Segment | undefined): Irregularity | undefined {
+    if (found.kind === "passed") return "gap";
+    if (found.kind === "none") return request.atLeastOne ? "disorder" : undefined;
+    if (found.kind !== "batches") return "corrupt";
+    if (next !== undefined && found.result.nextOffset > next.baseOffset) return "disorder";
+    return irregularityOf(found.result, request, this.#epochs);
+  }
+
+  #tolerates({ tolerated }: Segment, irregularity: Irregularity): boolean {
+    return irregularity === "gap" ? tolerated !== undefined || this.#config().compact : irregularity === tolerated;
+  }
+
   /** Source: LocalLog.collectAbortedTransactions. */
   abortedTransactions(range: {
     from: number;
     to: number;
   }): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]> {
+    const { unindexed } = this.#inventory;
+    if (unindexed !== undefined && range.from < unindexed.to) throw damageError(this.#path, unindexed);
     const segments = this.#segments.all;
     for (let i = floorSegment(segments, range.from); i < segments.length; i++) {
       if (segments[i]!.transactions.count > 0) return this.#collectAborted(segments.slice(i), range);
@@ -191,10 +231,14 @@ export class LogReads {
     for (let i = floorSegment(segments, next); i < segments.length && !stopped; i++) {
       const segment = segments[i]!;
       if (segment.baseOffset >= to) break;
+      const { damage } = segment;
+      let isCorrupt = false;
       const end = await this.#io.run("Reading", segment.logPath, async () => {
         const from = (await segment.indexesOf(this.#environment)).offset.lookup(next).position;
         return scanSegment(this.#environment, segment, from, (batch) => {
           const { header, at } = batch;
+          isCorrupt = !checkCrc(batch.bytes, at, header);
+          if (isCorrupt) return false;
           if (header.baseOffset + header.lastOffsetDelta < next) return true;
           if (header.baseOffset >= to) {
             stopped = true;
@@ -209,21 +253,35 @@ export class LogReads {
           return goOn instanceof Promise ? goOn.then(settle) : settle(goOn);
         });
       });
-      if (end !== "removed" || ++attempts > ATTEMPTS) continue;
-      // The segment was deleted or replaced by compaction: continue with the present segments.
+      if (end !== "removed" && (isCorrupt || end.defect !== undefined)) await this.#checks().check(segment);
+      if ((end !== "removed" && segment.damage === damage) || ++attempts > ATTEMPTS) continue;
+      // The segment was deleted, replaced or found damaged: continue with the present segments.
       segments = this.#segments.all;
       i = floorSegment(segments, next) - 1;
     }
+    const skipped = damageOf(this.#segments.all, range.from).filter(({ from }) => from < to);
+    if (skipped.length === 0) return;
+    this.#inventory.unindexed = spanOf(this.#inventory.unindexed, ...skipped);
+    await this.#inventory.save();
   }
 
   offsetForTimestamp(timestamp: number): Promise<TimestampMatch | undefined> {
     this.#io.throwIfRefused();
-    return this.#search((segments) =>
+    return this.#offsetForTimestamp(timestamp);
+  }
+
+  async #offsetForTimestamp(timestamp: number): Promise<TimestampMatch | undefined> {
+    const match = await this.#search((segments) =>
       findTimestamp(this.#environment, segments, this.#config(), {
         timestamp,
         startOffset: this.#bounds.logStartOffset,
       }),
     );
+    // The wanted record may be among the lost ones just before the match.
+    const { logStartOffset, logEndOffset } = this.#bounds;
+    const lost = damageOf(this.#segments.all, logStartOffset).find(({ to }) => to === (match?.offset ?? logEndOffset));
+    if (lost) throw damageError(this.#path, lost);
+    return match;
   }
 
   maxTimestampOffset(): Promise<TimestampMatch | undefined> {
@@ -248,6 +306,7 @@ export class LogReads {
     } catch (error) {
       if (segment.removed || (this.#io.isGone && isMissing(error))) return { kind: "removed" };
       if (errnoOf(error) === undefined) throw error;
+      if (isMissing(error)) return { kind: "corrupt", position: 0 };
       throw this.#home.fail("Reading", segment.logPath, error);
     }
   }

@@ -33,6 +33,7 @@ export async function restartLog(
   const next = Segment.fresh(path, offset, createdNow(environment, log.config()));
   await segments.remove([...segments.all].reverse(), [next]);
   log.epochs.clear();
+  log.inventory.unindexed = undefined;
   bounds.logStartOffset = offset;
   // The snapshot is written first, so that no crash leaves the log without it.
   if (producers.length > 0) await log.snapshots.write(offset, producers);
@@ -53,8 +54,9 @@ async function endAt(log: OpenLog, offset: number): Promise<void> {
   log.tail.clear();
   log.reads.forgetPositions();
   log.epochs.truncateFromEnd(offset);
-  await log.compaction?.onTruncated(offset);
+  await log.compaction?.reopenFrom(offset);
   await log.snapshots.deleteAbove(offset);
+  await log.inventory.save();
   await log.epochFile.save();
   await log.environment.disk.syncDirectory(log.path);
   await log.flusher.syncName();

@@ -1,4 +1,7 @@
 import type { Uuid } from "@moldau/base";
+import type { Inventory } from "../damage/inventory-file";
+import { LogChecks } from "../damage/log-checks";
+import { LogInventory } from "../damage/log-inventory";
 import { TailOfLog } from "../caches/tail-cache";
 import type { Environment, LogHome } from "../environment";
 import type { LeaderEpochs } from "../files/leader-epochs";
@@ -31,6 +34,9 @@ export interface LoadedLog {
   recoveryPoint: number;
   highWatermark: number;
   cleanOffset: number | undefined;
+  inventory: Inventory;
+  /** See PartitionLog.firstLostWrite. */
+  firstLostWrite?: number | undefined;
   /** The directory was created just now. */
   isNew: boolean;
   /** Its end was recovered, so its indexes may be unwritten and the names of its files unsynced. */
@@ -60,6 +66,9 @@ export interface OpenLog extends LogOwner {
   readonly writer: LogWriter;
   readonly flusher: LogFlusher;
   readonly reads: LogReads;
+  readonly inventory: LogInventory;
+  /** Created on first use. */
+  readonly checks: () => LogChecks;
   /** Created on first use, to save memory: most logs are never compacted. */
   compaction: LogCompaction | undefined;
   /** The log never had a batch, or has not changed since a clean stop, so that closing it has nothing to write. */
@@ -87,19 +96,28 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
     },
     logEndOffset,
   );
-  const shared = { environment, home, io, path, writer };
+  const inventory = new LogInventory((): OpenLog => log, loaded.inventory);
+  let logChecks: LogChecks | undefined;
+  const checks = (): LogChecks => (logChecks ??= new LogChecks(log));
+  const shared = { environment, home, io, path, writer, inventory };
   const segments = new SegmentList({
     ...shared,
     segments: loaded.segments,
     fileDeleteDelayMs: () => config().fileDeleteDelayMs,
   });
-  const reads = new LogReads({ ...shared, bounds, segments, tail, config });
-  const flusher = new LogFlusher(environment, home, io, { path, bounds, segments, epochFile, writer }, loaded);
+  const reads = new LogReads({ ...shared, bounds, segments, tail, config, epochs, checks });
+  const flusher = new LogFlusher(
+    environment,
+    home,
+    io,
+    { path, bounds, segments, epochFile, writer, inventory },
+    loaded,
+  );
   snapshots.recoveryStart = () => segments.all[floorSegment(segments.all, flusher.recoveryPoint)]!.baseOffset;
   // Any segment of a tiered log may become its first one.
   snapshots.isIrreplaceable = (offset) =>
     config().tiered === true && segments.all[floorSegment(segments.all, offset)]!.baseOffset === offset;
-  return {
+  const log: OpenLog = {
     environment,
     home,
     path,
@@ -115,7 +133,10 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
     writer,
     flusher,
     reads,
+    inventory,
+    checks,
     compaction: undefined,
     isUntouched: loaded.segments[0]!.isNew ? logEndOffset === 0 : !loaded.wasRecovered,
   };
+  return log;
 }

@@ -3,6 +3,11 @@ import type { WriteKind } from "@moldau/disk";
 import type { Dirtiness } from "../cleaner/cleanable";
 import type { CleaningRound, CleaningStats } from "../cleaner/clean-log";
 import { bothSettled } from "../coalesced";
+import type { CleaningPace } from "../cleaner/cleaning-pace";
+import type { OffsetRange } from "../damage/damaged-part";
+import { damageOf, needsRepair } from "../damage/inventory-file";
+import { rebuildTransactions, repairLog } from "../damage/log-repair";
+import type { RepairSource } from "../damage/repair-segment";
 import type { Environment, LogHome } from "../environment";
 import type { EpochEndOffset, LeaderEpochs } from "../files/leader-epochs";
 import type { ProducerSnapshotEntry } from "../files/producer-snapshot";
@@ -36,6 +41,8 @@ export class PartitionLog {
    */
   onRoll: ((baseOffset: number) => void | Promise<void>) | undefined;
   config: LogConfig;
+  /** Where the recovery at this start found that unsynced batches are missing, although committed ones follow them. */
+  readonly firstLostWrite: number | undefined;
 
   readonly #log: OpenLog;
   readonly #appends: LogAppends;
@@ -50,6 +57,7 @@ export class PartitionLog {
     this.topic = loaded.topic;
     this.partition = loaded.partition;
     this.config = loaded.config;
+    this.firstLostWrite = loaded.firstLostWrite;
     this.#topicId = loaded.topicId;
     const owner = { config: () => this.config, isBlocked: () => this.#exclusive > 0 };
     this.#log = openLog(environment, home, loaded, owner);
@@ -101,8 +109,8 @@ export class PartitionLog {
   }
 
   /** The offsets between the log's start and end whose records are missing or corrupt, in order. `to` is exclusive. */
-  get damagedRanges(): readonly { from: number; to: number }[] {
-    return [];
+  get damagedRanges(): readonly OffsetRange[] {
+    return damageOf(this.#log.segments.all, this.logStartOffset);
   }
 
   /** Base offset of the oldest segment; the log start offset may be above it. */
@@ -175,7 +183,7 @@ export class PartitionLog {
     return this.#appends.wouldRoll(batch);
   }
 
-  /** Reads whole batches, from the one that contains `fetchOffset`. Throws OFFSET_OUT_OF_RANGE and KAFKA_STORAGE_ERROR. */
+  /** Reads whole batches, from the one that contains `fetchOffset`. Throws OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE and KAFKA_STORAGE_ERROR. */
   read(request: ReadRequest): Promise<ReadResult> {
     return this.#log.reads.read(request);
   }
@@ -198,7 +206,7 @@ export class PartitionLog {
 
   /**
    * Visits every written batch that ends at or above `from` and begins below `to`, in order. A visitor that returns false ends it. Used to
-   * rebuild the producers' state, and by coordinators to replay their shards.
+   * rebuild the producers' state. If it has to skip damage, `hasIncompleteTransactions` becomes true.
    */
   forEachBatch(
     range: { from: number; to: number },
@@ -299,6 +307,48 @@ export class PartitionLog {
     return deleteExpired(this.#log, this.#appends, nowMs);
   }
 
+  // --- damage ------------------------------------------------------------------------------------------------------
+
+  /** Whether `repair` or `rebuildTransactions` has work to do. The log is not compacted until then. */
+  get needsRepair(): boolean {
+    return needsRepair(this.#log.segments.all, this.#log.inventory);
+  }
+
+  /** The producers' state or the transaction indexes were built without some batches. */
+  get hasIncompleteTransactions(): boolean {
+    return this.#log.inventory.unindexed !== undefined;
+  }
+
+  /**
+   * Verifies every batch of the segments from offset `from` on, and updates `damagedRanges`. Returns false if a truncation or the end
+   * of the log interrupted it. `pace` must not rest while `isCheckAborted`.
+   */
+  async check({ from = 0, pace }: { from?: number; pace?: CleaningPace } = {}): Promise<boolean> {
+    const { all } = this.#log.segments;
+    for (const segment of all.slice(floorSegment(all, from))) {
+      if (!(await this.#log.checks().check(segment, pace)) && !segment.removed) return false;
+    }
+    return !this.isCheckAborted;
+  }
+
+  get isCheckAborted(): boolean {
+    return this.#log.checks().isAborted;
+  }
+
+  /** Fills the damaged ranges as far as the source can, while appends and reads continue. Throws as `clean` does. */
+  repair(source: RepairSource): Promise<void> {
+    return repairLog(this.#log, { appends: this.#appends, compaction: this.#compactor() }, source);
+  }
+
+  /** Ends `hasIncompleteTransactions` after a repair. Do not append meanwhile, and load the producers' state afterwards. */
+  async rebuildTransactions(): Promise<void> {
+    let isComplete = false;
+    await this.#runExclusively("Rebuilding the transaction indexes", async () => {
+      isComplete = await rebuildTransactions(this.#log);
+    });
+    if (!isComplete) await this.check();
+  }
+
   // --- compaction --------------------------------------------------------------------------------------------------
 
   /** Exclusive: the end of the last compaction round; undefined if there was none. */
@@ -308,6 +358,18 @@ export class PartitionLog {
 
   set cleanOffset(offset: number | undefined) {
     this.#compactor().cleanOffset = offset;
+  }
+
+  /** Exclusive: compaction has removed tombstones or markers below it, in this log or in one from which it was copied. */
+  get purgedOffset(): number {
+    return this.#log.inventory.purgedOffset ?? 0;
+  }
+
+  /** This log is about to copy one with that `purgedOffset`. */
+  async notePurged(offset: number): Promise<void> {
+    if (offset <= this.purgedOffset) return;
+    this.#log.inventory.purgedOffset = offset;
+    await this.#log.inventory.save();
   }
 
   /**
@@ -359,6 +421,8 @@ export class PartitionLog {
   /** Writes a producer snapshot. The owner has the state, and rebuilds it. */
   writeProducerSnapshot(offset: number, entries: readonly ProducerSnapshotEntry[]): Promise<void> {
     this.#log.io.throwIfRefused();
+    // The state is loaded again after the repair, from a snapshot that precedes the damage.
+    if (this.hasIncompleteTransactions) return Promise.resolve();
     // One after another: two with the same offset use the same file.
     const written = this.#snapshotsWritten.then(() =>
       this.#log.io.run("Writing a producer snapshot", this.#log.path, () => this.#log.snapshots.write(offset, entries)),
@@ -383,6 +447,7 @@ export class PartitionLog {
     await this.#runExclusively("Closing", async () => {
       if (!this.#log.isUntouched) await this.#closeActive();
       await this.#log.flusher.run();
+      await this.#log.inventory.save();
     });
     this.#log.io.end("is closed");
   }
@@ -432,10 +497,12 @@ export class PartitionLog {
 
   async #idle(): Promise<void> {
     await this.#log.compaction?.idle();
+    await this.#log.checks().idle();
     await this.#log.writer.idle();
     await this.#log.segments.idle();
     await this.#log.flusher.idle();
     await this.#log.epochFile.idle();
+    await this.#log.inventory.idle();
     // Renaming the directory during a snapshot's write would look like a disk error.
     await this.#snapshotsWritten;
   }

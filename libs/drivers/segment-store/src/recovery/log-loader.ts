@@ -1,6 +1,7 @@
 import { join } from "node:path";
-import { HEADER_BYTES, readBatchHeader } from "@moldau/record-batch";
 import { readEpochs, readPartitionMetadata, writeEpochs } from "../files/checkpoint-files";
+import { rangesOf, spanOf } from "../damage/damaged-part";
+import { NO_INVENTORY } from "../damage/inventory-file";
 import type { Environment, LogHome } from "../environment";
 import {
   FileSuffix,
@@ -9,7 +10,6 @@ import {
   parseSegmentFileName,
   segmentFileName,
   type SegmentFileKind,
-  type SegmentFileName,
 } from "../files/file-names";
 import { type DirectoryEntry, readText, replaceFile } from "@moldau/disk";
 import { loadIndexes } from "../caches/index-cache";
@@ -17,16 +17,15 @@ import { LeaderEpochs } from "../files/leader-epochs";
 import type { LogConfig } from "../log/log-config";
 import { OFFSET_INDEX_ENTRY_BYTES } from "../files/offset-index";
 import type { LoadedLog } from "../log/open-log";
-import { recoverSegment, RecoveryCollector, scanBatches, type RecoveredSegment } from "../segment/scan";
+import { RecoveryCollector, scanBatches, type RecoveredSegment } from "../segment/scan";
 import { createdNow, Segment } from "../segment/segment";
 import { detachSegment, markDeleted } from "../segment/segment-removal";
 import { SnapshotFiles } from "../files/snapshot-files";
 import { isMissing } from "../storage-error";
 import { TIME_INDEX_ENTRY_BYTES } from "../files/time-index";
+import { type FoundFile, loadInventory, restoreMissingFiles, updateInventory } from "./inventory-recovery";
+import { type Evidence, knownDamage, readDamage, recoverTail } from "./recover-segments";
 import { loadTransactions } from "./transaction-recovery";
-
-/** The recovery of a smaller segment mostly waits for system calls. */
-const SMALL_SEGMENT_BYTES = 64 * 1024;
 
 export interface LoadRequest {
   topic: string;
@@ -36,6 +35,8 @@ export interface LoadRequest {
   config: LogConfig;
   /** The last stop was clean, so the files need no recovery. */
   cleanStop: boolean;
+  /** No program that ignores inventories has used the directory since they were written. */
+  hasInventories: boolean;
   /** From the directory's checkpoints; 0 if they have no entry. */
   recoveryPoint: number;
   logStartOffset: number;
@@ -44,19 +45,28 @@ export interface LoadRequest {
   cleanOffset?: number | undefined;
 }
 
-interface FoundFile extends SegmentFileName {
-  name: string;
-}
-
 /** Loads the log in a directory: completes or undoes interrupted operations, recovers segments, and finds the end. Source: LogLoader. */
 export async function loadLog(environment: Environment, home: LogHome, request: LoadRequest): Promise<LoadedLog> {
   const { disk } = environment;
   const entries = await disk.list(request.path);
   const files = await completeInterrupted(environment, home, request.path, segmentFilesOf(entries));
+  const stored = await loadInventory(disk, request, entries, files);
+  files.push(...(await restoreMissingFiles(disk, request, stored, files)));
   const segments = await openSegments(environment, request, files);
   const epochs = await loadEpochs(environment, request.path, entries);
   const savedEpochCount = epochs.found.entries.length;
-  const recovered = await recover(environment, home, request, segments, epochs.found);
+  const listed = new Map(stored.segments.map((segment) => [segment.from, segment]));
+  const syncedOffset = request.cleanStop ? Infinity : Math.max(request.recoveryPoint, stored.segments.at(-1)?.to ?? 0);
+  const recovered = await recover(environment, home, request, segments, {
+    listed,
+    damaged: stored.damaged,
+    syncedOffset,
+    highWatermark: request.highWatermark,
+    cleanOffset: request.cleanOffset ?? 0,
+    epochs: epochs.found,
+    indexIntervalBytes: request.config.indexIntervalBytes,
+  });
+  let { unindexed } = stored;
 
   const hasAllEpochs = epochs.wasReadable || segments.every((segment) => recovered.read.has(segment));
   let { logEndOffset } = recovered;
@@ -77,7 +87,8 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
       if (!mayWait) await segment.writeIndexes(environment, { sync: true });
     }
     const indexed = new Set(basesOf("txnIndex"));
-    await loadTransactions(environment, { segments, logEndOffset, read: recovered.read, indexed, snapshots });
+    const found = { segments, logEndOffset, read: recovered.read, indexed, snapshots, listed };
+    unindexed = spanOf(unindexed, await loadTransactions(environment, found));
     for (const closed of segments.slice(0, -1)) {
       if (closed.indexes) environment.indexes.put(closed, closed.indexes);
       closed.indexes = undefined;
@@ -98,6 +109,12 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   if (isUnsaved && !epochsUnsaved) {
     await replaceFile(disk, join(request.path, LEADER_EPOCH_FILE), text);
   }
+  const recoveryPoint = Math.min(syncedOffset, logEndOffset);
+  const inventory = await updateInventory(disk, stored, { segments, recoveryPoint, unindexed });
+  for (const { damage, logPath: file } of segments) {
+    if (damage.length > 0)
+      environment.emit({ type: "logDamaged", path: request.path, file, ranges: rangesOf(damage, logStartOffset) });
+  }
   return {
     topic: request.topic,
     partition: request.partition,
@@ -110,7 +127,9 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
     snapshots,
     logStartOffset,
     logEndOffset,
-    recoveryPoint: request.cleanStop ? logEndOffset : Math.min(request.recoveryPoint, logEndOffset),
+    recoveryPoint,
+    inventory,
+    firstLostWrite: recovered.firstLostWrite,
     highWatermark: Math.max(logStartOffset, Math.min(request.highWatermark, logEndOffset)),
     cleanOffset: request.cleanOffset,
     isNew: false,
@@ -141,6 +160,7 @@ export function emptyLog(
     recoveryPoint: 0,
     highWatermark: 0,
     cleanOffset: undefined,
+    inventory: NO_INVENTORY,
     isNew: true,
     wasRecovered: false,
   };
@@ -260,93 +280,57 @@ export async function loadTopicId(environment: Environment, path: string): Promi
 }
 
 /**
- * After an unclean stop, reads every segment from the recovery point on, truncates it at the first invalid batch, and removes the segments
- * after that. For other segments, only missing or damaged indexes are rebuilt.
+ * After an unclean stop, reads every segment from the recovery point on, and ends the log at the first unfinished write. Other segments
+ * are read only if they contradict the inventory, or if their indexes are missing or damaged.
  */
 async function recover(
   environment: Environment,
   home: LogHome,
   request: LoadRequest,
   segments: Segment[],
-  epochs: LeaderEpochs,
-): Promise<{ logEndOffset: number; read: ReadonlyMap<Segment, RecoveredSegment> }> {
+  evidence: Evidence,
+): Promise<{
+  logEndOffset: number;
+  read: ReadonlyMap<Segment, RecoveredSegment>;
+  firstLostWrite?: number | undefined;
+}> {
   const read = new Map<Segment, RecoveredSegment>();
+  const placed = (i: number) => ({ segment: segments[i]!, endOffset: segments[i + 1]?.baseOffset ?? Infinity });
   const holdsRecoveryPoint = segments.findLastIndex((segment) => segment.baseOffset <= request.recoveryPoint);
-  const firstUnflushed = request.cleanStop ? segments.length : Math.max(0, holdsRecoveryPoint);
+  let firstUnflushed = request.cleanStop ? segments.length : Math.max(0, holdsRecoveryPoint);
   await Promise.all(
-    segments.slice(0, firstUnflushed).map(async (segment) => {
+    segments.slice(0, firstUnflushed).map(async (segment, i) => {
       segment.syncedBytes = segment.writtenBytes;
+      const next = segments[i + 1];
+      const known = knownDamage(evidence, placed(i));
+      if (next && known.length > 0) {
+        segment.damage = await readDamage(environment, evidence, placed(i), known);
+        // The age of the empty file that replaces a missing one must not delay retention.
+        segment.modifiedMs = Math.min(segment.modifiedMs, next.modifiedMs);
+      }
       const defect = await indexDefect(environment, segment);
       if (defect) await rebuildIndexes(environment, request, segment, defect);
     }),
   );
-  let logEndOffset = request.logStartOffset;
-  for (let i = firstUnflushed; i < segments.length; i++) {
-    const segment = segments[i]!;
-    const end = await recoverTail(environment, request, segment, epochs);
-    read.set(segment, end.found);
-    logEndOffset = end.nextOffset;
-    const next = segments[i + 1];
-    if (!next) break;
-    // A power failure may lose the end of a segment and keep the next one. The log then ends at the loss, so that it has no gap; Kafka
-    // keeps the later segment. Below the cleaner's checkpoint, gaps come from compaction.
-    const isGap = next.baseOffset > Math.max(end.nextOffset, request.cleanOffset ?? 0);
-    if (!end.truncated && !isGap) continue;
-    const reason = end.truncated ? "behindCorruption" : "behindGap";
-    await dropSegments(environment, home, request.path, segments.splice(i + 1), reason);
-  }
-  const last = segments.at(-1);
-  if (last && firstUnflushed >= segments.length) {
-    const end = await endOfIntactSegment(environment, last);
+  if (request.cleanStop && segments.length > 0) {
+    const last = placed(segments.length - 1);
+    const end =
+      knownDamage(evidence, last).length > 0 ? undefined : await endOfIntactSegment(environment, last.segment);
     if (end !== undefined) return { logEndOffset: end, read };
     // The file was damaged after a clean stop.
-    const { nextOffset, found } = await recoverTail(environment, request, last, epochs);
-    read.set(last, found);
-    logEndOffset = nextOffset;
+    firstUnflushed--;
   }
-  return { logEndOffset, read };
-}
-
-/** Checks a segment, truncates it at the first invalid batch, and rebuilds its indexes in memory. */
-async function recoverTail(
-  environment: Environment,
-  request: LoadRequest,
-  segment: Segment,
-  epochs: LeaderEpochs,
-): Promise<{ nextOffset: number; truncated: boolean; found: RecoveredSegment }> {
-  const { baseOffset, sizeBytes } = segment;
-  const { indexIntervalBytes } = request.config;
-  const scan = () => recoverSegment(environment, segment.logPath, { baseOffset, sizeBytes, indexIntervalBytes });
-  const found = await (sizeBytes > SMALL_SEGMENT_BYTES ? environment.recoveries.run(scan) : scan());
-  const truncatedBytes = sizeBytes - found.validBytes;
-  if (truncatedBytes > 0) {
-    const file = await environment.files.acquire(segment.logPath);
-    try {
-      await environment.disk.truncate(file.descriptor, found.validBytes);
-      await environment.disk.sync(file.descriptor);
-    } finally {
-      environment.files.release(file);
-    }
+  let logEndOffset = request.logStartOffset;
+  let firstLostWrite: number | undefined;
+  for (let i = firstUnflushed; i < segments.length; i++) {
+    const { found, ending, firstLostWrite: lost } = await recoverTail(environment, evidence, placed(i));
+    read.set(segments[i]!, found);
+    logEndOffset = found.nextOffset;
+    firstLostWrite ??= lost;
+    if (ending && i + 1 < segments.length)
+      await dropSegments(environment, home, request.path, segments.splice(i + 1), ending);
   }
-  segment.sizeBytes = found.validBytes;
-  segment.writtenBytes = found.validBytes;
-  segment.syncedBytes = 0;
-  segment.largest = found.largest;
-  segment.firstBatchTimestamp = found.firstBatchTimestamp;
-  segment.indexes = found.indexes;
-  segment.forgetWrittenIndexes();
-  for (const { epoch, startOffset } of found.epochs) {
-    if (epoch > (epochs.latest()?.epoch ?? -1)) epochs.assign(epoch, startOffset);
-  }
-  environment.emit({
-    type: "segmentRecovered",
-    path: segment.logPath,
-    keptBytes: found.validBytes,
-    truncatedBytes,
-    nextOffset: found.nextOffset,
-    defect: found.defect,
-  });
-  return { nextOffset: found.nextOffset, truncated: truncatedBytes > 0, found };
+  return { logEndOffset, read, firstLostWrite };
 }
 
 async function indexDefect(environment: Environment, segment: Segment): Promise<string | undefined> {
@@ -374,8 +358,10 @@ async function rebuildIndexes(
   defect: string,
 ): Promise<void> {
   const collector = new RecoveryCollector(segment.baseOffset, request.config.indexIntervalBytes);
-  const range = { from: 0, to: segment.sizeBytes, verify: false };
-  await scanBatches(environment, segment.logPath, range, ({ header }) => collector.add(header));
+  const range = { from: 0, to: segment.sizeBytes, verify: false, damage: segment.damage };
+  await scanBatches(environment, segment.logPath, range, ({ header, filePosition }) =>
+    collector.add(header, filePosition),
+  );
   const found = collector.finish(undefined);
   segment.largest = found.largest;
   segment.indexes = found.indexes;
@@ -391,8 +377,9 @@ async function endOfIntactSegment(environment: Environment, segment: Segment): P
   if (indexes.offset.defect(indexes.offset.sizeBytes, segment.sizeBytes)) return undefined;
   if (indexes.time.defect(indexes.time.sizeBytes)) return undefined;
   let nextOffset = segment.baseOffset;
-  const range = { from: indexes.offset.last()?.position ?? 0, to: segment.sizeBytes, verify: false };
+  const range = { from: indexes.offset.last()?.position ?? 0, to: segment.sizeBytes, verify: true };
   const end = await scanBatches(environment, segment.logPath, range, ({ header, filePosition }) => {
+    if (header.baseOffset < nextOffset) return false;
     if (filePosition === 0) segment.firstBatchTimestamp = header.maxTimestamp;
     nextOffset = header.baseOffset + header.lastOffsetDelta + 1;
     return true;
@@ -400,7 +387,7 @@ async function endOfIntactSegment(environment: Environment, segment: Segment): P
   segment.indexes = indexes;
   segment.largest = indexes.time.last();
   segment.noteWrittenIndexes();
-  return end.defect === undefined ? nextOffset : undefined;
+  return end.defect === undefined && !end.isStopped ? nextOffset : undefined;
 }
 
 /** Makes the last segment ready for appends. */
@@ -411,22 +398,13 @@ async function activate(environment: Environment, active: Segment): Promise<void
     active.noteWrittenIndexes();
   }
   active.largest ??= active.indexes.time.last();
-  if (active.sizeBytes < HEADER_BYTES || active.firstBatchTimestamp !== undefined) return;
-  const file = await environment.files.acquire(active.logPath);
-  try {
-    const head = environment.buffers.take(HEADER_BYTES);
-    await environment.disk.read(file.descriptor, head.subarray(0, HEADER_BYTES), 0);
-    active.firstBatchTimestamp = readBatchHeader(head, 0).maxTimestamp;
-    environment.buffers.give(head);
-  } finally {
-    environment.files.release(file);
-  }
+  await active.firstTimestamp(environment);
 }
 
 /** Reads the epochs from the batches if the epoch file is missing or unreadable. */
 async function epochsFromBatches(environment: Environment, segments: Segment[], epochs: LeaderEpochs): Promise<void> {
   for (const segment of segments) {
-    const range = { from: 0, to: segment.sizeBytes, verify: false };
+    const range = { from: 0, to: segment.sizeBytes, verify: false, damage: segment.damage };
     await scanBatches(environment, segment.logPath, range, ({ header }) => {
       const { partitionLeaderEpoch, baseOffset } = header;
       if (partitionLeaderEpoch > (epochs.latest()?.epoch ?? -1)) epochs.assign(partitionLeaderEpoch, baseOffset);

@@ -117,10 +117,11 @@ it("checks batches longer than its buffer in pieces", async () => {
   const bytes = Buffer.from(large);
   bytes[2_000_000]! ^= 1;
   damaged.setContent(LOG, bytes);
-  expect((await reopened(damaged)).logEndOffset).toBe(0);
+  const { store: after } = await openStore({ disk: damaged });
+  expect(after.log(TOPIC_ID, 0)).toMatchObject({ logEndOffset: 2, damagedRanges: [{ from: 0, to: 1 }] });
 });
 
-it("removes the segments after a damaged one", async () => {
+it("removes the segments after an unwritten batch that is not known to be committed", async () => {
   const { store, disk } = await openStore();
   const log = await createLog(store);
   for (let i = 0; i < 30; i++) await appendOne(log);
@@ -128,7 +129,7 @@ it("removes the segments after a damaged one", async () => {
   const next = killed(disk);
   const path = `/data/orders-0/${String(second!.baseOffset).padStart(20, "0")}.log`;
   const bytes = Buffer.from(next.contentOf(path));
-  bytes[70]! ^= 1;
+  bytes.fill(0, 0, 70);
   next.setContent(path, bytes);
   const opened = await reopened(next);
   expect(opened.logEndOffset).toBe(second!.baseOffset);

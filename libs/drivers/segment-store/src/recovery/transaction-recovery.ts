@@ -1,3 +1,5 @@
+import { type OffsetRange, rangesOf, spanOf } from "../damage/damaged-part";
+import type { ListedSegment } from "../damage/inventory-file";
 import type { Environment } from "../environment";
 import { endOfTransaction, OpenTransactions } from "../segment/open-transactions";
 import { scanBatches, type RecoveredSegment } from "../segment/scan";
@@ -14,14 +16,20 @@ interface LoadedSegments {
   /** Base offsets that have a `.txnindex`. */
   indexed: ReadonlySet<number>;
   snapshots: SnapshotFiles;
+  /** By base offset. */
+  listed: ReadonlyMap<number, ListedSegment>;
 }
 
 /**
  * Loads the aborted transactions of each segment: from its index file if that is intact, else from the batches, if any transaction was
  * aborted. For that, the transactions that were open at the beginning of the segment must be known: they are found from the newest producer
- * snapshot before it and the batches in between. Source: LogLoader, LogSegment.recover, TransactionIndex.sanityCheck.
+ * snapshot before it and the batches in between. Returns the offsets that it had to skip.
+ * Source: LogLoader, LogSegment.recover, TransactionIndex.sanityCheck.
  */
-export async function loadTransactions(environment: Environment, loaded: LoadedSegments): Promise<void> {
+export async function loadTransactions(
+  environment: Environment,
+  loaded: LoadedSegments,
+): Promise<OffsetRange | undefined> {
   const { segments, indexed, read, snapshots } = loaded;
   const unknown = new Set<Segment>();
   for (const [i, segment] of segments.entries()) {
@@ -31,7 +39,7 @@ export async function loadTransactions(environment: Environment, loaded: LoadedS
     const isOpenKnown = snapshots.offsets.some((offset) => offset <= baseOffset) || segments[0]!.baseOffset === 0;
     if (found && (isOpenKnown || segment === segments.at(-1) || !indexed.has(baseOffset))) {
       if (indexed.has(baseOffset)) transactions.noteStaleFile();
-      if (found.hasAborts) unknown.add(segment);
+      if (found.hasAborts || segment.damage.length > 0) unknown.add(segment);
       else await transactions.writeOut(environment, { sync: true });
     } else if (indexed.has(baseOffset)) {
       const bytes = await environment.disk.readFile(transactions.path);
@@ -45,36 +53,49 @@ export async function loadTransactions(environment: Environment, loaded: LoadedS
         environment.emit({ type: "indexRebuilt", path: segment.logPath, defect: `${transactions.path}: ${defect}` });
       }
     }
+    if (transactions.count < (loaded.listed.get(baseOffset)?.abortedCount ?? 0)) unknown.add(segment);
   }
-  if (unknown.size > 0) await readTransactions(environment, loaded, unknown);
+  const skipped = unknown.size > 0 ? await readTransactions(environment, loaded, unknown) : undefined;
   const anyWritten =
     unknown.size > 0 || segments.some((segment) => read.has(segment) && indexed.has(segment.baseOffset));
   if (anyWritten) await environment.disk.syncDirectory(segments[0]!.directory);
+  return skipped;
 }
 
-async function readTransactions(
+/** Builds the transaction indexes of these segments from the batches. Returns the offsets that it had to skip. */
+export async function readTransactions(
   environment: Environment,
-  { segments, snapshots }: LoadedSegments,
+  { segments, snapshots }: Pick<LoadedSegments, "segments" | "snapshots">,
   unknown: ReadonlySet<Segment>,
-): Promise<void> {
+): Promise<OffsetRange | undefined> {
   const [first] = unknown;
   const last = segments.findLastIndex((segment) => unknown.has(segment));
   const snapshot = await snapshots.latest(first!.baseOffset);
   const from = snapshot?.offset ?? segments[0]!.baseOffset;
   const open = new OpenTransactions(snapshot?.entries ?? []);
+  let skipped: OffsetRange | undefined;
   for (const segment of segments.slice(floorSegment(segments, from), last + 1)) {
-    const { transactions } = segment;
+    const { transactions, damage } = segment;
+    const index = new TransactionIndex();
     const isUnknown = unknown.has(segment);
     const { offset } = await segment.indexesOf(environment);
-    const range = { from: offset.lookup(from).position, to: segment.sizeBytes, verify: false };
-    await scanBatches(environment, segment.logPath, range, (batch) => {
+    const range = { from: offset.lookup(from).position, to: segment.sizeBytes, verify: true, damage };
+    const end = await scanBatches(environment, segment.logPath, range, (batch) => {
       if (batch.header.baseOffset < from) return true;
       const aborted = open.add(batch.header, endOfTransaction(batch));
-      if (aborted && isUnknown) transactions.append(aborted);
+      if (aborted && isUnknown) index.append(aborted);
       return true;
     });
+    // Damage that is not located yet may be anywhere in the segment.
+    const whole = {
+      from: segment.baseOffset,
+      to: segments[segments.indexOf(segment) + 1]?.baseOffset ?? Number.MAX_SAFE_INTEGER,
+    };
+    skipped = spanOf(skipped, ...(end.defect === undefined ? rangesOf(damage, from) : [whole]));
     if (!isUnknown) continue;
+    transactions.replace(environment, index);
     await transactions.writeOut(environment, { sync: true });
     if (segment !== segments.at(-1)) transactions.release(environment);
   }
+  return skipped;
 }

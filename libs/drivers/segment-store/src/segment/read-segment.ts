@@ -1,4 +1,5 @@
 import { HEADER_BYTES } from "@moldau/record-batch";
+import type { DamagedPart } from "../damage/damaged-part";
 import { selectBatches, type BatchSelection } from "./batch-range";
 import type { Environment } from "../environment";
 import { findRange } from "./file-ranges";
@@ -40,13 +41,14 @@ export class ReadPositions {
 
 /**
  * "none": the next batch is beyond the limits of the request. "passed": the segment ends below the fetch offset. "removed": the segment was
- * removed from the log. "corrupt": there is no valid batch at `position`.
+ * removed from the log. "corrupt": there is no valid batch at `position`. "damaged": the fetch offset is known to be lost.
  */
 export type SegmentRead =
   | { kind: "batches"; result: ReadResult }
   | { kind: "none" }
   | { kind: "passed" }
   | { kind: "removed" }
+  | { kind: "damaged"; part: DamagedPart }
   | { kind: "corrupt"; position: number };
 
 /** `acceptsFileRanges`: see `ReadRequest`. */
@@ -62,10 +64,16 @@ export async function readSegment(
   selection: SegmentSelection,
   indexIntervalBytes: number,
 ): Promise<SegmentRead> {
-  const end = segment.writtenBytes;
+  let end = segment.writtenBytes;
   const known = positions.find(selection.fetchOffset, segment);
   let position = known ?? (await segment.indexesOf(environment)).offset.lookup(selection.fetchOffset).position;
-  if (end - position < HEADER_BYTES) return { kind: "passed" };
+  for (const part of segment.damage) {
+    if (part.to <= selection.fetchOffset) position = Math.max(position, part.endPosition);
+    else if (part.from <= selection.fetchOffset) return { kind: "damaged", part };
+    else end = Math.min(end, part.position);
+  }
+  if (position < 0) return { kind: "corrupt", position };
+  if (position === end) return { kind: "passed" };
   const maxBytes = Math.min(selection.maxBytes, MAX_READ_BYTES);
   // The index entry may be up to one interval before the wanted batch. That matters only for small reads.
   const before = known === undefined && maxBytes < LARGE_READ_BYTES ? indexIntervalBytes : 0;
@@ -111,11 +119,11 @@ export async function readSegment(
         if (range.sizeBytes > end - position || length < size) return { kind: "corrupt", position };
         wanted = Math.max(range.sizeBytes, maxBytes);
       } else {
-        if (length < size) return { kind: "passed" };
+        if (length < size) return { kind: "corrupt", position };
         position += range.end;
       }
     }
-    return { kind: "passed" };
+    return position === end ? { kind: "passed" } : { kind: "corrupt", position };
   } finally {
     environment.files.release(file);
   }

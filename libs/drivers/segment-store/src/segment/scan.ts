@@ -8,6 +8,7 @@ import {
   readBatchHeader,
   type BatchHeader,
 } from "@moldau/record-batch";
+import { type DamagedPart, UNDAMAGED } from "../damage/damaged-part";
 import type { OpenFile } from "../caches/descriptor-cache";
 import type { Environment } from "../environment";
 import { endOfTransaction } from "./open-transactions";
@@ -31,11 +32,21 @@ export interface ScannedBatch {
   at: number;
 }
 
+/** Bytes [from, to) of a log file, without those of `damage`. */
+interface ScanRange {
+  from: number;
+  to: number;
+  verify: boolean;
+  damage?: readonly DamagedPart[] | undefined;
+}
+
 export interface ScanEnd {
   /** The end of the last complete batch (with `verify`: the last valid one). */
   position: number;
   /** Why the scan ended before `to`; undefined if it did not, or if the visitor ended it. */
   defect: string | undefined;
+  /** The visitor ended it. */
+  isStopped?: boolean;
 }
 
 /**
@@ -45,11 +56,11 @@ export interface ScanEnd {
 export async function scanBatches(
   environment: Environment,
   path: string,
-  range: { from: number; to: number; verify: boolean },
+  range: ScanRange,
   visit: (batch: ScannedBatch) => boolean | Promise<boolean>,
 ): Promise<ScanEnd> {
   if (range.from >= range.to) return { position: range.from, defect: undefined };
-  return scanFile(environment, await environment.files.acquire(path), range, visit);
+  return scanIntact(environment, await environment.files.acquire(path), range, visit);
 }
 
 /** The same for a segment of an open log. "removed": the segment was removed from the log, and nothing was visited. */
@@ -59,19 +70,40 @@ export async function scanSegment(
   from: number,
   visit: (batch: ScannedBatch) => boolean | Promise<boolean>,
 ): Promise<ScanEnd | "removed"> {
-  const range = { from, to: segment.writtenBytes, verify: false };
+  const range = { from, to: segment.writtenBytes, verify: false, damage: segment.damage };
   if (range.from >= range.to) return segment.removed ? "removed" : { position: from, defect: undefined };
   const file = await segment.openToRead(environment);
-  return file ? scanFile(environment, file, range, visit) : "removed";
+  return file ? scanIntact(environment, file, range, visit) : "removed";
 }
 
-async function scanFile(
+/** Releases the file. */
+async function scanIntact(
+  environment: Environment,
+  file: OpenFile,
+  { from, to, verify, damage = UNDAMAGED }: ScanRange,
+  visit: (batch: ScannedBatch) => boolean | Promise<boolean>,
+): Promise<ScanEnd> {
+  try {
+    for (const { position, endPosition } of damage) {
+      if (endPosition <= from) continue;
+      const end = await scanFile(environment, file, { from, to: Math.min(to, position), verify }, visit);
+      if (end.defect !== undefined || end.isStopped) return end;
+      from = endPosition;
+    }
+    return await scanFile(environment, file, { from, to, verify }, visit);
+  } finally {
+    environment.files.release(file);
+  }
+}
+
+/** Like `scanBatches`, for an open file. */
+export async function scanFile(
   environment: Environment,
   file: OpenFile,
   range: { from: number; to: number; verify: boolean },
   visit: (batch: ScannedBatch) => boolean | Promise<boolean>,
 ): Promise<ScanEnd> {
-  const { buffers, files, disk } = environment;
+  const { buffers, disk } = environment;
   let buffer = buffers.take(Math.min(SCAN_BYTES, Math.max(HEADER_BYTES, range.to - range.from)));
   let position = range.from;
   try {
@@ -110,22 +142,21 @@ async function scanFile(
         const goOn = typeof visited === "boolean" ? visited : await visited;
         position += header.sizeBytes;
         at += header.sizeBytes;
-        if (!goOn) return { position, defect: undefined };
+        if (!goOn) return { position, defect: undefined, isStopped: true };
       }
     }
     return { position, defect: undefined };
   } finally {
     buffers.give(buffer);
-    files.release(file);
   }
 }
 
 /** Checks the CRC of a long batch in pieces: a damaged length field must not cause an allocation of that size. */
-async function crcMatchesInFile(
+export async function crcMatchesInFile(
   environment: Environment,
   descriptor: number,
   position: number,
-  header: BatchHeader,
+  header: Pick<BatchHeader, "crc" | "sizeBytes">,
 ): Promise<boolean> {
   const piece = environment.buffers.take(SCAN_BYTES);
   try {
@@ -155,6 +186,8 @@ export interface RecoveredSegment {
   epochs: { epoch: number; startOffset: number }[];
   /** It has markers that abort transactions. */
   hasAborts: boolean;
+  /** An offset or a leader epoch is lower than that of the batch before. */
+  isDisordered: boolean;
   defect: string | undefined;
 }
 
@@ -177,23 +210,26 @@ export class RecoveryCollector {
       firstBatchTimestamp: undefined,
       epochs: [],
       hasAborts: false,
+      isDisordered: false,
       defect: undefined,
     };
   }
 
   /** False: the batch does not fit the ones before it, so the segment ends before it. */
-  add(header: BatchHeader): boolean {
+  add(header: BatchHeader, position = this.#segment.validBytes): boolean {
     const segment = this.#segment;
     const last = lastOffset(header);
     const { offset: offsetIndex, time: timeIndex } = segment.indexes;
     if (header.baseOffset < segment.nextOffset || header.lastOffsetDelta < 0) {
       segment.defect = `the batch at offset ${header.baseOffset} follows offset ${segment.nextOffset - 1}`;
+      segment.isDisordered = true;
       return false;
     }
     if (!fitsRelativeOffset(offsetIndex.baseOffset, last)) {
       segment.defect = `offset ${last} does not belong in the segment at ${offsetIndex.baseOffset}`;
       return false;
     }
+    segment.validBytes = position;
     segment.firstBatchTimestamp ??= header.maxTimestamp;
     if (header.maxTimestamp > segment.largest.timestamp) {
       segment.largest = { timestamp: header.maxTimestamp, offset: last };
@@ -204,6 +240,7 @@ export class RecoveryCollector {
       this.#lastIndexEntry = segment.validBytes;
     }
     const latest = segment.epochs.at(-1);
+    if (header.partitionLeaderEpoch < (latest?.epoch ?? -1)) segment.isDisordered = true;
     if (header.partitionLeaderEpoch >= 0 && (!latest || header.partitionLeaderEpoch > latest.epoch)) {
       segment.epochs.push({ epoch: header.partitionLeaderEpoch, startOffset: header.baseOffset });
     }
@@ -229,17 +266,17 @@ export class RecoveryCollector {
 export async function recoverSegment(
   environment: Environment,
   path: string,
-  segment: { baseOffset: number; sizeBytes: number; indexIntervalBytes: number },
+  segment: { baseOffset: number; sizeBytes: number; indexIntervalBytes: number; damage?: readonly DamagedPart[] },
 ): Promise<RecoveredSegment> {
   const collector = new RecoveryCollector(segment.baseOffset, segment.indexIntervalBytes);
-  const range = { from: 0, to: segment.sizeBytes, verify: true };
+  const range = { from: 0, to: segment.sizeBytes, verify: true, damage: segment.damage };
   let reportedBytes = 0;
   const end = await scanBatches(environment, path, range, (batch) => {
     if (batch.filePosition - reportedBytes >= PROGRESS_BYTES) {
       reportedBytes = batch.filePosition;
       environment.emit({ type: "recovering", path, checkedBytes: reportedBytes, sizeBytes: segment.sizeBytes });
     }
-    if (!collector.add(batch.header)) return false;
+    if (!collector.add(batch.header, batch.filePosition)) return false;
     if (endOfTransaction(batch) === "abort") collector.noteAbort();
     return true;
   });

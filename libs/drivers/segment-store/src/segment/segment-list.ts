@@ -1,4 +1,5 @@
 import { assert } from "@moldau/base";
+import type { LogInventory } from "../damage/log-inventory";
 import { join } from "node:path";
 import type { Environment, LogHome } from "../environment";
 import { FileSuffix, segmentFileName, type SegmentFileKind } from "../files/file-names";
@@ -23,6 +24,7 @@ export class SegmentList {
   readonly #io: LogIo;
   readonly #path: string;
   readonly #writer: LogWriter;
+  readonly #inventory: LogInventory;
   readonly #fileDeleteDelayMs: () => number;
 
   constructor(options: {
@@ -32,6 +34,7 @@ export class SegmentList {
     path: string;
     segments: readonly Segment[];
     writer: LogWriter;
+    inventory: LogInventory;
     fileDeleteDelayMs: () => number;
   }) {
     this.#environment = options.environment;
@@ -40,6 +43,7 @@ export class SegmentList {
     this.#path = options.path;
     this.#all = options.segments;
     this.#writer = options.writer;
+    this.#inventory = options.inventory;
     this.#fileDeleteDelayMs = options.fileDeleteDelayMs;
   }
 
@@ -102,14 +106,12 @@ export class SegmentList {
 
   /** Gives a segment a durable file before all earlier ones are deleted. Only its name then tells where the log continues. */
   anchor(segment: Segment): Promise<void> {
-    const anchoring = this.#background.then(() =>
+    return this.inTurn(() =>
       this.#io.run("Creating a segment", segment.logPath, async () => {
         if (segment.isNew) await this.createFiles(segment);
         await this.#environment.disk.syncDirectory(this.#path);
       }),
     );
-    this.#background = anchoring.catch(() => undefined);
-    return anchoring;
   }
 
   /** Removes segments from the log at once. Their files are renamed in the background and deleted later. */
@@ -117,9 +119,7 @@ export class SegmentList {
     this.#all = kept;
     for (const segment of removed) detachSegment(this.#environment, segment);
     const keptBases = new Set(kept.map((segment) => segment.baseOffset));
-    const discarding = this.#background.then(() => this.#discard(removed, keptBases));
-    this.#background = discarding.catch(() => undefined);
-    return discarding;
+    return this.inTurn(() => this.#inventory.during({ removed }, () => this.#discard(removed, keptBases)));
   }
 
   /**
@@ -135,12 +135,12 @@ export class SegmentList {
     sources: readonly Segment[],
     steps: { mayGoOn: () => boolean; onReplaced: () => void },
   ): Promise<boolean> {
-    const replacing = this.#background.then(() => this.#replace(cleaned, kinds, sources, steps));
-    this.#background = replacing.then(
-      () => undefined,
-      () => undefined,
-    );
-    return replacing;
+    return this.inTurn(async () => {
+      const change = { removed: sources, successor: cleaned };
+      const isReplaced = await this.#inventory.during(change, () => this.#replace(cleaned, kinds, sources, steps));
+      await this.#inventory.save();
+      return isReplaced;
+    });
   }
 
   async #replace(
@@ -183,6 +183,16 @@ export class SegmentList {
       }
       return true;
     });
+  }
+
+  /** Runs work on the segments' files after the earlier background tasks. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#background.then(work);
+    this.#background = done.then(
+      () => undefined,
+      () => undefined,
+    );
+    return done;
   }
 
   /** Resolves when the background tasks are done. */

@@ -72,6 +72,15 @@ export class SegmentTransactions {
     this.#isDurable = false;
   }
 
+  /** Replaces all entries by those that were read from the batches. */
+  replace(environment: Environment, index: TransactionIndex): void {
+    environment.transactions.drop(this);
+    this.#held = index;
+    this.#count = index.count;
+    this.#written = 0;
+    this.#isDurable = false;
+  }
+
   /** Recovery found a valid file. */
   noteFile(index: TransactionIndex): void {
     this.#hasFile = true;

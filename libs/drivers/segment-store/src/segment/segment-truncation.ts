@@ -1,5 +1,7 @@
 import type { Environment } from "../environment";
 import { loadIndexes } from "../caches/index-cache";
+import { rangesOf } from "../damage/damaged-part";
+import { findDamage } from "../damage/find-damage";
 import type { OffsetIndex, OffsetPosition } from "../files/offset-index";
 import { scanBatches } from "./scan";
 import type { Segment } from "./segment";
@@ -28,6 +30,10 @@ export async function truncateSegment(environment: Environment, segment: Segment
   } finally {
     files.release(file);
   }
+  // Damaged records below the new end stay in the log, since they may be committed.
+  segment.damage = segment.damage
+    .filter(({ from }) => from < endOffset)
+    .map((part) => ({ ...part, to: Math.min(part.to, endOffset) }));
   segment.sizeBytes = endPosition;
   segment.writtenBytes = endPosition;
   segment.syncedBytes = endPosition;
@@ -45,14 +51,34 @@ export async function findBatchStart(
   index: OffsetIndex,
   offset: number,
 ): Promise<OffsetPosition> {
-  let found = { offset, position: segment.writtenBytes };
-  const range = { from: index.lookup(offset).position, to: segment.writtenBytes, verify: false };
-  await scanBatches(environment, segment.logPath, range, ({ header, filePosition }) => {
-    if (header.baseOffset + header.lastOffsetDelta < offset) return true;
-    found = { offset: Math.min(offset, header.baseOffset), position: filePosition };
-    return false;
-  });
-  return found;
+  const { baseOffset, logPath, writtenBytes: sizeBytes } = segment;
+  let found = { offset, position: sizeBytes };
+  const scan = (from: number) =>
+    scanBatches(
+      environment,
+      logPath,
+      { from, to: sizeBytes, verify: true, damage: segment.damage },
+      ({ header, filePosition }) => {
+        if (header.baseOffset + header.lastOffsetDelta < offset) return true;
+        found = { offset: Math.min(offset, header.baseOffset), position: filePosition };
+        return false;
+      },
+    );
+  if ((await scan(index.lookup(offset).position)).defect !== undefined) {
+    const expected = { baseOffset, endOffset: Infinity, sizeBytes, damaged: segment.damage, epochAt: () => undefined };
+    const file = await environment.files.acquire(logPath);
+    const damage = await findDamage(environment, file, expected).finally(() => environment.files.release(file));
+    segment.damage = damage.map((part) => (part.to === Infinity ? { ...part, to: Math.max(part.from, offset) } : part));
+    environment.emit({
+      type: "logDamaged",
+      path: segment.directory,
+      file: logPath,
+      ranges: rangesOf(segment.damage, 0),
+    });
+    await scan(0);
+  }
+  const next = segment.damage.find(({ from }) => from >= found.offset);
+  return { offset: found.offset, position: Math.min(found.position, next?.position ?? Infinity) };
 }
 
 /** Updates the first and the largest timestamp. The largest is in the last index entry, or in a batch after it. */
@@ -60,7 +86,7 @@ async function refreshTimestamps(environment: Environment, segment: Segment): Pr
   const { offset: offsetIndex, time: timeIndex } = segment.indexes!;
   let largest = timeIndex.last();
   segment.firstBatchTimestamp = undefined;
-  const head = { from: 0, to: segment.sizeBytes, verify: false };
+  const head = { from: 0, to: segment.sizeBytes, verify: false, damage: segment.damage };
   await scanBatches(environment, segment.logPath, head, ({ header }) => {
     segment.firstBatchTimestamp = header.maxTimestamp;
     return false;

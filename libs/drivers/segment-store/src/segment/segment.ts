@@ -1,5 +1,7 @@
 import { assert } from "@moldau/base";
-import { HEADER_BYTES, readBatchHeader } from "@moldau/record-batch";
+import { HEADER_BYTES, Layout, readInt64 } from "@moldau/record-batch";
+import { UNDAMAGED } from "../damage/damaged-part";
+import type { Irregularity } from "../damage/irregularity";
 import { join } from "node:path";
 import { allDone } from "../coalesced";
 import type { OpenFile } from "../caches/descriptor-cache";
@@ -83,6 +85,10 @@ export class Segment {
   removed = false;
   /** Set while its files, made by compaction, do not have their final names yet. */
   swapping: Promise<void> | undefined;
+  /** In order. Each change makes a new array. */
+  damage = UNDAMAGED;
+  /** The worst irregularity that a check has found harmless, so that reads cause no further checks for it. */
+  tolerated: Exclude<Irregularity, "corrupt"> | undefined;
 
   constructor(directory: string, baseOffset: number, created: { nowMs: number; jitterMs: number }) {
     this.directory = directory;
@@ -187,7 +193,7 @@ export class Segment {
       try {
         const head = new Uint8Array(HEADER_BYTES);
         await environment.disk.read(file.descriptor, head, 0);
-        this.firstBatchTimestamp = readBatchHeader(head, 0).maxTimestamp;
+        this.firstBatchTimestamp = readInt64(head, Layout.maxTimestamp);
       } finally {
         environment.files.release(file);
       }

@@ -54,6 +54,8 @@ describe("a disk that fills up", () => {
   it("recovers from a crash although no byte is free", async () => {
     const { disk, log } = await smallDisk();
     for (let i = 0; i < 30; i++) await appendOne(log, { valueBytes: 5_000 });
+    // The closed segment is synced and listed in the background, which would change the free space.
+    await log.flushUpTo(log.segmentOffsetOf(29));
     await fill(disk);
     const { store } = await openStore({ disk: disk.crash("process") });
     await store.writeCheckpoints();

@@ -50,6 +50,12 @@ export interface DirectoryIdentity {
  */
 const DISK_FAULTS = new Set(["EIO", "ENOSPC", "EROFS", "EDQUOT", "ENXIO", "ENODEV", "ESTALE", "EUCLEAN"]);
 
+/**
+ * An entry of the log start checkpoint that names no partition. Kafka and earlier releases delete segments without updating the
+ * inventories. They also drop this entry, which shows that the inventories are outdated.
+ */
+const INVENTORY_MARK: PartitionOffset = { topic: "+segment-inventory", partition: 0, offset: 0 };
+
 /** The contents of the checkpoint files, by `topic-partition`. */
 export interface Checkpoints {
   recoveryPoints: ReadonlyMap<string, number>;
@@ -65,6 +71,8 @@ export class LogDirectory implements LogHome {
   readonly logs = new Set<PartitionLog>();
   /** Limits the logs that are created at a time, so that the first ones are usable early. */
   readonly creations = new Semaphore(FILES_AT_ONCE);
+  /** Whether the logs' inventories were valid at the start. */
+  hasInventories = false;
   readonly #checkpoints: readonly OffsetCheckpoint[];
   #directoryId: Uuid | undefined;
   readonly #environment: StoreEnvironment;
@@ -192,6 +200,10 @@ export class LogDirectory implements LogHome {
     await this.#environment.disk.unlink(join(this.path, CLEAN_SHUTDOWN_FILE)).catch((error: unknown) => {
       if (!isMissing(error)) throw error;
     });
+    if (!this.hasInventories && this.reserve.hasSpaceFor("system"))
+      await replaceFile(this.#environment.disk, join(this.path, LOG_START_FILE), this.#logStarts(), {
+        syncDirectory: false,
+      });
     await this.#environment.disk.syncDirectory(this.path);
     this.#loaded = true;
   }
@@ -212,6 +224,7 @@ export class LogDirectory implements LogHome {
       read(LOG_START_FILE),
       read(CLEANER_OFFSET_FILE),
     ]);
+    this.hasInventories = logStarts.delete(`${INVENTORY_MARK.topic}-${INVENTORY_MARK.partition}`);
     return { recoveryPoints, highWatermarks, logStarts, cleanOffsets };
   }
 
@@ -260,19 +273,24 @@ export class LogDirectory implements LogHome {
   async #writeCheckpoints(): Promise<void> {
     const logs = [...this.logs];
     const writes = this.#checkpoints.map((checkpoint) => checkpoint.capture(logs));
-    const starts = logs
-      .filter((log) => log.logStartOffset > log.firstSegmentOffset)
-      .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }));
+    const starts = this.#logStarts();
     const { disk } = this.#environment;
     try {
       // One after another: a busy file system may take half a second to create a file, and in parallel three threads of the pool would
       // wait for it.
       for (const write of writes) await write(disk);
       // This file has few entries and is always written, so that an idle broker notices a failed disk.
-      await replaceFile(disk, join(this.path, LOG_START_FILE), writeOffsets(starts));
+      await replaceFile(disk, join(this.path, LOG_START_FILE), starts);
     } catch (error) {
       throw this.fail("Writing checkpoints", this.path, error);
     }
+  }
+
+  #logStarts(): string {
+    const starts = [...this.logs]
+      .filter((log) => log.logStartOffset > log.firstSegmentOffset)
+      .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }));
+    return writeOffsets([...starts, INVENTORY_MARK]);
   }
 
   async #writeCleanOffsets(): Promise<void> {

@@ -7,6 +7,7 @@ import type { StoreEnvironment } from "../environment";
 import {
   CLUSTER_METADATA_DIRECTORY,
   FileSuffix,
+  INVENTORY_FILE,
   parsePartitionDirectory,
   PARTITION_METADATA_FILE,
   partitionDirectory,
@@ -14,6 +15,7 @@ import {
 } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
 import { eachInParallel, FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "@moldau/disk";
+import { NoSpaceForInventory } from "../damage/inventory-file";
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogDirectory, type Checkpoints } from "./log-directory";
 import { emptyLog, loadLog, loadTopicId } from "../recovery/log-loader";
@@ -288,6 +290,7 @@ export class LogStore {
   /** A write waits for space. Writes whose end frees space do not wait: those of a compaction, and those to a log that is deleted. */
   #onNoSpace(path: string): void {
     if (path.endsWith(FileSuffix.cleaned)) throw new CleaningAborted(path);
+    if (basename(path).startsWith(INVENTORY_FILE)) throw new NoSpaceForInventory();
     if ([...this.#retiring].some((directory) => isWithin(path, directory))) {
       throw new StorageError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, path, `the log of ${path} was deleted`);
     }
@@ -356,6 +359,7 @@ export class LogStore {
       topicId,
       path,
       cleanStop,
+      hasInventories: directory.hasInventories,
       config: options.configOf?.({ topic, partition, topicId }) ?? defaultLogConfig,
       recoveryPoint: checkpoints.recoveryPoints.get(name) ?? 0,
       logStartOffset: checkpoints.logStarts.get(name) ?? 0,
@@ -463,7 +467,12 @@ export class LogStore {
       await disk.rename(future.path, path);
       await disk.syncDirectory(home.path);
       const found = { topic, partition, topicId, path, config, highWatermark, logStartOffset, cleanOffset };
-      const loaded = await loadLog(this.#environment, home, { ...found, recoveryPoint: 0, cleanStop: true });
+      const loaded = await loadLog(this.#environment, home, {
+        ...found,
+        recoveryPoint: 0,
+        cleanStop: true,
+        hasInventories: true,
+      });
       return new PartitionLog(this.#environment, home, loaded);
     });
     if (!promoted) throw home.offline!;

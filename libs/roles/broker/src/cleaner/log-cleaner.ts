@@ -8,8 +8,10 @@ import {
   type Dirtiness,
   type LogStore,
   type PartitionLog,
+  type PurgeLimit,
 } from "@moldau/segment-store";
 import { CleanerPace } from "./cleaner-pace";
+import { PurgeLimits } from "./purge-limits";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
 import type { TopicSettings } from "../partitions/topic-settings";
@@ -24,6 +26,8 @@ const NO_SPACE_BACKOFF_MS = 60_000;
 export interface Candidate {
   hosted: HostedPartition;
   dirtiness: Dirtiness;
+  /** Whether the log was truncated, repaired or moved since `dirtiness` was computed. */
+  hasChanged: () => boolean;
 }
 
 /** The dirtiest of those that are due. Source: LogCleanerManager.grabFilthiestCompactedLog. */
@@ -58,10 +62,12 @@ export class LogCleaner {
   readonly #partitions: Partitions;
   readonly #throttle = new IoThrottle(Infinity);
   /** Logs that could not be cleaned, with the size of their cleanable part. */
-  readonly #uncleanable = new Map<PartitionLog, { bytes: number; settings: TopicSettings }>();
+  readonly #uncleanable = new Map<PartitionLog, { bytes: number; settings?: TopicSettings }>();
   /** When each log that ran out of disk space is tried again (monotonic ms). */
   readonly #notBeforeMs = new WeakMap<PartitionLog, number>();
   readonly #rounds = new Set<Promise<void>>();
+  readonly #purgeLimits: PurgeLimits;
+  readonly #stopping = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #checking: Promise<void> | undefined;
   #stopped = false;
@@ -73,6 +79,7 @@ export class LogCleaner {
   constructor(context: RoleContext, store: LogStore, partitions: Partitions) {
     this.#context = context;
     this.#store = store;
+    this.#purgeLimits = new PurgeLimits(context);
     this.#partitions = partitions;
     this.#lastRunMs = context.clock.nowMs();
   }
@@ -85,6 +92,7 @@ export class LogCleaner {
   /** Does not wait for rounds under way: they end when their logs are closed. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#stopping.abort();
     clearTimeout(this.#timer);
     await this.#checking;
   }
@@ -144,10 +152,11 @@ export class LogCleaner {
       this.#dirtiestRatio = Math.max(0, ...candidates.map(({ dirtiness }) => dirtiness.ratio));
       this.#maxDelayMs = Math.max(0, ...candidates.map(({ dirtiness }) => dirtiness.delayMs));
       const next = dirtiestOf(candidates);
+      const purgeLimit = next && (await this.#purgeLimits.of(next.hosted.log, this.#stopping.signal));
       if (!next || this.#stopped || next.hosted.isRemoved || next.hosted.log.isBeingCleaned) return;
       // A move to another directory began while the other logs were checked.
-      if (this.#isMoving(next.hosted.topicId, next.hosted.partition)) continue;
-      const round: Promise<void> = this.#clean(next).then((cleaned) => {
+      if (this.#isMoving(next.hosted.topicId, next.hosted.partition) || next.hasChanged()) continue;
+      const round: Promise<void> = this.#clean(next, purgeLimit).then((cleaned) => {
         this.#rounds.delete(round);
         // Another log may be due too.
         if (cleaned && !this.#stopped) void this.check();
@@ -169,8 +178,12 @@ export class LogCleaner {
       this.#uncleanable.delete(log);
       if (this.#isMoving(topicId, partition)) continue;
       try {
+        const [generation, replacements] = [hosted.generation, log.replacements];
+        const hasChanged = () =>
+          hosted.log !== log || hosted.generation !== generation || log.replacements !== replacements;
         const dirtiness = await log.dirtiness(replica.lastStableOffset, this.#context.clock.nowMs());
-        candidates.push({ hosted, dirtiness });
+        if (log.needsRepair) this.#uncleanable.set(log, { bytes: dirtiness.cleanableBytes });
+        else candidates.push({ hosted, dirtiness, hasChanged });
       } catch (error) {
         // The directory is offline, or the log was deleted: both are reported elsewhere.
         if (!(error instanceof StorageError)) throw error;
@@ -186,7 +199,7 @@ export class LogCleaner {
   }
 
   /** Returns whether the round was completed. */
-  async #clean({ hosted, dirtiness }: Candidate): Promise<boolean> {
+  async #clean({ hosted, dirtiness }: Candidate, purgeLimit: PurgeLimit | undefined): Promise<boolean> {
     const { config, clock, telemetry } = this.#context;
     const { log, name, settings } = hosted;
     const threads = Math.max(1, config.number("log.cleaner.threads"));
@@ -201,6 +214,7 @@ export class LogCleaner {
         loadFactor: config.number("log.cleaner.io.buffer.load.factor"),
         chunkBytes: Math.max(CHUNK_MIN_BYTES, config.number("log.cleaner.io.buffer.size") / threads / 2),
         producers: () => hosted.replica.exportProducers(),
+        purgeLimit,
         pace: new CleanerPace(clock, this.#throttle, () => log.isCleaningAborted),
       });
       const elapsedMs = Math.round(clock.monotonicMs() - startedMs);
@@ -217,6 +231,10 @@ export class LogCleaner {
         telemetry.log.debug({ err: error, partition: name }, "the compaction of a log was aborted");
         return false;
       }
+      const { replacements } = log;
+      // Compaction continues after the repair. The store reports a check that fails.
+      if (error instanceof StorageError) await log.check().catch(() => undefined);
+      if (log.needsRepair || log.replacements !== replacements) return false;
       this.#uncleanable.set(log, { bytes: dirtiness.cleanableBytes, settings });
       telemetry.log.error(
         { err: error, partition: name },

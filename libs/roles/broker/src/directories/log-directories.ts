@@ -130,6 +130,9 @@ function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void 
         "logs are missing or shorter than their checkpoints; other replicas lead these partitions if there are any, and this broker copies their records",
       );
       break;
+    case "logDamaged":
+      log.error(facts, "a segment is corrupt, shortened or missing; the broker repairs it from another replica");
+      break;
     case "directoryFull":
       log.error(facts, "a log directory is full; it rejects writes until space is freed, and still serves reads");
       break;
@@ -137,7 +140,7 @@ function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void 
       log.info(facts, "a log directory has space again and accepts writes");
       break;
     case "segmentRecovered":
-      if (event.truncatedBytes > 0) log.warn(facts, "a segment was truncated at its first damaged batch");
+      if (event.truncatedBytes > 0) log.warn(facts, "a segment was truncated after its last intact batch");
       else log.debug(facts, "a segment was checked");
       break;
     case "directoryIgnored":

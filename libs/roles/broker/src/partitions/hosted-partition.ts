@@ -7,6 +7,7 @@ import { WaitLists } from "./read-wait";
 import type { TracedAppends } from "./traced-appends";
 import type { TopicCells } from "../broker-metrics";
 import type { MirroredPartition } from "../mirroring/mirrored-partition";
+import type { RepeatedFetches } from "../repair/repeated-fetches";
 import type { PushedBatch } from "../replication/stream/pushed-batch";
 import type { RemoteLog } from "../tiering/remote-log";
 import type { TopicSettings } from "./topic-settings";
@@ -76,6 +77,8 @@ export class HostedPartition {
   traced: TracedAppends | undefined;
   /** By producer id, while a coordinator verifies its transaction: the batches that wait behind the one in question. */
   #verifying: Map<number, QueuedBatch[]> | undefined;
+  /** Created by the first fetch that returns records. */
+  repeatedFetches: RepeatedFetches | undefined;
   /** Grows with each truncation: operations that began before it must not report afterwards. */
   generation = 0;
   /** Grows when waiting reads have to look again: the role, the epoch or the log start changed. */

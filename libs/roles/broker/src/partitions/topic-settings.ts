@@ -1,3 +1,4 @@
+import { type LostOffsets, readLostOffsets } from "@moldau/base";
 import { compressionId, compressionNames } from "@moldau/compression";
 import { readThrottledReplicas, type PartitionSettings, type ThrottledReplicas } from "@moldau/partition";
 import { readSchemaRules, type SchemaRules } from "@moldau/schema-validation";
@@ -27,6 +28,8 @@ export interface TopicSettings {
   compressionLevel: number | undefined;
   /** Undefined if records need no schema. */
   schemaRules: SchemaRules | undefined;
+  /** moldau.accept.lost.offsets. */
+  acceptedLosses: readonly LostOffsets[];
 }
 
 /** Broker settings that apply to every partition. Times in milliseconds. */
@@ -118,6 +121,7 @@ export function readTopicSettings(given: (key: string) => string | undefined, br
     followerThrottled: readThrottledReplicas(value("follower.replication.throttled.replicas")),
     compressionLevel: codec === undefined ? undefined : level(compressionNames[codec]!),
     schemaRules: readSchemaRules(value),
+    acceptedLosses: readLostOffsets(value("moldau.accept.lost.offsets") ?? "") ?? [],
   };
 }
 

@@ -5,6 +5,8 @@ import { truncationOffset } from "@moldau/partition";
 import { StorageError } from "@moldau/segment-store";
 import { hasSpaceFor } from "../directories/disk-space";
 import type { HostedPartition } from "../partitions/hosted-partition";
+import { missesPurged } from "../repair/choose-piece";
+import { rebuildReplica } from "../repair/rebuild-replica";
 import { appendReplicated } from "./append-replicated";
 import { type FetchOptions, type FetchSettings, type Following, RETRY_MS } from "./following";
 import type { ReplicationThrottles } from "./replication-throttles";
@@ -280,6 +282,13 @@ export class FetchLoop {
       case KafkaError.NONE:
         if (result.divergingEpoch >= 0) {
           this.#truncate(following, { epoch: result.divergingEpoch, endOffset: result.divergingEndOffset });
+          return undefined;
+        }
+        if (result.purgedOffset !== undefined && missesPurged(hosted.log, result.purgedOffset)) {
+          const { logStartOffset, purgedOffset } = result;
+          hosted.step(() =>
+            rebuildReplica(this.#context, following, { id: this.#leaderId, logStartOffset, purgedOffset }),
+          );
           return undefined;
         }
         if (result.records.length === 0 || hasSpaceFor(hosted.log, "replica", this.#options.schemaTopic))

@@ -36,6 +36,8 @@ export function createDescribeLogDirs(
       if (turn.isOver()) await turn.next();
       if (wanted && !wanted.has(topicId)) continue;
       const upload = request.upload && core.tiering.requestUpload(hosted, request.upload);
+      const damageState = core.repairs.stateOf(hosted);
+      const damaged = damageState === undefined ? [] : log.damagedRanges;
       const remote = core.tiering.factsOf(hosted);
       ofDirectory(log.directory)?.push({
         topicId,
@@ -50,6 +52,9 @@ export function createDescribeLogDirs(
         remoteError: remote?.problem,
         isUploading: upload?.isRunning,
         missingOffsets: upload?.missingOffsets,
+        damageState: damaged.length > 0 ? damageState : undefined,
+        damagedFrom: damaged[0]?.from,
+        damagedTo: damaged.at(-1)?.to,
       });
     }
     for (const copy of core.store.futureLogs()) {

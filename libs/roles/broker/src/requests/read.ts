@@ -18,6 +18,7 @@ import { endOfEpochIn, isStillToCopy } from "../mirroring/local-access";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { readLog } from "../partitions/read-log";
 import { ReadWait, type ReadEvents } from "../partitions/read-wait";
+import { RepeatedFetches } from "../repair/repeated-fetches";
 
 /** `replica_id` of a coordinator, which reads to the end of the log. */
 const COORDINATOR = -2;
@@ -320,7 +321,16 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     const acceptsFileRanges =
       request.replicaId === -1 && pass.call.acceptsFileRanges === true && pass.call.lend !== undefined;
     const mayDownload = pass.loading.length < DOWNLOADS_MAX && (maxBytes > 0 || pass.bytes === 0);
-    const wanted = { fetchOffset, upToOffset, maxBytes, atLeastOne: pass.bytes === 0, acceptsFileRanges, mayDownload };
+    const verify = request.replicaId === COORDINATOR;
+    const wanted = {
+      fetchOffset,
+      upToOffset,
+      maxBytes,
+      atLeastOne: pass.bytes === 0,
+      acceptsFileRanges,
+      mayDownload,
+      verify,
+    };
     const { read, skipped, loading } = await readLog(hosted, wanted, isCommitted);
     if (loading) pass.loading.push(loading);
     // The log was truncated, or the leader epoch changed, during the read: bounds and bytes are not of one log (KAFKA-18723).
@@ -336,7 +346,10 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     if (read.inFile !== undefined) result.recordsInFile = read.inFile;
     core.responseMemory.lend(pass.call, read);
     pass.bytes += read.sizeBytes;
+    if (read.sizeBytes > 0)
+      (hosted.repeatedFetches ??= new RepeatedFetches(core.clock)).note(log, request.replicaId, read);
     if (request.replicaId >= 0) {
+      if (fetchOffset < log.purgedOffset) result.purgedOffset = log.purgedOffset;
       core.throttles.noteSent(hosted, read.sizeBytes, request.replicaId);
       if (hosted.traced) result.traceparent = hosted.traced.contextFor(request.replicaId, fetchOffset, read.nextOffset);
     }
@@ -348,9 +361,15 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     if (hosted.isMoving || hosted.log !== log) return result;
     if (failure.code === KafkaError.KAFKA_STORAGE_ERROR) hosted.fail();
     setBounds(one);
-    return refuse(one, hosted.isRemoved ? core.partitions.absence(asked) : failure.code);
+    return refuse(one, hosted.isRemoved ? core.partitions.absence(asked) : errorOf(one, failure));
   }
   return result;
+}
+
+/** Consumers give up after CORRUPT_MESSAGE. While a repair is possible, they get an error after which they look for the leader again. */
+function errorOf({ core, hosted }: PartitionRead, { code }: StorageError): KafkaErrorCode {
+  const isRepairable = code === KafkaError.CORRUPT_MESSAGE && (core.repairs.stateOf(hosted) ?? "lost") !== "lost";
+  return isRepairable ? KafkaError.NOT_LEADER_OR_FOLLOWER : code;
 }
 
 function closestReplica(core: BrokerCore, { replica }: HostedPartition, rackId: string, fetchOffset: number): number {

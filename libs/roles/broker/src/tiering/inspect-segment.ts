@@ -6,6 +6,9 @@ import { type IndexedSegment, type IndexerOptions, SegmentIndexer } from "@molda
 /** This much of a segment's end is read back. */
 const VERIFIED_BYTES = 4096;
 
+/** Only the message of an error leaves the thread. */
+export const CORRUPT_BATCH = "is corrupt; the upload continues when the log is repaired";
+
 export interface SegmentInspection extends IndexerOptions {
   /** The log's directory, for messages. */
   readonly path: string;
@@ -25,10 +28,7 @@ export function inspectSegment(inspection: SegmentInspection): Inspector<Inspect
     add(bytes) {
       const corruptOffset = indexer.add(bytes);
       if (corruptOffset !== undefined) {
-        throw new Error(
-          `${inspection.path}: the batch at offset ${corruptOffset} is corrupt; move the leadership to another ` +
-            "replica, so that its copy is uploaded",
-        );
+        throw new Error(`${inspection.path}: the batch at offset ${corruptOffset} ${CORRUPT_BATCH}`);
       }
       lastBytes = new Uint8Array(bytes.subarray(-VERIFIED_BYTES));
     },

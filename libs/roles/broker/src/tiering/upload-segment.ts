@@ -11,7 +11,7 @@ import {
   withoutExpired,
 } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import { type InspectedSegment, inspectSegment, type SegmentInspection } from "./inspect-segment";
+import { CORRUPT_BATCH, type InspectedSegment, inspectSegment, type SegmentInspection } from "./inspect-segment";
 import type { PartitionObjects } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 import type { Deadline } from "./store";
@@ -90,13 +90,17 @@ async function uploadBatches(
   }
 
   const key = objects.keyOf(name, kind);
-  const { lastBytes, ...indexed } = await objects.store.call(objects.signal, async (store, deadline) => {
+  const uploading = objects.store.call(objects.signal, async (store, deadline) => {
     const { signal } = deadline;
     if (hasThread(store))
       return store.putInspected<InspectedSegment>(key, body(deadline, true), { inspection, signal });
     const inspector = inspectSegment(inspection);
     await store.put(key, inspected(body(deadline, false), inspector), { signal });
     return inspector.finish();
+  });
+  const { lastBytes, ...indexed } = await uploading.catch(async (error: unknown) => {
+    if (String(error).includes(CORRUPT_BATCH)) await hosted.log.check({ from });
+    throw error;
   });
   const { sizeBytes } = indexed.segment;
   if (sizeBytes > 0) await objects.verifyEnd(key, { position: sizeBytes - lastBytes.length, bytes: lastBytes });

@@ -75,6 +75,8 @@ export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Se
     describeLogDirs: unused,
     alterReplicaLogDirs: unused,
     describeProducers: unused,
+    inspectLog: unused,
+    readForRepair: unused,
     writeMarkers: unused,
     appendDeadLetters: unused,
     share: unused,

@@ -79,8 +79,8 @@ function partitionsById(
 
 function byTopic(replicas: readonly LogDirReplica[]): DescribeLogDirsResponseDescribeLogDirsTopic[] {
   const topics = new Map<string, DescribeLogDirsResponseDescribeLogDirsTopic>();
-  for (const { topicName: name, partition, sizeBytes, offsetLag, isFuture, ...tiering } of replicas) {
-    const { remoteSizeBytes = -1, uploadLagBytes = -1, uploadLagMs = -1, remoteError = null } = tiering;
+  for (const { topicName: name, partition, sizeBytes, offsetLag, isFuture, ...extensions } of replicas) {
+    const { remoteSizeBytes = -1, uploadLagBytes = -1, uploadLagMs = -1, remoteError = null } = extensions;
     let topic = topics.get(name);
     if (!topic) topics.set(name, (topic = { name, partitions: [] }));
     topic.partitions.push({
@@ -92,8 +92,11 @@ function byTopic(replicas: readonly LogDirReplica[]): DescribeLogDirsResponseDes
       uploadLagBytes,
       uploadLagMs,
       remoteError,
-      isUploading: tiering.isUploading ?? false,
-      missingOffsets: tiering.missingOffsets ?? -1,
+      isUploading: extensions.isUploading ?? false,
+      missingOffsets: extensions.missingOffsets ?? -1,
+      damageState: extensions.damageState ?? null,
+      damagedFrom: extensions.damagedFrom ?? -1,
+      damagedTo: extensions.damagedTo ?? -1,
     });
   }
   return [...topics.values()];

@@ -46,6 +46,9 @@ export function describeLogDirs(
                     isFutureKey,
                     isUploading,
                     missingOffsets,
+                    damageState,
+                    damagedFrom,
+                    damagedTo,
                     ...tiering
                   }) => ({
                     topic: name,
@@ -54,6 +57,7 @@ export function describeLogDirs(
                     offsetLag,
                     isFuture: isFutureKey,
                     ...remoteLogOf(tiering),
+                    ...(damageState !== null && { damage: { state: damageState, from: damagedFrom, to: damagedTo } }),
                     ...(missingOffsets >= 0 && { upload: { isRunning: isUploading, missingOffsets } }),
                   }),
                 ),

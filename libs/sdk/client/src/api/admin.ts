@@ -507,6 +507,11 @@ export interface BrokerLogDirs {
       remote?: RemoteLog;
       /** The progress of the requested upload: how many of the offsets that were committed at its start are not in the bucket. */
       upload?: { isRunning: boolean; missingOffsets: number };
+      /**
+       * Moldau only: records in [from, to) are corrupt or missing. The state is `repairing`, `waiting` for an unreachable
+       * replica, or `lost` if no replica has them.
+       */
+      damage?: { state: string; from: number; to: number };
     }[];
   }[];
 }

@@ -66,6 +66,7 @@ const SCALED = {
   "transaction.partition.verification.enable": false,
   "moldau.disk.reserve.bytes": 4_096,
   "log.cleaner.backoff.ms": 1_000,
+  "moldau.log.check.interval.ms": 10_000,
   "log.cleaner.dedupe.buffer.size": 12_000,
 };
 

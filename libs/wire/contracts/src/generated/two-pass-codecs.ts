@@ -401,7 +401,8 @@ function sizeReadResult(message: ReadResult): number {
     numberFieldSize(message.currentLeaderId) +
     numberFieldSize(message.currentLeaderEpoch) +
     numberFieldSize(message.preferredReadReplica) +
-    stringFieldSize(message.traceparent);
+    stringFieldSize(message.traceparent) +
+    optionalFieldSize(message.purgedOffset);
   for (const item of message.aborted) size += delimitedSize(sizeAbortedTransaction(item));
   for (const item of message.records) size += delimitedSize(item.length);
   return size;
@@ -426,6 +427,7 @@ function writeReadResult(message: ReadResult, target: Buffer, position: number):
   position = writeNumberField(target, position, 0x60, message.preferredReadReplica);
   for (const item of message.records) position = writeDelimited(target, position, 0x6a, item);
   position = writeStringField(target, position, 0x72, message.traceparent);
+  position = writeOptionalField(target, position, 0x78, message.purgedOffset);
   return position;
 }
 
@@ -445,6 +447,7 @@ function readReadResult(reader: WireReader): ReadResult {
     preferredReadReplica: 0,
     records: [],
     traceparent: "",
+    purgedOffset: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.topicId = reader.string();
@@ -465,6 +468,7 @@ function readReadResult(reader: WireReader): ReadResult {
     else if (tag === 0x60) message.preferredReadReplica = reader.int32();
     else if (tag === 0x6a) message.records.push(reader.view());
     else if (tag === 0x72) message.traceparent = reader.string();
+    else if (tag === 0x78) message.purgedOffset = reader.int64();
     else reader.skip(tag);
   }
   return message;

@@ -187,6 +187,9 @@ export interface DescribeLogDirsResponseDescribeLogDirsPartition {
   remoteError: string | null;
   isUploading: boolean;
   missingOffsets: number;
+  damageState: string | null;
+  damagedFrom: number;
+  damagedTo: number;
   unknownTags?: TaggedField[];
 }
 
@@ -338,7 +341,7 @@ function readDescribeLogDirsResponseDescribeLogDirsTopic(reader: Reader, version
   const flexible = version >= 2;
   const name: string = flexible ? reader.compactString() : reader.string();
   let partitions: DescribeLogDirsResponseDescribeLogDirsPartition[];
-  const partitionsLength = flexible ? reader.compactArrayLength(21, 248) : reader.arrayLength(21, 248);
+  const partitionsLength = flexible ? reader.compactArrayLength(21, 336) : reader.arrayLength(21, 336);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: DescribeLogDirsResponseDescribeLogDirsPartition[] = [];
@@ -390,6 +393,9 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
   let remoteError: string | null = null;
   let isUploading: boolean = false;
   let missingOffsets: number = -1;
+  let damageState: string | null = null;
+  let damagedFrom: number = -1;
+  let damagedTo: number = -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     const tagCount = reader.uvarint();
@@ -427,6 +433,21 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
         missingOffsets = reader.int64();
         reader.endTag(tagEnd, "missingOffsets");
       }
+      else if (tag === 10050) {
+        const tagEnd = reader.beginTag();
+        damageState = version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
+        reader.endTag(tagEnd, "damageState");
+      }
+      else if (tag === 10051) {
+        const tagEnd = reader.beginTag();
+        damagedFrom = reader.int64();
+        reader.endTag(tagEnd, "damagedFrom");
+      }
+      else if (tag === 10052) {
+        const tagEnd = reader.beginTag();
+        damagedTo = reader.int64();
+        reader.endTag(tagEnd, "damagedTo");
+      }
       else (unknownTags ??= []).push(reader.unknownTag(tag));
     }
   }
@@ -441,6 +462,9 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
     remoteError,
     isUploading,
     missingOffsets,
+    damageState,
+    damagedFrom,
+    damagedTo,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -462,6 +486,9 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
   const remoteError = message.remoteError;
   const isUploading = message.isUploading;
   const missingOffsets = message.missingOffsets;
+  const damageState = message.damageState;
+  const damagedFrom = message.damagedFrom;
+  const damagedTo = message.damagedTo;
   if (flexible) {
     const kept = message.unknownTags;
     let tagCount = kept === undefined ? 0 : kept.length;
@@ -477,6 +504,12 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
     if (hasIsUploading) tagCount++;
     const hasMissingOffsets = missingOffsets !== undefined && missingOffsets !== -1;
     if (hasMissingOffsets) tagCount++;
+    const hasDamageState = damageState !== undefined && damageState !== null;
+    if (hasDamageState) tagCount++;
+    const hasDamagedFrom = damagedFrom !== undefined && damagedFrom !== -1;
+    if (hasDamagedFrom) tagCount++;
+    const hasDamagedTo = damagedTo !== undefined && damagedTo !== -1;
+    if (hasDamagedTo) tagCount++;
     writer.uvarint(tagCount);
     let keptAt = 0;
     if (hasRemoteSizeBytes) {
@@ -515,6 +548,26 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, me
       if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10005);
       const mark = writer.beginTag(10005);
       writer.int64(missingOffsets ?? -1);
+      writer.endTag(mark);
+    }
+    if (hasDamageState) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10050);
+      const mark = writer.beginTag(10050);
+      if (!(version >= 2) && (damageState === undefined || damageState === null)) throw nullIn("DescribeLogDirsResponseDescribeLogDirsPartition.damageState", version);
+      if (flexible) writer.compactNullableString(damageState ?? null);
+      else writer.nullableString(damageState ?? null);
+      writer.endTag(mark);
+    }
+    if (hasDamagedFrom) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10051);
+      const mark = writer.beginTag(10051);
+      writer.int64(damagedFrom ?? -1);
+      writer.endTag(mark);
+    }
+    if (hasDamagedTo) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10052);
+      const mark = writer.beginTag(10052);
+      writer.int64(damagedTo ?? -1);
       writer.endTag(mark);
     }
     if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);

@@ -122,6 +122,8 @@ export interface ReadResult {
   records: Uint8Array[];
   /** For a follower: W3C trace context of a sampled append that is among the records; empty if there is none. */
   traceparent: string;
+  /** For a follower that fetches below it: compaction has removed tombstones or transaction markers below this offset. */
+  purgedOffset?: number | undefined;
 }
 
 export interface AbortedTransaction {
@@ -258,7 +260,16 @@ export interface LogDirReplica {
     | undefined;
   /** The progress of the requested upload. */
   isUploading?: boolean | undefined;
-  missingOffsets?: number | undefined;
+  missingOffsets?:
+    | number
+    | undefined;
+  /** Set while records are corrupt or missing: "repairing", "waiting" for an unreachable replica, or "lost" if no replica has them. */
+  damageState?:
+    | string
+    | undefined;
+  /** The first damaged offset, and the one after the last. */
+  damagedFrom?: number | undefined;
+  damagedTo?: number | undefined;
 }
 
 export interface AlterReplicaLogDirsRequest {
@@ -402,6 +413,48 @@ export interface ActiveProducer {
   lastTimestamp: number;
   coordinatorEpoch: number;
   currentTxnStartOffset: number;
+}
+
+export interface InspectLogRequest {
+  /** The caller, which has a copy of the log. */
+  brokerId: number;
+  topicId: string;
+  partition: number;
+  /** Unless it is empty, the broker verifies every batch, once for each id. */
+  checkId: string;
+}
+
+export interface InspectLogReply {
+  /** The log is compacted below this offset. */
+  cleanOffset: number;
+  /** The requested check is complete. */
+  isChecked: boolean;
+  isDamaged: boolean;
+}
+
+export interface ReadForRepairRequest {
+  topicId: string;
+  partition: number;
+  from: number;
+  /** Exclusive. */
+  to: number;
+}
+
+export interface ReadForRepairReply {
+  errorCode: number;
+  /** The response covers the requested offsets below this one. */
+  to: number;
+  /** Absent if the log lacks these offsets. Empty if it has a regular gap there. */
+  records?: Uint8Array | undefined;
+  epochs: RepairEpoch[];
+  logEndOffset: number;
+  /** See ReadResult. */
+  purgedOffset: number;
+}
+
+export interface RepairEpoch {
+  epoch: number;
+  startOffset: number;
 }
 
 export interface ClaimRequest {
@@ -1362,6 +1415,7 @@ function createBaseReadResult(): ReadResult {
     preferredReadReplica: 0,
     records: [],
     traceparent: "",
+    purgedOffset: undefined,
   };
 }
 
@@ -1408,6 +1462,9 @@ export const ReadResult: MessageFns<ReadResult> = {
     }
     if (message.traceparent !== "") {
       writer.uint32(114).string(message.traceparent);
+    }
+    if (message.purgedOffset !== undefined) {
+      writer.uint32(120).int64(message.purgedOffset);
     }
     return writer;
   },
@@ -1535,6 +1592,14 @@ export const ReadResult: MessageFns<ReadResult> = {
             }
 
             message.traceparent = reader.string();
+            continue;
+          }
+          case 15: {
+            if (tag !== 120) {
+              break;
+            }
+
+            message.purgedOffset = longToNumber(reader.int64());
             continue;
           }
         }
@@ -2720,6 +2785,9 @@ function createBaseLogDirReplica(): LogDirReplica {
     remoteError: undefined,
     isUploading: undefined,
     missingOffsets: undefined,
+    damageState: undefined,
+    damagedFrom: undefined,
+    damagedTo: undefined,
   };
 }
 
@@ -2760,6 +2828,15 @@ export const LogDirReplica: MessageFns<LogDirReplica> = {
     }
     if (message.missingOffsets !== undefined) {
       writer.uint32(360).int64(message.missingOffsets);
+    }
+    if (message.damageState !== undefined) {
+      writer.uint32(402).string(message.damageState);
+    }
+    if (message.damagedFrom !== undefined) {
+      writer.uint32(408).int64(message.damagedFrom);
+    }
+    if (message.damagedTo !== undefined) {
+      writer.uint32(416).int64(message.damagedTo);
     }
     return writer;
   },
@@ -2871,6 +2948,30 @@ export const LogDirReplica: MessageFns<LogDirReplica> = {
             }
 
             message.missingOffsets = longToNumber(reader.int64());
+            continue;
+          }
+          case 50: {
+            if (tag !== 402) {
+              break;
+            }
+
+            message.damageState = reader.string();
+            continue;
+          }
+          case 51: {
+            if (tag !== 408) {
+              break;
+            }
+
+            message.damagedFrom = longToNumber(reader.int64());
+            continue;
+          }
+          case 52: {
+            if (tag !== 416) {
+              break;
+            }
+
+            message.damagedTo = longToNumber(reader.int64());
             continue;
           }
         }
@@ -4320,6 +4421,390 @@ export const ActiveProducer: MessageFns<ActiveProducer> = {
   },
 };
 
+function createBaseInspectLogRequest(): InspectLogRequest {
+  return { brokerId: 0, topicId: "", partition: 0, checkId: "" };
+}
+
+export const InspectLogRequest: MessageFns<InspectLogRequest> = {
+  encode(message: InspectLogRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.brokerId !== 0) {
+      writer.uint32(8).int32(message.brokerId);
+    }
+    if (message.topicId !== "") {
+      writer.uint32(18).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(24).int32(message.partition);
+    }
+    if (message.checkId !== "") {
+      writer.uint32(34).string(message.checkId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): InspectLogRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseInspectLogRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.brokerId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.checkId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseInspectLogReply(): InspectLogReply {
+  return { cleanOffset: 0, isChecked: false, isDamaged: false };
+}
+
+export const InspectLogReply: MessageFns<InspectLogReply> = {
+  encode(message: InspectLogReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.cleanOffset !== 0) {
+      writer.uint32(8).int64(message.cleanOffset);
+    }
+    if (message.isChecked !== false) {
+      writer.uint32(16).bool(message.isChecked);
+    }
+    if (message.isDamaged !== false) {
+      writer.uint32(24).bool(message.isDamaged);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): InspectLogReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseInspectLogReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.cleanOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.isChecked = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isDamaged = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReadForRepairRequest(): ReadForRepairRequest {
+  return { topicId: "", partition: 0, from: 0, to: 0 };
+}
+
+export const ReadForRepairRequest: MessageFns<ReadForRepairRequest> = {
+  encode(message: ReadForRepairRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.from !== 0) {
+      writer.uint32(24).int64(message.from);
+    }
+    if (message.to !== 0) {
+      writer.uint32(32).int64(message.to);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReadForRepairRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReadForRepairRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.from = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.to = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReadForRepairReply(): ReadForRepairReply {
+  return { errorCode: 0, to: 0, records: undefined, epochs: [], logEndOffset: 0, purgedOffset: 0 };
+}
+
+export const ReadForRepairReply: MessageFns<ReadForRepairReply> = {
+  encode(message: ReadForRepairReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.to !== 0) {
+      writer.uint32(16).int64(message.to);
+    }
+    if (message.records !== undefined) {
+      writer.uint32(26).bytes(message.records);
+    }
+    for (const v of message.epochs) {
+      RepairEpoch.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.logEndOffset !== 0) {
+      writer.uint32(40).int64(message.logEndOffset);
+    }
+    if (message.purgedOffset !== 0) {
+      writer.uint32(48).int64(message.purgedOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReadForRepairReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReadForRepairReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.to = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.records = reader.bytes();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.epochs.push(RepairEpoch.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.logEndOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.purgedOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRepairEpoch(): RepairEpoch {
+  return { epoch: 0, startOffset: 0 };
+}
+
+export const RepairEpoch: MessageFns<RepairEpoch> = {
+  encode(message: RepairEpoch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.epoch !== 0) {
+      writer.uint32(8).int32(message.epoch);
+    }
+    if (message.startOffset !== 0) {
+      writer.uint32(16).int64(message.startOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RepairEpoch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRepairEpoch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.epoch = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.startOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseClaimRequest(): ClaimRequest {
   return { topicId: "", partition: 0, ownerId: 0, ownerEpoch: 0 };
 }
@@ -5421,6 +5906,24 @@ export const BrokerDefinition = {
       requestType: DescribeProducersRequest as typeof DescribeProducersRequest,
       requestStream: false,
       responseType: DescribeProducersReply as typeof DescribeProducersReply,
+      responseStream: false,
+      options: {},
+    },
+    /** The state of another broker's replica, for decisions that remove tombstones or a copy of the log. */
+    inspectLog: {
+      name: "InspectLog",
+      requestType: InspectLogRequest as typeof InspectLogRequest,
+      requestStream: false,
+      responseType: InspectLogReply as typeof InspectLogReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Verified batches for a damaged replica, from a leader or a follower. */
+    readForRepair: {
+      name: "ReadForRepair",
+      requestType: ReadForRepairRequest as typeof ReadForRepairRequest,
+      requestStream: false,
+      responseType: ReadForRepairReply as typeof ReadForRepairReply,
       responseStream: false,
       options: {},
     },

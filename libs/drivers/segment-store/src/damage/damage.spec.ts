@@ -1,0 +1,157 @@
+import { KafkaError } from "@moldau/base";
+import type { MemoryDisk } from "@moldau/disk";
+import { buildBatch } from "@moldau/record-batch";
+import { segmentFileName, type SegmentFileKind } from "../files/file-names";
+import type { PartitionLog } from "../log/partition-log";
+import { partsOf } from "../log/parts";
+import { appendOne, batch, createLog, openStore, readAll, TOPIC_ID } from "../testing/harness";
+import type { RepairSource } from "./repair-segment";
+
+/** Eleven batches fill a segment, so the segments begin at 0, 11, 22 and 33. */
+const COUNT = 40;
+const batches = Array.from({ length: COUNT }, (_, baseOffset) => batch({ baseOffset }));
+const SIZE = batches[0]!.length;
+const corrupt = { code: KafkaError.CORRUPT_MESSAGE };
+
+const fileOf = (baseOffset: number, kind: SegmentFileKind = "log") =>
+  `/data/orders-0/${segmentFileName(baseOffset, kind)}`;
+const peer: RepairSource = ({ from }) => Promise.resolve({ to: from + 1, records: batches[from] });
+
+async function written() {
+  const { store, disk } = await openStore();
+  const log = await createLog(store);
+  for (let i = 0; i < COUNT; i++) await appendOne(log);
+  await log.flush();
+  log.highWatermark = COUNT;
+  return { store, disk, log };
+}
+
+async function reopened(disk: MemoryDisk): Promise<PartitionLog> {
+  return (await openStore({ disk })).store.log(TOPIC_ID, 0)!;
+}
+
+function flip(disk: MemoryDisk, path: string, position: number): void {
+  const bytes = Buffer.from(disk.contentOf(path));
+  bytes[position]! ^= 2;
+  disk.setContent(path, bytes);
+}
+
+async function remove(disk: MemoryDisk, ...bases: number[]): Promise<void> {
+  for (const base of bases)
+    for (const kind of ["log", "index", "timeIndex"] as const) await disk.unlink(fileOf(base, kind));
+}
+
+async function expectWhole(log: PartitionLog): Promise<void> {
+  expect(log.damagedRanges).toEqual([]);
+  expect((await readAll(log)).bytes.equals(Buffer.concat(batches))).toBe(true);
+}
+
+const shorten = (bytes: number) => (disk: MemoryDisk) =>
+  disk.setContent(fileOf(11), disk.contentOf(fileOf(11)).subarray(0, bytes));
+
+describe.each(["a clean stop", "a kill", "no stop"])("after %s", (stop) => {
+  it.each<[string, (disk: MemoryDisk) => unknown, number, number]>([
+    ["a missing segment", (disk) => remove(disk, 11), 11, 22],
+    ["missing first segments", (disk) => remove(disk, 0, 11), 0, 22],
+    ["a segment that ends between batches", shorten(3 * SIZE), 14, 22],
+    ["a segment that ends in a batch", shorten(3 * SIZE + 70), 14, 22],
+    ["a corrupt closed segment", (disk) => flip(disk, fileOf(11), SIZE + 70), 12, 13],
+    ["a corrupt active segment", (disk) => flip(disk, fileOf(33), 16), 33, 34],
+  ])("finds and repairs %s", async (_, damage, from, to) => {
+    const first = await written();
+    if (stop === "a clean stop") await first.store.close();
+    let disk = stop === "a kill" ? first.disk.crash("process") : first.disk;
+    await damage(disk);
+    let log = stop === "no stop" ? first.log : await reopened(disk);
+    await log.check();
+    await expect(readAll(log)).rejects.toMatchObject(corrupt);
+    expect((await readAll(log, to)).baseOffsets).toHaveLength(COUNT - to);
+
+    log = await reopened((disk = disk.crash("process")));
+    expect(log).toMatchObject({ logStartOffset: 0, logEndOffset: COUNT, damagedRanges: [{ from, to }] });
+    await log.repair(peer);
+    await expectWhole(log);
+    await expectWhole(await reopened(disk.crash("onlySynced")));
+  });
+});
+
+it("a verifying read finds any wrong byte of a batch, and loses only that batch", async () => {
+  const { disk, log } = await written();
+  for (let at = 0; at < SIZE; at++) {
+    flip(disk, fileOf(11), 4 * SIZE + at);
+    const read = log.read({ fetchOffset: 15, maxBytes: 1e6, upToOffset: COUNT, atLeastOne: true, verify: true });
+    await expect(read).rejects.toMatchObject(corrupt);
+    expect({ at, ranges: log.damagedRanges }).toEqual({ at, ranges: [{ from: 15, to: 16 }] });
+    await log.repair(peer);
+  }
+  await expectWhole(log);
+});
+
+it("keeps the rest of a range damaged after a partial repair, until its loss is accepted", async () => {
+  const { store, disk } = await written();
+  await store.close();
+  await remove(disk, 11);
+  const partial: RepairSource = (range) =>
+    range.from === 14 ? Promise.resolve({ to: 17, records: undefined }) : peer(range);
+  await (await reopened(disk)).repair(partial);
+  const next = disk.crash("onlySynced");
+  const log = await reopened(next);
+  expect(log.damagedRanges).toEqual([{ from: 14, to: 17 }]);
+  await log.repair(partial);
+  expect(log.replacements).toBe(0);
+  await log.repair(({ to }) => Promise.resolve({ to, records: new Uint8Array(0) }));
+  expect((await readAll(await reopened(next.crash("onlySynced")))).baseOffsets).toHaveLength(COUNT - 3);
+});
+
+it("keeps committed batches after an unwritten one, and reports the lost write", async () => {
+  const { store, disk, log } = await written();
+  for (let i = 0; i < 3; i++) await appendOne(log);
+  log.highWatermark = COUNT + 3;
+  await store.writeCheckpoints();
+  const next = disk.crash("process");
+  next.setContent(fileOf(33), Buffer.from(next.contentOf(fileOf(33))).fill(0, 7 * SIZE, 8 * SIZE));
+  const recovered = await reopened(next);
+  expect(recovered).toMatchObject({ logEndOffset: COUNT + 3, firstLostWrite: COUNT });
+  await recovered.truncateTo(COUNT);
+  await expectWhole(recovered);
+});
+
+it("does not take the value of an unfinished batch for a batch", async () => {
+  const { disk, log } = await written();
+  const records = [{ value: Buffer.concat([batch({ baseOffset: COUNT + 1 }), Buffer.from("padding")]), timestamp: 1 }];
+  await log.append(partsOf(buildBatch({ records, baseOffset: COUNT, partitionLeaderEpoch: 0 })));
+  const next = disk.crash("process");
+  next.setContent(fileOf(33), next.contentOf(fileOf(33)).subarray(0, -3));
+  await expectWhole(await reopened(next));
+});
+
+it("truncates just after a corrupt batch that was not known", async () => {
+  const { disk, log } = await written();
+  flip(disk, fileOf(33), 16);
+  await log.truncateTo(34);
+  while (log.logEndOffset < COUNT) await appendOne(log);
+  expect(log.damagedRanges).toEqual([{ from: 33, to: 34 }]);
+  await log.repair(peer);
+  await expectWhole(log);
+});
+
+it("replaces an index that would skip batches", async () => {
+  const { store, disk } = await written();
+  await store.close();
+  const entry = Buffer.alloc(8);
+  entry.writeInt32BE(5 * SIZE, 4);
+  disk.setContent(fileOf(11, "index"), entry);
+  const log = await reopened(disk);
+  await expectWhole(log);
+  await log.repair(peer);
+  expect(disk.contentOf(fileOf(11, "index")).length).toBeGreaterThan(entry.length);
+});
+
+it("trusts the deletions of a program that keeps no inventory, unless it left an index", async () => {
+  const { store, disk } = await written();
+  await store.close();
+  disk.setContent("/data/log-start-offset-checkpoint", Buffer.from("0\n0\n"));
+  await remove(disk, 0);
+  await disk.unlink(fileOf(22));
+  expect(await reopened(disk)).toMatchObject({ logStartOffset: 11, damagedRanges: [{ from: 22, to: 33 }] });
+});

@@ -1,0 +1,95 @@
+// A log's `segment-inventory` records what its segment files cannot show. In particular, a missing segment looks like the work of
+// retention or compaction. A log that has a single intact segment needs no such file.
+import { join } from "node:path";
+import { type Disk, readText, replaceFile } from "@moldau/disk";
+import { crc32c } from "@moldau/record-batch";
+import { INVENTORY_FILE } from "../files/file-names";
+import type { Segment } from "../segment/segment";
+import { isMissing } from "../storage-error";
+import { type OffsetRange, rangesOf } from "./damaged-part";
+
+/** A closed and synced segment. Its files have at least these sizes. */
+export interface ListedSegment extends OffsetRange {
+  sizeBytes: number;
+  abortedCount: number;
+}
+
+export interface InventoryMarks {
+  /** The transaction indexes from `from` on may be wrong about records below `to`, because they were built without these batches. */
+  unindexed?: OffsetRange | undefined;
+  /** See PartitionLog.purgedOffset. */
+  purgedOffset?: number | undefined;
+}
+
+export interface Inventory extends InventoryMarks {
+  segments: readonly ListedSegment[];
+  damaged: readonly OffsetRange[];
+}
+
+export const NO_INVENTORY: Inventory = { segments: [], damaged: [] };
+
+/** Ends a write of the inventory that would wait for space, because retention needs that write before it can free any. */
+export class NoSpaceForInventory extends Error {}
+
+/** The inventory of segments that are synced below `recoveryPoint`. */
+export function inventoryOf(all: readonly Segment[], recoveryPoint: number, marks: InventoryMarks): Inventory {
+  const segments = all.flatMap(({ baseOffset: from, sizeBytes, transactions }, i) => {
+    const to = all[i + 1]?.baseOffset ?? Infinity;
+    const abortedCount = transactions.isDurable ? transactions.count : 0;
+    return to > recoveryPoint ? [] : { from, to, sizeBytes, abortedCount };
+  });
+  return { segments, damaged: damageOf(all), unindexed: marks.unindexed, purgedOffset: marks.purgedOffset };
+}
+
+export function damageOf(segments: readonly Segment[], startOffset = 0): OffsetRange[] {
+  return rangesOf(
+    segments.flatMap(({ damage }) => damage),
+    startOffset,
+  );
+}
+
+export function needsRepair(segments: readonly Segment[], { unindexed }: InventoryMarks): boolean {
+  return unindexed !== undefined || segments.some(({ damage }) => damage.length > 0);
+}
+
+/** One line of JSON, and one with its CRC. Empty if there is nothing to record. */
+export function formatInventory({ segments, damaged, unindexed, purgedOffset }: Inventory): string {
+  if (segments.length + damaged.length === 0 && !unindexed && !purgedOffset) return "";
+  const json = JSON.stringify({ segments, damaged, unindexed, purgedOffset });
+  return `${json}\n${checksumOf(json)}\n`;
+}
+
+/** A corrupt file counts as none, so that it raises no false alarm. */
+export async function readInventory(disk: Disk, directory: string): Promise<Inventory> {
+  const [json = "", checksum] = (await readText(disk, join(directory, INVENTORY_FILE))).split("\n");
+  return json !== "" && checksum === checksumOf(json) ? (JSON.parse(json) as Inventory) : NO_INVENTORY;
+}
+
+/** Returns false if the disk is full. The old file is then deleted if it `isOutdated`: it lists a segment that is being removed. */
+export async function writeInventory(
+  disk: Disk,
+  directory: string,
+  { text, isOutdated }: { text: string; isOutdated: boolean },
+): Promise<boolean> {
+  try {
+    if (text === "") await deleteInventory(disk, directory);
+    else await replaceFile(disk, join(directory, INVENTORY_FILE), text);
+    return true;
+  } catch (error) {
+    if (!(error instanceof NoSpaceForInventory)) throw error;
+    if (isOutdated) await deleteInventory(disk, directory);
+    return false;
+  }
+}
+
+export async function deleteInventory(disk: Disk, directory: string): Promise<void> {
+  await disk.unlink(join(directory, INVENTORY_FILE)).catch((error: unknown) => {
+    if (!isMissing(error)) throw error;
+  });
+  await disk.syncDirectory(directory);
+}
+
+function checksumOf(json: string): string {
+  const bytes = Buffer.from(json);
+  return String(crc32c(bytes, 0, bytes.length));
+}

@@ -1,0 +1,128 @@
+import type { BatchHeader } from "@moldau/record-batch";
+import { CleaningAborted } from "../cleaner/cleaning-aborted";
+import type { CleaningPace } from "../cleaner/cleaning-pace";
+import type { OffsetIndex } from "../files/offset-index";
+import type { OpenLog } from "../log/open-log";
+import type { Segment } from "../segment/segment";
+import { isMissing } from "../storage-error";
+import { type DamagedPart, rangesOf } from "./damaged-part";
+import { findDamage } from "./find-damage";
+
+/** A paced check reports its progress in steps of this size. */
+const PACE_BYTES = 64 * 1024;
+
+/** Checks the segments of an open log, and records their damage. */
+export class LogChecks {
+  readonly #log: OpenLog;
+  /** The unpaced checks, which the readers of a segment share. */
+  readonly #urgent = new Map<Segment, Promise<boolean>>();
+  readonly #running = new Set<Promise<boolean>>();
+
+  constructor(log: OpenLog) {
+    this.#log = log;
+  }
+
+  /** Another operation waits for the checks to end. */
+  get isAborted(): boolean {
+    return this.#log.isBlocked() || this.#log.io.refusal() !== undefined;
+  }
+
+  /** Returns false if the check was aborted, or the segment removed. */
+  check(segment: Segment, pace?: CleaningPace): Promise<boolean> {
+    const shared = this.#urgent.get(segment);
+    if (shared) return shared;
+    const checking = this.#log.io
+      .run("Checking", segment.logPath, () => this.#check(segment, pace))
+      .finally(() => {
+        this.#running.delete(checking);
+        if (!pace) this.#urgent.delete(segment);
+      });
+    this.#running.add(checking);
+    if (!pace) this.#urgent.set(segment, checking);
+    return checking;
+  }
+
+  async idle(): Promise<void> {
+    await Promise.allSettled(this.#running);
+  }
+
+  async #check(segment: Segment, pace: CleaningPace | undefined): Promise<boolean> {
+    if (this.isAborted || segment.removed) return false;
+    if (segment.writtenBytes === 0) return true;
+    const before = segment.damage;
+    let found: DamagedPart[];
+    try {
+      await this.#restoreFile(segment);
+      found = await this.#find(segment, pace);
+    } catch (error) {
+      if (error instanceof CleaningAborted) return false;
+      throw error;
+    }
+    if (this.isAborted || segment.removed) return false;
+    if (segment.damage !== before || JSON.stringify(found) === JSON.stringify(before)) return true;
+    const { environment, inventory, path, reads } = this.#log;
+    segment.damage = found;
+    reads.forgetPositions();
+    if (found.length > 0)
+      environment.emit({ type: "logDamaged", path, file: segment.logPath, ranges: rangesOf(found, 0) });
+    await inventory.save();
+    return true;
+  }
+
+  /** Replaces a missing file by an empty one, so that all other code meets only shortened segments. */
+  async #restoreFile(segment: Segment): Promise<void> {
+    const { disk, files } = this.#log.environment;
+    await segment.swapping;
+    const isGone = await disk.facts(segment.logPath).then(() => false, isMissing);
+    if (!isGone) return;
+    await this.#log.segments.inTurn(async () => {
+      if (segment.removed) return;
+      await disk.close(await disk.open(segment.logPath, { create: true }));
+      files.forget(segment.logPath);
+    });
+  }
+
+  async #find(segment: Segment, pace: CleaningPace | undefined): Promise<DamagedPart[]> {
+    const { environment, epochs, path, segments, writer } = this.#log;
+    const { offset: index } = await segment.indexesOf(environment);
+    const file = segment.removed ? undefined : await segment.openToRead(environment);
+    if (!file) throw new CleaningAborted(path);
+    const { baseOffset, writtenBytes: sizeBytes, damage: damaged } = segment;
+    const next = segments.all[segments.all.indexOf(segment) + 1];
+    const endOffset = Math.min(next?.baseOffset ?? Infinity, writer.writtenOffset);
+    const expected = { baseOffset, endOffset, sizeBytes, damaged, epochAt: (at: number) => epochs.epochForOffset(at) };
+    const entries = new IndexWalk(index);
+    let pacedBytes = 0;
+    const found = await findDamage(environment, file, expected, (header, position) => {
+      if (this.isAborted || segment.removed) throw new CleaningAborted(path);
+      entries.add(header, position);
+      const end = position + header.sizeBytes;
+      const bytes = end - pacedBytes;
+      if (bytes < PACE_BYTES && end < sizeBytes) return undefined;
+      pacedBytes = end;
+      return pace?.onBytes(bytes);
+    }).finally(() => environment.files.release(file));
+    if (found.length > 0 || !entries.isWrong) return found;
+    // Without entries, reads begin at the start of the file. The repair of this empty part writes a new index.
+    index.truncateTo(0);
+    segment.forgetWrittenIndexes();
+    return [{ from: endOffset, to: endOffset, position: sizeBytes, endPosition: sizeBytes }];
+  }
+}
+
+/** Compares an offset index with the batches of its segment. */
+class IndexWalk {
+  /** An entry would lead a reader into a batch, or past the wanted one. */
+  isWrong = false;
+  #slot = 0;
+
+  constructor(private readonly index: OffsetIndex) {}
+
+  add({ baseOffset, sizeBytes }: BatchHeader, position: number): void {
+    for (; this.#slot < this.index.count; this.#slot++) {
+      const entry = this.index.entry(this.#slot);
+      if (entry.position >= position + sizeBytes && entry.offset >= baseOffset) return;
+      if (entry.position !== position || entry.offset < baseOffset) this.isWrong = true;
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import { Coalesced } from "../coalesced";
+import type { OpenLog } from "../log/open-log";
+import type { Segment } from "../segment/segment";
+import { floorSegment } from "../segment/segment-list";
+import type { OffsetRange } from "./damaged-part";
+import {
+  damageOf,
+  formatInventory,
+  type Inventory,
+  type InventoryMarks,
+  inventoryOf,
+  writeInventory,
+} from "./inventory-file";
+
+/** Segments whose files are about to be removed, or to be replaced by `successor`. */
+export interface SegmentChange {
+  removed: readonly Segment[];
+  successor?: Segment;
+}
+
+/** Keeps a log's inventory true at every moment: a segment is listed after its sync, and withdrawn before its files change. */
+export class LogInventory implements InventoryMarks {
+  unindexed: OffsetRange | undefined;
+  purgedOffset: number | undefined;
+  readonly #log: () => OpenLog;
+  #save: Coalesced | undefined;
+  /** Undefined if the disk had no space for the last write. */
+  #savedText: string | undefined;
+  #listedEnd: number;
+  #change: SegmentChange | undefined;
+
+  constructor(log: () => OpenLog, loaded: Inventory) {
+    this.#log = log;
+    this.unindexed = loaded.unindexed;
+    this.purgedOffset = loaded.purgedOffset;
+    this.#savedText = formatInventory(loaded);
+    this.#listedEnd = loaded.segments.at(-1)?.to ?? 0;
+  }
+
+  /** Whether a segment is synced and not listed yet. */
+  get isDue(): boolean {
+    const { segments, flusher } = this.#log();
+    const index = floorSegment(segments.all, flusher.recoveryPoint);
+    return index > 0 && segments.all[index]!.baseOffset > this.#listedEnd;
+  }
+
+  save(): Promise<void> {
+    return (this.#save ??= new Coalesced(() => this.#write())).run();
+  }
+
+  async idle(): Promise<void> {
+    await this.#save?.idle();
+  }
+
+  /** Runs `work`, during which the inventory is true of the files both before and after it. Only one change may run at a time. */
+  async during<T>(change: SegmentChange, work: () => Promise<T>): Promise<T> {
+    this.#change = change;
+    try {
+      await this.save();
+      return await work();
+    } finally {
+      this.#change = undefined;
+    }
+  }
+
+  async #write(): Promise<void> {
+    const { environment, flusher, io, path, segments } = this.#log();
+    if (io.isGone) return;
+    const change = this.#change;
+    const present = inventoryOf(segments.all, flusher.recoveryPoint, this);
+    const text = formatInventory(change ? withChange(present, change) : present);
+    if (text === this.#savedText) return;
+    const content = { text, isOutdated: change !== undefined };
+    const isSaved = await io.run("Writing the inventory", path, () => writeInventory(environment.disk, path, content));
+    this.#savedText = isSaved ? text : undefined;
+    this.#listedEnd = (isSaved && present.segments.at(-1)?.to) || 0;
+  }
+}
+
+function withChange(inventory: Inventory, { removed, successor }: SegmentChange): Inventory {
+  const bases = new Set(removed.map(({ baseOffset }) => baseOffset));
+  const to = inventory.segments.findLast(({ from }) => bases.has(from))?.to;
+  const segments = inventory.segments.flatMap((listed) => {
+    if (listed.from !== successor?.baseOffset) return bases.has(listed.from) ? [] : listed;
+    return { from: listed.from, to: to!, sizeBytes: Math.min(listed.sizeBytes, successor.sizeBytes), abortedCount: 0 };
+  });
+  return { ...inventory, segments, damaged: [...inventory.damaged, ...damageOf(removed)] };
+}

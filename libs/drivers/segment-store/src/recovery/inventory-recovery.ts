@@ -1,0 +1,87 @@
+import { join } from "node:path";
+import type { DirectoryEntry, Disk } from "@moldau/disk";
+import type { OffsetRange } from "../damage/damaged-part";
+import {
+  deleteInventory,
+  formatInventory,
+  type Inventory,
+  inventoryOf,
+  NO_INVENTORY,
+  readInventory,
+  writeInventory,
+} from "../damage/inventory-file";
+import { FileSuffix, INVENTORY_FILE, segmentFileName, type SegmentFileName } from "../files/file-names";
+import type { Segment } from "../segment/segment";
+
+export interface FoundFile extends SegmentFileName {
+  name: string;
+}
+
+interface FoundLog {
+  path: string;
+  cleanStop: boolean;
+  hasInventories: boolean;
+  logStartOffset: number;
+}
+
+/** The stored inventory. For a log that Kafka or an earlier release has used last, it lists only the segments that are provably missing. */
+export async function loadInventory(
+  disk: Disk,
+  { path, cleanStop, hasInventories }: FoundLog,
+  entries: readonly DirectoryEntry[],
+  files: readonly FoundFile[],
+): Promise<Inventory> {
+  const names = new Set(entries.map(({ name }) => name));
+  if (hasInventories) return names.has(INVENTORY_FILE) ? readInventory(disk, path) : NO_INVENTORY;
+  if (names.has(INVENTORY_FILE)) await deleteInventory(disk, path);
+  if (!cleanStop) return NO_INVENTORY;
+  // A clean stop leaves no index without its segment.
+  const bases = files
+    .filter(({ kind }) => kind === "index")
+    .map(({ baseOffset }) => baseOffset)
+    .sort((a, b) => a - b);
+  const segments = bases.slice(0, -1).flatMap((from, i) => {
+    const name = segmentFileName(from, "log");
+    const isMissing = !["", FileSuffix.deleted, FileSuffix.swap].some((suffix) => names.has(name + suffix));
+    return isMissing ? { from, to: bases[i + 1]!, sizeBytes: 1, abortedCount: 0 } : [];
+  });
+  return { segments, damaged: [] };
+}
+
+/** Creates an empty file for each listed segment that is missing before the log's end, so that it is treated as a shortened one. */
+export async function restoreMissingFiles(
+  disk: Disk,
+  { path, logStartOffset }: FoundLog,
+  inventory: Inventory,
+  files: readonly FoundFile[],
+): Promise<FoundFile[]> {
+  const bases = new Set(files.filter(({ kind }) => kind === "log").map(({ baseOffset }) => baseOffset));
+  const lastBase = [...bases].reduce((a, b) => Math.max(a, b), -1);
+  const restored: FoundFile[] = [];
+  for (const { from, to } of inventory.segments) {
+    if (bases.has(from) || from > lastBase || to <= logStartOffset) continue;
+    const name = segmentFileName(from, "log");
+    await disk.close(await disk.open(join(path, name), { create: true }));
+    restored.push({ name, baseOffset: from, kind: "log", temporary: undefined });
+  }
+  return restored;
+}
+
+/** Stores the inventory of the loaded log, if it differs. */
+export async function updateInventory(
+  disk: Disk,
+  stored: Inventory,
+  {
+    segments,
+    recoveryPoint,
+    unindexed,
+  }: { segments: Segment[]; recoveryPoint: number; unindexed: OffsetRange | undefined },
+): Promise<Inventory> {
+  const inventory = inventoryOf(segments, recoveryPoint, { unindexed, purgedOffset: stored.purgedOffset });
+  const text = formatInventory(inventory);
+  if (text !== formatInventory(stored)) {
+    const isOutdated = (stored.segments.at(-1)?.to ?? 0) > segments.at(-1)!.baseOffset;
+    await writeInventory(disk, segments[0]!.directory, { text, isOutdated });
+  }
+  return inventory;
+}

@@ -1,0 +1,76 @@
+// Which records of other replicas may fill a damaged range.
+import type { ReadForRepairReply } from "@moldau/contracts";
+import { batchesOf, checkCrc, lastOffset } from "@moldau/record-batch";
+import { type EpochEntry, LeaderEpochs, type OffsetRange, type RepairPiece } from "@moldau/segment-store";
+
+export interface LogHistory {
+  epochs: readonly EpochEntry[];
+  logEndOffset: number;
+  purgedOffset: number;
+}
+
+export interface OfferedPiece extends RepairPiece {
+  /** Another replica may have a better copy, so this one is used only when all have responded. */
+  isLastResort: boolean;
+}
+
+/** Two logs are equal up to where either ends their latest common leader epoch (KIP-101). */
+function commonEnd(a: LogHistory, b: LogHistory): number {
+  const endsOf = ({ epochs, logEndOffset }: LogHistory) =>
+    new Map(epochs.map(({ epoch }, i) => [epoch, epochs[i + 1]?.startOffset ?? logEndOffset]));
+  const ends = endsOf(b);
+  const common = [...endsOf(a)].findLast(([epoch]) => ends.has(epoch));
+  return common ? Math.min(common[1], ends.get(common[0])!) : -1;
+}
+
+/** Whether a log ends before tombstones or markers that the other one has removed, so that it may have records that they had ended. */
+export function missesPurged(log: Omit<LogHistory, "epochs">, purgedOffset: number): boolean {
+  return log.logEndOffset < purgedOffset && log.purgedOffset < purgedOffset;
+}
+
+/** The part of a response that belongs to this log's history. Throws if a batch is corrupt. */
+export function offeredPiece(
+  own: LogHistory & { isCompacted: boolean },
+  { from, to: wantedEnd }: OffsetRange,
+  reply: Omit<ReadForRepairReply, "errorCode">,
+): OfferedPiece {
+  const { records } = reply;
+  let to = Math.min(wantedEnd, reply.to, commonEnd(own, reply));
+  if (to <= from) return { to: wantedEnd, records: undefined, isLastResort: true };
+  if (records === undefined) return { to, records, isLastResort: true };
+  const epochs = new LeaderEpochs(reply.epochs);
+  let nextOffset = from;
+  let end = 0;
+  for (const { header, position } of batchesOf(records)) {
+    const { baseOffset, partitionLeaderEpoch: epoch } = header;
+    if (lastOffset(header) >= to) break;
+    if (baseOffset > nextOffset && !own.isCompacted) {
+      to = baseOffset;
+      break;
+    }
+    const isInOrder = (position === 0 ? lastOffset(header) : baseOffset) >= nextOffset;
+    if (!isInOrder || !checkCrc(records, position, header) || epoch !== (epochs.epochForOffset(baseOffset) ?? epoch))
+      throw new Error(`the batch at offset ${baseOffset} is corrupt`);
+    nextOffset = lastOffset(header) + 1;
+    end = position + header.sizeBytes;
+  }
+  // Without compaction, a gap is an accepted loss, or one that an earlier release has copied.
+  const isLastResort = own.isCompacted ? missesPurged(reply, own.purgedOffset) : end === 0;
+  return { to: end > 0 ? nextOffset : to, records: records.subarray(0, end), isLastResort };
+}
+
+/** What to do with the start of a range for which no replica has offered a good copy. */
+export function lastResort(
+  range: OffsetRange,
+  offers: readonly RepairPiece[],
+  { hasAllResponses, accepted }: { hasAllResponses: boolean; accepted: readonly OffsetRange[] },
+): RepairPiece {
+  const loss = accepted.find(({ from, to }) => from <= range.from && range.from < to);
+  const isFinal = hasAllResponses || loss !== undefined;
+  const copy = offers.find(({ records }) => records !== undefined && records.length > 0);
+  if (copy && isFinal) return copy;
+  // Where any of these pieces ends, a replica may have records again.
+  const to = Math.min(range.to, loss?.to ?? Infinity, ...offers.map((offer) => offer.to));
+  const isGap = loss !== undefined || (hasAllResponses && offers.some(({ records }) => records !== undefined));
+  return { to, records: isGap ? new Uint8Array(0) : undefined };
+}

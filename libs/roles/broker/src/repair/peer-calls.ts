@@ -1,0 +1,30 @@
+import type { NodeId } from "@moldau/base";
+import type { InspectLogReply } from "@moldau/contracts";
+import type { RoleContext } from "@moldau/host";
+import type { CallContext } from "@moldau/rpc";
+import type { PartitionLog } from "@moldau/segment-store";
+
+const CALL_TIMEOUT_MS = 5_000;
+
+export function callOf({ nodeId }: RoleContext, signal?: AbortSignal): CallContext {
+  return { traceparent: "", deadlineMs: CALL_TIMEOUT_MS, callerNodeId: nodeId, signal };
+}
+
+export function isRunning({ observer }: RoleContext, brokerId: NodeId): boolean {
+  return observer.image.brokers.get(brokerId)?.fenced === false;
+}
+
+/** Asks another broker about its replica of this log. With a `checkId`, it verifies every batch first; repeat the call until it has. */
+export async function inspectPeer(
+  context: RoleContext,
+  { topicId, partition }: PartitionLog,
+  { peerId, checkId = "", signal }: { peerId: NodeId; checkId?: string; signal?: AbortSignal },
+): Promise<InspectLogReply | "no-response" | "earlier-release"> {
+  if (!isRunning(context, peerId)) return "no-response";
+  try {
+    const request = { brokerId: context.nodeId, topicId: topicId!, partition, checkId };
+    return await context.peers.broker(peerId).inspectLog(request, callOf(context, signal));
+  } catch (error) {
+    return String(error).includes("has no method") ? "earlier-release" : "no-response";
+  }
+}
