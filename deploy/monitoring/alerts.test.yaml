@@ -552,6 +552,21 @@ tests:
             exp_annotations:
               summary: "The queue emails does not finish its jobs"
               runbook_url: "docs/operations/troubleshooting.md#moldauqueuestuck"
+  - name: MoldauIncidentOpen
+    interval: 1m
+    input_series:
+      - series: 'moldau_health_finding{job="moldau",check="incidents",subject="shop",level="degraded"}'
+        values: _x10 1x80
+    alert_rule_test:
+      - alertname: MoldauIncidentOpen
+        eval_time: 10m
+      - alertname: MoldauIncidentOpen
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: moldau, severity: critical, check: incidents, subject: shop }
+            exp_annotations:
+              summary: "The workload shop has lost, skipped or falsified data"
+              runbook_url: "docs/operations/troubleshooting.md#moldauincidentopen"
   - name: MoldauRestoreUnfinished
     interval: 1m
     input_series:

@@ -356,6 +356,14 @@ groups:
         annotations:
           summary: "The queue {{ $labels.subject }} does not finish its jobs"
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauqueuestuck"
+      - alert: MoldauIncidentOpen
+        expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="incidents", level="degraded"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The workload {{ $labels.subject }} has lost, skipped or falsified data"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauincidentopen"
       - alert: MoldauRestoreUnfinished
         expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="restore", level="degraded"}) > 0
         for: 1h

@@ -468,3 +468,18 @@ it("warns of connector configurations in each snapshot that has them", async () 
   const warnings = onWarning.mock.calls.filter(([text]) => String(text).includes(`${topic} are stored unencrypted`));
   expect(warnings).toHaveLength(2);
 });
+
+it("restores the record and the incidents of a workload with its output", async () => {
+  const workload = { kind: "streams", name: "declared" } as const;
+  const incident = { key: "k", message: "m", repair: "r", atMs: 1 };
+  const declaration = { groups: ["declared"], inputs: [], outputs: ["declared"], stateTopics: [] };
+  await source.admin.changeWorkload({ action: "declare", workload, declaration });
+  await source.admin.changeWorkload({ action: "open-incident", workload, incident });
+  await source.admin.createTopic({ name: "declared" });
+  const store = directoryStore(join(folder, "declared"));
+  await backUp(store, { client: source.client, topics: ["declared"] });
+  await restore(store, { client: target.client, topics: ["declared"] });
+  expect(await target.admin.describeWorkloads()).toMatchObject({
+    workloads: [{ ...declaration, target: "stopped", incidents: [incident] }],
+  });
+});

@@ -84,6 +84,8 @@ function hasSegments(folder: string): boolean {
 }
 
 async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
+  const incident = { key: "k", message: "m", repair: "r", atMs: 1 };
+  await admin.changeWorkload({ action: "open-incident", workload: { kind: "queue", name: "mails" }, incident });
   await admin.createTopic({ name: "orders", replicationFactor: 2, configs: { "remote.storage.enable": "true" } });
   await admin.createTopic({ name: "prices", replicationFactor: 2, configs: { "cleanup.policy": "compact" } });
   await admin.createTopic({ name: "local", configs: { "retention.ms": "123456789" } });
@@ -141,6 +143,9 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   await using admin = createAdmin({ bootstrap: restored.bootstrap });
   expect(await read(restored, "_schemas", 1)).toEqual([expect.stringContaining('"*":100000')]);
   expect(await admin.describeAcls()).toEqual([acl]);
+  expect((await admin.describeWorkloads())!.workloads).toMatchObject([
+    { target: "stopped", incidents: [{ key: "k" }] },
+  ]);
   expect(await admin.describeUserScramCredentials()).toMatchObject([{ user: "alice", error: null }]);
   expect(await admin.topicConfigValues(["local"], "retention.ms")).toEqual(new Map([["local", "123456789"]]));
   const committed = await admin.committedOffsets("billing");

@@ -54,6 +54,7 @@ import { txnDescribe } from "./commands/txn-describe";
 import { txnFindHanging } from "./commands/txn-find-hanging";
 import { txnList } from "./commands/txn-list";
 import { userCommands } from "./commands/user";
+import { workloadCommands } from "./commands/workload";
 
 /** The whole command line, ready to parse. Commands load their heavy dependencies only when they run, so that --help is fast. */
 export function createProgram(terminal: Terminal): { program: Command; session: Session } {
@@ -147,6 +148,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   backupCommands(program, session);
   restoreCommand(program, session);
   mirrorCommands(program, session);
+  workloadCommands(program, session);
   doctor(program, session);
   trace(program, session);
   const schema = program

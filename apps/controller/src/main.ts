@@ -1,10 +1,10 @@
 import { runMain, serverCommand } from "@moldau/host";
-import { controllerRole } from "@moldau/roles-controller";
+import { createControllerRole } from "@moldau/roles-controller";
 
 runMain("moldau-controller", () =>
   serverCommand(process.argv.slice(2), {
     program: "moldau-controller",
-    roles: [controllerRole],
+    roles: [createControllerRole({ loadSql: () => import("@moldau/sql") })],
     defaultRoles: ["controller"],
     console: () => import("@moldau/console"),
   }),

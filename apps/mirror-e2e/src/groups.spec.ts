@@ -390,3 +390,19 @@ test("holds groups while the source is down, until they are excluded or the mirr
   await Promise.all([held.stop(), excluded.stop()]);
   expect([held.offsets, excluded.offsets]).toEqual([[3, 4], [4]]);
 });
+
+it("copies the record of a workload, and follows its incidents", async () => {
+  const workload = { kind: "streams", name: "declared" } as const;
+  const incident = { key: "k", message: "m", repair: "r", atMs: 1 };
+  const declaration = { groups: ["declared"], inputs: [], outputs: ["declared"], stateTopics: [] };
+  await source.admin.changeWorkload({ action: "declare", workload, declaration });
+  await source.admin.changeWorkload({ action: "open-incident", workload, incident });
+  await startMirror("declared");
+  await eventually(async () =>
+    expect(await target.admin.describeWorkloads()).toMatchObject({
+      workloads: [{ ...declaration, target: "stopped", incidents: [incident] }],
+    }),
+  );
+  await source.admin.changeWorkload({ action: "resolve", workload });
+  await eventually(async () => expect(await target.admin.describeWorkloads()).toMatchObject({ affectedTopics: [] }));
+});

@@ -141,3 +141,37 @@ it.each([
     await consumer.close();
   }
 });
+
+it("limits a workload's record to its owner's ACLs, and lets only an administrator retire it", async () => {
+  await grant(right("bob", "read", "group", "team"), right("bob", "read", "topic", "team-in"));
+  await using bob = createAdmin({
+    bootstrap: [`127.0.0.1:${port}`],
+    sasl: { mechanism: "PLAIN", username: "bob", password: "b" },
+  });
+  const topics = ["team-in", "payroll"];
+  const declaration = { groups: ["team", "payroll"], inputs: topics, outputs: topics, stateTopics: topics };
+  const [own, foreign] = [
+    { kind: "streams", name: "team" },
+    { kind: "streams", name: "payroll" },
+  ] as const;
+  await bob.changeWorkload({ action: "declare", workload: own, declaration });
+  await bob.reportService({
+    kind: "connect",
+    groupId: "team",
+    instance: "a",
+    clientId: "",
+    internalTopics: topics,
+    workloads: [],
+  });
+  expect((await admin.describeWorkloads())!.workloads).toMatchObject([
+    { owner: "User:bob", groups: ["team"], inputs: ["team-in"], outputs: [], stateTopics: [], isPartial: true },
+    { kind: "connect", stateTopics: [] },
+  ]);
+  await admin.changeWorkload({ action: "declare", workload: foreign, declaration });
+  expect(JSON.stringify(await bob.describeWorkloads())).not.toContain("payroll");
+  await expect(bob.changeWorkload({ action: "stop", workload: foreign })).rejects.toThrow("Read permission");
+  await expect(bob.changeWorkload({ action: "retire", workload: own })).rejects.toThrow("Alter permission");
+  await expect(bob.changeWorkload({ action: "stop", workload: { ...foreign, service: "team" } })).rejects.toThrow(
+    "malformed",
+  );
+});

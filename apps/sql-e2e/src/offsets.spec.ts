@@ -100,3 +100,28 @@ it("reports a field that INSERT omits, and logs a record whose invalid field a q
     "SELECT message->deserializationError->recordB64 FROM ksql_processing_log WHERE source_topic = 'nested';";
   await eventually(async () => expect(await sql.rows(logged)).toEqual([[btoa(value)]]));
 });
+
+it("shares incidents with the cluster in both directions, until they are acknowledged", async () => {
+  const { admin, producer } = fixture;
+  await sql.run(`
+    CREATE STREAM visits (page STRING) WITH (kafka_topic='visits', partitions=1, value_format='JSON');
+    CREATE TABLE views AS SELECT page, COUNT(*) AS n FROM visits GROUP BY page;`);
+  const warning = async () => (await sql.warningOf("SELECT n FROM views;")) ?? "";
+  const record = async () => (await admin.describeWorkloads())!.workloads.find(({ name }) => name.includes("VIEWS"))!;
+  await producer.send({ topic: "visits", value: "{" });
+  await eventually(async () =>
+    expect(await record()).toMatchObject({
+      inputs: ["visits"],
+      outputs: ["VIEWS"],
+      incidents: [{ key: "invalid_row" }],
+    }),
+  );
+  expect(await warning()).toContain("has met invalid records");
+  await admin.changeWorkload({ action: "acknowledge", workload: await record() });
+  const incident = { key: "k", message: "", repair: "", topics: ["visits"], atMs: 0 };
+  await admin.changeWorkload({ action: "open-incident", workload: { kind: "streams", name: "tracker" }, incident });
+  await eventually(async () => expect(await warning()).not.toContain("has met invalid records"));
+  await eventually(async () => expect(await warning()).toContain("the topic visits may have wrong or missing records"));
+  await sql.run("DROP TABLE views;");
+  await eventually(async () => expect(await record()).toBeUndefined());
+});

@@ -28,6 +28,15 @@ test("an application with state and without offsets stops on any instance, until
   await fixture.admin.deleteTopic("expired-state-changelog");
   expect(await fixture.run("expired", counting("expired"), {})).toEqual({ k: 3 });
   expect(fixture.warningCodes()).toEqual(["OFFSET_RESET", "STATE_REBUILT"]);
+  expect((await fixture.admin.describeWorkloads())!.workloads).toMatchObject([
+    {
+      name: "expired",
+      target: "stopped",
+      inputs: ["expired.in"],
+      stateTopics: ["expired-state-changelog"],
+      incidents: [{ key: "lost-input" }],
+    },
+  ]);
 });
 
 test("a new instance tells deleted offsets from a recreated input by the commits that remain", async () => {

@@ -25,6 +25,7 @@ export const HEALTH_CHECKS = [
   "queues",
   "consumers",
   "mirrors",
+  "incidents",
 ] as const;
 
 export type HealthCheckName = (typeof HEALTH_CHECKS)[number];
@@ -62,6 +63,18 @@ export interface HealthCheck {
   /** The worst finding, or what was checked. */
   summary: string;
   findings: HealthFinding[];
+}
+
+const CERTIFICATE_DAYS_MIN = 14;
+
+/** `holder` completes "the certificate of". */
+export function certificateFindings(
+  days: number,
+  { holder, subject }: Record<"holder" | "subject", string>,
+): HealthFinding[] {
+  if (!(days < CERTIFICATE_DAYS_MIN)) return [];
+  const message = `the certificate of ${holder} ${days < 0 ? "has expired" : `expires in ${days.toFixed(1)} days`}`;
+  return [{ check: "certificates", level: days < 0 ? "degraded" : "warning", subject, message }];
 }
 
 /** As in marker.ts of the package `backup`, which is too large to load for a name. */

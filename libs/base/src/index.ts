@@ -38,6 +38,7 @@ export * from "./safe-integer";
 export * from "./secrets/config-secrets";
 export { isSecretKey } from "./secrets/secret-names";
 export * from "./seeded-random";
+export * from "./state-topics";
 export * from "./steps";
 export * from "./timer-ms";
 export * from "./topic-name";

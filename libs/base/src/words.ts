@@ -13,3 +13,8 @@ export function durationText(ms: number): string {
   const [name, unitMs] = units.find(([, each]) => ms >= 2 * each) ?? ["s", 1000];
   return `${Math.round(ms / unitMs)} ${name}`;
 }
+
+/** One argument of a POSIX shell. */
+export function shellWord(text: string): string {
+  return /^[\w.,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

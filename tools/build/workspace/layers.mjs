@@ -19,6 +19,8 @@ const FORBIDDEN = [
   [/^libs\/admin\//, /^libs\/(services|sql|connect)\//],
   [/^libs\/sdk\//, /^libs\/(admin|services|streams|sql|connect|connectors)\//],
   [/^libs\/connectors\//, /^libs\/(services\/|connect\/connect-)/],
+  // Roles can reach no other folders than these, so no role depends on a product indirectly either.
+  [/^libs\/(wire|cores|formats|drivers|roles)\//, /^libs\/(streams|sql|connect|connectors)\//],
   [/^apps\/cli$/, /^libs\/roles\//],
 ];
 

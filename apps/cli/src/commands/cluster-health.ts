@@ -1,4 +1,4 @@
-import { SERVICE_KINDS, type ServiceKind } from "@moldau/base";
+import { SERVICE_KINDS, type ServiceKind, usesFormerDefault } from "@moldau/base";
 import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
 import { type Command, Option } from "commander";
 import {
@@ -61,7 +61,8 @@ function parseServices(text: string): ServiceKind[] {
 
 async function run(session: Session, options: Options): Promise<void> {
   // A failed connector must not hold up a rolling restart.
-  const { wait, node: nodes, require: services, scope = wait === undefined ? "all" : "cluster" } = options;
+  const coversAll = options.wait === undefined && !usesFormerDefault("failedWorkloadStatus", session.terminal.env);
+  const { wait, node: nodes, require: services, scope = coversAll ? "all" : "cluster" } = options;
   const ask = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services }));
   const health = await (wait === undefined ? ask() : untilHealthy(session, ask, wait * 1000));
   await session.print({

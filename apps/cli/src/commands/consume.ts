@@ -9,6 +9,7 @@ import {
   registryOption,
   type Session,
   usageError,
+  warnOfIncidents,
   wholeNumber,
 } from "@moldau/admin-kit";
 import { consumeLoop, type ConsumeRun } from "../records/consume-loop";
@@ -100,7 +101,10 @@ async function run(session: Session, topic: string, options: Options): Promise<v
   const decode = await jsonDecoder(session, options);
   const interrupted = terminal.interrupted();
   const client = await session.connect();
-  const opened = await session.withAdmin((admin) => plan(admin, topic, { ...options, start, partitions }));
+  const opened = await session.withAdmin(async (admin) => {
+    await warnOfIncidents(session, admin, [topic]);
+    return plan(admin, topic, { ...options, start, partitions });
+  });
   // Nothing to wait for: the partitions end where reading would start.
   if (opened.kind === "assigned" && options.exit && opened.total === 0) return;
 

@@ -1,4 +1,4 @@
-import { formatAddress } from "@moldau/base";
+import { formatAddress, usesFormerDefault } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { assessHealth, readHealthFacts } from "@moldau/inspect";
 import type { Command } from "commander";
@@ -101,7 +101,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     }),
   );
   return {
-    health: assessHealth(facts),
+    health: assessHealth(facts, { toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env) }),
     bootstrap,
     nodes,
     // The leader's own entry has the current time of its clock.

@@ -62,6 +62,7 @@ async function run(session: Session, location: string, flags: Flags): Promise<vo
     configs,
     ignoreSchemaIds,
     dryRun,
+    loadSql: () => import("@moldau/sql"),
     ...selectionOf(flags),
   };
   const data = await watched(session, "restore", (watcher) => restore(store, { ...options, ...watcher }));

@@ -20,15 +20,30 @@ import type {
   OutgoingRecord,
   Producer,
   ProducerOptions,
-  RecordSink,
-  QuotaEntity,
   QuorumReplica,
+  QuotaEntity,
+  RecordSink,
   TopicDescription,
   TransactionDescription,
+  WorkloadRecord,
 } from "@moldau/client";
 import type { Client } from "@moldau/admin-kit";
 import { FakeQueues } from "./fake-queues";
 import { FakeSecurity } from "./fake-security";
+
+const CAPTURE: WorkloadRecord = {
+  kind: "connector",
+  name: "shop",
+  service: "connect",
+  owner: "User:connect",
+  target: "running",
+  changedMs: 0,
+  groups: [],
+  inputs: [],
+  outputs: ["shop.invoices"],
+  stateTopics: [],
+  incidents: [{ key: "stale-rows:invoices", message: "Older rows are outdated.", repair: "Take a snapshot.", atMs: 0 }],
+};
 
 export class FakeClientError extends Error {
   override readonly name = "KafkaClientError";
@@ -220,6 +235,8 @@ export class FakeCluster {
       compareReplicas: async () => undefined,
       describeBalancer: async () => this.balancer,
       decommissionBroker: () => Promise.reject(new Error("this cluster has no balancer")),
+      describeWorkloads: async () => ({ workloads: [CAPTURE], affectedTopics: CAPTURE.outputs }),
+      changeWorkload: async () => true,
       describePipeline: async () => ({
         findings: this.findings,
         counts: {},

@@ -25,6 +25,8 @@ export interface LagFigures {
 
 export interface GroupLag extends GroupDescription, LagFigures {}
 
+const MARKERS_BYTES_MAX = 16 * 1024;
+
 type Member = Pick<GroupDescription["members"][number], "memberId" | "clientId" | "host" | "assignment">;
 type Position = TopicPartition & { offset: number };
 
@@ -61,7 +63,22 @@ export async function readLag(
   const known = assigned.filter((at) => ends.has(partitionName(at)));
   const positions = await positionsOf(admin, committed, known);
   const behind = positions.filter((at) => at.offset < (ends.get(partitionName(at)) ?? 0));
-  return lagOf(members, { committed, positions, ends, times: await unreadTimes(admin, behind), nowMs });
+  const times = await unreadTimes(admin, behind);
+  const past = async (at: Position) =>
+    times.has(partitionName(at)) ? at : pastMarkers(admin, at, ends.get(partitionName(at)) ?? 0);
+  return lagOf(members, { committed, positions: await Promise.all(positions.map(past)), ends, times, nowMs });
+}
+
+/** Many clients do not commit past the marker that ends a transaction, which is no unread record. */
+async function pastMarkers(admin: Admin, at: Position, end: number): Promise<Position> {
+  if (at.offset >= end) return at;
+  try {
+    const { records, nextOffset } = await admin.readRecords(at, { bytesMax: MARKERS_BYTES_MAX });
+    return records[Symbol.iterator]().next().done ? { ...at, offset: Math.max(at.offset, nextOffset) } : at;
+  } catch {
+    // The user may lack the Read permission.
+    return at;
+  }
 }
 
 /** The committed offsets, and the log start offsets of assigned partitions that have none. */

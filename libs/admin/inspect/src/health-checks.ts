@@ -31,7 +31,7 @@ const working = (noun: string, fix: string, plural = `${noun}s`): CheckTexts => 
 const service = (kind: ServiceKind): CheckTexts => ({
   passed: () => `the ${SERVICE_TITLES[kind]} is running`,
   unused: `no ${SERVICE_TITLES[kind]} has reported to the cluster`,
-  fix: `start the ${SERVICE_TITLES[kind]}; if it is running, its log shows why it cannot reach the cluster`,
+  fix: `start the ${SERVICE_TITLES[kind]}; if it is running, its log shows why it cannot reach the cluster; if it is gone for good, run moldau workload retire NAME`,
 });
 const NODE_FIX = "start the node; if it is gone for good, run moldau kafka-cluster unregister --id NODE";
 
@@ -73,6 +73,11 @@ const TEXTS: Readonly<Record<HealthCheckName, CheckTexts>> = {
   queues: working("queue", "start or add workers; moldau group describe NAME shows the jobs"),
   consumers: working("consumer group", "moldau group describe NAME shows the members and the lag of each partition"),
   mirrors: working("mirror", "moldau mirror status NAME shows the causes and the next step"),
+  incidents: {
+    passed: () => "no workload has an open incident",
+    unused: "the cluster reports no workloads",
+    fix: "apply the repair, or accept the damage with moldau workload acknowledge NAME",
+  },
 };
 
 /** The worst first. */

@@ -26,6 +26,8 @@ export interface Health extends ClusterFigures {
 export interface HealthOptions {
   /** With `cluster`, the status depends only on what a rolling restart must wait for. */
   scope?: "all" | "cluster" | undefined;
+  /** Findings about the pipeline and about processes are only warnings, as in release 0.3. */
+  toleratesWorkloads?: boolean | undefined;
   /** These must be running, in either scope. */
   nodes?: readonly number[] | undefined;
   services?: readonly ServiceKind[] | undefined;
@@ -58,7 +60,7 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...replicaFindings(facts),
     ...balancerFindings(facts.balancer),
     ...findingsOfMirrors(facts),
-    ...(facts.pipeline?.findings ?? []),
+    ...(facts.pipeline?.findings ?? []).map((each) => (options.toleratesWorkloads ? tolerated(each) : each)),
   ];
   const isInScope = ({ check }: HealthFinding) =>
     options.scope !== "cluster" || options.services?.includes(check as ServiceKind);
@@ -84,6 +86,10 @@ export function checksOfSilentCluster(missingRoles: readonly ("broker" | "gatewa
   );
 }
 
+function tolerated(finding: HealthFinding): HealthFinding {
+  return finding.level === "degraded" ? { ...finding, level: "warning" } : finding;
+}
+
 function findingsOfMirrors({ mirrors = [] }: HealthFacts): HealthFinding[] {
   if (!("message" in mirrors)) return mirrorFindings(mirrors);
   return findingsFor(["mirrors"], "unreachable", `the mirrors cannot be examined: ${mirrors.message}`);
@@ -98,7 +104,8 @@ function* unmetExpectations(
   if (absent.length > 0)
     yield* findingsFor(["processes"], "degraded", `expected nodes are missing: ${absent.join(", ")}`);
   for (const check of services) {
-    if (pipeline?.counts[check] && !pipeline.findings.some(({ subject }) => subject === check)) continue;
+    if (pipeline?.counts[check] && !pipeline.findings.some((each) => each.check === check && each.subject === check))
+      continue;
     yield {
       check,
       level: "degraded",

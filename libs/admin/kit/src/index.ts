@@ -17,3 +17,4 @@ export * from "./terminal/terminal";
 export * from "./terminal/text-table";
 export * from "./terminal/times";
 export { brokerLocations, placementProblem } from "./broker-locations";
+export * from "./warn-of-incidents";

@@ -33,6 +33,7 @@ function adminOf(topics: Topics) {
         ? log.length
         : 0;
   return {
+    describeWorkloads: async () => undefined,
     listTopics: async () => Object.keys(topics).map((name) => ({ name })),
     describeTopics: async () => [{ partitions: [{ partition: 0 }, { partition: 1 }] }],
     listOffsets: async (partitions: { topic: string; partition: number }[], time: number | string) =>

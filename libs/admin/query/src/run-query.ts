@@ -2,7 +2,16 @@
 import { rename } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { CliError, isCliError, plural, printable, registryOf, type Session, usageError } from "@moldau/admin-kit";
+import {
+  CliError,
+  isCliError,
+  plural,
+  printable,
+  registryOf,
+  type Session,
+  usageError,
+  warnOfIncidents,
+} from "@moldau/admin-kit";
 import { nearestName } from "@moldau/base";
 import { Database } from "./duckdb/database";
 import { findDuckDb } from "./duckdb/find-duckdb";
@@ -66,6 +75,7 @@ async function defineTopics(
     const topics = (await admin.listTopics()).map(({ name }) => name);
     const statement = await analyze(database, sql, topics);
     await requireTables(statement, topics, database);
+    await warnOfIncidents(session, admin, statement.topics);
     const plans = planTopics(statement.topics, options);
     const registry = await registryOf(session, options);
     // Closing the clients ends the requests that wait for an unavailable broker.

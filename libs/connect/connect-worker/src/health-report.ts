@@ -12,14 +12,20 @@ const OUTAGE_MS_MIN = 15_000;
 /** Reports this worker and its connectors to the cluster. Returns the function that ends the reports. */
 export function reportHealth(herder: Herder): () => Promise<void> {
   const { settings, group, store } = herder;
+  const { config, offsets, status } = settings.topics;
   return reportToCluster({
     kind: "connect",
     client: settings.client,
     log: herder.log,
     groupId: settings.groupId,
     instance: settings.url,
-    internalTopics: Object.values(settings.topics).map(({ name }) => name),
+    internalTopics: [config.name, offsets.name, status.name],
+    contents: ["configs", "offsets", "statuses"],
+    replicationFactor: Math.min(config.replicationFactor, offsets.replicationFactor, status.replicationFactor),
+    standalone: settings.standalone,
+    failed: herder.failed,
     state: () => ({
+      isLeader: group.isLeader,
       problem: herder.isDormant || group.assignment !== undefined ? undefined : "is not in its group",
       workloads: [...store.config.connectors.values()].map((connector) => workloadOf(herder, connector)),
     }),
@@ -35,10 +41,14 @@ function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport 
   const listed = (key: string): string[] => config[key]?.match(/[^,\s]+/g) ?? [];
   const used = [...(herder.store.statuses.topics.get(name) ?? [])];
   const isSink = Boolean(config["topics"] || config["topics.regex"]);
+  const groupId = config["consumer.override.group.id"] || `connect-${name}`;
+  const groups = isSink ? [groupId, `${groupId}-replay`] : [];
   return {
     name,
     detail: config["connector.class"]?.split(".").at(-1) ?? "",
-    groupId: isSink ? config["consumer.override.group.id"] || `connect-${name}` : undefined,
+    groupId: groups[0],
+    groups,
+    stateTopics: listed("offsets.storage.topic"),
     clientId: config["producer.override.client.id"] ?? `connector-producer-${name}`,
     reads: config["topics.regex"] ? used : listed("topics"),
     writes: [...(isSink ? [] : used), ...listed("errors.deadletterqueue.topic.name")],

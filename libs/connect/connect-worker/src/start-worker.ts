@@ -17,9 +17,9 @@ export function startWorker(config: WorkerConfig, log: Logger): Promise<RunningW
     endpoints: config.listeners,
     log,
     starting,
-    open([own]) {
+    open([own], standalone) {
       const { host = reachable(own!.host), port = own!.port } = config.advertised;
-      return openWorker({ ...config, url: urlOf({ host, port, tls: own!.tls }), log });
+      return openWorker({ ...config, url: urlOf({ host, port, tls: own!.tls }), log, standalone });
     },
   });
 }

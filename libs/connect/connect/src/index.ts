@@ -15,6 +15,7 @@ export * from "./harness/test-sink";
 export * from "./harness/test-source";
 export * from "./harness/test-transform";
 export * from "./plugins/context";
+export * from "./plugins/incidents";
 export * from "./plugins/put-isolating";
 export * from "./plugins/sink";
 export * from "./plugins/source";

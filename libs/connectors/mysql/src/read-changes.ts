@@ -1,6 +1,6 @@
 // A task: a snapshot if the mode and the offset call for one, and then the binlog.
 import type { SourceItem } from "@moldau/connect";
-import { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
 import { dumpTransactions, PositionLostError } from "./binlog/dump";
 import { ChangeStream } from "./capture/change-stream";
 import { formatOffset, type Offset, parseOffset } from "./capture/offset";
@@ -33,7 +33,10 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
       yield* readFrom(task, offset);
     } catch (error) {
       if (!(error instanceof PositionLostError) || context.config["snapshot.mode"] !== "when_needed") throw error;
-      context.log.warn(`A new snapshot starts. Rows that were deleted meanwhile get no events. ${error.message}`);
+      reportMissedChanges(
+        context.log,
+        `A new snapshot starts. Rows that were deleted meanwhile get no events. ${error.message}`,
+      );
       yield* readFrom(task, undefined);
     }
   } catch (error) {

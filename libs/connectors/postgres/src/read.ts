@@ -1,6 +1,6 @@
 // The life of a task: publication, slot, catch-up, snapshot and stream.
 import { ConfigError, type SourceContext, type SourceItem } from "@moldau/connect";
-import { IncrementalSnapshots } from "@moldau/connectors-change-capture";
+import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
 import { ensurePublication, readAddedTables } from "./catalog/publication-review";
 import { checkServer } from "./catalog/server";
 import { createSlot, createTemporarySlot, dropSlot, findSlot, slotConflict } from "./catalog/slot";
@@ -59,7 +59,7 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
     if (!isNew) readAddedTables(scope, added, snapshots);
     return { slot, plan };
   });
-  if (plan.warning) context.log.warn(plan.warning);
+  if (plan.warning) reportMissedChanges(context.log, plan.warning);
 
   const resumed = plan.kind === "continue" ? plan.from : undefined;
   if (resumed && !plan.takesSnapshot) {

@@ -154,7 +154,7 @@ export function isMirrorSource(resource: { resourceType?: number; resourceName?:
 }
 
 /** Each periodic task of a mirror has its own list of notes. */
-export const MIRROR_TASKS = ["source", "topics", "groups", "acls", "schemas", "handover"] as const;
+export const MIRROR_TASKS = ["source", "topics", "groups", "acls", "schemas", "workloads", "handover"] as const;
 export type MirrorTask = (typeof MIRROR_TASKS)[number];
 
 export function mirrorNotesOf(image: Configs, name: string, task: MirrorTask): MirrorNote[] {

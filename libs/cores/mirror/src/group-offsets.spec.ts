@@ -1,11 +1,4 @@
-import {
-  capOffsets,
-  changedOffsets,
-  compareMovedOffsets,
-  type GroupOffset,
-  isStateTopicOf,
-  surplusOffsets,
-} from "./group-offsets";
+import { capOffsets, changedOffsets, compareMovedOffsets, type GroupOffset, surplusOffsets } from "./group-offsets";
 
 const at = (partition: number, offset: number, metadata = ""): GroupOffset => {
   return { topic: "orders", partition, offset, metadata };
@@ -46,9 +39,4 @@ describe("the offsets of a group that has moved", () => {
     const none = { hasSourceAdvanced: false, unwritten: [] };
     expect(compareMovedOffsets(both([8, 5]), { before: undefined })).toEqual(none);
   });
-});
-
-it("recognizes the internal topics of a Kafka Streams application", () => {
-  const topics = ["app-counts-changelog", "app-by-key-repartition", "app-output", "apple-counts-changelog"];
-  expect(topics.filter((topic) => isStateTopicOf("app", { topic }))).toEqual(topics.slice(0, 2));
 });

@@ -79,8 +79,3 @@ export function compareMovedOffsets(
     unwritten: committedAtSource.length > 0 ? [] : laterOffsets(now.local, { than: now.source }),
   };
 }
-
-/** Whether Kafka Streams names an internal topic of this application like that. */
-export function isStateTopicOf(groupId: string, { topic }: { topic: string }): boolean {
-  return topic.startsWith(`${groupId}-`) && (topic.endsWith("-changelog") || topic.endsWith("-repartition"));
-}

@@ -1,6 +1,7 @@
 // What commands read from a bucket without a cluster.
 import type { Config } from "@moldau/config";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import type { LoadSql } from "@moldau/workloads";
 import { BucketError } from "./bucket-error";
 import { openBucket } from "./open-bucket";
 import { readOwner } from "./owner";
@@ -9,10 +10,10 @@ import { previewRestore } from "./restore/restore";
 import { bucketSettingsOf } from "./settings";
 
 /** @throws BucketError */
-export function previewOf(config: Config): Promise<RestoreReport> {
+export function previewOf(config: Config, loadSql?: LoadSql): Promise<RestoreReport> {
   // The preview is not about a new cluster, whose settings for authorization may differ from this file's.
   const settings = { ...bucketSettingsOf(config), hasAuthorizer: true };
-  return withBucket(config, (store) => previewRestore({ store, settings, nowMs: () => Date.now() }));
+  return withBucket(config, (store) => previewRestore({ store, settings, loadSql, nowMs: () => Date.now() }));
 }
 
 /** The report of the restore that created the bucket's owner; undefined if there is none. @throws BucketError */

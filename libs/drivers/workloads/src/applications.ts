@@ -1,21 +1,14 @@
 // Streams applications, and the check that they share with SQL queries.
-import { STOPPED_BY_RESTORE } from "@moldau/base";
-import { type Findings, listed, shellWord } from "./findings";
+import {
+  hasStateTopicName,
+  isRepartitionTopic,
+  isStreamsMetadata,
+  shellWord,
+  stateTopicsByApplication,
+  STOPPED_BY_RESTORE,
+} from "@moldau/base";
+import { type Findings, listed } from "./findings";
 import { overlapOf, type RestoredCluster, type RestoredGroup, type RestoredTopic } from "./restored-cluster";
-
-/** It includes the topics of foreign-key joins. */
-export function isRepartitionTopic(name: string): boolean {
-  return /-(repartition|subscription-(registration|response)(-\d+)?-topic)$/i.test(name);
-}
-
-export function isStreamsTopic(name: string): boolean {
-  return name.endsWith("-changelog") || isRepartitionTopic(name);
-}
-
-/** Whether the metadata of an offset is a version byte and a time, in Base64. Source: TopicPartitionMetadata. */
-export function isStreamsMetadata(metadata: string): boolean {
-  return /^A(QAA|gAA|f\/\/|v\/\/)[\w+/]{8,}=*$/.test(metadata);
-}
 
 /** Why the group's offsets and the topics that it writes may be of different moments; undefined if they are not. */
 export function disagreementOf(
@@ -35,26 +28,33 @@ export function disagreementOf(
     : "its offsets, state and output may be of different moments";
 }
 
-/** `reviewed`: the application ids of SQL queries. `dataTopics`: the topics that any application may write. */
+/** `reviewed`: the application ids of SQL queries. `dataTopics`: the topics that an application without a record may write. */
 export function reviewApplications(
   cluster: RestoredCluster,
   { reviewed, dataTopics }: { reviewed: ReadonlySet<string>; dataTopics: readonly RestoredTopic[] },
   findings: Findings,
 ): void {
-  const internalTopics = new Map<string | undefined, RestoredTopic[]>();
-  for (const topic of cluster.topics.values()) {
-    if (!isStreamsTopic(topic.name)) continue;
-    const owner = ownerOf(topic.name, (id) => reviewed.has(id) || cluster.groups.has(id));
-    internalTopics.set(owner, [...(internalTopics.get(owner) ?? []), topic]);
-  }
-  for (const [name, group] of cluster.groups) {
-    const own = internalTopics.get(name) ?? [];
+  const { topics, groups, records } = cluster;
+  const state = stateTopicsByApplication(topics.keys(), {
+    records,
+    isGroup: (id) => reviewed.has(id) || groups.has(id),
+  });
+  const restored = (names: readonly string[] = []) => names.flatMap((name) => topics.get(name) ?? []);
+  const declared = new Map(records.filter(({ kind }) => kind === "streams").map((each) => [each.name, each]));
+  for (const [name, group] of groups) {
+    const [own, record] = [restored(state.get(name)), declared.get(name)];
     const marker = name + STOPPED_BY_RESTORE;
-    const isApplication = own.length > 0 || group.offsets.some(({ metadata }) => isStreamsMetadata(metadata));
+    const isApplication =
+      record !== undefined || own.length > 0 || group.offsets.some(({ metadata }) => isStreamsMetadata(metadata));
     // An application id is part of topic names.
     if (reviewed.has(name) || !isApplication || !/^[\w.-]{1,249}$/.test(marker)) continue;
-    const inputs = [...new Set(group.offsets.map(({ topic }) => topic))].filter((topic) => !isStreamsTopic(topic));
-    const outputs = dataTopics.filter((topic) => topic.isCopied && !inputs.includes(topic.name));
+    const inputs = [...new Set(group.offsets.map(({ topic }) => topic))].filter(
+      (topic) => record?.inputs.includes(topic) || !hasStateTopicName(topic),
+    );
+    const outputs =
+      record && !record.isPartial
+        ? restored(record.outputs)
+        : dataTopics.filter((topic) => !inputs.includes(topic.name));
     // An application without state only repeats its work, as any consumer does.
     const problem =
       (own.length > 0 ? disagreementOf(group, own) : undefined) ??
@@ -75,7 +75,9 @@ export function reviewApplications(
       resume: `moldau topic delete ${marker}`,
     });
   }
-  const orphans = (internalTopics.get(undefined) ?? []).filter(({ isEmpty, isCopied }) => isCopied && !isEmpty);
+  const orphans = [...state]
+    .flatMap(([id = "", names]) => (reviewed.has(id) || groups.has(id) ? [] : restored(names)))
+    .filter(({ isEmpty, isCopied }) => isCopied && !isEmpty);
   if (orphans.length === 0) return;
   findings.notes.push(
     `No restored group has the offsets for ${orphans.map(({ name }) => name).join(", ")}. ` +
@@ -83,16 +85,9 @@ export function reviewApplications(
   );
 }
 
-/** The cluster does not know which topics an application writes. */
 function missingOutputOf({ committedMs }: RestoredGroup, outputs: readonly RestoredTopic[]): string | undefined {
-  const behind = outputs.filter(({ completeMs }) => completeMs < committedMs).map(({ name }) => name);
+  const behind = outputs
+    .filter(({ isCopied, completeMs }) => isCopied && completeMs < committedMs)
+    .map(({ name }) => name);
   return behind.length > 0 ? `it would skip results if it writes to ${listed(behind)}` : undefined;
-}
-
-/** The topics of the application `orders-v2` also begin with `orders-`, so the longest id counts. */
-function ownerOf(topic: string, isKnown: (id: string) => boolean): string | undefined {
-  for (let end = topic.lastIndexOf("-"); end > 0; end = topic.lastIndexOf("-", end - 1)) {
-    if (isKnown(topic.slice(0, end))) return topic.slice(0, end);
-  }
-  return undefined;
 }

@@ -1,5 +1,6 @@
 // Stops all connectors, because they change systems outside the cluster. The records are those of KafkaConfigBackingStore.
-import { type Findings, listed, shellWord, type Workload } from "./findings";
+import { isRunBy, shellWord, type WorkloadRecord } from "@moldau/base";
+import { type Findings, listed, type Workload } from "./findings";
 import { fieldsOf, type RestoredCluster, type RestoredTopic, type TextRecord } from "./restored-cluster";
 import type { ServiceTopics } from "./service-topics";
 
@@ -21,10 +22,12 @@ export async function reviewConnectors(
 ): Promise<void> {
   for (const topic of services.configs) {
     const connectors = await readConfigs(cluster.read(topic));
+    const service = cluster.records.find(({ kind, stateTopics }) => kind === "connect" && stateTopics.includes(topic));
     const sources = new Map<string, Source>();
     for (const [name, config] of connectors) {
       if (config.get("topics") || config.get("topics.regex")) continue;
-      const topics = outputsOf(config, dataTopics);
+      const record = service && cluster.records.find((each) => each.name === name && isRunBy(each, { service }));
+      const topics = outputsOf(config, record, dataTopics);
       const completeMs = topics.reduce(
         (least, each) => Math.min(least, each.completeMs),
         topics.length > 0 ? Infinity : -Infinity,
@@ -65,11 +68,20 @@ async function readConfigs(records: AsyncIterable<TextRecord>): Promise<Map<stri
   return connectors;
 }
 
-/** If the configuration does not show where a source writes, every topic counts. */
-function outputsOf(config: Config, topics: readonly RestoredTopic[]): readonly RestoredTopic[] {
+/** A record lists the topics that the source has written so far. If nothing shows where it writes, every topic counts. */
+function outputsOf(
+  config: Config,
+  record: WorkloadRecord | undefined,
+  topics: readonly RestoredTopic[],
+): readonly RestoredTopic[] {
   const only = config.get("topic") ?? config.get("kafka.topic");
   const prefix = config.get("topic.prefix");
-  if (config.get("transforms") || !/^[\w.-]+$/.test(only ?? prefix ?? "")) return topics;
+  if (config.get("transforms") || !/^[\w.-]+$/.test(only ?? prefix ?? "")) {
+    const declared = record?.isPartial
+      ? []
+      : (record?.outputs ?? []).filter((name) => name !== config.get("errors.deadletterqueue.topic.name"));
+    return declared.length === 0 ? topics : topics.filter(({ name }) => declared.includes(name));
+  }
   return topics.filter(({ name }) => (only === undefined ? name.startsWith(prefix!) : name === only));
 }
 

@@ -52,11 +52,6 @@ function printable(text: string): string {
   return text.replace(/\r\n/g, "\n").replace(/[^\P{Cc}\n\t]/gu, "?");
 }
 
-/** One argument of a POSIX shell. */
-export function shellWord(text: string): string {
-  return /^[\w.,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
-
 export function listed(names: readonly string[]): string {
   const distinct = [...new Set(names)];
   return distinct.slice(0, 3).join(", ") + (distinct.length > 3 ? ` and ${distinct.length - 3} more` : "");

@@ -1,5 +1,5 @@
-export { isRepartitionTopic, isStreamsMetadata } from "./applications";
 export { type Findings, noteOf, type Rebuild, rebuildsText, type Workload } from "./findings";
+export type { LoadSql } from "./queries";
 export {
   ALWAYS,
   NEVER,

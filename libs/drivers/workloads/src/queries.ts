@@ -1,120 +1,78 @@
-// Pauses the persistent queries that may disagree with their topics. records.ts of the SQL server defines the topic's format.
-import { applyCommand, type Command, EMPTY_CATALOG, type PersistentQuery, quoteName, quoteString } from "@moldau/sql";
-import { disagreementOf, isStreamsTopic } from "./applications";
-import { type Findings, shellWord } from "./findings";
-import { fieldsOf, type RestoredCluster, type TextRecord } from "./restored-cluster";
+// Pauses the persistent queries that may disagree with their topics. The restored command topic decides which queries
+// exist, because their workload records may be of another moment.
+import { shellWord, stateTopicsByApplication } from "@moldau/base";
+import { disagreementOf } from "./applications";
+import type { Findings } from "./findings";
+import type { RestoredCluster, TextRecord } from "./restored-cluster";
 import { COMMAND_TOPIC } from "./service-topics";
 
-interface StoredQuery extends PersistentQuery {
-  readonly applicationId: string;
+/** By the name of a query. */
+type Problems = ReadonlyMap<string, string>;
+
+interface RestoredQueries {
+  /** Of all queries that the topic has ever started. */
+  readonly groupIds: readonly string[];
+  readonly queries: readonly {
+    readonly name: string;
+    readonly groupId: string;
+    readonly outputs: readonly string[];
+    /** The queries whose recomputation replaces something that this one reads or writes. */
+    readonly dependencies: readonly string[];
+    readonly isPaused: boolean;
+    readonly resumeStatement: string;
+  }[];
+  pauseRecords(problems: Problems): TextRecord[];
+  rebuildScript(serviceId: string, problems: Problems): string;
 }
 
-/** Returns the application ids of all queries that the topic has ever started. */
-export async function reviewQueries(cluster: RestoredCluster, topic: string, findings: Findings): Promise<Set<string>> {
-  const { queries, applicationIds, nextSequence } = await replay(cluster.read(topic));
-  const problems = new Map<StoredQuery, string>();
-  for (const query of queries) {
-    const { applicationId, kind, sink } = query;
-    const written = [...cluster.topics.values()].filter(({ name }) =>
-      name === sink.topic ? kind !== "SOURCE" : name.startsWith(`${applicationId}-`) && isStreamsTopic(name),
-    );
-    const problem = disagreementOf(cluster.groups.get(applicationId), written);
-    if (problem !== undefined) problems.set(query, problem);
+/** An app supplies the reader of SQL's command topic, so that no role depends on SQL. A string tells why it failed. */
+export type LoadSql = () => Promise<{ readRestoredQueries(records: readonly TextRecord[]): RestoredQueries | string }>;
+
+/** Returns the groups that it has reviewed. Those of an unreadable topic are left to the review of applications. */
+export async function reviewQueries(
+  cluster: RestoredCluster,
+  { topic, loadSql }: { topic: string; loadSql: LoadSql | undefined },
+  findings: Findings,
+): Promise<readonly string[]> {
+  const records: TextRecord[] = [];
+  for await (const record of cluster.read(topic)) records.push(record);
+  const service = (await loadSql?.())?.readRestoredQueries(records) ?? "cannot be read by this program";
+  if (typeof service === "string") {
+    findings.notes.push(`The queries of ${topic} are checked as streams applications, because that topic ${service}.`);
+    return [];
   }
-  // The loop also visits the entries that it adds.
-  for (const broken of problems.keys()) {
-    for (const query of queries) {
-      if (!problems.has(query) && dependsOn(query, broken)) problems.set(query, `it depends on ${broken.id}`);
-    }
-  }
-  for (const query of queries) {
-    const problem = problems.get(query);
-    const isStopped = problem !== undefined || query.isPaused;
+  const problems = problemsOf(cluster, service);
+  for (const { name, isPaused, resumeStatement } of service.queries) {
+    const problem = problems.get(name);
+    const isStopped = problem !== undefined || isPaused;
     findings.workloads.push({
       kind: "query",
-      name: query.id,
+      name,
       isStopped,
       problem,
       repair: problem && "run the script at the end of the report with `moldau sql -f`",
-      resume: isStopped ? `moldau sql -e ${shellWord(`RESUME ${quoteName(query.id)}`)}` : undefined,
+      resume: isStopped ? `moldau sql -e ${shellWord(resumeStatement)}` : undefined,
     });
   }
-  const broken = queries.filter((query) => problems.has(query));
-  const pauses = broken
-    .filter(({ isPaused }) => !isPaused)
-    .map((query, index) => pauseRecord(query.id, { problem: problems.get(query)!, sequence: nextSequence + index }));
-  const serviceId = COMMAND_TOPIC.exec(topic)![1]!;
+  const pauses = service.pauseRecords(problems);
+  const serviceId = COMMAND_TOPIC.exec(topic)?.[1] ?? topic;
   if (pauses.length > 0) findings.appends.set(topic, pauses);
-  if (broken.length > 0) findings.rebuilds.push({ serviceId, script: rebuildScript(serviceId, broken) });
-  return applicationIds;
+  if (problems.size > 0) findings.rebuilds.push({ serviceId, script: service.rebuildScript(serviceId, problems) });
+  return service.groupIds;
 }
 
-async function replay(records: AsyncIterable<TextRecord>) {
-  let catalog = EMPTY_CATALOG;
-  let nextSequence = 0;
-  const applicationIds = new Set<string>();
-  const byQuery = new Map<string, string>();
-  for await (const { key, value } of records) {
-    const { sequence, command, applicationId } = fieldsOf(value);
-    if (!key.startsWith("command/") || sequence !== nextSequence) continue;
-    nextSequence++;
-    try {
-      const applied = applyCommand(catalog, command as Command);
-      catalog = applied.catalog;
-      if (applied.started) applicationIds.add(applicationId as string);
-      if (applied.started) byQuery.set(applied.started.id, applicationId as string);
-    } catch {
-      // The servers also skip a command that does not apply.
-    }
+function problemsOf({ topics, groups, records }: RestoredCluster, { queries, groupIds }: RestoredQueries): Problems {
+  const state = stateTopicsByApplication(topics.keys(), { records, isGroup: (id) => groupIds.includes(id) });
+  const problems = new Map<string, string>();
+  for (const { name, groupId, outputs } of queries) {
+    const written = [...outputs, ...(state.get(groupId) ?? [])].flatMap((topic) => topics.get(topic) ?? []);
+    const problem = disagreementOf(groups.get(groupId), written);
+    if (problem !== undefined) problems.set(name, problem);
   }
-  const queries = [...catalog.queries.values()].map((query) => ({ applicationId: byQuery.get(query.id)!, ...query }));
-  return { queries, applicationIds, nextSequence };
-}
-
-/** Whether rebuilding `broken` replaces something that `query` reads or writes. */
-function dependsOn(query: PersistentQuery, { kind, sink }: PersistentQuery): boolean {
-  return [query.sink, ...query.sources].some(({ name, topic }) =>
-    kind === "SOURCE" ? name === sink.name : topic === sink.topic,
-  );
-}
-
-/** Pull queries on the query's table fail with the reason. */
-function pauseRecord(queryId: string, { problem, sequence }: { problem: string; sequence: number }): TextRecord {
-  const command: Command = {
-    kind: "controlQuery",
-    action: "PAUSE",
-    queryId,
-    reason: `a restore found that ${problem}`,
-    version: 1,
-    statement: `PAUSE ${quoteName(queryId)};`,
-  };
-  return {
-    key: `command/${sequence}/restore`,
-    value: JSON.stringify({ version: 1, sequence, commandId: `pause/${queryId}/execute`, command }),
-  };
-}
-
-/** The queries are in the order of their creation, so each follows those that it reads. */
-function rebuildScript(serviceId: string, queries: readonly PersistentQuery[]): string {
-  const removals = queries.toReversed().flatMap(({ kind, id, sink }) => {
-    if (kind !== "INSERT")
-      return `DROP ${sink.kind} ${quoteName(sink.name)}${kind === "CREATE" ? " DELETE TOPIC" : ""};`;
-    const isRecreated = queries.some((other) => other.kind === "CREATE" && other.sink.topic === sink.topic);
-    const warning = `-- Delete the records of ${sink.topic} first, or the new query repeats them.`;
-    return [...(isRecreated ? [] : [warning]), `TERMINATE ${quoteName(id)};`];
-  });
-  const creations = queries.flatMap(({ statement, properties }) => {
-    const own = Object.entries(properties).filter(([name]) => name !== "auto.offset.reset");
-    return [
-      ...own.map(([name, value]) => `SET ${quoteString(name)}=${quoteString(value)};`),
-      statement.trimEnd().endsWith(";") ? statement : `${statement}\n;`,
-      ...own.map(([name]) => `UNSET ${quoteString(name)};`),
-    ];
-  });
-  return [
-    `-- Recomputes the paused queries of the SQL service ${serviceId}. Results whose input no longer exists are lost.`,
-    ...removals,
-    "SET 'auto.offset.reset'='earliest';",
-    ...creations,
-  ].join("\n");
+  // The loop also visits the entries that it adds.
+  for (const broken of problems.keys()) {
+    for (const { name, dependencies } of queries)
+      if (!problems.has(name) && dependencies.includes(broken)) problems.set(name, `it depends on ${broken}`);
+  }
+  return problems;
 }

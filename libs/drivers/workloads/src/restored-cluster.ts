@@ -1,3 +1,5 @@
+import type { WorkloadRecord } from "@moldau/base";
+
 /** It includes both ends, and is empty if it ends before it begins. */
 export interface Period {
   readonly fromMs: number;
@@ -45,6 +47,8 @@ export interface TextRecord {
 export interface RestoredCluster {
   readonly topics: ReadonlyMap<string, RestoredTopic>;
   readonly groups: ReadonlyMap<string, RestoredGroup>;
+  /** Java applications and earlier releases have none. */
+  readonly records: readonly WorkloadRecord[];
   /** The committed records of a compacted topic, partition by partition. */
   read(topic: string): AsyncIterable<TextRecord>;
 }

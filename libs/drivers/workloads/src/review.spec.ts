@@ -1,3 +1,4 @@
+import type { WorkloadRecord } from "@moldau/base";
 import { noteOf } from "./findings";
 import { ALWAYS, type RestoredGroup, type RestoredTopic, type TextRecord } from "./restored-cluster";
 import { reviewWorkloads } from "./review";
@@ -23,7 +24,11 @@ function reading(topic: string, { isAhead = false, metadata = "" } = {}): Restor
   return { ...during(10, 20), committedMs: 10, offsets: [{ topic, metadata, isAhead }] };
 }
 
-function review(topics: Record<string, TopicDraft>, groups: Record<string, RestoredGroup> = {}) {
+function review(
+  topics: Record<string, TopicDraft>,
+  groups: Record<string, RestoredGroup> = {},
+  declared: Partial<WorkloadRecord>[] = [],
+) {
   return reviewWorkloads({
     topics: new Map(
       Object.entries(topics).map(([name, draft]) => [
@@ -32,6 +37,9 @@ function review(topics: Record<string, TopicDraft>, groups: Record<string, Resto
       ]),
     ),
     groups: new Map(Object.entries(groups)),
+    records: declared.map(
+      (each) => ({ groups: [each.name], inputs: [], outputs: [], stateTopics: [], ...each }) as WorkloadRecord,
+    ),
     async *read(name) {
       yield* topics[name]!.records!;
     },
@@ -48,6 +56,11 @@ it("skips ids in known and lost contexts, and further ids in each restore", asyn
     expect(JSON.parse(note!.value!)).toEqual({ highestIds: { "*": margin, ".": margin, ".eu": margin + 7 } });
     records.push(note!);
   }
+});
+
+it("skips ids in a declared topic that has no restored schemas", async () => {
+  const { appends } = await review({ ids: { records: [] } }, {}, [{ stateTopics: ["ids"], contents: ["schemas"] }]);
+  expect([...appends.keys()]).toEqual(["ids"]);
 });
 
 it("leaves the topics of users alone", async () => {
@@ -69,45 +82,23 @@ describe("an application", () => {
     expect(markers).toEqual(isStopped ? ["shop-v2-stopped-by-restore"] : []);
   });
 
+  it("with a record is judged by its own outputs, unless it chooses them at run time", async () => {
+    const markersOf = async (record: Partial<WorkloadRecord>) =>
+      (
+        await review({ out: {}, other: { completeMs: 0 } }, { copy: reading("in") }, [
+          { kind: "streams", name: "copy", ...record },
+        ])
+      ).markers;
+    expect(await markersOf({ outputs: ["out"] })).toEqual([]);
+    expect(await markersOf({ outputs: ["other"] })).toHaveLength(1);
+    expect(await markersOf({ outputs: ["out"], isPartial: true })).toHaveLength(1);
+  });
+
   it("without state is stopped only if its output may be missing", async () => {
     const groups = { copy: reading("in", { metadata: "Av//////////" }), plain: reading("in") };
     expect((await review({ in: { completeMs: 0 }, out: { completeMs: 10 } }, groups)).markers).toEqual([]);
     expect((await review({ out: { completeMs: 9 } }, groups)).markers).toEqual(["copy-stopped-by-restore"]);
   });
-});
-
-it("pauses a query and its readers once, and rebuilds them in order", async () => {
-  const table = (name: string) => ({ kind: "TABLE", name, topic: name, isInferred: true });
-  const records = [
-    ["A", "IN"],
-    ["B", "A"],
-    ["C", "IN"],
-  ].map(([name, from], sequence) => {
-    const query = {
-      kind: "CREATE",
-      statement: `CREATE ${name};`,
-      sink: table(name!),
-      sources: [table(from!)],
-      properties: {},
-    };
-    return json(`command/${sequence}/x`, {
-      sequence,
-      applicationId: name,
-      command: { kind: "createQuery", version: 1, query },
-    });
-  });
-  const run = () =>
-    review(
-      { "_moldau-sql-x-commands": { records }, A: during(0, 5) },
-      { A: reading("IN"), B: reading("A"), C: reading("IN") },
-    );
-  const { workloads, rebuilds, appends } = await run();
-  expect(workloads.map(({ isStopped }) => isStopped)).toEqual([true, true, false]);
-  expect(rebuilds[0]!.script).toMatch(
-    /DROP TABLE B DELETE TOPIC;\nDROP TABLE A .*\nSET .*earliest.*\nCREATE A;\nCREATE B;$/,
-  );
-  records.push(...appends.get("_moldau-sql-x-commands")!);
-  expect(await run()).toMatchObject({ workloads, appends: new Map() });
 });
 
 describe("a connector", () => {

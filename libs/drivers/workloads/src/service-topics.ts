@@ -1,3 +1,4 @@
+import { hasStateTopicName } from "@moldau/base";
 import { fieldsOf, type RestoredCluster, type RestoredTopic, type TextRecord } from "./restored-cluster";
 
 export type ServiceTopics = Record<"schemas" | "commands" | "configs" | "offsets" | "statuses", string[]>;
@@ -8,16 +9,23 @@ export const COMMAND_TOPIC = /^_moldau-sql-(.*)-commands$/;
 
 export async function findServiceTopics(cluster: RestoredCluster): Promise<ServiceTopics> {
   const found: ServiceTopics = { schemas: [], commands: [], configs: [], offsets: [], statuses: [] };
+  const declared = new Map(
+    cluster.records.flatMap(({ stateTopics, contents = [] }) =>
+      contents.map((kind, i) => [stateTopics[i], kind] as const),
+    ),
+  );
   for (const topic of cluster.topics.values()) {
-    const kind = await kindOfTopic(cluster, topic);
-    if (kind) found[kind].push(topic.name);
+    if (!topic.isCompacted || !topic.isCopied) continue;
+    const kind = declared.get(topic.name) ?? (await guessContents(cluster, topic));
+    if (kind && Object.hasOwn(found, kind)) found[kind as keyof ServiceTopics].push(topic.name);
   }
   return found;
 }
 
-async function kindOfTopic(cluster: RestoredCluster, topic: RestoredTopic): Promise<keyof ServiceTopics | undefined> {
+/** For the services of other vendors and of earlier releases. */
+async function guessContents(cluster: RestoredCluster, topic: RestoredTopic): Promise<keyof ServiceTopics | undefined> {
   const { name, partitions } = topic;
-  if (!topic.isCompacted || !topic.isCopied || name.endsWith("-changelog")) return undefined;
+  if (hasStateTopicName(name)) return undefined;
   // The ids of this topic may be in use although none of its records was uploaded.
   if (name === "_schemas") return "schemas";
   if (COMMAND_TOPIC.test(name)) return "commands";

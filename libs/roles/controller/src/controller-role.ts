@@ -50,7 +50,7 @@ import { watchMetadata } from "./metadata/watch-metadata";
  */
 export const controllerRole: Role = createControllerRole();
 
-/** A controller with another bucket than the configured one, for tests. */
+/** A controller with the parts that its app or a test supplies. */
 export function createControllerRole(bucket: BucketOptions = {}): Role {
   return { name: "controller", start: (context) => startController(context, bucket) };
 }

@@ -20,6 +20,7 @@ import { forgetDeletedTopics } from "./groups/forget-topics";
 import { groupConfigOf } from "./groups/group-config-of";
 import { groupKind, type GroupShards } from "./groups/group-kind";
 import { registerGroupMetrics } from "./groups/group-metrics";
+import { withHolds } from "./groups/holds";
 import { whyNoStreamsGroups } from "./groups/streams-settings-of";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
@@ -219,8 +220,10 @@ function coordinatorService(
       span?.setAttribute("kafka.api", call.apiKey);
       span?.setAttribute("moldau.node.id", nodeId);
       try {
-        const traced = span === undefined ? api : { ...api, shards: api.shards.tracedBelow(span) };
-        const body = await handler(call, traced, signal);
+        const shards = withHolds(span === undefined ? api.shards : api.shards.tracedBelow(span), call, () =>
+          api.image(),
+        );
+        const body = await handler(call, Object.assign({}, api, { shards }), signal);
         span?.end();
         if (body.length > LARGE_BYTES) await nextTurn();
         return { body };

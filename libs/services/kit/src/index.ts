@@ -38,7 +38,7 @@ export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";
 export { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 export { type LoadedModule, loadModules, type ProvidedModules } from "./load-modules";
-export type { Log, ServiceTelemetry } from "./log";
+export type { Log, ServiceTelemetry, StandaloneHost } from "./log";
 export * from "./start-service";
 export { CompactedTopic, type CompactedTopicOptions, type StoredRecord, type Write } from "./store/compacted-topic";
 export { Condition } from "./store/condition";

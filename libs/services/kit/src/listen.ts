@@ -22,6 +22,8 @@ export interface ServerOptions {
 /** Speaks HTTP on connections that were accepted elsewhere. */
 export interface HttpServer {
   accept(socket: Socket): void;
+  /** The time until its current certificate expires; undefined without TLS. */
+  certificateDays(this: void): number | undefined;
   /** Lets running requests finish for at most `graceMs` (2 s), then ends all connections. */
   close(graceMs?: number): Promise<void>;
 }
@@ -32,7 +34,7 @@ export interface ListenOptions extends ServerOptions {
   readonly port: number;
 }
 
-export interface Listener extends Pick<HttpServer, "close"> {
+export interface Listener extends Pick<HttpServer, "close" | "certificateDays"> {
   readonly url: string;
   readonly port: number;
 }
@@ -66,6 +68,7 @@ export async function listen(options: ListenOptions): Promise<Listener> {
   return {
     url: urlOf({ host, port, tls: options.tls }),
     port,
+    certificateDays: server.certificateDays,
     close(graceMs) {
       sockets.close();
       return server.close(graceMs);
@@ -74,7 +77,8 @@ export async function listen(options: ListenOptions): Promise<Listener> {
 }
 
 export async function createHttpServer(options: ServerOptions): Promise<HttpServer> {
-  const server = options.tls === undefined ? createServer() : await createSecureServer(options.tls, options);
+  const secure = options.tls && (await createSecureServer(options.tls, options));
+  const server: Server = secure?.server ?? createServer();
   server.requestTimeout = options.requestMs ?? 300_000;
   server.headersTimeout = HEADERS_MS;
   server.keepAliveTimeout = KEEP_ALIVE_MS;
@@ -107,11 +111,18 @@ export async function createHttpServer(options: ServerOptions): Promise<HttpServ
       serve(socket);
       if (options.tls === undefined) socket.resume();
     },
+    certificateDays() {
+      const certificate = secure?.credentials.certificate;
+      return certificate && (certificate.expiresAtMs - Date.now()) / 86_400_000;
+    },
     close: (graceMs = 2_000) => (closed ??= close(graceMs)),
   };
 }
 
-async function createSecureServer(tls: TlsSettings, { onProblem, http2 }: ServerOptions): Promise<Server> {
+async function createSecureServer(
+  tls: TlsSettings,
+  { onProblem, http2 }: ServerOptions,
+): Promise<{ server: Server; credentials: Credentials }> {
   if (tls.keystore === undefined) throw new TlsError("HTTPS needs a certificate; set ssl.keystore.location");
   const https = await import("node:https");
   const credentials = await Credentials.load(tls, {
@@ -126,5 +137,5 @@ async function createSecureServer(tls: TlsSettings, { onProblem, http2 }: Server
     ...credentials.contextOptions,
   });
   if (tls.clientAuth !== "none") server.on("connection", (socket: Socket) => credentials.connections.add(socket));
-  return server.once("close", () => credentials.close());
+  return { server: server.once("close", () => credentials.close()), credentials };
 }

@@ -9,4 +9,13 @@ export type Log = (level: LogLevel, message: string, fields?: Readonly<Record<st
 export interface ServiceTelemetry {
   readonly log?: Log | undefined;
   readonly tracing?: ServiceTracing | undefined;
+  /** Absent for a service that shares the process of a cluster, which loads it on its first use. */
+  readonly standalone?: StandaloneHost | undefined;
+}
+
+export interface StandaloneHost {
+  /** For each certificate of the listeners: the time until it expires. */
+  certificateDays(): number[];
+  /** Whether the service is being stopped because of an error. */
+  hasFailed: boolean;
 }

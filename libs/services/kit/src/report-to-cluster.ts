@@ -3,13 +3,19 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport, timerMs, type WorkloadReport } from "@moldau/base";
 import { type ClientOptions, createAdmin, KafkaClientError } from "@moldau/client";
-import type { Log } from "./log";
+import type { Log, StandaloneHost } from "./log";
 
-type ServiceState = Partial<Pick<ServiceReport, "problem" | "workloads">>;
+type ServiceState = Partial<Pick<ServiceReport, "problem" | "workloads" | "isLeader">>;
 
-interface ReportOptions extends Pick<ServiceReport, "kind" | "groupId" | "instance" | "internalTopics"> {
+interface ReportOptions extends Pick<
+  ServiceReport,
+  "kind" | "groupId" | "instance" | "internalTopics" | "groups" | "contents" | "replicationFactor"
+> {
   client: ClientOptions;
   log: Log | undefined;
+  standalone: StandaloneHost | undefined;
+  /** A stop after its rejection is not a clean one. */
+  failed?: Promise<never>;
   state?: () => ServiceState;
 }
 
@@ -25,23 +31,39 @@ const RECOVERY_MS = 8_000;
 const ERROR_LENGTH_MAX = 300;
 
 /** Returns a function that reports a clean stop and ends the reports. It never rejects. */
-export function reportToCluster({ client, log, state, ...identity }: ReportOptions): () => Promise<void> {
+export function reportToCluster({
+  client,
+  log,
+  state,
+  standalone,
+  failed,
+  ...identity
+}: ReportOptions): () => Promise<void> {
   const admin = createAdmin({ ...client, timeoutMs: REQUEST_MS, traceparent: () => "", onEvent: undefined });
-  let report: ServiceReport = { ...identity, clientId: client.clientId ?? "", workloads: [] };
+  let report: ServiceReport = {
+    ...identity,
+    isStandalone: standalone !== undefined,
+    clientId: client.clientId ?? "",
+    workloads: [],
+  };
   let timer: NodeJS.Timeout | undefined;
   let stopped: Promise<void> | undefined;
   let wasAccepted = false;
   let logged = "";
+  let hasFailed = false;
+  failed?.catch(() => (hasFailed = true));
   const steadied = holdingFailures();
   let wellAtMs = performance.now();
 
   /** Resolves with the time until the next report. */
   async function send(): Promise<number> {
     try {
-      const { problem, workloads = [] } = state?.() ?? {};
+      const { problem, isLeader, workloads = [] } = state?.() ?? {};
       if (problem === undefined) wellAtMs = performance.now();
       report = {
         ...report,
+        isLeader,
+        certificateDays: standalone?.certificateDays(),
         problem: performance.now() - wellAtMs < PROBLEM_MS_MIN ? undefined : problem,
         workloads: steadied(workloads, performance.now()),
       };
@@ -62,7 +84,8 @@ export function reportToCluster({ client, log, state, ...identity }: ReportOptio
 
   async function stop(): Promise<void> {
     clearTimeout(timer);
-    const last = sending.then(() => wasAccepted && admin.reportService({ ...report, isStopped: true }));
+    const isClean = !hasFailed && !standalone?.hasFailed;
+    const last = sending.then(() => wasAccepted && isClean && admin.reportService({ ...report, isStopped: true }));
     await Promise.race([last.catch(() => false), delay(LAST_REPORT_MS, false, { ref: false })]);
     await admin.close();
   }

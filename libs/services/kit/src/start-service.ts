@@ -1,7 +1,7 @@
 import type { ClientOptions } from "@moldau/client";
 import { HttpError } from "./http-error";
 import { listen, type Listener, type ServerOptions } from "./listen";
-import type { Log, ServiceTelemetry } from "./log";
+import type { Log, ServiceTelemetry, StandaloneHost } from "./log";
 import { type Handler, sendError } from "./routes";
 import type { SettingSources } from "./settings/properties";
 import type { Endpoint } from "./settings/service-settings";
@@ -32,7 +32,8 @@ export interface RunningService {
   readonly url: string;
   /** Rejects when the service cannot continue. */
   readonly failed: Promise<never>;
-  close(): Promise<void>;
+  /** With `hasFailed`, health checks still expect the service to run. */
+  close(options?: { hasFailed: boolean }): Promise<void>;
 }
 
 interface OpenService {
@@ -51,7 +52,7 @@ interface StartOptions extends Pick<ServerOptions, "http2" | "requestMs"> {
   /** For a service with endless responses, which only its stop completes: how long they get for that. */
   readonly streamsEndMs?: number;
   /** Gets the endpoints with the ports that they have bound. */
-  open(bound: readonly Endpoint[]): Promise<OpenService>;
+  open(bound: readonly Endpoint[], standalone: StandaloneHost): Promise<OpenService>;
 }
 
 /** Binds the ports before it opens the service: a second process with the same port must not replace the first in its group. */
@@ -65,7 +66,10 @@ export async function startService(options: StartOptions): Promise<RunningServic
     else options.starting(request, response);
   };
   const onProblem = ({ message }: Error) => log?.("warn", message);
-  const close = async (): Promise<void> => {
+  const certificateDays = () => listeners.flatMap((listener) => listener.certificateDays() ?? []);
+  const standalone = { certificateDays, hasFailed: false };
+  const close: RunningService["close"] = async (cause) => {
+    standalone.hasFailed ||= cause?.hasFailed === true;
     const drained = Promise.all(listeners.map((listener) => listener.close(streamsEndMs)));
     if (streamsEndMs === undefined) await drained;
     await Promise.all([drained, service?.stop()]);
@@ -74,11 +78,14 @@ export async function startService(options: StartOptions): Promise<RunningServic
     for (const { host, port, tls } of endpoints) {
       listeners.push(await listen({ host, port, tls, handle, onProblem, http2, requestMs }));
     }
-    service = await options.open(endpoints.map(({ host, tls }, i) => ({ host, tls, port: listeners[i]!.port })));
+    service = await options.open(
+      endpoints.map(({ host, tls }, i) => ({ host, tls, port: listeners[i]!.port })),
+      standalone,
+    );
     await service.joined?.();
     return { url: listeners[0]!.url, failed: service.failed ?? new Promise(() => undefined), close };
   } catch (error) {
-    await close();
+    await close({ hasFailed: true });
     throw error;
   }
 }

@@ -103,6 +103,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       groupId: peers?.groupId ?? DEFAULT_GROUP_ID,
       instance: options.peers?.url ?? hostname(),
       internalTopics: [],
+      standalone: options.standalone,
     });
   return {
     handle: createHandler({

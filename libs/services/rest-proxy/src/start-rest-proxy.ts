@@ -18,11 +18,11 @@ export function startRestProxy(options: StartOptions): Promise<RunningRestProxy>
     log: options.log,
     requestMs: 0,
     starting: unavailable("the proxy is starting"),
-    open(bound) {
+    open(bound, standalone) {
       // Forwarded requests carry passwords.
       const own = bound.find(({ tls }) => tls !== undefined) ?? bound[0]!;
       const url = peers?.url ?? urlOf({ ...own, host: peers?.host ?? reachable(own.host) });
-      return openRestProxy({ ...options, peers: peers && { ...peers, url, tls: peers.tls ?? own.tls } });
+      return openRestProxy({ ...options, standalone, peers: peers && { ...peers, url, tls: peers.tls ?? own.tls } });
     },
   });
 }

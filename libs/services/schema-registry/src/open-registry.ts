@@ -71,7 +71,14 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     groupId: settings.groupId,
     instance: settings.url,
     internalTopics: [settings.topic, settings.keyTopic],
-    state: () => ({ problem: hasLeader() ? undefined : "has no leader, so schemas cannot be registered" }),
+    contents: ["schemas", "other"],
+    replicationFactor: settings.replicationFactor,
+    standalone: settings.standalone,
+    failed: store.failed,
+    state: () => ({
+      isLeader: store.election.isLeader,
+      problem: hasLeader() ? undefined : "has no leader, so schemas cannot be registered",
+    }),
   });
   return {
     handle: createHandler({

@@ -19,9 +19,9 @@ export function startRegistry(options: RegistryOptions): Promise<RunningRegistry
     endpoints: [options, ...(options.alsoAt ?? [])],
     log: options.log,
     starting: unavailable("the registry is reading its schemas"),
-    open([own]) {
+    open([own], standalone) {
       const { host = reachable(options.host), port = own!.port } = options.advertised ?? {};
-      return openRegistry({ ...options, url: options.url ?? urlOf({ host, port, tls: options.tls }) });
+      return openRegistry({ ...options, standalone, url: options.url ?? urlOf({ host, port, tls: options.tls }) });
     },
   });
 }

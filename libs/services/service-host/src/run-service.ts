@@ -52,7 +52,7 @@ export async function runService(
     log.info({ url: running.url }, "ready");
     await announce(`${title} ready: ${running.url}`, running.url);
     await life.ended;
-    await running.close().catch(life.fail);
+    await running.close({ hasFailed: life.hasFailed() }).catch(life.fail);
   }
   await telemetry.shutdown();
   log.info("stopped");

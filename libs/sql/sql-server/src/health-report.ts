@@ -7,7 +7,7 @@ import type { SqlNode } from "./sql-node";
 const STATES = { RUNNING: "running", PAUSED: "paused", ERROR: "failed" } as const;
 
 /** Reports this server and its queries to the cluster. Returns the function that ends the reports. */
-export function reportHealth({ settings, store, runner }: SqlNode): () => Promise<void> {
+export function reportHealth({ settings, store, runner }: SqlNode, failed: Promise<never>): () => Promise<void> {
   return reportToCluster({
     kind: "sql",
     client: settings.client,
@@ -15,15 +15,26 @@ export function reportHealth({ settings, store, runner }: SqlNode): () => Promis
     groupId: `${settings.prefix}servers`,
     instance: settings.url,
     internalTopics: [store.topic, settings.processingLogTopic],
+    contents: ["commands", "other"],
+    groups: [`${settings.prefix}servers`, `${settings.prefix}tasks`],
+    replicationFactor: settings.replicationFactor,
+    standalone: settings.standalone,
+    failed,
     state: () => ({
+      // A query that this server does not host yet must keep its record.
+      isLeader: store.election.isLeader && runner.queries.size === store.state.queries.size,
       problem: store.election.leader === undefined ? "has no leader" : undefined,
-      workloads: [...runner.queries.values()].map(workloadOf),
+      workloads: [...runner.queries.values()].map((hosted) => ({
+        ...workloadOf(hosted),
+        replicationFactor: settings.queryReplicationFactor,
+      })),
     }),
   });
 }
 
 function workloadOf(hosted: HostedQuery): WorkloadReport {
-  const { query } = hosted;
+  const { query, plan } = hosted;
+  const changelogs = plan?.subtopologies.flatMap(({ stores }) => stores.flatMap(({ changelog }) => changelog ?? []));
   const { state, errors, rate, lag, failedRecords } = hosted.status();
   // A query has a reason for its pause only if no user has asked for the pause.
   const hasFailed = state === "ERROR" || query.pauseReason !== undefined;
@@ -33,6 +44,7 @@ function workloadOf(hosted: HostedQuery): WorkloadReport {
     state: hasFailed ? "failed" : STATES[state],
     error: hasFailed ? errors.at(-1)?.errorMessage : undefined,
     groupId: query.applicationId,
+    stateTopics: [...(plan?.repartitionTopics ?? []), ...(changelogs ?? [])].map(({ name }) => name),
     rate,
     lag,
     errors: failedRecords,

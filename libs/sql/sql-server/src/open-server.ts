@@ -27,6 +27,7 @@ import { Incidents } from "./persistent/incidents";
 import { ProcessingLog } from "./persistent/processing-log";
 import { holderOfQueryGroups } from "./persistent/query-groups";
 import { QueryRunner } from "./persistent/query-runner";
+import { SharedIncidents } from "./persistent/shared-incidents";
 import { queryHostOf } from "./query-host";
 import { AclWatch } from "./security/acl-watch";
 import { Authorizer } from "./security/authorizer";
@@ -73,11 +74,11 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   const failed = Promise.race([store.failed, runtimeFailed]);
   let failure: Error | undefined;
   failed.catch((error: Error) => (failure = error));
-  const endReports = reportHealth(node);
+  const endReports = reportHealth(node, failed);
   let stopped: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     cleaner.close();
-    await Promise.all([endReports(), transient.close(), runner.close()]);
+    await Promise.all([endReports(), node.sharedIncidents.close(), transient.close(), runner.close()]);
     await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
     node.forwarder.close();
     node.connect.close();
@@ -127,6 +128,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
   const acls = new AclWatch(store.admin);
   const { registry } = clients.own.ports;
   const groups = holderOfQueryGroups(settings, store);
+  const incidents = new Incidents(store, settings.log);
   const node: SqlNode = {
     settings,
     functions,
@@ -138,9 +140,10 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
       functions,
       registry,
       processingLog,
-      incidents: new Incidents(store, settings.log),
+      incidents,
       internalTopicConfigs,
     }),
+    sharedIncidents: new SharedIncidents(store, incidents, settings),
     cleaner: new ClusterCleaner(store, groups, settings),
     processingLog,
     authenticator: createAuthenticator({ client, required, subjectClaim }),

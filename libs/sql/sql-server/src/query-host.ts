@@ -8,7 +8,7 @@ import { queryPropertiesOf, STREAM_TIME } from "./statements/query-properties";
 /** The server as push and pull queries see it. `caughtUp` resolves when the commands that it has forwarded are applied. */
 export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: () => Promise<void>): QueryHost {
   const { settings, store, clients, runner } = node;
-  const freshness = new Freshness(store.state, runner);
+  const freshness = new Freshness(store.state, runner, node.sharedIncidents);
   return {
     client: settings.client,
     registry: clients.own.ports.registry,
@@ -48,9 +48,9 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
       }
       return plans;
     },
-    checkFreshness({ name, kind }, isPull) {
+    checkFreshness({ name, kind, topic }, isPull) {
       if (isPull && kind === "TABLE") freshness.requireTrusted(name);
-      return freshness.warningsOf(name);
+      return freshness.warningsOf({ name, topic });
     },
     isPeer: (url) => store.isServer(url),
     onRecordError: (entry, topics) => node.processingLog.write("transient", entry, topics),

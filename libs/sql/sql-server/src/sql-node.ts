@@ -7,6 +7,7 @@ import type { NodeSettings } from "./options";
 import type { ClusterCleaner } from "./persistent/clean-up";
 import type { ProcessingLog } from "./persistent/processing-log";
 import type { QueryRunner } from "./persistent/query-runner";
+import type { SharedIncidents } from "./persistent/shared-incidents";
 import type { AclWatch } from "./security/acl-watch";
 import type { Authorizer } from "./security/authorizer";
 import type { CallerClients } from "./security/caller-clients";
@@ -17,6 +18,7 @@ export interface SqlNode {
   readonly functions: FunctionRegistry;
   readonly store: CommandStore;
   readonly runner: QueryRunner;
+  readonly sharedIncidents: SharedIncidents;
   readonly cleaner: ClusterCleaner;
   readonly processingLog: ProcessingLog;
   readonly authenticator: Authenticator;

@@ -3,6 +3,7 @@ import {
   type Handler,
   reachable,
   type RunningService,
+  type StandaloneHost,
   startService,
   unavailable,
   urlOf,
@@ -25,13 +26,13 @@ const GRACE_MS = 500;
 
 /** Serves ksqlDB's HTTP API, and runs this server's share of the persistent queries. */
 export function startSqlServer(options: SqlServerOptions): Promise<RunningSqlServer> {
-  return listenFor(options, (url) => openSqlServer({ ...options, url }));
+  return listenFor(options, (url, standalone) => openSqlServer({ ...options, standalone, url }));
 }
 
 /** `open` gets the URL at which the other servers reach this one. */
 export function listenFor(
   options: SqlServerOptions,
-  open: (url: string) => Promise<{ handle: Handler; stop(): Promise<void> }>,
+  open: (url: string, standalone: StandaloneHost) => Promise<{ handle: Handler; stop(): Promise<void> }>,
 ): Promise<RunningService> {
   return startService({
     endpoints: [options, ...(options.alsoAt ?? [])],
@@ -40,6 +41,6 @@ export function listenFor(
     requestMs: 0,
     streamsEndMs: GRACE_MS,
     starting: unavailable("The server is reading its command topic.", 50302, errorBodyOf),
-    open: ([own]) => open(options.url ?? urlOf({ ...own!, host: reachable(options.host) })),
+    open: ([own], standalone) => open(options.url ?? urlOf({ ...own!, host: reachable(options.host) }), standalone),
   });
 }

@@ -6,20 +6,25 @@ import { RunningTopology } from "./running-topology";
 import { Engine } from "./runtime/engine";
 import { HostedTopology, planOf } from "./runtime/hosted-topology";
 import { readStreamsOptions, type RuntimeSettings } from "./settings";
+import { withWorkloadRecord } from "./workload-record";
 
 /** One instance of a stream processing application. Instances with the same `applicationId` share its tasks. */
 export class KafkaStreams extends RunningTopology {
   readonly #topology: HostedTopology;
   readonly #settings: RuntimeSettings;
+  readonly #recorded: () => Promise<void> | undefined;
   #engine: Promise<Engine | undefined> | undefined;
 
   /** Validates the options. Nothing connects before `start`. */
   constructor(topology: Topology, options: KafkaStreamsOptions) {
-    const { runtime, topology: topologyOptions } = readStreamsOptions(options);
-    const hosted = new HostedTopology(planOf(topology, runtime.groupId), topologyOptions, runtime.onWarning);
+    const read = readStreamsOptions(options);
+    const plan = planOf(topology, read.runtime.groupId);
+    const { runtime, topology: topologyOptions, recorded } = withWorkloadRecord(plan, read);
+    const hosted = new HostedTopology(plan, topologyOptions, runtime.onWarning);
     super(hosted, runtime.applicationServer);
     this.#topology = hosted;
     this.#settings = runtime;
+    this.#recorded = recorded;
   }
 
   /** Checks the topics and the state, creates the internal topics, and resolves when this instance's tasks are restored and running. */
@@ -53,6 +58,7 @@ export class KafkaStreams extends RunningTopology {
     engine?.stop();
     await engine?.ended;
     this.#topology.finish();
+    await this.#recorded();
   }
 
   /** For `await using`: closes. */

@@ -1,6 +1,6 @@
 // The description of a cluster in a backup. These types are stored as JSON, so a change that older releases would
 // misread needs a new VERSION in documents.ts.
-import type { Acl, ConfigResourceName, QuotaEntity } from "@moldau/client";
+import type { Acl, ConfigResourceName, QuotaEntity, WorkloadRecord } from "@moldau/client";
 import { sum } from "../work";
 
 export interface RecordFile {
@@ -65,6 +65,8 @@ export interface Snapshot extends Checkpoint, Settings {
   shareGroups?: SavedGroup[];
   /** Absent in older backups, of which no two parts are known to be of the same moment. */
   activity?: Activity;
+  /** Absent in older backups, and in those of Apache Kafka. */
+  workloads?: WorkloadRecord[] | undefined;
 }
 
 /** What changed while the backup fixed its end offsets. All other topics and streams applications are of one moment. */

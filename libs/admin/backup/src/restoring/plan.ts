@@ -1,6 +1,7 @@
 // Decides what a restore writes, and finds the reasons against it before anything is written.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ClientOptions } from "@moldau/client";
+import type { LoadSql } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
 import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
@@ -21,6 +22,7 @@ export interface RestoreOptions extends Selection, Watcher {
   ignoreSchemaIds?: boolean;
   /** Only checks whether the restore would be rejected. */
   dryRun?: boolean;
+  loadSql?: LoadSql;
 }
 
 /**
@@ -56,6 +58,10 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
     groups: renamed(snapshot.groups),
     shareGroups,
     configs: without.includes("configs") ? [] : isWhole ? snapshot.configs : shareConfigs,
+    workloads: snapshot.workloads?.filter(
+      ({ outputs, stateTopics }) =>
+        isWhole || (prefix === "" && topics.some(({ name }) => outputs.includes(name) || stateTopics.includes(name))),
+    ),
     quotas: setting("quotas", snapshot.quotas),
     acls: setting("acls", snapshot.acls),
     users: setting("acls", snapshot.users),

@@ -25,6 +25,7 @@ import { isExpiring, protectingConfigs } from "./retention";
 import { reviewSnapshot } from "./review-snapshot";
 import { withoutPositions } from "./streams-metadata";
 import { writeSettings } from "./write-settings";
+import { writeWorkloads } from "./write-workloads";
 
 const NO_LIMIT = "9223372036854775807";
 /** Until it is verified, a topic takes each record as it is, and deletes none. */
@@ -99,6 +100,7 @@ export async function restore(
     }
     // The services reject their topics until those are compacted, so no connector or query can start before this.
     await appendRecords({ admin, writer }, plan, appends);
+    await writeWorkloads(admin, plan.workloads ?? [], options);
     await writeSettings(admin, plan, options);
     await configureTopics(admin, plan.topics, temporary, options);
     await admin.deleteTopic(marker.topic);

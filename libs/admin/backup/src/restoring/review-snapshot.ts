@@ -78,11 +78,15 @@ export async function reviewSnapshot(
   const saved = snapshot.topics
     .map(({ name }) => name)
     .filter((name) => planned.has(name) || !name.endsWith(STOPPED_BY_RESTORE));
-  const findings = await reviewWorkloads({
-    topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
-    groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
-    read: (name) => textRecordsOf(stored, planned.get(name)!, options),
-  });
+  const findings = await reviewWorkloads(
+    {
+      topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
+      groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
+      read: (name) => textRecordsOf(stored, planned.get(name)!, options),
+      records: snapshot.workloads ?? [],
+    },
+    options.loadSql,
+  );
   if (planned.size > 0 && liveTopics.some((name) => /connect.*config/.test(name))) {
     findings.notes.push(
       "The cluster's own connectors were not checked. Reset the offsets of a source that writes a restored topic, " +

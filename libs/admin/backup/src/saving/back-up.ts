@@ -108,7 +108,18 @@ async function addSnapshot(
   }
   const groups = groupsOf(settings.groups, [...kept]);
   const shareGroups = groupsOf(settings.shareGroups, [...kept]);
-  const snapshot: Snapshot = { ...checkpoint, ...settings, time, topics: [...kept], groups, shareGroups, activity };
+  // They are read last, so that they have the incidents of all saved records.
+  const workloads = (await admin.describeWorkloads())?.workloads;
+  const snapshot: Snapshot = {
+    ...checkpoint,
+    ...settings,
+    time,
+    topics: [...kept],
+    groups,
+    shareGroups,
+    activity,
+    workloads,
+  };
   if (!(await createSnapshot(store, snapshot, options))) return undefined;
   await store.delete(CHECKPOINT_PATH, { signal: options.signal });
   return { ...summaryOf(snapshot), ...copied };

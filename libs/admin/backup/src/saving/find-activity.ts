@@ -1,5 +1,5 @@
+import { isStreamsMetadata } from "@moldau/base";
 import { type Admin, KafkaClientError, type TopicPartitionName } from "@moldau/client";
-import { isStreamsMetadata } from "@moldau/workloads";
 import type { Activity, SavedGroup } from "../format/snapshot";
 import { nameOf } from "../partition-reader";
 import { inLanes, type Watcher } from "../work";

@@ -1,5 +1,5 @@
 // kafka-streams-application-reset. Source: org.apache.kafka.tools.StreamsResetter of Kafka 4.1.
-import { STOPPED_BY_RESTORE } from "@moldau/base";
+import { hasStateTopicName, STOPPED_BY_RESTORE } from "@moldau/base";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { parseDatetime, parseDuration } from "@moldau/admin-kit";
 import { parseResetPlan } from "../consumer-groups/reset-file";
@@ -85,6 +85,9 @@ async function reset(tool: ToolRun, admin: Admin): Promise<void> {
   const deletable = await withoutForeignTopics(tool, admin, groupId, topics);
   tool.exitCode = (await resetOffsets(tool, admin, groupId, topics)) ? 0 : 1;
   await deleteInternalTopics(tool, admin, groupId, deletable);
+  const startsAgain = options.has("input-topics") && !options.has("internal-topics") && !options.has("dry-run");
+  if (startsAgain && tool.exitCode === 0)
+    await admin.changeWorkload({ action: "resolve", workload: { kind: "streams", name: groupId } });
 }
 
 /** `--internal-topics` overrides the inference. */
@@ -247,12 +250,7 @@ async function atTime(
 /** Names chosen by Kafka Streams: `<application>-…-changelog`, `-repartition`, and those of foreign-key joins. */
 export function isStreamsTopic(name: string, application: string): boolean {
   if (name === application + STOPPED_BY_RESTORE) return true;
-  return (
-    name.startsWith(`${application}-`) &&
-    /(?:-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic|.-KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/.test(
-      name,
-    )
-  );
+  return name.startsWith(`${application}-`) && hasStateTopicName(name);
 }
 
 async function deleteInternalTopics(

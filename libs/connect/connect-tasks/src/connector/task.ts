@@ -1,11 +1,12 @@
 import { backoffMs } from "@moldau/base";
-import type { ClientEvent } from "@moldau/client";
+import type { ClientEvent, WorkloadReporter } from "@moldau/client";
 import { errorKindOf, type RetriableError } from "@moldau/connect";
 import type { TaskError } from "../api";
 import { type Report, type TaskPlace, zeroCounters } from "../messages";
 import type { Connector, ConnectorPlugin } from "./connector";
 import { DeadLetterQueue, type Letter } from "./dead-letters";
 import { type BadRecord, messageOf, sentence } from "./failures";
+import { storeIncidents } from "./incidents";
 import type { Tracer } from "./tracer";
 
 const FIRST_RETRY_MS = 300;
@@ -19,6 +20,8 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
   lag: () => Pick<Report, "lagSeconds" | "lagRecords"> = () => ({});
   tracer: Tracer | undefined;
   readonly deadLetters: DeadLetterQueue | undefined;
+  /** A commit waits for it, because the task does not meet the cause of an incident again afterwards. */
+  readonly incidents: Pick<WorkloadReporter, "flush">;
   readonly isTolerant: boolean;
   private lastError: TaskError | undefined;
   private loggedMs = -Infinity;
@@ -29,6 +32,7 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
     readonly place: TaskPlace,
   ) {
     const { common } = connector;
+    this.incidents = storeIncidents(connector);
     this.isTolerant = common["errors.tolerance"] === "all";
     if (!this.isTolerant || common["errors.deadletterqueue.topic.name"] === "") return;
     this.deadLetters = new DeadLetterQueue(connector, place.taskId, () => void this.counters.deadLetters++);

@@ -166,6 +166,7 @@ export class SinkLoop {
     if (offsets.length === 0) return;
     await task.deadLetters?.flush();
     try {
+      await this.task.incidents.flush();
       await consumer.commit(offsets);
       progress.committed(offsets);
     } catch (error) {

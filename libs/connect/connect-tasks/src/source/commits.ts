@@ -110,7 +110,7 @@ export class PeriodicCommits implements Commits {
 
   private async storePending(): Promise<void> {
     const offsets = this.pending.take();
-    await this.writer.flush();
+    await Promise.all([this.writer.flush(), this.task.incidents.flush()]);
     if (offsets.length === 0) return;
     // An offset, or the deletion of a signal, relies on the entries of the state before it.
     const changed = offsets.filter((each) => this.isNew(each));
@@ -239,7 +239,7 @@ export class TransactionalCommits implements Commits {
     const offsets = this.pending.take();
     this.committed = (async () => {
       // The offsets are sent last, because the transaction blocks the readers of their topic from then on.
-      await this.writer.flush();
+      await Promise.all([this.writer.flush(), this.task.incidents.flush()]);
       await this.producer.sendAll(offsets.map((each) => this.store.recordOf(each)));
       await this.producer.commitTransaction();
       this.state = "closed";

@@ -7,7 +7,7 @@ import type { ResolveOptions } from "../security/resolve-config";
 export type InternalTopic = Omit<TopicLayout, "admin">;
 
 /** What a worker's properties file determines. */
-export interface WorkerConfig extends Pick<ServiceTelemetry, "tracing">, ResolveOptions {
+export interface WorkerConfig extends Pick<ServiceTelemetry, "tracing" | "standalone">, ResolveOptions {
   readonly client: ClientOptions;
   readonly groupId: string;
   readonly topics: Readonly<Record<"config" | "offsets" | "status", InternalTopic>>;

@@ -4,6 +4,19 @@ export interface Log {
   debug(message: string): void;
   info(message: string): void;
   warn(message: string): void;
+  /** Present in a worker's task. Open an incident with `reportIncident`, and resolve it when its damage is repaired. */
+  incidents?: { open(incident: Incident): void; resolve(key: string): void };
+}
+
+/** Data was lost, skipped or falsified. */
+export interface Incident {
+  /** Identifies the damage within the connector. While it is open, further reports with this key are only logged. */
+  readonly key: string;
+  readonly message: string;
+  /** A sentence that names the action, or the command in backticks. */
+  readonly repair: string;
+  /** The topics whose readers are affected. The default is all that the connector writes. */
+  readonly topics?: readonly string[] | undefined;
 }
 
 /** What the worker's operator allows. A caller of the REST API chooses a connector's paths and hosts. */

@@ -1,9 +1,18 @@
-import { ConfigError, OffsetState, requireConfig, type SourceRecord, Schemas, type Struct } from "@moldau/connect";
+import {
+  ConfigError,
+  type Log,
+  OffsetState,
+  requireConfig,
+  Schemas,
+  type SourceRecord,
+  type Struct,
+} from "@moldau/connect";
 import { unavailableHeaders } from "@moldau/connectors-kit";
 import { ChangeCapture } from "../change-capture";
 import { changeCaptureConfig } from "../config";
 import { IncrementalSnapshots } from "./incremental-snapshots";
 import { parseSignal } from "./signal";
+import { reportStaleRows } from "./stale-rows";
 
 const table = { namespace: "s", name: "t" };
 
@@ -21,12 +30,20 @@ async function start(state = new OffsetState()) {
   const events = capture.table({ ...table, columns, primaryKey: ["id"] });
   const signals: string[] = [];
   let end = 0;
+  const open = new Set<string>();
+  const log: Log = {
+    debug() {},
+    info() {},
+    warn() {},
+    incidents: { open: ({ key }) => open.add(key), resolve: (key) => open.delete(key) },
+  };
+  const migrate = () => reportStaleRows({ connectorName: "c", config, state, log }, table, "It was altered");
   const snapshots = new IncrementalSnapshots<number>(
     {
       connectorName: "c",
       config,
       state,
-      log: { debug() {}, info() {}, warn() {} },
+      log,
       openSignals: async () => () => signals.splice(0),
     },
     capture,
@@ -51,7 +68,7 @@ async function start(state = new OffsetState()) {
     }
     return rows;
   }
-  return { snapshots, events, streamTo, state };
+  return { snapshots, events, streamTo, state, open, migrate };
 }
 
 it("holds a chunk until the stream has caught up, and never writes a row that is older than its event", async () => {
@@ -71,6 +88,16 @@ it("stores the end of a failed snapshot without waiting for a change", async () 
   snapshots.request({ ...table, name: "dropped" });
   for await (const _ of snapshots.advance({ sourceOffset: {} }, () => true)) state.takeChanges();
   expect(state.hasChanges).toBe(false);
+});
+
+it("resolves the incident of a migration only with a snapshot that began after it", async () => {
+  const { streamTo, open, migrate } = await start();
+  await streamTo(2, "execute-snapshot");
+  migrate();
+  expect(await streamTo(9)).toEqual(["4 old old"]);
+  expect([...open]).toEqual(["stale-rows:s.t"]);
+  await streamTo(99, "execute-snapshot");
+  expect([...open]).toEqual([]);
 });
 
 it("pauses, resumes and stops", async () => {

@@ -20,6 +20,7 @@ import { qualifiedName, type TableId } from "../table";
 import { ChunkWindow } from "./chunk-window";
 import { type ChunkRequest, type ChunkSource, rowsAfter } from "./chunks";
 import { parseSignal, type Signal } from "./signal";
+import { noteSnapshotEnd, noteSnapshotStart } from "./stale-rows";
 
 type Phase<P> =
   | { readonly name: "idle" | "ready" }
@@ -35,11 +36,6 @@ type SnapshotContext = Pick<
 
 const STATE = "incremental-snapshots";
 const PROGRESS_EVERY_MS = 10_000;
-
-/** For a change of a table's rows that has no events. */
-export function staleRowsWarning(connectorName: string, table: TableId | string, cause: string): string {
-  return `${cause}. No events describe that, so in the topic and its copies, older rows are missing or outdated. To read them again, run: moldau connect snapshot ${connectorName} ${typeof table === "string" ? table : qualifiedName(table)}`;
-}
 
 /** A sink learns of a column only from a record that has it. */
 export function newColumnWarning(connectorName: string, table: TableId, column: string): string {
@@ -135,6 +131,7 @@ export class IncrementalSnapshots<P> {
   /** False if it must be tried again later. */
   private async readChunk(request: Request): Promise<boolean> {
     const { source, context, work } = this;
+    if (work.progress.after === undefined && request.filter === undefined) noteSnapshotStart(context, request.table);
     try {
       const chunk = await source.read({
         rowsMax: context.config["incremental.snapshot.chunk.size"],
@@ -163,6 +160,7 @@ export class IncrementalSnapshots<P> {
       after: chunk.next,
       rowsMax: rowsAfter(chunk, config["incremental.snapshot.chunk.size"]),
     };
+    if (chunk.next === undefined && request.filter === undefined) noteSnapshotEnd(this.context, request.table);
     if (chunk.next === undefined) this.remove((each) => each === request);
     this.save();
     if (chunk.next && Date.now() - this.reportedMs < PROGRESS_EVERY_MS) return;

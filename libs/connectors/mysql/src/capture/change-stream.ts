@@ -1,6 +1,6 @@
 // Turns binlog events into batches of records. Each batch ends with a checkpoint, so records carry no offsets.
 import { type Checkpoint, ConfigError, type SourceItem } from "@moldau/connect";
-import { eventTime, type IncrementalSnapshots, type TableId } from "@moldau/connectors-change-capture";
+import { eventTime, type IncrementalSnapshots, reportStaleRows, type TableId } from "@moldau/connectors-change-capture";
 import {
   type BinlogEvent,
   type BinlogPosition,
@@ -242,8 +242,10 @@ export class ChangeStream {
     for (const change of changes) {
       if (![change.table, change.renamedFrom].some((id) => id && selection.hasTable(id))) continue;
       this.tables.forgetDefinitions();
-      for (const warning of [migrationWarning(context, selection, change, `${file}:${pos}`), cascadeWarning(change)])
-        if (warning) context.log.warn(warning);
+      for (const warning of [migrationWarning(context, selection, change, `${file}:${pos}`), cascadeWarning(change)]) {
+        if (typeof warning === "object") reportStaleRows(context, change.table, warning.staleBecause);
+        else if (warning) context.log.warn(warning);
+      }
       // The snapshot reads tables in the order of their names, so it would never come back to this one.
       const isPassed = start.snapshot && change.renamedFrom && compareTables(change.table, start.snapshot.table) <= 0;
       if (isPassed && selection.capture.snapshots(change.table)) snapshots?.request(change.table);

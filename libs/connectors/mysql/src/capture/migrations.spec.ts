@@ -13,6 +13,6 @@ test("an added column is new, also when its statement is read again, unless a co
   for (let reading = 0; reading < 2; reading++) {
     expect(warningAt(1, "ADD c int")).toContain("The column c of shop.t is new");
     expect(warningAt(2, "DROP c")).toBeUndefined();
-    expect(warningAt(3, "ADD c int")).toContain("redefined");
+    expect(warningAt(3, "ADD c int")).toEqual({ staleBecause: expect.stringContaining("redefined") });
   }
 });

@@ -1,5 +1,5 @@
 // DDL can change or rename all rows of a table without an event.
-import { newColumnWarning, qualifiedName, staleRowsWarning } from "@moldau/connectors-change-capture";
+import { newColumnWarning, qualifiedName } from "@moldau/connectors-change-capture";
 import type { TableChange } from "../binlog/statements";
 import type { TableEdit } from "../binlog/table-edits";
 import type { ReadContext } from "../config";
@@ -18,7 +18,7 @@ export function migrationWarning(
   selection: Pick<Selection, "hasTable" | "capture">,
   { type, table, renamedFrom, isReplacing, edits = [] }: TableChange,
   position: string,
-): string | undefined {
+): string | { staleBecause: string } | undefined {
   const name = qualifiedName(table);
   if (type === "CREATE")
     return isReplacing ? `${name} was replaced, but its topic and its copies keep its earlier rows.` : undefined;
@@ -26,7 +26,7 @@ export function migrationWarning(
   if (renamedFrom) {
     const cause = `${qualifiedName(renamedFrom)} was renamed to ${name}`;
     return selection.hasTable(table)
-      ? staleRowsWarning(connectorName, table, cause)
+      ? { staleBecause: cause }
       : `${cause}, which the filters leave out, so its changes are no longer captured.`;
   }
   // Copies keep the values of a dropped column, and fill an added one with the default that its next event has.
@@ -41,7 +41,7 @@ export function migrationWarning(
   const own = [...dropped, ...added].map((column) => [column, position]);
   if (own.length > 0) state?.set(entry, JSON.stringify([...earlier, ...own].slice(-REMEMBERED_COLUMNS_MAX)));
   const cause = edits.map((edit) => causeOf(edit, [...remembered, ...dropped])).find(Boolean);
-  if (cause) return staleRowsWarning(connectorName, table, `In ${name}, ${cause}`);
+  if (cause) return { staleBecause: `In ${name}, ${cause}` };
   const column = added.find((each) => selection.capture.capturesColumn(table, each));
   return column && newColumnWarning(connectorName, table, column);
 }

@@ -1,7 +1,7 @@
 // DDL can change or rename all rows of a table without an event. PostgreSQL does not send DDL, so the task compares each
 // version of a table with the previous one, which it keeps in its state.
 import { isDeepStrictEqual } from "node:util";
-import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import { qualifiedName, reportStaleRows, type TableId } from "@moldau/connectors-change-capture";
 import type { AlteredColumn } from "../catalog/storage";
 import type { Lsn } from "../lsn";
 import { parseArray } from "../types/literals";
@@ -59,7 +59,7 @@ export function noteVersion(
   const cause = isReplaced
     ? `${name} was replaced by another table`
     : ((known && causeOfStaleRows(captured, { known, now })) ?? laterReplacement(captured, altered));
-  if (cause && !isReadAgain) context.log.warn(staleRowsWarning(context.connectorName, table, cause));
+  if (cause && !isReadAgain) reportStaleRows(context, table, cause);
   context.state?.set(`table:${table.oid}`, JSON.stringify(now));
   context.state?.set(`name:${name}`, String(table.oid));
 }

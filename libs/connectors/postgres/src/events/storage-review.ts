@@ -1,7 +1,7 @@
 // Some statements change the rows of a table without a message in the stream: ALTER COLUMN … USING, the attachment or
 // removal of a partition, and DROP TABLE. The task compares the catalog with the previous review, which it keeps in its state.
 import type { SourceState } from "@moldau/connect";
-import { qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import { qualifiedName, reportStaleRows, type TableId } from "@moldau/connectors-change-capture";
 import {
   type Arrival,
   describeArrivals,
@@ -59,11 +59,13 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     };
     const cause = causeOfUnsentRows(comparison);
     if (cause) {
-      log.warn(staleRowsWarning(connectorName, table, cause));
+      reportStaleRows(scope.context, table, cause);
       settled.add(table);
     } else if (mayHaveBeenUnlogged(comparison)) {
       const rewrite = `${comparison.name} was rewritten. That is harmless after VACUUM FULL, CLUSTER or TRUNCATE, but after SET UNLOGGED its changes were not logged`;
-      scope.warnOnce(staleRowsWarning(connectorName, table, rewrite));
+      scope.warnOnce(
+        `${rewrite}. To read its rows again, run: moldau connect snapshot ${connectorName} ${comparison.name}`,
+      );
     }
   }
   for (const { now } of tables) {
@@ -90,13 +92,13 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
 
 /** Call it for a change that the filters leave out, if its table has had no events. A rename can bring it into the filters. */
 export function noteSkipped({ context }: TableScope, table: TableId & { readonly oid: number }): void {
-  const { state, log, connectorName } = context;
+  const { state } = context;
   if (state === undefined) return;
   const known = read<KnownStorage>(state, `storage:${table.oid}`);
   if (known) {
     // The review is ahead of the stream.
     const cause = `${known.name} had changes under the name ${qualifiedName(table)}, which the filters leave out`;
-    log.warn(staleRowsWarning(connectorName, known.name, cause));
+    reportStaleRows(context, known.name, cause);
   } else if (table.oid > (read<number>(state, NEWEST) ?? Infinity)) {
     state.set(SKIPPED, JSON.stringify([...new Set(read<number[]>(state, SKIPPED)).add(table.oid)]));
   }

@@ -1,6 +1,6 @@
 // Copies follow a migration only with the table's next row, which an idle table never sends. The task therefore keeps the name
 // and the columns of each table's latest row in its state, and each review compares them with the catalog.
-import { newColumnWarning, qualifiedName, staleRowsWarning, type TableId } from "@moldau/connectors-change-capture";
+import { newColumnWarning, qualifiedName, reportStaleRows, type TableId } from "@moldau/connectors-change-capture";
 import type { StoredTable } from "../catalog/storage";
 import { describeTable } from "../catalog/tables";
 import type { Connection } from "../connection/connection";
@@ -44,7 +44,7 @@ export async function reviewWritten(
   state?.set(entryOf(now.oid), JSON.stringify(current));
   if (stored === undefined || isSettled) return;
   const written = JSON.parse(stored) as WrittenTable;
-  const warn = (cause: string): void => log.warn(staleRowsWarning(connectorName, table, cause));
+  const warn = (cause: string): void => reportStaleRows(scope.context, table, cause);
   if (written.name !== current.name) return warn(`${written.name} was renamed to ${current.name}`);
 
   const numbers = new Map(written.columns);

@@ -1,9 +1,9 @@
 // Compares the restored partitions with the last progress reports of the former brokers.
+import { isRepartitionTopic } from "@moldau/base";
 import { ConfigResourceType, GROUP_METADATA_TOPIC, type MetadataImage, type TopicImage } from "@moldau/metadata";
 import type { PartitionProgress, ProgressReport } from "@moldau/tiering";
 import {
   ALWAYS,
-  isRepartitionTopic,
   NEVER,
   overlapOf,
   type Period,
@@ -18,7 +18,7 @@ import type { Commit } from "./group-corrections";
 export function compareWithProgress(
   image: MetadataImage,
   { byTopic, reports }: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
-): Omit<RestoredCluster, "read"> {
+): Omit<RestoredCluster, "read" | "records"> {
   const latest = latestOf(reports);
   const hasStoppedCleanly = reports.every(({ isFinal }) => isFinal);
   const offsetsTopic = image.topicsByName.get(GROUP_METADATA_TOPIC);

@@ -13,7 +13,7 @@
 import { setMaxListeners } from "node:events";
 import { type BucketClaim, bucketClaimOf, type MetadataRecord, retainedTopicsOf } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
-import { noteOf } from "@moldau/workloads";
+import { type LoadSql, noteOf } from "@moldau/workloads";
 import { BucketError } from "../bucket-error";
 import { isSameClaim, type Owner, swapOwner } from "../owner";
 import { lostEndFinder } from "../repair/lost-ends";
@@ -31,6 +31,7 @@ import { type MetadataWriter, writeMetadata } from "./write-metadata";
 export interface RestoreOptions extends CallOptions {
   readonly store: ObjectStore;
   readonly settings: BucketSettings;
+  readonly loadSql?: LoadSql | undefined;
   nowMs(): number;
 }
 
@@ -124,7 +125,7 @@ async function planRestore(
   const closing = { store, generation, hasOverlay: settings.hasOverlay, nowMs: options.nowMs(), signal };
   const reports = await readProgress(store, { generation: former.stored.owner.state!.generation, signal });
   const { byTopic, groups, cutOffsets } = await closePartitions(image, closing, lostEndFinder(reports));
-  const findings = await settleWorkloads(image, { byTopic, reports }, closing);
+  const findings = await settleWorkloads(image, { byTopic, reports }, closing, options.loadSql);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,
     isReadOnly: settings.hasOverlay,

@@ -3,6 +3,8 @@ import { NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   clusterFeatures,
   ConfigResourceType,
+  copiedWorkload,
+  emptyImage,
   firstOwnProducerId,
   isMirrorSource,
   isOwnProducerId,
@@ -12,6 +14,9 @@ import {
   type PartitionImage,
   record,
   recordsOf,
+  storeWorkload,
+  WORKLOAD_RESOURCE_TYPE,
+  workloadsOf,
 } from "@moldau/metadata";
 import { BucketError } from "../bucket-error";
 import { restoredMirrors } from "./restored-mirrors";
@@ -102,6 +107,7 @@ export function restoredMetadata(
       }
       case "ConfigRecord": {
         const { resourceType, resourceName, name } = each.value;
+        if (resourceType === WORKLOAD_RESOURCE_TYPE) break;
         const isOfOneBroker = resourceType === ConfigResourceType.BROKER && resourceName !== "";
         if (isOfOneBroker && !keepsPlacement) notes.add(`The dynamic settings of broker ${resourceName} were skipped.`);
         else if (!THROTTLED_REPLICAS.test(name) && !isMirrorSource(each.value)) records.push(each);
@@ -129,6 +135,7 @@ export function restoredMetadata(
       notes.add(`The topic ${resourceName} gets ${POLICY}=compact, because the bucket has it as a compacted topic.`);
     }
   }
+  for (const each of workloadsOf(former)) records.push(...storeWorkload(emptyImage(), each, copiedWorkload(each)));
   const mirrors = restoredMirrors(former, { isReadOnly });
   records.push(...mirrors.records);
   for (const note of mirrors.notes) notes.add(note);

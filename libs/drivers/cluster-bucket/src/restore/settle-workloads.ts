@@ -1,10 +1,10 @@
 // Reviews the services' topics in the bucket, and writes what stops a workload or skips schema ids.
 import { createHash } from "node:crypto";
 import type { NodeId, Uuid } from "@moldau/base";
-import { type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import { type MetadataImage, type MetadataRecord, record, workloadsOf } from "@moldau/metadata";
 import { ObjectStoreError } from "@moldau/object-store";
 import type { ProgressReport } from "@moldau/tiering";
-import { type Findings, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
+import { type Findings, type LoadSql, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
 import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
 import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords } from "./committed-records";
@@ -17,6 +17,7 @@ export async function settleWorkloads(
   image: MetadataImage,
   former: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
   { store, signal, generation, nowMs }: ClosingOptions,
+  loadSql: LoadSql | undefined,
 ): Promise<Findings> {
   const unreadable = new Map<string, string>();
 
@@ -44,7 +45,10 @@ export async function settleWorkloads(
     }
   }
 
-  const findings = await reviewWorkloads({ read, ...compareWithProgress(image, former) });
+  const findings = await reviewWorkloads(
+    { read, records: workloadsOf(image), ...compareWithProgress(image, former) },
+    loadSql,
+  );
   for (const [name, why] of unreadable) {
     findings.appends.delete(name);
     findings.notes.push(`Schemas, queries or connectors in ${name} were neither checked nor stopped, because ${why}.`);

@@ -1,10 +1,9 @@
 // The health checks that only a process itself can run. They read the metrics of the matching alerts, with the same thresholds.
-import type { HealthFinding, NodeId } from "@moldau/base";
+import { certificateFindings, type HealthFinding, type NodeId } from "@moldau/base";
 import type { Metrics } from "@moldau/telemetry";
 import { type LoadHistory, STEP_MS } from "./load-history";
 import type { PipelineFacts } from "./pipeline-facts";
 
-const CERTIFICATE_DAYS_MIN = 14;
 const METADATA_LAG_SECONDS_MAX = 300;
 const BUSY = { share: 0.9, steps: 300_000 / STEP_MS };
 
@@ -33,11 +32,8 @@ export function processFacts({ nodeId, metrics, history, nowMs }: Process): Part
       days: (seconds - nowMs / 1000) / 86_400,
     })),
   ];
-  for (const { of, days } of certificates) {
-    if (days < 0) add("certificates", "degraded", `the certificate of ${of} has expired`);
-    else if (days < CERTIFICATE_DAYS_MIN)
-      add("certificates", "warning", `the certificate of ${of} expires in ${days.toFixed(1)} days`);
-  }
+  for (const { of, days } of certificates)
+    findings.push(...certificateFindings(days, { holder: of, subject: String(nodeId) }));
   if (exceeds("moldau_remote_storage_fenced", 0))
     add("bucket", "degraded", "another cluster owns the bucket, so this cluster uploads nothing");
   else if (exceeds("moldau_remote_storage_metadata_lag_seconds", METADATA_LAG_SECONDS_MAX))

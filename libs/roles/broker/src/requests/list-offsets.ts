@@ -1,10 +1,10 @@
 import { KafkaError } from "@moldau/base";
 import type { OffsetsPartition, OffsetsReply, OffsetsRequest, OffsetsResult } from "@moldau/contracts";
 import { CompressionError } from "@moldau/compression";
-import { CorruptBatchError } from "@moldau/record-batch";
+import { CorruptBatchError, isControl, readBatchHeader } from "@moldau/record-batch";
 import { mapInTurns, within } from "@moldau/host";
 import type { ReaderKind } from "@moldau/partition";
-import { StorageError } from "@moldau/segment-store";
+import { type PartitionLog, StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
 import { RemoteOffsets } from "../tiering/remote-offsets";
 
@@ -15,6 +15,8 @@ const MAX_TIMESTAMP = -3;
 const EARLIEST_LOCAL = -4;
 const LATEST_TIERED = -5;
 const EARLIEST_PENDING_UPLOAD = -6;
+
+const MARKER_BYTES_MAX = 256;
 
 type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel"> & { timeoutMs?: number };
 
@@ -71,6 +73,10 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
     }
     if (timestamp === LATEST) {
       if (latest.error !== KafkaError.NONE) return answer(latest.error);
+      if (asked.markersMax) {
+        const floor = Math.max(replica.logStartOffset, latest.offset - asked.markersMax);
+        return answer(KafkaError.NONE, { offset: await offsetBeforeMarkers(log, { floor, end: latest.offset }) });
+      }
       return answer(KafkaError.NONE, { offset: latest.offset, leaderEpoch: log.leaderEpochs.latest()?.epoch });
     }
     const found =
@@ -90,4 +96,23 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
     if (hosted.isMoving || hosted.log !== log) return hosted.whenIdle().then(() => listOffset(core, request, asked));
     return answer(failure.code);
   }
+}
+
+/** A marker is small, so a batch that exceeds the limit of the read has records. */
+async function offsetBeforeMarkers(
+  log: PartitionLog,
+  { floor, end }: Record<"floor" | "end", number>,
+): Promise<number> {
+  for (let offset = end; offset > floor; offset--) {
+    const read = await log.read({
+      fetchOffset: offset - 1,
+      upToOffset: offset,
+      maxBytes: MARKER_BYTES_MAX,
+      atLeastOne: false,
+    });
+    const isMarker = read.sizeBytes > 0 && isControl(readBatchHeader(read.chunks[0]!, 0).attributes);
+    read.release();
+    if (!isMarker) return offset;
+  }
+  return floor;
 }

@@ -9,6 +9,7 @@ import type { WheelTimer } from "../timer-wheel";
 import { DeadLetterWriter } from "./dead-letter-writer";
 import { DurableRecords, nowOf, rejectionOf, sleep } from "./durable-records";
 import { initialOffset, settingsOf } from "./group-settings";
+import { reportLostJobs } from "./lost-jobs-incident";
 import { PageCache } from "./page-cache";
 import { isCoordinatorUnavailable, type ReadOutcome } from "./persister";
 import { readableOffset, readPage } from "./read-page";
@@ -268,6 +269,7 @@ export class LedSharePartition implements RecordSource {
     const skipped = records.onLogStartOffset(logStartOffset);
     if (skipped === 0) return;
     this.host.metrics.expiredRecords.cell(this.key.groupId, this.hosted.topic).value += skipped;
+    void reportLostJobs(this.host.context, { groupId: this.key.groupId, topic: this.hosted.topic });
     this.host.log.warn(
       { groupId: this.key.groupId, partition: name, skipped, logStartOffset },
       "records were deleted before a share group finished them; check the topic's retention and the group's lag",

@@ -4,7 +4,6 @@
  */
 import { ZERO_UUID } from "@moldau/base";
 import { type OffsetCommitRequest, readOffsetCommitRequest, writeOffsetCommitResponse } from "@moldau/protocol";
-import { mirrorErrorOfCommit } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   callerOf,
@@ -45,9 +44,7 @@ export const offsetCommit: ApiHandler = async (call, context, signal) => {
     },
     textOf: ({ committedMetadata }) => Buffer.byteLength(committedMetadata ?? ""),
     async decide(topics) {
-      const { groupId, generationIdOrMemberEpoch: generation } = body;
-      const held = mirrorErrorOfCommit(call, context, { groupId, generation });
-      if (held !== NONE) return held;
+      const { groupId } = body;
       const ask = { caller, body: { ...body, topics } };
       const answer = await shards.ask(groupId, "commitOffsets", ask, signal);
       return "refused" in answer ? answer.refused : (answer.reply.topics ?? []);

@@ -7,7 +7,6 @@ import {
   readJoinGroupRequest,
   writeJoinGroupResponse,
 } from "@moldau/protocol";
-import { isHeldByMirror } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   callerOf,
@@ -17,7 +16,6 @@ import {
   GROUP_AUTHORIZATION_FAILED,
   mayUseGroup,
   READ,
-  restoreHoldOf,
 } from "./api";
 
 const nullNameSince = 7;
@@ -25,15 +23,10 @@ const nullNameSince = 7;
 export const joinGroup: ApiHandler = async (call, context, signal) => {
   const { shards, random } = context;
   const body = decode(call, readJoinGroupRequest);
-  if (!mayUseGroup(call, context, READ, body.groupId) || restoreHoldOf(context, body.groupId) !== undefined) {
+  if (!mayUseGroup(call, context, READ, body.groupId)) {
     const protocolName = noName(call.apiVersion);
     const refused = { errorCode: GROUP_AUTHORIZATION_FAILED, generationId: -1, protocolName };
     return encode(call, writeJoinGroupResponse, refused);
-  }
-  if (isHeldByMirror(context, body.groupId)) {
-    // Clients join again after this error. After an error of the coordinator, kafkajs and moldau/client give up early.
-    const held = { errorCode: KafkaError.UNKNOWN_MEMBER_ID, generationId: -1, protocolName: noName(call.apiVersion) };
-    return encode(call, writeJoinGroupResponse, held);
   }
   const caller = callerOf(call);
   const newMemberId = `${body.groupInstanceId ?? caller.clientId}-${hyphenated(randomUuid(random))}`;

@@ -4,16 +4,12 @@
  */
 import { KafkaError } from "@moldau/base";
 import { readHeartbeatRequest, writeHeartbeatResponse } from "@moldau/protocol";
-import { isHeldByMirror } from "../groups/mirror-gate";
 import { type ApiHandler, decode, encode, GROUP_AUTHORIZATION_FAILED, mayUseGroup, NONE, READ } from "./api";
 
 export const heartbeat: ApiHandler = async (call, context, signal) => {
   const body = decode(call, readHeartbeatRequest);
   if (!mayUseGroup(call, context, READ, body.groupId)) {
     return encode(call, writeHeartbeatResponse, { errorCode: GROUP_AUTHORIZATION_FAILED });
-  }
-  if (isHeldByMirror(context, body.groupId)) {
-    return encode(call, writeHeartbeatResponse, { errorCode: KafkaError.UNKNOWN_MEMBER_ID });
   }
   const answer = await context.shards.ask(body.groupId, "heartbeat", { body }, signal);
   if (!("refused" in answer)) return encode(call, writeHeartbeatResponse, answer.reply);

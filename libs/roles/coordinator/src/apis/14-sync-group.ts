@@ -5,7 +5,6 @@
  */
 import { KafkaError } from "@moldau/base";
 import { readSyncGroupRequest, writeSyncGroupResponse } from "@moldau/protocol";
-import { isHeldByMirror } from "../groups/mirror-gate";
 import { type ApiHandler, decode, encode, GROUP_AUTHORIZATION_FAILED, mayUseGroup, READ } from "./api";
 
 const NAMES_PROTOCOL_SINCE_VERSION = 5;
@@ -18,9 +17,6 @@ export const syncGroup: ApiHandler = async (call, context, signal) => {
   }
   if (!mayUseGroup(call, context, READ, body.groupId)) {
     return encode(call, writeSyncGroupResponse, { errorCode: GROUP_AUTHORIZATION_FAILED });
-  }
-  if (isHeldByMirror(context, body.groupId)) {
-    return encode(call, writeSyncGroupResponse, { errorCode: KafkaError.UNKNOWN_MEMBER_ID });
   }
   const answer = await shards.ask(body.groupId, "sync", { body }, signal);
   if (!("refused" in answer)) return encode(call, writeSyncGroupResponse, answer.reply);

@@ -13,7 +13,6 @@ import {
   writeTxnOffsetCommitResponse,
 } from "@moldau/protocol";
 import { PeerUnavailable } from "@moldau/rpc";
-import { mirrorErrorOfCommit } from "../groups/mirror-gate";
 import {
   type ApiContext,
   type ApiHandler,
@@ -93,8 +92,6 @@ async function commit(
     const refusal = await verify(body, adds, context, signal);
     if (refusal !== NONE) return refusal;
   }
-  const held = mirrorErrorOfCommit(call, context, { groupId, generation: body.generationId });
-  if (held !== NONE) return held;
   const ask = { body, apiVersion, guard: guarded.reply.guard };
   const answer = await context.shards.ask(groupId, "commitTransactionalOffsets", ask, signal);
   if ("refused" in answer) return answer.refused;

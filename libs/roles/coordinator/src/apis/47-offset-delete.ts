@@ -1,7 +1,6 @@
 /** OffsetDelete, version 0 (KIP-496). Topics and partitions that do not exist get their error here. */
 import type { KafkaErrorCode } from "@moldau/base";
 import { readOffsetDeleteRequest, writeOffsetDeleteResponse } from "@moldau/protocol";
-import { mirrorErrorOfCopy } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   decode,
@@ -28,8 +27,6 @@ export const offsetDelete: ApiHandler = async (call, context, signal) => {
   const mayRead = topicRights(call, context, READ);
   const now = image();
   const ask = async (topics: typeof body.topics) => {
-    const stale = mirrorErrorOfCopy(call, context, body.groupId);
-    if (stale !== NONE) return { errorCode: stale };
     const answer = await shards.ask(body.groupId, "deleteOffsets", { body: { ...body, topics } }, signal);
     return "refused" in answer ? { errorCode: answer.refused } : answer.reply;
   };

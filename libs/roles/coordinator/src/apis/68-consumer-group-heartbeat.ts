@@ -1,7 +1,6 @@
 /** ConsumerGroupHeartbeat, versions 0–1 (KIP-848). v1 adds member ids chosen by clients (KIP-1082) and regular expressions. */
 import { KafkaError, type KafkaErrorCode, randomUuid } from "@moldau/base";
 import { readConsumerGroupHeartbeatRequest, writeConsumerGroupHeartbeatResponse } from "@moldau/protocol";
-import { mirrorErrorOfHeartbeat } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   callerOf,
@@ -30,8 +29,6 @@ export const consumerGroupHeartbeat: ApiHandler = async (call, context, signal) 
     if (!body.subscribedTopicNames.every(topicRights(call, context, DESCRIBE)))
       return refuse(TOPIC_AUTHORIZATION_FAILED);
   }
-  const held = mirrorErrorOfHeartbeat(context, body);
-  if (held !== KafkaError.NONE) return refuse(held);
   topics.heardFrom(body.groupId, requesterOf(call));
   const ask = { caller: callerOf(call), body, newMemberId: randomUuid(random) };
   const answer = await shards.ask(body.groupId, "consumerHeartbeat", ask, signal);

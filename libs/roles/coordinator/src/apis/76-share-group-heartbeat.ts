@@ -5,7 +5,6 @@
 import { KafkaError } from "@moldau/base";
 import { sortInTurns, within } from "@moldau/host";
 import { readShareGroupHeartbeatRequest, writeShareGroupHeartbeatResponse } from "@moldau/protocol";
-import { mirrorErrorOfHeartbeat } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   callerOf,
@@ -32,8 +31,6 @@ export const shareGroupHeartbeat: ApiHandler = async (call, context, signal) => 
     const mayDescribe = topicRights(call, context, DESCRIBE);
     if (!body.subscribedTopicNames.every(mayDescribe)) return reject(TOPIC_AUTHORIZATION_FAILED);
   }
-  const held = mirrorErrorOfHeartbeat(context, body);
-  if (held !== KafkaError.NONE) return reject(held);
   const ask = (mayInitialize: boolean) =>
     shards.ask(groupId, "shareHeartbeat", { caller: callerOf(call), body, mayInitialize }, signal);
   let answer = await ask(true);

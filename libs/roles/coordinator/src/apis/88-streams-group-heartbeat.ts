@@ -6,7 +6,6 @@ import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base"
 import { shortenText, StatusCode, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
 import { readStreamsGroupHeartbeatRequest, writeStreamsGroupHeartbeatResponse } from "@moldau/protocol";
-import { mirrorErrorOfHeartbeat } from "../groups/mirror-gate";
 import { createStreamsTopics } from "../groups/create-streams-topics";
 import {
   type ApiHandler,
@@ -17,7 +16,6 @@ import {
   GROUP_AUTHORIZATION_FAILED,
   mayUseGroup,
   READ,
-  restoreHoldOf,
   TOPIC_AUTHORIZATION_FAILED,
   topicRights,
 } from "./api";
@@ -36,17 +34,13 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   const disabled = context.whyNoStreamsGroups();
   if (disabled !== undefined) return reject(KafkaError.UNSUPPORTED_VERSION, disabled);
   if (!mayUseGroup(call, context, READ, body.groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
-  const hold = restoreHoldOf(context, body.groupId);
-  if (hold !== undefined) return reject(GROUP_AUTHORIZATION_FAILED, hold);
   const topics = topicsOfTopology(body.topology?.subtopologies ?? []);
   const problem = topicsProblem(topics);
   if (problem !== undefined) return reject(KafkaError.STREAMS_INVALID_TOPOLOGY, problem);
   if (!topics.every(topicRights(call, context, DESCRIBE))) return reject(TOPIC_AUTHORIZATION_FAILED);
-  const held = mirrorErrorOfHeartbeat(context, body);
-  if (held !== KafkaError.NONE) return reject(held);
 
   const answer = await context.shards.ask(body.groupId, "streamsHeartbeat", { caller: callerOf(call), body }, signal);
-  if ("refused" in answer) return reject(answer.refused);
+  if ("refused" in answer) return reject(answer.refused, answer.message);
   const { missingTopics = [], ...response } = answer.reply;
   const failure = missingTopics.length === 0 ? undefined : await createStreamsTopics(call, context, missingTopics);
   const status = response.status.map((each) =>

@@ -5,7 +5,6 @@
  */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { readAlterShareGroupOffsetsRequest, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
-import { mirrorErrorOfCommit } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   decode,
@@ -25,8 +24,6 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
   const reject = (errorCode: number) => encode(call, writeAlterShareGroupOffsetsResponse, { errorCode });
   if (!mayUseGroup(call, context, READ, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
   if (groupId === "" || !fitsRecord(groupId)) return reject(KafkaError.INVALID_GROUP_ID);
-  const held = mirrorErrorOfCommit(call, context, { groupId });
-  if (held !== NONE) return reject(held);
   const mayRead = topicRights(call, context, READ);
   const responses = topics.map(({ topicName, partitions }) => {
     const isAllowed = mayRead(topicName);
@@ -52,7 +49,7 @@ export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
   const outcomes = await context.share.groups.reset(
     groupId,
     valid.map(({ offset }) => offset),
-    { keepFinished },
+    { keepFinished, shards: context.shards },
   );
   if (!Array.isArray(outcomes)) return encode(call, writeAlterShareGroupOffsetsResponse, outcomes);
   // Admin clients retry this error only if it is the group's.

@@ -1,7 +1,6 @@
 /** DeleteShareGroupOffsets, version 0 (KIP-932): deletes an empty group's state for whole topics. */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
 import { readDeleteShareGroupOffsetsRequest, writeDeleteShareGroupOffsetsResponse } from "@moldau/protocol";
-import { mirrorErrorOfCopy } from "../groups/mirror-gate";
 import {
   type ApiHandler,
   decode,
@@ -20,15 +19,13 @@ export const deleteShareGroupOffsets: ApiHandler = async (call, context) => {
   const reject = (errorCode: number) => encode(call, writeDeleteShareGroupOffsetsResponse, { errorCode });
   if (!mayUseGroup(call, context, DELETE, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
   if (groupId === "") return reject(KafkaError.INVALID_GROUP_ID);
-  const stale = mirrorErrorOfCopy(call, context, groupId);
-  if (stale !== KafkaError.NONE) return reject(stale);
   const mayRead = topicRights(call, context, READ);
   const asked = topics.map(({ topicName }) => {
     const isAllowed = mayRead(topicName);
     return { topicName, isAllowed, topicId: isAllowed ? context.image().topicsByName.get(topicName)?.id : undefined };
   });
   const topicIds = asked.flatMap(({ topicId }) => topicId ?? []);
-  const outcomes = await context.share.groups.deleteOffsets(groupId, topicIds);
+  const outcomes = await context.share.groups.deleteOffsets(groupId, topicIds, context.shards);
   if (!(outcomes instanceof Map)) return encode(call, writeDeleteShareGroupOffsetsResponse, outcomes);
   const responses = asked.map(({ topicName, isAllowed, topicId }) => {
     const outcome = outcomes.get(topicId ?? ZERO_UUID);

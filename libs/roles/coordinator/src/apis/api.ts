@@ -1,4 +1,4 @@
-import { type Clock, KafkaError, type NodeId, type Random, STOPPED_BY_RESTORE } from "@moldau/base";
+import { type Clock, KafkaError, type NodeId, type Random } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
 import type { Caller } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
@@ -86,19 +86,6 @@ export function mayUseGroup(
   groupId: string,
 ): boolean {
   return access.allows(requesterOf(call), operation, AclResourceType.GROUP, groupId);
-}
-
-/**
- * Why no member may join the group of a streams application that a restore has stopped; undefined for other groups. Java
- * applications do not look for the marker topic, but stop after GROUP_AUTHORIZATION_FAILED.
- */
-export function restoreHoldOf(context: Pick<ApiContext, "image">, groupId: string): string | undefined {
-  const marker = groupId + STOPPED_BY_RESTORE;
-  if (!context.image().topicsByName.has(marker)) return undefined;
-  return (
-    `A restore has stopped ${groupId}, because its offsets and state may disagree with the restored topics. ` +
-    `Reset the application, or run "moldau topic delete ${marker}" to accept its state.`
-  );
 }
 
 /** Whether the client may do this with the transactional id. */

@@ -1,6 +1,6 @@
 // This coordinator's groups, for the health checks and the pipeline's graph. They are computed on request, from the
 // figures that the lag metrics already have.
-import type { Clock } from "@moldau/base";
+import { type Clock, isStreamsMetadata } from "@moldau/base";
 import { type GroupState, readPartitions } from "@moldau/groups";
 import { type GroupFacts, LoopTurn } from "@moldau/host";
 import type { Metrics } from "@moldau/telemetry";
@@ -34,8 +34,6 @@ const CLIENT_IDS_MAX = 1_000;
 /** Longer than the usual commit intervals. */
 const RATE_WINDOW_MS = 30_000;
 const STREAMS_PROTOCOLS = ["stream", "moldau-streams"];
-/** The version and timestamp of Kafka Streams' TopicPartitionMetadata in base64, which identify a group without members too. */
-const STREAMS_METADATA = /^A(?:[Qg]AA|[fv]\/\/)[\w+/]{8}/;
 
 export class GroupFactsReader {
   private progress = new Map<string, { older: Sample; newer: Sample; changed: Sample; clientIds: string[] }>();
@@ -71,13 +69,11 @@ export class GroupFactsReader {
       draft.position += committed;
       const commit = state.offset(groupId, topic, partition);
       if (commit) draft.quietMs = Math.min(draft.quietMs ?? Infinity, nowMs - commit.commitTimestampMs);
-      if (STREAMS_METADATA.test(commit?.metadata ?? "")) facts.kind = "streams";
+      if (isStreamsMetadata(commit?.metadata ?? "")) facts.kind = "streams";
       const lag = this.parts.tracker.lagOf({ topicId, partition }, committed, nowMs);
       if (lag === undefined) continue;
       facts.lag = (facts.lag ?? 0) + lag.records;
-      // Many clients do not commit past the marker that ends a transaction.
-      const mayBeMarker = lag.records === 1 && facts.members > 0;
-      facts.lagSeconds = Math.max(facts.lagSeconds ?? 0, mayBeMarker ? 0 : lag.seconds);
+      facts.lagSeconds = Math.max(facts.lagSeconds ?? 0, lag.seconds);
     }
   }
 

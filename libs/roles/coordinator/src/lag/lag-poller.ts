@@ -3,7 +3,7 @@ import { type GroupState, readPartitions } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
-import type { LagTracker, TrackedPartition } from "./lag-tracker";
+import { type LagTracker, MARKERS_MAX, type TrackedPartition } from "./lag-tracker";
 
 export interface LagPollerContext {
   readonly nodeId: NodeId;
@@ -21,6 +21,7 @@ interface LedPartition extends TrackedPartition {
   readonly leaderEpoch: number;
   /** A group has no committed offset for it. */
   needsStart: boolean;
+  readonly committed: number[];
 }
 
 const LEADERS_AT_ONCE = 8;
@@ -62,6 +63,8 @@ export class LagPoller {
           const uncommitted = some.filter(({ needsStart }) => needsStart);
           await this.ask(leader, uncommitted, EARLIEST);
           await this.ask(leader, some, LATEST);
+          const nearEnd = some.filter((each) => this.tracker.needsMarkers(each, each.committed));
+          await this.ask(leader, nearEnd, LATEST, MARKERS_MAX);
         }
       }
     };
@@ -94,18 +97,33 @@ export class LagPoller {
         const key = `${topic.id}:${partition}`;
         let entry = seen.get(key);
         if (entry === undefined) {
-          seen.set(key, (entry = { topicId: topic.id, partition, leaderEpoch: known.leaderEpoch, needsStart: false }));
+          seen.set(
+            key,
+            (entry = {
+              topicId: topic.id,
+              partition,
+              leaderEpoch: known.leaderEpoch,
+              needsStart: false,
+              committed: [],
+            }),
+          );
           let led = byLeader.get(known.leader);
           if (led === undefined) byLeader.set(known.leader, (led = []));
           led.push(entry);
         }
         if (committed === undefined) entry.needsStart = true;
+        else entry.committed.push(committed);
       }
     }
     return byLeader;
   }
 
-  private async ask(leader: NodeId, partitions: readonly LedPartition[], timestamp: number): Promise<void> {
+  private async ask(
+    leader: NodeId,
+    partitions: readonly LedPartition[],
+    timestamp: number,
+    markersMax?: number,
+  ): Promise<void> {
     if (leader < 0 || partitions.length === 0) return;
     const { peers, nodeId, nowMs, log } = this.context;
     const { signal } = this.stopping;
@@ -120,6 +138,7 @@ export class LagPoller {
             partition,
             currentLeaderEpoch: leaderEpoch,
             timestamp,
+            markersMax,
           })),
         },
         { traceparent: "", deadlineMs: ASK_TIMEOUT_MS, callerNodeId: nodeId, signal },
@@ -128,6 +147,7 @@ export class LagPoller {
       for (const { topicId, partition, errorCode, offset } of reply.partitions) {
         if (errorCode !== KafkaError.NONE || offset < 0) continue;
         if (timestamp === EARLIEST) this.tracker.started({ topicId, partition }, offset);
+        else if (markersMax) this.tracker.endsWithMarkers({ topicId, partition }, offset);
         else this.tracker.ended({ topicId, partition }, now, offset);
       }
     } catch (error) {

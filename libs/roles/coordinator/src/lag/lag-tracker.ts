@@ -13,11 +13,16 @@ export interface Lag {
   readonly seconds: number;
 }
 
+/** Each transactional producer of a partition may have left a marker at its end. */
+export const MARKERS_MAX = 64;
+
 /** Recent end offsets of the partitions that groups read. */
 export class LagTracker {
   private readonly histories = new Map<string, OffsetHistory>();
   /** Log start offsets, of the partitions for which a group has no committed offset. */
   private readonly starts = new Map<string, number>();
+  /** The last run of transaction markers that has ended a log, and the end offset at which the log was last examined. */
+  private readonly markers = new Map<string, { from: number; to: number; examinedEnd: number }>();
 
   started(partition: TrackedPartition, logStartOffset: number): void {
     this.starts.set(keyOf(partition), logStartOffset);
@@ -27,23 +32,43 @@ export class LagTracker {
     const key = keyOf(partition);
     let history = this.histories.get(key);
     if (history === undefined) this.histories.set(key, (history = new OffsetHistory()));
+    // A truncation may have replaced the markers.
+    if (endOffset < (history.endOffset ?? 0)) this.markers.delete(key);
     history.add(timeMs, endOffset);
+  }
+
+  /** Whether only markers may follow one of these offsets. Many clients do not commit past a marker. */
+  needsMarkers(partition: TrackedPartition, committed: readonly number[]): boolean {
+    const end = this.histories.get(keyOf(partition))?.endOffset;
+    if (end === undefined || this.markers.get(keyOf(partition))?.examinedEnd === end) return false;
+    return committed.some((offset) => offset < end && offset >= end - MARKERS_MAX);
+  }
+
+  /** There are only markers between `from` and the last known end offset. */
+  endsWithMarkers(partition: TrackedPartition, from: number): void {
+    const key = keyOf(partition);
+    const end = this.histories.get(key)?.endOffset;
+    if (end === undefined) return;
+    const run = (from < end ? undefined : this.markers.get(key)) ?? { from, to: end };
+    this.markers.set(key, { from: run.from, to: run.to, examinedEnd: end });
   }
 
   /** Removes all other partitions. */
   keepOnly(partitions: Iterable<TrackedPartition>): void {
     const kept = new Set<string>();
     for (const partition of partitions) kept.add(keyOf(partition));
-    for (const key of [...this.histories.keys()]) if (!kept.has(key)) this.histories.delete(key);
-    for (const key of [...this.starts.keys()]) if (!kept.has(key)) this.starts.delete(key);
+    for (const map of [this.histories, this.starts, this.markers])
+      for (const key of map.keys()) if (!kept.has(key)) map.delete(key);
   }
 
   /** Without a committed offset, the lag begins at the log start offset. Undefined if an offset is unknown. */
   lagOf(partition: TrackedPartition, committedOffset: number | undefined, nowMs: number): Lag | undefined {
     const history = this.histories.get(keyOf(partition));
     const end = history?.endOffset;
-    const from = committedOffset ?? this.starts.get(keyOf(partition));
+    let from = committedOffset ?? this.starts.get(keyOf(partition));
     if (history === undefined || end === undefined || from === undefined) return undefined;
+    const run = this.markers.get(keyOf(partition));
+    if (run && from >= run.from && from < run.to) from = run.to;
     const records = Math.max(end - from, 0);
     const since = records === 0 ? undefined : history.writtenAtMs(from);
     return { records, seconds: since === undefined ? 0 : Math.max(nowMs - since, 0) / 1_000 };

@@ -13,7 +13,7 @@ describe("the lag of groups", () => {
     await commit(one, "audit", 100);
     const asked = cluster.offsetsAsked.length;
     await until(() => cluster.offsetsAsked.length > asked + 1);
-    const latest = cluster.offsetsAsked.at(-1)!;
+    const latest = cluster.offsetsAsked.findLast(({ partitions }) => !partitions[0]!.markersMax)!;
     expect(latest.partitions).toEqual([{ topicId: ORDERS_ID, partition: 0, currentLeaderEpoch: 0, timestamp: -1 }]);
 
     const text = await cluster.telemetry.metrics.render();

@@ -59,6 +59,7 @@ export interface OwnedShardContext<Event> {
 /** The call was rejected before the state machine handled it; the client receives this error code. */
 export interface Refusal {
   readonly refused: KafkaErrorCode;
+  readonly message?: string;
 }
 export type Answer<T> = { readonly reply: T } | Refusal;
 

@@ -38,13 +38,13 @@ export class ShareGroups {
     return queued;
   }
 
-  /** Returns an outcome for each partition, or one for the group. */
+  /** Returns an outcome for each partition, or one for the group. `shards` are those of the request, with its holds. */
   reset(
     groupId: string,
     offsets: readonly PartitionStart[],
-    options: { keepFinished: boolean },
+    { shards, ...options }: { keepFinished: boolean; shards: GroupShards },
   ): Promise<Outcome | Outcome[]> {
-    const { shards, state } = this.context;
+    const { state } = this.context;
     return this.inTurn(groupId, async () => {
       const begun = await shards.ask(groupId, "shareBeginReset", { groupId, partitions: toAssignment(offsets) });
       if ("refused" in begun) return { errorCode: begun.refused };
@@ -57,8 +57,12 @@ export class ShareGroups {
   }
 
   /** Returns an outcome for each of the topics that had state, or one for the group. */
-  deleteOffsets(groupId: string, topicIds: readonly Uuid[]): Promise<Outcome | Map<Uuid, Outcome>> {
-    return this.inTurn(groupId, () => this.deleteState(groupId, topicIds));
+  deleteOffsets(
+    groupId: string,
+    topicIds: readonly Uuid[],
+    shards: GroupShards,
+  ): Promise<Outcome | Map<Uuid, Outcome>> {
+    return this.inTurn(groupId, () => this.deleteState(groupId, topicIds, shards));
   }
 
   /** Deletes the state and then the group. Undefined if the id does not belong to a share group. */
@@ -98,8 +102,12 @@ export class ShareGroups {
     await shards.ask(groupId, "shareEndInitialize", { groupId, partitions });
   }
 
-  private async deleteState(groupId: string, topicIds: readonly Uuid[] | null): Promise<Outcome | Map<Uuid, Outcome>> {
-    const { shards, state, image } = this.context;
+  private async deleteState(
+    groupId: string,
+    topicIds: readonly Uuid[] | null,
+    shards = this.context.shards,
+  ): Promise<Outcome | Map<Uuid, Outcome>> {
+    const { state, image } = this.context;
     const begun = await shards.ask(groupId, "shareBeginDelete", { groupId, topicIds });
     if ("refused" in begun) return { errorCode: begun.refused };
     if (!Array.isArray(begun.reply)) return begun.reply;

@@ -1,44 +1,65 @@
 // Combines the facts of all processes with the metadata into the stages of the pipeline and the findings about it.
 import {
+  certificateFindings,
   countText,
   GROUP_CHECKS,
   type HealthCheckName,
   type HealthFinding,
   isServiceTopic,
+  openIncidentsOf,
   type PipelineDescription,
   restoreFindings,
   SERVICE_KINDS,
+  SERVICE_TITLES,
+  stateTopicsByApplication,
+  WORKLOAD_TITLES,
+  type WorkloadId,
+  type WorkloadRecord,
 } from "@moldau/base";
 import type { GatheredFacts } from "@moldau/host";
-import { ConfigResourceType, type MetadataImage, mirrorsOf, type TopicImage } from "@moldau/metadata";
+import {
+  ConfigResourceType,
+  type MetadataImage,
+  mirrorsOf,
+  type TopicImage,
+  workloadOf,
+  workloadsOf,
+} from "@moldau/metadata";
 import { clientStages } from "./client-stages";
 import { groupStage } from "./group-stages";
 import { serviceStages } from "./service-stages";
 import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
+import { isReporting, withStoredServices } from "./stored-services";
+import { workloadFindings } from "./workload-findings";
 
 /** The whole cluster, before it is filtered for a caller. */
 export interface Pipeline extends Pick<PipelineDescription, "counts" | "omitsClients"> {
   stages: Stage[];
   /** The findings that belong to no stage. */
   findings: HealthFinding[];
+  /** The records that have findings of their own. */
+  troubled: WorkloadRecord[];
 }
 
-/** The suffixes with which Kafka Streams names its internal topics. */
-const STREAMS_TOPIC = /-(?:changelog|repartition|subscription-(?:registration|response)(?:-\d+)?-topic)$/i;
 const MISSING = {
   "no response": "does not respond",
   "no listener": "has not reported its state",
   "earlier release": "runs a release that does not report its state",
 };
 
-export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pipeline {
+/** `uptimeMs`: for how long this gateway has been receiving reports. */
+export function examinePipeline(facts: GatheredFacts, image: MetadataImage, uptimeMs: number): Pipeline {
   const lacksGateway = facts.missing.some(({ roles }) => roles.includes("gateway"));
   const omitsClients = lacksGateway || facts.overflowing.length > 0;
   // The brokers' rates include transaction markers, but also dead letters, which pass no gateway.
   const produced = omitsClients ? [] : facts.flows.filter(({ direction, rate }) => direction === "produce" && rate > 0);
   const topicRates = new Map([...sums(facts.topicRates), ...sums(produced.map(({ topic, rate }) => [topic, rate]))]);
   const groups = new Map(facts.groups.map((group) => [group.groupId, group]));
-  const services = serviceStages(facts.services, groups, lacksGateway);
+  const records = workloadsOf(image);
+  const hasTopic = (name: string) => image.topicsByName.has(name);
+  const { sightings, absent } = withStoredServices(facts.services, { records, hasTopic, uptimeMs });
+  for (const id of absent.flatMap((record) => record.groups)) if (groups.get(id)?.members === 0) groups.delete(id);
+  const services = serviceStages(sightings, groups, lacksGateway);
   for (const stage of services) checkInputs(stage, image);
   const owned = new Set(services.flatMap(({ view }) => view.internalGroups));
   const around = {
@@ -47,12 +68,14 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
     failedJobs: sums(facts.failedJobs),
     lostJobs: sums(facts.lostJobs),
     configOf: (groupId: string) => image.configs(ConfigResourceType.GROUP, groupId),
+    recordOf: (workload: WorkloadId) => workloadOf(image, workload),
   };
   const readers = [...groups.values()]
     .filter(({ groupId, topics, kind }) => !owned.has(groupId) && (topics.length > 0 || kind === "queue"))
     .map((group) => groupStage(group, around));
   const owners = [...services, ...readers];
-  const topics = foldTopics(owners, image);
+  for (const stage of owners) showIncidents(stage, image);
+  const topics = foldTopics(owners, image, records);
   const clients = clientStages(
     facts.flows.filter(({ topic }) => topics.has(topic)),
     owners,
@@ -66,14 +89,21 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
   for (const same of groupBy([...owners, ...clients], ({ view }) => view.id).values())
     for (const [i, { view }] of same.entries()) if (i > 0) view.id = `${i}:${view.id}`;
 
+  const certificates = sightings
+    .filter(isReporting)
+    .flatMap(({ report: { kind, instance, certificateDays = [] } }) =>
+      certificateDays.map((days) => ({ days, holder: `the ${SERVICE_TITLES[kind]} ${instance}`, subject: kind })),
+    );
   const counts: Pipeline["counts"] = {
-    certificates: facts.certificateDays.length,
+    certificates: facts.certificateDays.length + certificates.length,
+    incidents: records.length,
     mirrors: mirrorsOf(image).size,
     replication: sumOf([...image.topicsByName.values()], ({ partitions }) => partitions.length),
   };
   for (const { check } of owners) if (check) counts[check] = (counts[check] ?? 0) + 1;
   const findings = [
     ...facts.findings,
+    ...certificates.flatMap((each) => certificateFindings(each.days, each)),
     ...nodeFindings(image),
     ...restoreFindings(image.topicsByName.keys()),
     ...facts.missing.flatMap(missingFindings),
@@ -84,6 +114,7 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage): Pip
   return {
     stages: [...owners, ...clients, ...Array.from(topics.values(), (topic) => topicStage(topic, topicRates))],
     findings,
+    troubled: records.filter((record) => workloadFindings(record, image).length > 0),
     counts,
     omitsClients,
   };
@@ -98,8 +129,27 @@ function checkInputs(stage: Stage, { topicsByName }: MetadataImage): void {
   stage.cause = absent.join(", ");
 }
 
+/** The incidents are findings of their own, which also cover workloads without a stage. */
+function showIncidents(stage: Stage, image: MetadataImage): void {
+  const record = stage.workload && workloadOf(image, stage.workload);
+  const open = record ? openIncidentsOf(record) : [];
+  if (open.length === 0 || stage.level !== undefined) return;
+  mark(
+    stage,
+    "failed",
+    undefined,
+    `${WORKLOAD_TITLES[record!.kind]} ${record!.name} has ${countText(open.length, "open incident")}`,
+  );
+  stage.cause = `${open[0]!.message} ${open[0]!.repair}`;
+  stage.isPartial ||= record!.isPartial;
+}
+
 /** Gives the internal topics to their owners, and returns the other topics. */
-function foldTopics(owners: readonly Stage[], { topicsByName }: MetadataImage): Map<string, TopicImage> {
+function foldTopics(
+  owners: readonly Stage[],
+  { topicsByName }: MetadataImage,
+  records: readonly WorkloadRecord[],
+): Map<string, TopicImage> {
   const applications = new Map<string | undefined, Stage>();
   const topics = new Map(topicsByName);
   for (const stage of owners) {
@@ -108,14 +158,10 @@ function foldTopics(owners: readonly Stage[], { topicsByName }: MetadataImage): 
     if (view.kind === "query") applications.set(view.internalGroups[0], stage);
     view.internalTopics = view.internalTopics.filter((name) => topics.delete(name));
   }
-  for (const { name, internal } of topics.values()) {
-    let owner: Stage | undefined;
-    // The longest application id wins, because one id may be the prefix of another.
-    for (let end = STREAMS_TOPIC.test(name) ? name.length : 0; end > 0 && !owner; end = name.lastIndexOf("-", end - 1))
-      owner = applications.get(name.slice(0, end));
-    owner?.view.internalTopics.push(name);
-    if (owner || internal || isServiceTopic(name)) topics.delete(name);
-  }
+  for (const [id, names] of stateTopicsByApplication(topics.keys(), { records, isGroup: (id) => applications.has(id) }))
+    if (id !== undefined)
+      applications.get(id)?.view.internalTopics.push(...names.filter((name) => topics.delete(name)));
+  for (const { name, internal } of topics.values()) if (internal || isServiceTopic(name)) topics.delete(name);
   return topics;
 }
 

@@ -1,5 +1,5 @@
 // Consumer groups, streams applications and job queues as stages.
-import { countText, durationText } from "@moldau/base";
+import { countText, durationText, isRepartitionTopic, type WorkloadId, type WorkloadRecord } from "@moldau/base";
 import type { GroupFacts } from "@moldau/host";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 
@@ -18,24 +18,33 @@ export interface GroupSurroundings {
   /** Whether a working Connect worker reports its connectors. */
   knowsConnectors: boolean;
   configOf(groupId: string): ReadonlyMap<string, string>;
+  recordOf(workload: WorkloadId): WorkloadRecord | undefined;
 }
 
 export function groupStage(group: GroupFacts, around: GroupSurroundings): Stage {
   const { groupId, members, lagSeconds } = group;
-  const kind = group.kind === "queue" || group.kind === "streams" ? group.kind : "group";
+  const workload = { kind: group.kind === "queue" ? "queue" : "streams", name: groupId } as const;
+  const record = around.recordOf(workload);
+  const kind = group.kind === workload.kind || (record && record.target !== "retired") ? workload.kind : "group";
   const stage = newStage(kind, groupId, { type: "group", name: groupId });
   const { view } = stage;
   stage.check = ({ queue: "queues", streams: "streams", group: "consumers" } as const)[kind];
   stage.clientIds = [...group.clientIds, groupId];
   view.detail = countText(members, kind === "queue" ? "worker" : "member");
-  view.reads = group.topics;
+  stage.workload = workload;
+  view.reads = [...group.topics, ...(record?.inputs ?? [])];
+  view.writes = [...(record?.outputs ?? [])];
   view.lagSeconds = lagSeconds;
   // Commits come in bursts, so the rate of the input is the better estimate while a group keeps up.
   const keepsUp = members > 0 && (lagSeconds ?? 0) < UNATTENDED_SECONDS;
-  const inputs = group.topics.filter((topic) => kind !== "streams" || !topic.endsWith("-repartition"));
+  const inputs = group.topics.filter((topic) => kind !== "streams" || !isRepartitionTopic(topic));
   view.rate = keepsUp ? sumOf(inputs, (topic) => around.topicRates.get(topic) ?? 0) : group.rate;
-  if (kind === "queue") judgeQueue(stage, group, around);
-  else if (kind === "streams") judgeProgress(stage, group, `streams application ${groupId}`, "degraded");
+  const target = members > 0 ? "running" : (record?.target ?? "running");
+  // A program that has stopped cleanly may run on a schedule.
+  const level = target === "running" ? "degraded" : "warning";
+  if (target === "retired") mark(stage, "paused", undefined, `${groupId} is retired`);
+  else if (kind === "queue") judgeQueue(stage, group, around, level);
+  else if (kind === "streams") judgeProgress(stage, group, `streams application ${groupId}`, level);
   else if (members === 0 && around.knowsConnectors && groupId.startsWith("connect-")) judgeLeftover(stage);
   // Many consumers run only now and then, and their groups outlive them.
   else judgeProgress(stage, group, `group ${groupId}`, "warning");
@@ -62,7 +71,8 @@ function judgeLeftover(stage: Stage): void {
   mark(stage, "paused", level, `group ${stage.view.name} belongs to no connector; moldau group delete removes it`);
 }
 
-function judgeQueue(stage: Stage, group: GroupFacts, around: GroupSurroundings): void {
+/** `level` applies if jobs wait without a worker. */
+function judgeQueue(stage: Stage, group: GroupFacts, around: GroupSurroundings, level: Stage["level"]): void {
   const { groupId, members, deadLettersPending, retentionUsed } = group;
   const config = around.configOf(groupId);
   const deadLetterTopic = config.get("errors.deadletterqueue.topic.name");
@@ -76,7 +86,7 @@ function judgeQueue(stage: Stage, group: GroupFacts, around: GroupSurroundings):
   const waitedSeconds = group.lag && !isPaused ? seconds : 0;
   const backlog = `${countText(group.lag ?? 0, "job is", "jobs are")} waiting, the oldest for ${durationText(1000 * seconds)}`;
   if (members === 0 && waitedSeconds > UNATTENDED_SECONDS)
-    mark(stage, "stuck", "degraded", `${title} has no workers, and ${backlog}`);
+    mark(stage, "stuck", level, `${title} has no workers, and ${backlog}`);
   else if (deadLettersPending > 0 && Math.min(seconds, group.stillSeconds) > UNATTENDED_SECONDS)
     mark(stage, "stuck", "degraded", `${title} cannot write ${countText(deadLettersPending, "dead letter")}`);
   else if (lost > 0)

@@ -1,11 +1,12 @@
 import type { HealthFinding } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
-import { isActive } from "@moldau/metadata";
+import { isActive, type MetadataImage } from "@moldau/metadata";
 import type { GaugeReading } from "@moldau/telemetry";
 import { ClientTraffic } from "./client-traffic";
 import { examinePipeline, type Pipeline } from "./examine-pipeline";
 import { mirrorProblemReadings } from "./mirror-problems";
 import { ServiceReports } from "./service-reports";
+import { workloadFindings } from "./workload-findings";
 
 /** Bounds how often callers can make all processes compute their facts. */
 const REUSE_MS = 500;
@@ -22,6 +23,7 @@ export class PipelineMonitor {
   readonly services = new ServiceReports();
   private current: Promise<Pipeline> | undefined;
   private readings: GaugeReading[] = [];
+  private startedMs = Infinity;
   private examinedMs = -Infinity;
   private unstored = { message: "", atMs: -Infinity };
 
@@ -29,6 +31,7 @@ export class PipelineMonitor {
 
   start(): void {
     const { facts, clock, nodeId, telemetry } = this.context;
+    this.startedMs = clock.monotonicMs();
     facts?.provide(() => {
       const nowMs = clock.monotonicMs();
       const overflowing = this.traffic.isOverflowing(nowMs) ? [nodeId] : [];
@@ -66,8 +69,8 @@ export class PipelineMonitor {
       .then((gathered) => {
         this.services.adopt(gathered.services, askedMs);
         gathered.services = this.services.sightings(askedMs);
-        const pipeline = examinePipeline(gathered, observer.image);
-        this.readings = readingsOf(pipeline);
+        const pipeline = examinePipeline(gathered, observer.image, askedMs - this.startedMs);
+        this.readings = readingsOf(pipeline, observer.image);
         this.examinedMs = askedMs;
         return pipeline;
       })
@@ -87,9 +90,10 @@ export class PipelineMonitor {
   }
 }
 
-function readingsOf({ findings, stages }: Pipeline): GaugeReading[] {
+function readingsOf({ findings, stages, troubled }: Pipeline, image: MetadataImage): GaugeReading[] {
+  const all = [...findings, ...troubled.flatMap((record) => workloadFindings(record, image))];
   const series = [
-    ...findings.map(({ check, subject, level }) => [check, subject, level]),
+    ...all.map(({ check, subject, level }) => [check, subject, level]),
     ...stages.flatMap(({ check, view, level }) => (check && level ? [[check, view.name, level]] : [])),
   ];
   return [...new Map(series.map((labels): [string, GaugeReading] => [labels.join(), [labels, 1]])).values()];

@@ -1,6 +1,6 @@
-import type { ServiceReport, WorkloadReport } from "@moldau/base";
+import type { ServiceReport, WorkloadRecord, WorkloadReport } from "@moldau/base";
 import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
-import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
+import { ConfigResourceType, emptyImage, imageOf, type MetadataImage, storeWorkload } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
 import { isServiceReport } from "../workloads/request-rules";
 import { examinePipeline } from "./examine-pipeline";
@@ -13,22 +13,43 @@ const QUERY_GROUP = "_moldau-sql-default_-query_Q_0123456789ab";
 interface Scene extends Partial<GatheredFacts> {
   gateway?: object;
   leader?: number;
+  records?: Partial<WorkloadRecord>[];
+  uptimeMs?: number;
   config?: Record<string, string>;
   /** The only resources that the caller may describe. */
   describes?: string[];
 }
 
-function examine({ gateway, leader = 1, config = {}, describes, missing = [], ...facts }: Scene) {
+function examine({
+  gateway,
+  leader = 1,
+  config = {},
+  describes,
+  missing = [],
+  records = [],
+  uptimeMs = 1e6,
+  ...facts
+}: Scene) {
+  const blank = { groups: [], inputs: [], outputs: [], stateTopics: [], incidents: [], target: "running" };
+  const stored = imageOf(
+    records
+      .map((each) => ({ ...blank, ...each }) as WorkloadRecord)
+      .flatMap((each) => storeWorkload(emptyImage(), each, each)),
+    { offset: 0, epoch: 0 },
+  );
   const partitions = [{ leader, replicas: [1], isr: [1], adding: [] }];
   const image = {
     brokers: new Map([
-      [1, { nodeId: 1, roles: ["coordinator"] }],
+      [1, { nodeId: 1, roles: ["coordinator", "broker"] }],
+      [3, { nodeId: 3, roles: ["broker"] }],
       [2, { nodeId: 2, roles: ["gateway"], ...gateway }],
     ]),
     topicsByName: new Map(TOPICS.map((name) => [name, { name, partitions }])),
-    configs: (type: number) => new Map(type === ConfigResourceType.GROUP ? Object.entries(config) : []),
+    configs: (type: number, name: string) =>
+      type === ConfigResourceType.GROUP ? new Map(Object.entries(config)) : stored.configs(type, name),
+    configuredResources: () => stored.configuredResources(),
   } as unknown as MetadataImage;
-  return visiblePipeline(examinePipeline({ missing, ...mergeFacts([facts]) }, image), image, {
+  return visiblePipeline(examinePipeline({ missing, ...mergeFacts([facts]) }, image, uptimeMs), image, {
     requester: { principal: "User:ada", host: "" },
     access: {
       allows: (_, operation, __, name) =>
@@ -87,6 +108,11 @@ const flow = (direction: ClientFlow["direction"], clientId: string, topic: strin
 const failed = worker({ workloads: [sink({ state: "failed", error: "bad card 4711" })] });
 const unattended = { members: 0, lagSeconds: 40, stillSeconds: 40 };
 const idleQueue = [group({ kind: "queue", ...unattended })];
+const connect = (service: Partial<WorkloadRecord> = {}): Partial<WorkloadRecord>[] => [
+  { kind: "connect", name: "g", stateTopics: ["configs"], isStandalone: true, ...service },
+  { kind: "connector", name: "mail", service: "g" },
+];
+const stoppedConnect = ["warning connect connect", "warning connectors mail"];
 
 it.each<[string, Scene, string[]]>([
   ["a working pipeline", { groups: [group({})], services: [worker()] }, []],
@@ -137,6 +163,56 @@ it.each<[string, Scene, string[]]>([
   ],
   ["a paused queue", { groups: idleQueue, config: { "moldau.share.paused": "true" } }, []],
   ["a delayed queue", { groups: idleQueue, config: { "moldau.share.delivery.delay.ms": "35000" } }, []],
+  [
+    "a queue whose worker has crashed",
+    { groups: idleQueue, records: [{ kind: "queue", name: "app" }] },
+    ["degraded queues app"],
+  ],
+  [
+    "a queue whose worker has stopped",
+    { groups: idleQueue, records: [{ kind: "queue", name: "app", target: "stopped" }] },
+    ["warning queues app"],
+  ],
+  [
+    "a stopped application",
+    { groups: [group(unattended)], records: [{ kind: "streams", name: "app", target: "stopped" }] },
+    ["warning streams app"],
+  ],
+  [
+    "a retired application",
+    { groups: [group(unattended)], records: [{ kind: "streams", name: "app", target: "retired" }] },
+    [],
+  ],
+  ["the only worker stopped", { services: [worker({ isStopped: true })] }, stoppedConnect],
+  ["a worker that stopped before a restart", { records: connect({ target: "stopped" }) }, stoppedConnect],
+  [
+    "a worker that was lost before a restart",
+    { records: connect() },
+    ["degraded connect connect", "degraded connectors mail"],
+  ],
+  ["a worker that may still be starting", { records: connect(), uptimeMs: 20_000 }, []],
+  ["a worker that starts on its first use", { records: connect({ isStandalone: false }) }, []],
+  ["a lost worker that is retired", { services: [worker({}, 20_000)], records: connect({ target: "retired" }) }, []],
+  [
+    "a lost worker whose topics are deleted",
+    { services: [worker({}, 20_000)], records: connect({ stateTopics: ["gone"] }) },
+    [],
+  ],
+  [
+    "a state topic with one replica",
+    { services: [worker()], records: connect({ replicationFactor: 3 }) },
+    ["warning replication g"],
+  ],
+  [
+    "a state topic that should have one replica",
+    { services: [worker()], records: connect({ replicationFactor: 1 }) },
+    [],
+  ],
+  [
+    "the certificates of a service",
+    { services: [worker({ certificateDays: [90, 2, -1] })] },
+    ["warning certificates connect", "degraded certificates connect"],
+  ],
 ])("judges %s", (_, scene, expected) => {
   expect(examine(scene).findings.map(({ level, check, subject }) => `${level} ${check} ${subject}`.trim())).toEqual(
     expected,
@@ -203,6 +279,18 @@ it("follows the caller's ACLs", () => {
   expect(seen([CLUSTER_NAME])).toMatch(/a connector that this user may not describe has failed.*"offline"/);
   for (const name of [CLUSTER_NAME, "in"]) expect(seen([name])).not.toMatch(/mail|4711|app|till|bob|configs/);
   expect(seen(["in"])).toContain('"denied"');
+});
+
+it("shows an incident as far as the caller's ACLs allow", () => {
+  const incidents = [{ key: "k", message: "Card 4711 is lost.", repair: "Reset it.", atMs: 0 }];
+  const seen = (describes?: string[]) =>
+    examine({ groups: [group({})], records: [{ kind: "streams", name: "app", inputs: ["in"], incidents }], describes });
+  expect(seen().findings).toMatchObject([
+    { check: "incidents", level: "degraded", message: "streams application app: Card 4711 is lost. Reset it." },
+  ]);
+  expect(seen().stages[0]).toMatchObject({ state: "failed", problem: expect.stringContaining("4711") });
+  expect(JSON.stringify(seen([CLUSTER_NAME, "app", "in"]))).not.toContain("4711");
+  expect(seen([CLUSTER_NAME]).findings).toMatchObject([{ check: "incidents", subject: "" }]);
 });
 
 it("keeps the newest report of a process, and bounds their number", () => {

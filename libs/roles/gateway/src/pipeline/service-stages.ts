@@ -8,9 +8,16 @@ import {
   type WorkloadReport,
 } from "@moldau/base";
 import type { GroupFacts, ServiceSighting } from "@moldau/host";
+import {
+  declarationOfService,
+  declarationOfWorkload,
+  idOfWorkload,
+  undeclaredGroupsOf,
+} from "../workloads/reported-workloads";
 import { BEHIND_SECONDS, judgeProgress } from "./group-stages";
 import { SILENT_MS } from "./service-reports";
 import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
+import { isReporting } from "./stored-services";
 
 /** For so long a process is missed if others do its work, or if it stopped cleanly and left no work. */
 const MISSED_MS = 3_600_000;
@@ -28,12 +35,12 @@ export function serviceStages(sightings: readonly ServiceSighting[], groups: Gro
 }
 
 function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
-  const running = instances.filter(({ report, ageMs }) => !report.isStopped && ageMs <= SILENT_MS);
+  const running = instances.filter(isReporting);
   const { report, ageMs } = running[0] ?? instances[0]!;
   const hasWork = report.workloads.some(({ state }) => state !== "paused");
   if (report.isStopped && !hasWork && ageMs > MISSED_MS) return [];
   const title = SERVICE_TITLES[report.kind];
-  const service = newService(report.kind, report.groupId);
+  const service = newService(report.kind, declarationOfService(report).groups);
   service.clientIds = [report.clientId];
   service.view.detail = countText(running.length, "process", "processes");
   service.view.internalTopics = [...report.internalTopics];
@@ -41,8 +48,7 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
   const lost = running.length === 0 ? instances[0] : unreplaced(instances, running);
   const troubled = running.find((each) => each.report.problem !== undefined)?.report;
   if (report.isStopped) {
-    const level = hasWork || report.kind === "registry" ? "degraded" : "warning";
-    mark(service, "failed", level, `no ${title} is running: ${report.instance} has stopped`);
+    mark(service, "paused", "warning", `no ${title} is running: ${report.instance} has stopped`);
   } else if (lost) {
     const problem = `the ${title} ${lost.report.instance} has not reported for ${durationText(lost.ageMs)}`;
     if (mayMissReports) mark(service, "unknown", "unsupported", `${problem}, unless to a gateway that cannot be asked`);
@@ -54,7 +60,10 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
     const stage = workloadStage(report, parts, groups.get(parts[0]!.groupId ?? ""), running.length > 0);
     const { kind, name, state } = stage.view;
     if (running.length > 0 || state === "paused") return stage;
-    if (service.view.state === "unknown") mark(stage, "unknown", "unsupported", `no ${title} reports ${kind} ${name}`);
+    if (report.isStopped)
+      mark(stage, "paused", "warning", `${kind} ${name} is not running, because its ${title} was stopped`);
+    else if (service.view.state === "unknown")
+      mark(stage, "unknown", "unsupported", `no ${title} reports ${kind} ${name}`);
     else mark(stage, "stuck", "degraded", `${kind} ${name} is not running, because no ${title} is`);
     return stage;
   });
@@ -69,10 +78,10 @@ function unreplaced(instances: readonly ServiceSighting[], running: readonly Ser
   );
 }
 
-function newService(kind: ServiceKind, groupId: string): Stage {
+function newService(kind: ServiceKind, groups: readonly string[]): Stage {
   const stage = newStage("service", kind, { type: "cluster" });
   stage.check = kind;
-  stage.view.internalGroups = kind === "sql" ? [groupId, groupId.replace(/servers$/, "tasks")] : [groupId];
+  stage.view.internalGroups = [...groups];
   return stage;
 }
 
@@ -83,10 +92,14 @@ function workloadStage(
   group: GroupFacts | undefined,
   isRunning: boolean,
 ): Stage {
-  const { name, detail, reads, writes, groupId, clientId, state } = parts[0]!;
+  const { name, detail, reads, writes, clientId, state, isPartial } = parts[0]!;
   const isQuery = service.kind === "sql";
   const stage = isQuery
-    ? newStage("query", name, { type: "topics", names: [...reads, ...writes] })
+    ? newStage(
+        "query",
+        name,
+        isPartial ? { type: "group", name: service.groupId } : { type: "topics", names: [...reads, ...writes] },
+      )
     : newStage("connector", name, { type: "connector", name: `${service.groupId}.${name}` });
   const { view } = stage;
   stage.check = isQuery ? "queries" : "connectors";
@@ -94,7 +107,9 @@ function workloadStage(
   // A task that has failed is no longer a member of its group.
   if (!isQuery) stage.clientIds.push(`connector-consumer-${name}-0`);
   Object.assign(view, { detail, reads: [...reads], writes: [...writes] });
-  if (groupId !== undefined) view.internalGroups = isQuery ? [groupId] : [groupId, `${groupId}-replay`];
+  view.internalGroups = [...declarationOfWorkload(parts[0]!).groups];
+  stage.workload = idOfWorkload(service, name);
+  stage.isPartial = isPartial;
   view.errors = sumOf(parts, ({ errors }) => errors);
   const lags = [group, ...parts].flatMap((each) => each?.lagSeconds ?? []);
   view.lagSeconds = lags.length === 0 ? null : Math.max(...lags);
@@ -126,7 +141,7 @@ function judgeLag(stage: Stage, parts: readonly WorkloadReport[], group: GroupFa
   }
 }
 
-/** Groups reveal the services that send no reports, and the queries whose server was lost before the gateways started. */
+/** Groups reveal the services and queries that have neither a report nor a record. */
 function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
   const owners = new Map(reported.flatMap((stage) => stage.view.internalGroups.map((id) => [id, stage] as const)));
   return [...groups.values()].flatMap((group) => {
@@ -141,7 +156,7 @@ function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
     }
     const kind = groupId === `${prefix}servers` ? "sql" : group.kind;
     if (group.members === 0 || (kind !== "sql" && kind !== "connect" && kind !== "registry")) return [];
-    const stage = newService(kind, groupId);
+    const stage = newService(kind, undeclaredGroupsOf(kind, groupId));
     mark(stage, "unknown", "unsupported", `the ${SERVICE_TITLES[kind]} of group ${groupId} does not report its state`);
     return stage;
   });

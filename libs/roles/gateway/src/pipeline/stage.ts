@@ -1,4 +1,4 @@
-import type { HealthCheckName, HealthFinding, PipelineStage } from "@moldau/base";
+import type { HealthCheckName, HealthFinding, PipelineStage, WorkloadId } from "@moldau/base";
 
 /** The resource whose permissions decide who sees a stage. */
 export type StageGuard =
@@ -18,6 +18,9 @@ export interface Stage {
   level?: HealthFinding["level"] | undefined;
   /** An error message, which may quote a record. */
   cause?: string | undefined;
+  workload?: WorkloadId;
+  /** It uses more topics than its view has, so the ACLs of those do not show who may read `cause`. */
+  isPartial?: boolean | undefined;
   /** The client ids under which the stage produces and fetches. */
   clientIds: string[];
 }

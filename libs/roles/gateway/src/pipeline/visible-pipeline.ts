@@ -2,10 +2,13 @@
 // stage has a problem, but neither its name nor the cause.
 import { HEALTH_CHECKS, type HealthFinding, type PipelineDescription, type PipelineStage } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
-import { type Access, AclOperation, type AclResourceType, CLUSTER_NAME, type Requester } from "@moldau/security";
+import { type Access, AclOperation, CLUSTER_NAME, type Requester } from "@moldau/security";
 import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
+import { type May, permissionsOf } from "../workloads/permitted";
+import { visibleWorkload } from "../workloads/visible-workloads";
 import type { Pipeline } from "./examine-pipeline";
 import type { Stage } from "./stage";
+import { workloadFindings } from "./workload-findings";
 
 const { DESCRIBE, READ, ALTER } = AclOperation;
 const DENIED = "this user is not authorized to describe the cluster";
@@ -40,6 +43,11 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
     if (view) findings.push({ check, level, subject: view.name, message: view.problem! });
     else if (describesCluster) findings.push({ check, level, subject: "", message: anonymousProblem(stage.view) });
   }
+  for (const record of pipeline.troubled) {
+    const visible = visibleWorkload(record, permissions.may);
+    if (visible) findings.push(...workloadFindings(visible, image));
+    else if (describesCluster) findings.push(...workloadFindings(record, image).map(anonymousFinding));
+  }
   return {
     findings,
     counts: describesCluster ? pipeline.counts : {},
@@ -47,6 +55,11 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
     stages,
     omitsClients: pipeline.omitsClients,
   };
+}
+
+function anonymousFinding({ check, level }: HealthFinding): HealthFinding {
+  const problem = check === "incidents" ? "an open incident" : "a state topic with too few replicas";
+  return { check, level, subject: "", message: `a workload that this user may not describe has ${problem}` };
 }
 
 function anonymousProblem({ kind, state }: PipelineStage): string {
@@ -70,10 +83,12 @@ function hiddenPartitions(image: MetadataImage, permissions: Permissions): Pipel
 }
 
 class Permissions {
+  readonly may: May;
   readonly describesCluster: boolean;
   private readonly isAdministrator: boolean;
 
   constructor(private readonly caller: Caller) {
+    this.may = permissionsOf(caller.requester, caller.access);
     this.describesCluster = this.may(DESCRIBE, CLUSTER, CLUSTER_NAME);
     this.isAdministrator = this.may(ALTER, CLUSTER, CLUSTER_NAME);
   }
@@ -106,14 +121,11 @@ class Permissions {
     });
   }
 
-  private maySeeRecords({ guard, view }: Stage): boolean {
+  private maySeeRecords({ guard, view, isPartial }: Stage): boolean {
     if (this.isAdministrator) return true;
+    if (isPartial) return false;
     if (guard.type === "connector" && !this.may(ALTER, TOPIC, guard.name)) return false;
     const topics = guard.type === "topics" ? guard.names : [...view.reads, ...view.writes];
     return topics.every((name) => this.may(READ, TOPIC, name));
-  }
-
-  private may(operation: AclOperation, type: AclResourceType, name: string): boolean {
-    return this.caller.access.allows(this.caller.requester, operation, type, name, { quiet: true });
   }
 }

@@ -12,8 +12,14 @@ import {
 import { type MetadataImage, workloadsOf } from "@moldau/metadata";
 
 export function declarationOfService(report: ServiceReport): WorkloadDeclaration {
-  const { groupId, groups = [groupId], internalTopics, contents, replicationFactor, isStandalone } = report;
+  const { kind, groupId, internalTopics, contents, replicationFactor, isStandalone } = report;
+  const groups = report.groups ?? undeclaredGroupsOf(kind, groupId);
   return { groups, inputs: [], outputs: [], stateTopics: internalTopics, contents, replicationFactor, isStandalone };
+}
+
+/** For the services of release 0.4 and earlier. */
+export function undeclaredGroupsOf(kind: ServiceReport["kind"], groupId: string): string[] {
+  return kind === "sql" ? [groupId, groupId.replace(/servers$/, "tasks")] : [groupId];
 }
 
 export function declarationOfWorkload(report: WorkloadReport): WorkloadDeclaration {

@@ -5,10 +5,12 @@ import { isClientError, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import { flag, readOption } from "../options";
 import { awaitGroupSettings, GROUP_SOURCE } from "../share/group-start";
+import { declarationOfQueue } from "../share/queue-record";
 import { count, invalid } from "../share/read-share-options";
 import { partitionName } from "../topic-partition";
 import { alterConfigs, describeConfigs } from "./configs";
 import { listOffsets } from "./list-offsets";
+import { changeWorkload } from "./pipeline";
 import { alterShareGroupOffsets, describeShareGroups } from "./share-groups";
 import { createTopic } from "./topics";
 
@@ -71,7 +73,16 @@ export async function createQueue(cluster: Cluster, given: QueueOptions): Promis
 
   if (hasChanges) await changeGroup(cluster, name, settings);
   await startGroup(cluster, name);
-  return { groupId: name, topics: [name] };
+  const queue = { groupId: name, topics: [name] };
+  const declaration = declarationOfQueue(queue);
+  // The queue works without a record, which its first worker declares again.
+  await changeWorkload(cluster, {
+    action: "declare",
+    workload: { kind: "queue", name },
+    declaration,
+    ifAbsent: true,
+  }).catch(() => false);
+  return queue;
 }
 
 export async function setQueuePaused(cluster: Cluster, groupId: string, isPaused: boolean): Promise<void> {

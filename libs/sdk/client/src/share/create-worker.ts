@@ -11,6 +11,7 @@ import type { Lease } from "./lease";
 import { LoopWatch, TICK_MS } from "./loop-watch";
 import { LostJobs } from "./lost-jobs";
 import { giveBack, Quarantine } from "./quarantine";
+import { declareQueue } from "./queue-record";
 import { invalid, readWorkerOptions } from "./read-share-options";
 import { RecentCount } from "./recent-count";
 import type { RunningJob } from "./running-job";
@@ -138,6 +139,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
 
   private async work(): Promise<void> {
     const { signal, topics, stopTimeoutMs = DEFAULT_STOP_TIMEOUT_MS } = this.options;
+    const record = declareQueue(this.options);
     const stop = (): void => this.stop();
     signal?.addEventListener("abort", stop);
     if (signal?.aborted) stop();
@@ -163,7 +165,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
       );
     }
     this.stoppedAtMs = -Infinity;
-    await this.member.close();
+    await Promise.all([this.member.close(), record.close({ isClean: this.fatalError === undefined })]);
     this.state = "stopped";
   }
 

@@ -14,6 +14,9 @@ export interface TopicLayout {
   readonly configs?: Readonly<Record<string, string>> | undefined;
 }
 
+/** After this time, the topic gets fewer replicas, which the health checks report once the brokers are there. */
+const BROKERS_WAIT_MS = 30_000;
+const BROKERS_RETRY_MS = 500;
 const METADATA_RETRY_MS = 50;
 const METADATA_ATTEMPTS = 200;
 
@@ -22,7 +25,7 @@ export async function ensureCompactedTopic(layout: TopicLayout): Promise<number>
   const { admin, name, partitions } = layout;
   const existing = await partitionCount(layout);
   if (existing === undefined) {
-    await createTopic(layout, Math.min(layout.replicationFactor, (await admin.describeCluster()).nodes.length));
+    await createTopic(layout, await availableReplicas(layout));
     return partitions === undefined ? 1 : awaitPartitionCount(layout);
   }
   const configs = await admin.describeConfigs({ type: "topic", name });
@@ -31,6 +34,20 @@ export async function ensureCompactedTopic(layout: TopicLayout): Promise<number>
   // Retention would delete state that is still in use, and several partitions have no common order.
   const needed = `${partitions === undefined ? "one partition and " : ""}cleanup.policy=compact`;
   throw new Error(`the topic ${name} has ${existing} partitions and cleanup.policy=${policy}; it needs ${needed}`);
+}
+
+/** While the cluster has too few brokers even for its own default, the others are probably still starting. */
+async function availableReplicas({ admin, name, replicationFactor }: TopicLayout): Promise<number> {
+  const count = async () => Math.min(replicationFactor, (await admin.describeCluster()).nodes.length);
+  const isStarting = () =>
+    admin.createTopic({ name, partitions: 1, validateOnly: true }).then(
+      () => false,
+      (error: unknown) => hasCode(error, KafkaError.INVALID_REPLICATION_FACTOR),
+    );
+  const lacksBrokers = async () => (replicationFactor < 0 || (await count()) < replicationFactor) && isStarting();
+  const deadlineMs = performance.now() + BROKERS_WAIT_MS;
+  while (performance.now() < deadlineMs && (await lacksBrokers())) await delay(BROKERS_RETRY_MS);
+  return count();
 }
 
 async function partitionCount({ admin, name }: TopicLayout): Promise<number | undefined> {

@@ -1,7 +1,7 @@
 // Moves a group from the source to this cluster: following -> moving -> moved.
-import type { MirroredGroupState } from "@moldau/base";
-import { belongsToSource, type MirroredGroup } from "@moldau/metadata";
-import { type GroupOffset, isStateTopicOf, offsetKeyOf, selectsGroup } from "@moldau/mirror";
+import { type MirroredGroupState, stateTopicsByApplication } from "@moldau/base";
+import { belongsToSource, type MirroredGroup, workloadsOf } from "@moldau/metadata";
+import { type GroupOffset, offsetKeyOf, selectsGroup } from "@moldau/mirror";
 import { someOf } from "../access/notes";
 import type { Session } from "../session";
 import type { SourcePartition } from "../source/source";
@@ -73,9 +73,11 @@ async function examine(session: Session, groupId: string): Promise<Readiness> {
 }
 
 function statePartitionsOf({ local }: Session, groupId: string): SourcePartition[] {
-  return [...local.image.topicsByName.values()]
-    .filter(({ name }) => isStateTopicOf(groupId, { topic: name }))
-    .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })));
+  const { topicsByName } = local.image;
+  const known = { records: workloadsOf(local.image), isGroup: (id: string) => id === groupId };
+  return (stateTopicsByApplication(topicsByName.keys(), known).get(groupId) ?? []).flatMap((topic) =>
+    topicsByName.get(topic)!.partitions.map(({ partition }) => ({ topic, partition })),
+  );
 }
 
 async function change(

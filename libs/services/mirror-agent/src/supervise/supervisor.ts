@@ -2,6 +2,7 @@ import { isRetriable, KafkaError, type MirrorNote } from "@moldau/base";
 import { isFollowing, type Mirror, mirrorNotesOf, type MirrorTask } from "@moldau/metadata";
 import { followAcls } from "../access/follow-acls";
 import { followGroups } from "../groups";
+import { followWorkloads } from "../groups/follow-workloads";
 import { GroupConfigs } from "../groups/group-configs";
 import { messageOf, MirrorError } from "../mirror-error";
 import { Periodic } from "../periodic";
@@ -21,6 +22,7 @@ const SUBJECTS: Record<MirrorTask, { kind: MirrorNote["kind"]; what: string }> =
   topics: { kind: "topic", what: "The topics could not be compared with the source's" },
   groups: { kind: "group", what: "The offsets of groups could not be copied" },
   acls: { kind: "acl", what: "The ACLs could not be copied" },
+  workloads: { kind: "group", what: "The records of workloads could not be copied" },
   schemas: { kind: "schema", what: "The schemas could not be checked" },
   handover: { kind: "write", what: "The source could not be checked for later writes" },
 };
@@ -56,6 +58,7 @@ export class Supervisor {
         this.#whileCopying("groups", async () => [...(await groups()), ...(await this.#groupConfigs.follow())]),
       ),
       every(RARELY * intervalMs, () => this.#whileCopying("acls", this.#acls)),
+      every(RARELY * intervalMs, () => this.#whileCopying("workloads", () => followWorkloads(session).then(() => []))),
       every(RARELY * intervalMs, () => this.#whileCopying("schemas", schemas)),
       every(intervalMs, async () => (session.source.isReachable ? this.#note("handover", lateWrites) : undefined)),
     ];

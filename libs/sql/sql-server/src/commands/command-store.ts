@@ -9,6 +9,7 @@ import {
   TopicStore,
   type Write,
 } from "@moldau/services-kit";
+import { whyUnreadable } from "@moldau/sql";
 import type { NodeSettings } from "../options";
 import {
   type CommandRecord,
@@ -18,7 +19,6 @@ import {
   parseRecord,
   type ServerRecord,
   serverRecord,
-  whyUnreadable,
 } from "./records";
 import { ServiceState } from "./service-state";
 

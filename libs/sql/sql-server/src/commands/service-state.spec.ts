@@ -1,4 +1,5 @@
-import { type CommandRecord, parseRecord, whyUnreadable } from "./records";
+import { whyUnreadable } from "@moldau/sql";
+import { type CommandRecord, parseRecord } from "./records";
 import { ServiceState } from "./service-state";
 
 /** As the first release stores it. */

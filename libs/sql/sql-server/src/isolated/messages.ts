@@ -3,7 +3,10 @@ import type { FinishedSpan, Log, Route } from "@moldau/services-kit";
 import type { NodeOptions, Probation } from "../options";
 
 /** The options that can be copied to another process, so `client` must not contain functions. */
-export type PortableOptions = Omit<NodeOptions, "log" | "tracing" | "querySpans" | "onWork" | "probation">;
+export type PortableOptions = Omit<
+  NodeOptions,
+  "log" | "tracing" | "standalone" | "querySpans" | "onWork" | "probation"
+>;
 
 export type HostMessage =
   | {

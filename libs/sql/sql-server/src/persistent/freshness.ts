@@ -1,7 +1,9 @@
 // Whether the streams and tables that persistent queries write are up to date, as far as this server knows.
-import { quoteName, SqlError } from "@moldau/sql";
+import { affectedTopicWarning } from "@moldau/base";
+import { quoteName, type Source, SqlError } from "@moldau/sql";
 import type { ServiceState, StoredQuery } from "../commands/service-state";
 import type { QueryRunner } from "./query-runner";
+import type { SharedIncidents } from "./shared-incidents";
 
 const WARNINGS_MAX = 3;
 
@@ -11,6 +13,7 @@ export class Freshness {
   constructor(
     private readonly state: ServiceState,
     private readonly runner: Pick<QueryRunner, "queries">,
+    private readonly shared: Pick<SharedIncidents, "affectedTopics">,
   ) {}
 
   /** @throws SqlError if the server or a restore has stopped the query of a table, so that its state may be wrong */
@@ -24,19 +27,21 @@ export class Freshness {
   }
 
   /** A source is also out of date if one from which it is derived is. */
-  warningsOf(source: string): string[] {
+  warningsOf(source: Pick<Source, "name" | "topic">): string[] {
     const problems: string[] = [];
-    const upstream = new Set([source]);
-    for (const name of upstream) {
+    const upstream = new Map([[source.name, source.topic]]);
+    for (const [name, topic] of upstream) {
+      if (this.shared.affectedTopics.has(topic) && this.writersOf(name).every(({ kind }) => kind === "SOURCE"))
+        problems.push(`${affectedTopicWarning(topic)}.`);
       const ended = this.state.endedWriters.get(name);
       if (ended !== undefined) problems.push(`the query ${ended} was terminated.`);
       for (const query of this.writersOf(name)) {
         const problem = this.problemOf(query);
         if (problem !== undefined) problems.push(`the query ${query.id} ${problem}`);
-        for (const each of query.sources) upstream.add(each.name);
+        for (const each of query.sources) upstream.set(each.name, each.topic);
       }
     }
-    return problems.slice(0, WARNINGS_MAX).map((problem) => `${quoteName(source)} may be out of date: ${problem}`);
+    return problems.slice(0, WARNINGS_MAX).map((problem) => `${quoteName(source.name)} may be out of date: ${problem}`);
   }
 
   private problemOf({ id, isPaused, pauseReason }: StoredQuery): string | undefined {

@@ -180,7 +180,8 @@ export class HostedQuery {
     if (reason === "lost_input") incidents.add(this.query, reason, entry.message);
     else if (entry.isMisplaced) incidents.add(this.query, "misplaced_key", entry.message);
     // A plain table reports such records to each pull query itself. The message could quote one.
-    else if (kind === "SOURCE") incidents.add(this.query, "invalid_row", reason);
+    else if (kind === "SOURCE" || reason === "undecodable" || reason === "unwritable")
+      incidents.add(this.query, "invalid_row", reason);
     this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;
     this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;

@@ -29,7 +29,6 @@ export class QueryRunner {
     this.checking = setInterval(() => {
       this.reconcile();
       void this.readAcls();
-      services.incidents.retry();
       void this.repairProcessingLog();
     }, timerMs(services.settings.aclCheckIntervalMs)).unref();
   }

@@ -1,6 +1,6 @@
 // The startup checks of a topology against the cluster, and the creation of its internal topics. Every instance runs them.
 import { setTimeout as delay } from "node:timers/promises";
-import { hasCode, KafkaError } from "@moldau/base";
+import { hasCode, hasStateTopicName, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";
@@ -143,7 +143,7 @@ async function readClusterState(
   const isWanted = (name: string): boolean => wanted.some((topic) => topic.name === name);
   let names = all
     .map(({ name }) => name)
-    .filter((name) => isWanted(name) || (name.startsWith(prefix) && /-(changelog|repartition)$/.test(name)));
+    .filter((name) => isWanted(name) || (name.startsWith(prefix) && hasStateTopicName(name)));
   const manifest = committed.flatMap(({ metadata }) => readManifest(metadata));
   if (manifest.length === 0 && committed.length > 0 && !names.every(isWanted)) {
     // The topics of the application "orders-v2" also begin with "orders-".

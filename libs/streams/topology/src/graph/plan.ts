@@ -158,6 +158,7 @@ function subtopologyPlan(
     leadingTables: leadingTablesOf(nodes, lanes),
     sourceTopics: namesOf(nodes.flatMap((node) => node.source?.topics ?? [])),
     sinkTopics: sinksOf(nodes),
+    hasDynamicSinks: nodes.some(({ sink }) => sink !== undefined && sink.topic === undefined),
     stores: stores.map((store) => storePlan(application, store)),
     usesCache: stores.length > 0 || nodes.some(({ usesCache }) => usesCache),
     createTask: (partition, host, options) => new StreamTask(template, partition, host, options),

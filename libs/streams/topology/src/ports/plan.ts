@@ -28,6 +28,8 @@ export interface SubtopologyPlan {
   readonly sourceTopics: readonly string[];
   /** Topics that are chosen for each record are not listed. */
   readonly sinkTopics: readonly string[];
+  /** Whether it chooses topics for each record. */
+  readonly hasDynamicSinks?: boolean;
   readonly stores: readonly StorePlan[];
   /** Whether its tasks need a share of the cache. */
   readonly usesCache: boolean;

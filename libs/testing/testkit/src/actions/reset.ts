@@ -19,6 +19,9 @@ export async function deleteEverything(admin: Admin, facts: ClusterFacts): Promi
   const ofClients = groups.filter(({ protocolType }) => CLIENT_PROTOCOLS.includes(protocolType));
   await Promise.all(ofClients.map((group) => deleteGroup(admin, group)));
   await Promise.all(configured.map(({ name }) => deleteGroupSettings(admin, name)));
+  for (const workload of (await admin.describeWorkloads())?.workloads ?? [])
+    if (workload.kind === "streams" || workload.kind === "queue")
+      await admin.changeWorkload({ action: "remove", workload });
   const names = topics.filter(({ name, internal }) => !internal && !isServiceTopic(name)).map(({ name }) => name);
   for (const { error } of await admin.deleteTopics(names)) {
     if (error !== null && error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION) throw new Error(error.message);

@@ -147,6 +147,8 @@ export interface OffsetsPartition {
    * -6 earliest pending upload.
    */
   timestamp: number;
+  /** With -1: the offset before the control batches that end the log, if there are at most this many. */
+  markersMax?: number | undefined;
 }
 
 export interface OffsetsReply {
@@ -1752,7 +1754,7 @@ export const OffsetsRequest: MessageFns<OffsetsRequest> = {
 };
 
 function createBaseOffsetsPartition(): OffsetsPartition {
-  return { topicId: "", partition: 0, currentLeaderEpoch: 0, timestamp: 0 };
+  return { topicId: "", partition: 0, currentLeaderEpoch: 0, timestamp: 0, markersMax: undefined };
 }
 
 export const OffsetsPartition: MessageFns<OffsetsPartition> = {
@@ -1768,6 +1770,9 @@ export const OffsetsPartition: MessageFns<OffsetsPartition> = {
     }
     if (message.timestamp !== 0) {
       writer.uint32(32).int64(message.timestamp);
+    }
+    if (message.markersMax !== undefined) {
+      writer.uint32(560).int32(message.markersMax);
     }
     return writer;
   },
@@ -1815,6 +1820,14 @@ export const OffsetsPartition: MessageFns<OffsetsPartition> = {
             }
 
             message.timestamp = longToNumber(reader.int64());
+            continue;
+          }
+          case 70: {
+            if (tag !== 560) {
+              break;
+            }
+
+            message.markersMax = reader.int32();
             continue;
           }
         }

@@ -1,0 +1,14 @@
+import { affectedTopicWarning } from "@moldau/base";
+import type { Admin } from "@moldau/client";
+import type { Session } from "./session";
+
+/** For the commands that read topics. */
+export async function warnOfIncidents(
+  session: Pick<Session, "terminal">,
+  admin: Admin,
+  topics: readonly string[],
+): Promise<void> {
+  const described = await admin.describeWorkloads({ withIncidents: true });
+  for (const topic of described?.affectedTopics ?? [])
+    if (topics.includes(topic)) await session.terminal.notes.write(`warning: ${affectedTopicWarning(topic)}\n`);
+}

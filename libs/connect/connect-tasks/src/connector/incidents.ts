@@ -1,0 +1,22 @@
+import { createWorkloadReporter, type WorkloadReporter } from "@moldau/client";
+import type { Connector } from "./connector";
+
+/** Stores the incidents of a task in its connector's record, as the worker's principal. */
+export function storeIncidents({ name, common, scope }: Connector): WorkloadReporter {
+  const { worker, log, redact } = scope;
+  const reporter = createWorkloadReporter({
+    client: worker.client,
+    workload: { kind: "connector", name, service: worker.groupId },
+    onProblem: (message) => log.warn(message),
+  });
+  scope.own({ close: () => reporter.close({ isClean: true }) });
+  log.incidents = {
+    open({ key, message, repair, topics }) {
+      // A transform may route the records to other topics.
+      const affected = common.transforms.length === 0 ? topics?.slice() : undefined;
+      reporter.openIncident({ key, message: redact(message), repair: redact(repair), topics: affected });
+    },
+    resolve: (key) => reporter.resolveIncident(key),
+  };
+  return reporter;
+}

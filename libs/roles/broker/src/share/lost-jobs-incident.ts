@@ -1,0 +1,29 @@
+import { KafkaError } from "@moldau/base";
+import { type RoleContext, storeWorkloadChanges } from "@moldau/host";
+import { workloadOf } from "@moldau/metadata";
+
+/** Each attempt waits for the controller. If all fail, the health checks still warn of the loss from its metric. */
+const ATTEMPTS = 30;
+
+/** Only a declared queue expects all of its records. Other share groups may have been abandoned. Never rejects. */
+export async function reportLostJobs(
+  context: RoleContext,
+  { groupId, topic }: Record<"groupId" | "topic", string>,
+): Promise<void> {
+  const workload = { kind: "queue", name: groupId } as const;
+  const record = workloadOf(context.observer.image, workload);
+  if (record === undefined || record.target === "retired") return;
+  const incident = {
+    key: `lost-jobs:${topic}`,
+    message: `Jobs in ${topic} were deleted before they were finished.`,
+    repair: "Send them again, raise the topic's retention or add workers, and acknowledge the incident.",
+    topics: [],
+    atMs: context.clock.nowMs(),
+  };
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const { errorCode } = await storeWorkloadChanges(context, record.owner, [
+      { action: "open-incident", workload, incident },
+    ]);
+    if (errorCode !== KafkaError.REQUEST_TIMED_OUT) return;
+  }
+}

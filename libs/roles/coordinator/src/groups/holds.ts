@@ -1,0 +1,78 @@
+/**
+ * Keeps a group from running here while a restore has stopped it, or while it belongs to a mirror's source. Gateways move
+ * groups, but their metadata may be stale, so the coordinator decides, in the same event-loop iteration as the shard.
+ */
+import { KafkaError, STOPPED_BY_RESTORE } from "@moldau/base";
+import type { KafkaCall } from "@moldau/contracts";
+import type { GroupCalls } from "@moldau/groups";
+import {
+  activeMirroredGroupOf,
+  belongsToSource,
+  GROUP_COPY_CLIENT_PREFIX,
+  groupCopyClientId,
+  isGroupHeld,
+  type MetadataImage,
+} from "@moldau/metadata";
+import { NODE_PRINCIPAL } from "@moldau/security";
+import type { Refusal } from "../shards/owned-shard";
+import type { GroupShards } from "./group-kind";
+
+/** A `newcomer` asks to join, or sets offsets without being a member. */
+type Use = "member" | "newcomer" | "leaving" | "deletion";
+
+const byEpoch = ({ body }: { body: { memberEpoch: number } }): Use =>
+  body.memberEpoch < 0 ? "leaving" : body.memberEpoch === 0 ? "newcomer" : "member";
+
+/** The calls that a hold applies to. */
+const USES: { [K in keyof GroupCalls]?: (ask: GroupCalls[K]["ask"]) => Use } = {
+  // Clients join again after a member's error. After an error of the coordinator, kafkajs and moldau/client give up early.
+  join: () => "member",
+  sync: () => "member",
+  heartbeat: () => "member",
+  consumerHeartbeat: byEpoch,
+  shareHeartbeat: byEpoch,
+  streamsHeartbeat: byEpoch,
+  commitOffsets: ({ body }) => (body.generationIdOrMemberEpoch < 0 ? "newcomer" : "member"),
+  commitTransactionalOffsets: ({ body }) => (body.generationId < 0 ? "newcomer" : "member"),
+  deleteOffsets: () => "deletion",
+  shareBeginReset: () => "newcomer",
+  shareBeginDelete: () => "deletion",
+};
+
+/** The shards as the handler of one request sees them. */
+export function withHolds(shards: GroupShards, call: KafkaCall, image: () => MetadataImage): GroupShards {
+  const ask: GroupShards["ask"] = (groupId, name, asked, signal) => {
+    const use = USES[name]?.(asked);
+    const hold =
+      (name === "join" || name === "streamsHeartbeat" ? restoreHold(image(), groupId) : undefined) ??
+      (use && mirrorHold(image(), call, { groupId, use }));
+    return hold ? Promise.resolve(hold) : shards.ask(groupId, name, asked, signal);
+  };
+  return Object.create(shards, { ask: { value: ask } }) as GroupShards;
+}
+
+/** Java applications do not look for the marker topic, but stop after GROUP_AUTHORIZATION_FAILED. */
+function restoreHold(image: MetadataImage, groupId: string): Refusal | undefined {
+  const marker = groupId + STOPPED_BY_RESTORE;
+  if (!image.topicsByName.has(marker)) return undefined;
+  const message =
+    `A restore has stopped ${groupId}, because its offsets and state may disagree with the restored topics. ` +
+    `Reset the application, or run "moldau topic delete ${marker}" to accept its state.`;
+  return { refused: KafkaError.GROUP_AUTHORIZATION_FAILED, message };
+}
+
+function mirrorHold(
+  image: MetadataImage,
+  { principal, clientId }: KafkaCall,
+  { groupId, use }: { groupId: string; use: Use },
+): Refusal | undefined {
+  if (principal === NODE_PRINCIPAL && clientId.startsWith(GROUP_COPY_CLIENT_PREFIX)) {
+    // A mirror's request that was made for another state of the group must not undo later commits.
+    const isCurrent = activeMirroredGroupOf(image, groupId).some(
+      (group) => belongsToSource(group) && groupCopyClientId(group) === clientId,
+    );
+    return isCurrent ? undefined : { refused: KafkaError.FENCED_STATE_EPOCH };
+  }
+  if (use === "leaving" || use === "deletion" || !isGroupHeld(image, groupId)) return undefined;
+  return { refused: use === "member" ? KafkaError.UNKNOWN_MEMBER_ID : KafkaError.COORDINATOR_LOAD_IN_PROGRESS };
+}

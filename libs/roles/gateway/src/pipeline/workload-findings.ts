@@ -1,0 +1,40 @@
+// The findings that follow from the record of a workload alone.
+import { countText, type HealthFinding, openIncidentsOf, WORKLOAD_TITLES, type WorkloadRecord } from "@moldau/base";
+import { isActive, type MetadataImage } from "@moldau/metadata";
+
+export function workloadFindings(record: WorkloadRecord, image: MetadataImage): HealthFinding[] {
+  const subject = record.name;
+  const title = `${WORKLOAD_TITLES[record.kind]} ${subject}`;
+  const incidents = openIncidentsOf(record).map(({ message, repair }): HealthFinding => {
+    return { check: "incidents", level: "degraded", subject, message: printable(`${title}: ${message} ${repair}`) };
+  });
+  const lacking = lackingReplicas(record, image).map(({ topic, replicas, wanted }): HealthFinding => {
+    const message =
+      `the state topic ${topic} of ${title} has ${countText(replicas, "replica")} instead of ${wanted}; ` +
+      `run \`moldau partition set-replication ${wanted} ${topic}\``;
+    return { check: "replication", level: "warning", subject, message: printable(message) };
+  });
+  return [...incidents, ...lacking];
+}
+
+/** A topic that was created while the cluster had fewer brokers keeps its replicas. */
+function lackingReplicas(record: WorkloadRecord, { topicsByName, brokers }: MetadataImage) {
+  if (record.target === "retired" || record.stateTopics.length === 0) return [];
+  const replicasOf = (topic: string) =>
+    topicsByName
+      .get(topic)
+      ?.partitions.reduce((least, { replicas, adding }) => Math.min(least, replicas.length - adding.length), Infinity);
+  const ofInputs = record.inputs.flatMap((topic) => replicasOf(topic) ?? []);
+  const wanted = Math.min(
+    record.replicationFactor ?? ofInputs.sort((a, b) => a - b)[0] ?? 1,
+    [...brokers.values()].filter((node) => isActive(node) && node.roles.includes("broker")).length,
+  );
+  return record.stateTopics
+    .map((topic) => ({ topic, wanted, replicas: replicasOf(topic) ?? wanted }))
+    .filter(({ replicas }) => replicas < wanted);
+}
+
+/** Any user can write these texts, and an administrator's terminal prints them. */
+function printable(text: string): string {
+  return text.replace(/\p{Cc}/gu, " ");
+}

@@ -1,0 +1,78 @@
+// The command topic has the incidents of queries, also with Apache Kafka. The leader copies them to the queries' workload
+// records, and deletes those that were acknowledged there. Every server learns which topics other incidents affect.
+import { SERVICE_REPORT_INTERVAL_MS, shellWord, timerMs } from "@moldau/base";
+import { type Admin, createAdmin, type Incident, type WorkloadRecord } from "@moldau/client";
+import { quoteName } from "@moldau/sql";
+import type { CommandStore } from "../commands/command-store";
+import { INCIDENT_KINDS, incidentKey, type IncidentRecord } from "../commands/records";
+import type { StoredQuery } from "../commands/service-state";
+import type { NodeSettings } from "../options";
+import type { Incidents } from "./incidents";
+
+export class SharedIncidents {
+  affectedTopics: ReadonlySet<string> = new Set();
+  private readonly admin: Admin;
+  private readonly timer: NodeJS.Timeout;
+  private round: Promise<void> | undefined;
+
+  constructor(
+    private readonly store: CommandStore,
+    private readonly incidents: Incidents,
+    private readonly settings: Pick<NodeSettings, "client" | "prefix" | "log">,
+  ) {
+    this.admin = createAdmin({ ...settings.client, traceparent: () => "", onEvent: undefined });
+    this.timer = setInterval(() => this.startRound(), timerMs(SERVICE_REPORT_INTERVAL_MS)).unref();
+    this.startRound();
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.timer);
+    return this.admin.close();
+  }
+
+  private startRound(): void {
+    this.incidents.retry();
+    this.round ??= this.exchange()
+      .catch(({ message }: Error) => this.settings.log("debug", `cannot share incidents, and will retry: ${message}`))
+      .finally(() => (this.round = undefined));
+  }
+
+  private async exchange(): Promise<void> {
+    const described = await this.admin.describeWorkloads({ withIncidents: true });
+    if (described === undefined) return;
+    this.affectedTopics = new Set(described.affectedTopics);
+    if (!this.store.election.isLeader) return;
+    const service = `${this.settings.prefix}servers`;
+    const records = new Map(
+      described.workloads.filter((each) => each.service === service).map((each) => [each.name, each]),
+    );
+    for (const query of [...this.store.state.queries.values()])
+      await this.reconcile(query, service, records.get(query.id));
+  }
+
+  private async reconcile(query: StoredQuery, service: string, record: WorkloadRecord | undefined): Promise<void> {
+    const workload = { kind: "query", name: query.id, service } as const;
+    for (const key of INCIDENT_KINDS) {
+      const own = this.incidents.find(query, key);
+      const shared = record?.incidents.find((each) => each.key === key);
+      if (shared && shared.atMs === own?.timestampMs) {
+        if (shared.isAcknowledged) await this.store.writeIncident(incidentKey(query.applicationId, key), null);
+        continue;
+      }
+      if (shared && !shared.isAcknowledged) await this.admin.changeWorkload({ action: "resolve", workload, key });
+      if (own) await this.admin.changeWorkload({ action: "open-incident", workload, incident: incidentOf(query, own) });
+    }
+  }
+}
+
+function incidentOf({ id, sink }: StoredQuery, { kind, message, timestampMs }: IncidentRecord): Incident {
+  const common = { key: kind, atMs: timestampMs };
+  if (kind === "lost_input" || kind === "misplaced_key")
+    return { ...common, message, repair: `To recompute ${quoteName(sink.name)}, drop it and create it again.` };
+  const resume = `moldau sql -e ${shellWord(`RESUME ${quoteName(id)}`)}`;
+  return {
+    ...common,
+    message: `Its result lacks data (${message}). The processing log lists the records.`,
+    repair: `When they are corrected, run \`${resume}\`.`,
+  };
+}
