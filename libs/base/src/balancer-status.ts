@@ -68,6 +68,8 @@ export interface DecommissionResult {
   replicas: number;
   bytes: number;
   warnings: string[];
+  /** The other brokers of the same `moldau server --processes`, if the request includes any. */
+  siblings?: number[];
 }
 
 /** The message of an obstacle, with the partitions that it affects. */

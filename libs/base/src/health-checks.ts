@@ -54,6 +54,8 @@ export interface HealthFinding {
   /** The node id, or the name of the service, query, connector or group; empty if there is no single one. */
   subject: string;
   message: string;
+  /** The message says what to do, if anything, and the general remedy of the check does not apply. */
+  isSelfContained?: boolean;
 }
 
 export interface HealthCheck {

@@ -153,6 +153,7 @@ function sharedChecks(facts: DoctorFacts): Finding[] {
       if (level === "skipped") return [{ check, level, message }];
       if (reasons.has(message)) return [];
       reasons.add(message);
+      if (finding.isSelfContained) return [{ check, level, message }];
       return [
         {
           check,

@@ -22,7 +22,11 @@ export function brokerCommands(program: Command, session: Session): void {
     .addHelpText("after", examples([["moldau broker decommission 4", "empty broker 4, so that it can be removed"]]))
     .command("decommission")
     .description("have the controller move all replicas off a broker, and unregister it after it has stopped")
-    .argument("<id>", "the broker, which may be running or lost", wholeNumber("broker id", 0))
+    .argument(
+      "<id>",
+      "the broker, which may be running or lost; the first node of --processes includes the others",
+      wholeNumber("broker id", 0),
+    )
     .option("--dry-run", "check whether the other brokers can take the replicas, change nothing")
     .option("--no-wait", "return when the drain has begun")
     .addOption(new Option("--cancel", "stop the drain, and let the broker get replicas again").conflicts("dryRun"))
@@ -42,10 +46,12 @@ async function run(session: Session, admin: Admin, brokerId: number, options: Op
   const { notes } = session.terminal;
   const action = options.cancel ? "cancel" : options.dryRun ? "check" : "start";
   const result = await admin.decommissionBroker(brokerId, { action });
+  const { siblings = [] } = result;
+  const subject = `broker ${brokerId}${siblings.length > 0 ? ` (with ${siblings.join(", ")})` : ""}`;
   const print = (state: string, text: string) =>
     session.print({ data: { brokerId, state, ...result }, text: () => text });
   if (action === "cancel") {
-    return print("cancelled", `broker ${brokerId} accepts replicas again; those that have moved stay where they are`);
+    return print("cancelled", `${subject} accepts replicas again; those that have moved stay where they are`);
   }
   const { quorum } = await admin.describeNodes();
   if (quorum?.voters.some(({ id }) => id === brokerId)) {
@@ -53,16 +59,16 @@ async function run(session: Session, admin: Admin, brokerId: number, options: Op
   }
   for (const warning of result.warnings) await notes.write(`warning: ${warning}\n`);
   const load = `${plural(result.replicas, "replica")} (${bytes(result.bytes)})`;
-  if (action === "check") return print("feasible", `broker ${brokerId} can hand over its ${load}; nothing was changed`);
-  const started = `broker ${brokerId} gets no new replicas, and is handing over ${load}`;
+  if (action === "check") return print("feasible", `${subject} can hand over its ${load}; nothing was changed`);
+  const started = `${subject} gets no new replicas, and is handing over ${load}`;
   if (!options.wait) return print("draining", `${started}; moldau balancer status shows the progress`);
   await notes.write(`${started}\n`);
-  const state = await follow(session, admin, brokerId);
+  const state = await follow(session, admin, [brokerId, ...siblings]);
   if (state === "draining") session.exitCode = 130;
   const endings = {
     draining: `the drain continues in the cluster; moldau broker decommission ${brokerId} --cancel stops it`,
-    drained: `broker ${brokerId} is empty; stop it, and the controller will unregister it`,
-    removed: `broker ${brokerId} is empty and unregistered`,
+    drained: `${subject} is empty; stop it, and the controller will unregister it`,
+    removed: `${subject} is empty and unregistered`,
   };
   await print(state, endings[state]);
 }
@@ -71,18 +77,20 @@ async function run(session: Session, admin: Admin, brokerId: number, options: Op
 async function follow(
   { terminal }: Session,
   admin: Admin,
-  brokerId: number,
+  brokerIds: readonly number[],
 ): Promise<"draining" | "drained" | "removed"> {
   const interrupted = terminal.interrupted();
   let [reported, reportedMs] = [[] as string[], -Infinity];
   while (!interrupted.aborted) {
     const status = await balancerStatusOf(admin);
-    const broker = status.brokers.find(({ nodeId }) => nodeId === brokerId);
-    if (broker === undefined) return "removed";
-    if (broker.decommission === null) throw new CliError(`the decommission of broker ${brokerId} was cancelled`);
-    if (broker.decommission === "drained" && (broker.state === "up" || broker.state === "starting")) return "drained";
+    const brokers = status.brokers.filter(({ nodeId }) => brokerIds.includes(nodeId));
+    if (brokers.length === 0) return "removed";
+    const kept = brokers.find(({ decommission }) => decommission === null);
+    if (kept) throw new CliError(`the decommission of broker ${kept.nodeId} was cancelled`);
+    const areEmpty = brokers.every(({ decommission }) => decommission === "drained");
+    if (areEmpty && brokers.some(({ state }) => state === "up" || state === "starting")) return "drained";
     if (terminal.nowMs() - reportedMs >= REPORT_MS) {
-      const lines = progressOf(status, broker);
+      const lines = progressOf(status, brokers);
       for (const line of lines) if (!reported.includes(line)) await terminal.notes.write(`${line}\n`);
       [reported, reportedMs] = [lines, terminal.nowMs()];
     }
@@ -91,11 +99,14 @@ async function follow(
   return "draining";
 }
 
-function progressOf({ running, obstacles }: BalancerStatus, broker: BalancerStatus["brokers"][number]): string[] {
-  const moves = running.filter(({ from, to }) => from.includes(broker.nodeId) && !to.includes(broker.nodeId));
-  const leftBytes = Math.max(0, broker.bytes - moves.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0));
+function progressOf({ running, obstacles }: BalancerStatus, brokers: BalancerStatus["brokers"]): string[] {
+  const moves = running.filter(({ from, to }) =>
+    brokers.some(({ nodeId }) => from.includes(nodeId) && !to.includes(nodeId)),
+  );
+  const total = (key: "bytes" | "replicas") => brokers.reduce((sum, broker) => sum + broker[key], 0);
+  const leftBytes = Math.max(0, total("bytes") - moves.reduce((sum, { copiedBytes }) => sum + copiedBytes, 0));
   return [
-    `${plural(broker.replicas, "replica")} left, ${moves.length} moving, ${bytes(leftBytes)} to copy`,
+    `${plural(total("replicas"), "replica")} left, ${moves.length} moving, ${bytes(leftBytes)} to copy`,
     ...obstacles
       .filter(({ goal }) => goal === "drain" || goal === "repair")
       .map((each) => `${each.needsOperator ? "blocked" : "waiting"}: ${obstacleText(each)}`),

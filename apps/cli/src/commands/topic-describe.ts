@@ -1,4 +1,4 @@
-import type { Admin } from "@moldau/client";
+import { type Admin, withoutAddingReplicas } from "@moldau/client";
 import {
   endOffsetsWhereKnown,
   firstOffsetsWhereKnown,
@@ -53,11 +53,12 @@ async function describe(admin: Admin, name: string, allConfigs: boolean) {
   ]);
   const isTiered = configs.some(({ name, value }) => name === "remote.storage.enable" && value === "true");
   const storage = await storageByPartition(admin, name, isTiered ? topic.partitions.map(({ leader }) => leader) : []);
+  const [settled] = await withoutAddingReplicas(admin, [topic]);
   return {
     name,
     topicId: topic.topicId,
     internal: topic.internal,
-    replicationFactor: Math.max(0, ...topic.partitions.map(({ replicas }) => replicas.length)),
+    replicationFactor: Math.max(0, ...settled!.partitions.map(({ replicas }) => replicas.length)),
     configs: configs
       .filter((entry) => allConfigs || isSetOnTopic(entry))
       .sort((a, b) => (a.name < b.name ? -1 : 1))

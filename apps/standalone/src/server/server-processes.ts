@@ -34,7 +34,7 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
   const wanted = count === "auto" ? Math.max(former, Math.min(PROCESSES_MAX, automaticProcessCount())) : count;
   if (wanted < former) {
     throw new UsageError(
-      `${FLAG} ${wanted}: ${former} nodes of this machine have data; move the replicas of node ${siblingId(config, former - 1)} away with moldau rebalance apply --remove, then delete its directory`,
+      `${FLAG} ${wanted}: ${former} nodes of this machine have data; move the replicas of node ${siblingId(config, former - 1)} away first: start with ${FLAG} ${former}, run moldau broker decommission ${siblingId(config, former - 1)}, stop, and delete that node's directory`,
     );
   }
   const nodes = Array.from({ length: wanted }, (_, index) => ({

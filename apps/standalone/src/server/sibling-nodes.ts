@@ -1,22 +1,18 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { formatAddress } from "@moldau/base";
+import { formatAddress, SIBLING_ID_STEP, SIBLING_PORT_STEP } from "@moldau/base";
 import { type Config, joinDirectories } from "@moldau/config";
 import { isForControllers, parseListeners, UsageError } from "@moldau/host";
 
 // Further nodes of a machine from the file of one: `moldau server --processes`. Whatever identifies a node follows from its index, so
 // a restart finds the same nodes, and the first one is that of the file.
 
-/** Between the ids of a machine's nodes, so that machines may count from 1. */
-const ID_STEP = 1_000;
-/** Between the ports of a machine's nodes. */
-const PORT_STEP = 100;
 /** The folder in a log directory, or in one with certificates, that has a folder for each further node. */
 const NODES = "nodes";
 
 type File = Pick<Config, "string" | "list" | "number" | "isSet">;
 
-export const siblingId = (config: File, index: number): number => config.number("node.id") + index * ID_STEP;
+export const siblingId = (config: File, index: number): number => config.number("node.id") + index * SIBLING_ID_STEP;
 
 /**
  * The settings in which node `index` (from 1) of a machine differs from the file. It has all roles but that of a controller.
@@ -68,7 +64,7 @@ export function siblingsOnDisk(config: File): number {
     const nodes = join(directory, NODES);
     return existsSync(nodes) ? readdirSync(nodes).map(Number) : [];
   });
-  const indexes = ids.map((id) => (id - config.number("node.id")) / ID_STEP);
+  const indexes = ids.map((id) => (id - config.number("node.id")) / SIBLING_ID_STEP);
   return Math.max(0, ...indexes.filter((index) => Number.isInteger(index)));
 }
 
@@ -78,4 +74,4 @@ function directoriesOf(config: File): string[] {
 }
 
 /** 0 lets the system choose. */
-const shifted = (port: number, index: number): number => (port === 0 ? 0 : port + index * PORT_STEP);
+const shifted = (port: number, index: number): number => (port === 0 ? 0 : port + index * SIBLING_PORT_STEP);

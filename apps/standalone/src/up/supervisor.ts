@@ -13,6 +13,7 @@ import {
   type NodePlan,
   type RoleName,
   UsageError,
+  within,
 } from "@moldau/host";
 import type { FinishedSpan, SpanQuery } from "@moldau/telemetry";
 
@@ -20,8 +21,9 @@ export interface SupervisorOptions {
   plans: readonly NodePlan[];
   dataDir: string;
   restart: "always" | "never";
-  /** Processes that still run so long after the beginning of a stop are killed. */
+  /** Processes that still run so long after the beginning of a stop, or after its last progress, are killed. */
   stopMs: number;
+  onStopProgress(): void;
   /** Path of the program for a role. */
   programOf(role: RoleName): string;
   /** Prints a message about a child process. */
@@ -63,6 +65,7 @@ const stopOrder: readonly RoleName[] = ["gateway", "coordinator", "broker", "con
 export class Supervisor {
   private readonly children: Child[];
   private nextStatusId = 1;
+  private stopDeadlineMs = 0;
   private stopping = false;
   private refuse!: (error: Error) => void;
   /** Rejects when a child refuses its configuration or data (exit status 2), since a restart would not help. */
@@ -121,6 +124,7 @@ export class Supervisor {
     let reason = "";
     started.on("message", (message: FromChild) => {
       if (message.type === "failed") reason = message.message;
+      else if (message.type === "stopAdvances") this.extendStop();
       else if (message.type === "metrics") child.waiting.get(message.id)?.metrics.push(message.text);
       else if (message.type === "status") child.waiting.get(message.id)?.answer(message);
       else child.asked.get(message.id)?.(message);
@@ -264,29 +268,31 @@ export class Supervisor {
   /** Stops role by role, gateways first and controllers last; processes that do not stop in time are killed. */
   async stop(): Promise<void> {
     this.stopping = true;
-    const deadline = Date.now() + this.options.stopMs;
+    this.extendStop();
     for (const child of this.children) clearTimeout(child.restartTimer);
     for (const role of stopOrder) {
       const group = this.children.filter((child) => child.plan.role === role && child.state === "started");
-      await Promise.all(group.map((child) => this.stopChild(child, deadline)));
+      await Promise.all(group.map((child) => this.stopChild(child)));
     }
   }
 
-  private async stopChild(child: Child, deadline: number): Promise<void> {
+  private extendStop(): void {
+    this.stopDeadlineMs = Date.now() + this.options.stopMs;
+    this.options.onStopProgress();
+  }
+
+  private async stopChild(child: Child): Promise<void> {
     const running = child.process!;
     const ended = new Promise<void>((resolve) => running.once("exit", () => resolve()));
     if (running.exitCode !== null || running.signalCode !== null) return;
     running.kill("SIGTERM");
     // A process paused with SIGSTOP would not react to SIGTERM.
     running.kill("SIGCONT");
-    const timer = setTimeout(
-      () => {
-        this.options.say(`${child.name} did not stop in time and was killed`);
-        running.kill("SIGKILL");
-      },
-      timerMs(Math.max(500, deadline - Date.now())),
-    );
+    do {
+      if ((await within(Math.max(500, this.stopDeadlineMs - Date.now()), ended, "late")) !== "late") return;
+    } while (Date.now() < this.stopDeadlineMs);
+    this.options.say(`${child.name} did not stop in time and was killed`);
+    running.kill("SIGKILL");
     await ended;
-    clearTimeout(timer);
   }
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, utimes, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { listenerSecurity, loadConfig } from "@moldau/config";
@@ -189,7 +189,9 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         await stop();
         throw error;
       }
-      return { stop, reopenLogs: () => cluster.reopenLogs?.() };
+      // `moldau down` waits for as long as this time advances.
+      const stopAdvances = () => utimes(join(options.dataDir, "run"), new Date(), new Date(), () => undefined);
+      return { stop, stopAdvances, reopenLogs: () => cluster.reopenLogs?.() };
     });
   } finally {
     await release();
@@ -213,6 +215,7 @@ async function startInProcess(
     })),
     telemetry,
     onFatal: life.fatal,
+    onStopProgress: life.noteStopProgress,
   });
   return {
     notReady: () => host.notReady(),
@@ -240,6 +243,7 @@ function startSplit(
     restart: options.restart,
     // This process needs the last second for itself.
     stopMs: processMs - 1_000,
+    onStopProgress: life.noteStopProgress,
     programOf,
     say: (line) => {
       if (!life.isEnding()) writeStandard(2, `${line}\n`);

@@ -7,7 +7,7 @@ export function* balancerFindings(status: BalancerStatus | undefined): Generator
   if (status === undefined) return;
   const { mode, brokers, running, advised, obstacles } = status;
   const warning = (goal: BalancerGoal, message: string, subject = ""): HealthFinding => {
-    return { check: CHECKS[goal] ?? "replication", level: "warning", subject, message };
+    return { check: CHECKS[goal] ?? "replication", level: "warning", subject, message, isSelfContained: true };
   };
   for (const { nodeId, decommission, replicas } of brokers) {
     if (decommission === null) continue;

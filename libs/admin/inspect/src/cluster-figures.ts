@@ -44,8 +44,9 @@ export function figuresOf(facts: HealthFacts): ClusterFigures {
   for (const topic of facts.topics) {
     for (const partition of topic.partitions) {
       const name = partitionName({ topic: topic.name, partition: partition.partition });
+      const factor = partition.replicas.length - (adding.get(name)?.length ?? 0);
       if (partition.leader < 0) offline.push(name);
-      else if (partition.isr.length < (facts.minInSync.get(topic.name) ?? 0)) underMinIsr.push(name);
+      else if (partition.isr.length < Math.min(factor, facts.minInSync.get(topic.name) ?? 0)) underMinIsr.push(name);
       // A replica that is being added need not be in sync yet.
       const lacking = (id: number) => !partition.isr.includes(id) && !adding.get(name)?.includes(id);
       if (partition.replicas.some(lacking)) underReplicated.push(name);

@@ -37,7 +37,10 @@ const NODE_FIX = "start the node; if it is gone for good, run moldau kafka-clust
 
 const TEXTS: Readonly<Record<HealthCheckName, CheckTexts>> = {
   controllers: running("controller", "start the missing controllers; a majority must be able to reach each other"),
-  brokers: running("broker", "start the broker; if it is gone for good, reassign its replicas and unregister it"),
+  brokers: running(
+    "broker",
+    "start the broker; if it is gone for good, run moldau broker decommission ID, after adding a broker if too few remain",
+  ),
   coordinators: running("coordinator", NODE_FIX),
   gateways: running("gateway", NODE_FIX),
   replication: {
@@ -48,7 +51,7 @@ const TEXTS: Readonly<Record<HealthCheckName, CheckTexts>> = {
   disks: {
     passed: (count) => `${count} log directories online, each with more than 15 % left`,
     unused: "the cluster reports no log directories",
-    fix: "replace an offline disk; for space, lower retention (moldau config set topic NAME retention.bytes=…), add a disk, or move partitions away (moldau rebalance)",
+    fix: "replace an offline disk; for space, lower retention (moldau config set topic NAME retention.ms=…), enlarge the disk, or move partitions to emptier disks (moldau balancer mode repair)",
   },
   bucket: working(
     "tiered partition",

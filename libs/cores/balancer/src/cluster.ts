@@ -118,7 +118,7 @@ export interface Plan {
   readonly obstacles: readonly BalancerObstacle[];
   /** As they are before the moves. */
   readonly brokers: readonly BalancerBroker[];
-  /** A third of the machines or more are down. */
+  /** A third of the machines or more are down, and that is more than a single failure. */
   readonly isOutage: boolean;
   /** The goals with an imbalance. */
   readonly uneven: ReadonlySet<TrafficGoal>;

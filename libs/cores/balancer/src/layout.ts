@@ -123,12 +123,14 @@ export class Layout {
     return shares;
   }
 
-  /** Whether a partition may move without an urgent reason: it is fully in sync, and nothing else moves it. */
-  isMovable({ state, isTaken, replicas }: Slot): boolean {
+  /** Whether a partition may move without an urgent reason: all replicas but `leaving` are in sync, and nothing else moves it. */
+  isMovable({ state, isTaken, replicas }: Slot, leaving?: NodeId): boolean {
     if (this.isFinal) return true;
     if (isTaken || isReassigning(state) || state.localMove !== undefined) return false;
     return (
-      state.leader >= 0 && state.isr.length === replicas.length && !replicas.some((id) => this.broker(id).isDraining)
+      state.leader >= 0 &&
+      replicas.every((id) => id === leaving || state.isr.includes(id)) &&
+      !replicas.some((id) => this.broker(id).isDraining)
     );
   }
 

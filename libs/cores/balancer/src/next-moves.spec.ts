@@ -75,6 +75,12 @@ describe("repair", () => {
     expect(brief(planWith(true).moves)).toEqual(["repair 0: 1,2,4"]);
   });
 
+  it("does not take one lost machine of three for an outage", () => {
+    expect(brief(plan(clusterOf([up, up, lost], [{ replicas: [1, 3] }])).moves)).toEqual(["repair 0: 1,2"]);
+    const brokers = [..."abcabc"].map((machine) => ({ machine, ...(machine === "c" && lost) }));
+    expect(plan(clusterOf(brokers, [{ replicas: [1, 3] }, { replicas: [2, 6] }])).moves).toHaveLength(2);
+  });
+
   it("waits while a third of the machines are down, without counting those that are empty", () => {
     const brokers = [up, up, lost, lost, up, up];
     const waiting = plan(clusterOf(brokers, [on123, { replicas: [4, 5, 6] }]));
@@ -135,6 +141,13 @@ describe("a full disk", () => {
     ]);
   });
 
+  it("is relieved of replicas that it has put out of sync, and gets no copy", () => {
+    const planOf = (partition: Partition) => plan(clusterOf([{ directories: [disk("d1", 100)] }, up, up], [partition]));
+    expect(brief(planOf({ replicas: [2, 1], isr: [2] }).moves)).toEqual(["disk 0: 2,3"]);
+    const { cancellations } = planOf({ replicas: [1, 2], adding: [1], removing: [2], ownGoal: "spread" });
+    expect(cancellations).toMatchObject([{ reason: "the disk of broker 1 is full" }]);
+  });
+
   it("gets no further moves while the moved replicas await their deletion", () => {
     const brokers = [{ directories: [disk("d1", 82)] }, up];
     const { departures } = plan(clusterOf(brokers, replicas));
@@ -185,4 +198,11 @@ it("a drain is checked against the space that all its replicas need, and warns o
     warnings: [expect.stringContaining("fewer racks")],
   });
   expect(check(90).problems).toEqual([expect.stringContaining("(5 partitions, such as")]);
+});
+
+it("each of two lost brokers that block a drain can be decommissioned", () => {
+  const partitions = [{ replicas: [1, 2] }, { replicas: [1, 3] }];
+  const cluster = clusterOf([up, lost, lost, up, up], partitions, { draining: new Set([1]) });
+  expect(obstaclesOf(plan(cluster, { mode: "off" }))).toContain("decommission it too");
+  for (const id of [2, 3]) expect(atOnce(checkDrain(cluster, id)).problems).toEqual([]);
 });

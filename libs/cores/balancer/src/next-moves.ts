@@ -22,7 +22,7 @@ export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): S
   const members = brokers
     .filter(({ state, replicas, decommission }) => decommission === null && (state !== "lost" || replicas > 0))
     .map(({ nodeId }) => layout.broker(nodeId));
-  const isOutage = isThirdDown(members);
+  const isOutage = isThirdDown(members) && !isSingleFailure(members);
   const mayRepair = !isOutage && !cluster.isRecovering;
   const cancellations = yield* reviewRunningMoves(layout, mode);
   const result = () => ({ moves: [...layout.moves], departures: new Map(layout.disks.departures) });
@@ -59,12 +59,20 @@ function isThirdDown(members: readonly Broker[]): boolean {
   return machinesDown > 0 && 3 * machinesDown >= machines.size - 1e-9;
 }
 
+/** A small cluster loses a third with one machine, and would otherwise never be repaired. */
+function isSingleFailure(members: readonly Broker[]): boolean {
+  const machinesOf = (brokers: readonly Broker[]) => new Set(brokers.map(({ id, state }) => state.machine || id)).size;
+  const down = members.filter(({ state }) => !isRunning(state));
+  return (down.length === 1 && members.length >= 3) || (machinesOf(down) === 1 && machinesOf(members) >= 3);
+}
+
 function noteOutage(layout: Layout, members: readonly Broker[], isOutage: boolean): void {
   const down = members.filter(({ state }) => !isRunning(state));
   const message = `a third of the machines or more are down (${named(down)}), so nothing is moved`;
   if (!isOutage) layout.wait("repair", "an outage has just ended, so moves wait until the cluster has settled");
   else if (down.every(({ state }) => state.state === "down")) layout.wait("repair", message);
-  else layout.block("repair", `${message}; start them, add brokers, or decommission those that will not return`);
+  else
+    layout.block("repair", `${message}; start them, or add replacements and decommission those that will not return`);
 }
 
 function* notePendingRepairs(layout: Layout, { repairAfterMs }: PlanSettings): Steps<void> {

@@ -26,6 +26,7 @@ export function* reviewRunningMoves(layout: Layout, mode: BalancerMode): Steps<C
     }
     const reason = GOALS_OF_MODE[mode].includes(ownGoal) ? reasonToCancel(layout, slot) : `the mode is now ${mode}`;
     const absent = slot.replicas.find((id) => !isRunning(layout.broker(id).state) || failed.includes(id));
+    const full = slot.replicas.find((id) => lacksSpace(layout, slot, id));
     if (reason !== undefined && isSafeToCancel(slot)) {
       slot.isTaken = true;
       cancellations.push({ topic, partition, reason });
@@ -33,6 +34,12 @@ export function* reviewRunningMoves(layout: Layout, mode: BalancerMode): Steps<C
       layout.block(ownGoal, "a running move has no replica to copy from; start a broker that has one", slot);
     } else if (absent !== undefined) {
       layout.wait(ownGoal, `a running move cannot finish while the replica on broker ${absent} is offline`, slot);
+    } else if (full !== undefined) {
+      layout.block(
+        ownGoal,
+        `a running move cannot finish while the disk of broker ${full} is full; free space on it`,
+        slot,
+      );
     }
   }
   return cancellations;
@@ -44,6 +51,7 @@ function reasonToCancel(layout: Layout, slot: Slot): string | undefined {
   for (const id of adding) {
     if (removing.includes(id)) continue;
     if (isLost(layout, slot, id) || failed.includes(id)) return `the new replica on broker ${id} is lost`;
+    if (lacksSpace(layout, slot, id)) return `the disk of broker ${id} is full`;
     if (isDraining(id)) return `broker ${id} is being decommissioned`;
   }
   const replaced = removing.filter((id) => !adding.includes(id));
@@ -51,6 +59,11 @@ function reasonToCancel(layout: Layout, slot: Slot): string | undefined {
   if (ownGoal === "drain") return "the decommission was cancelled";
   const hasReturned = ownGoal === "repair" && replaced.every((id) => isr.includes(id));
   return hasReturned ? `broker ${replaced.join(" and ")} is in sync again` : undefined;
+}
+
+/** Whether the replica cannot catch up, whatever the throttle is. */
+function lacksSpace(layout: Layout, slot: Slot, nodeId: NodeId): boolean {
+  return !slot.state.isr.includes(nodeId) && layout.directoryOf(slot, nodeId)?.usableBytes === 0;
 }
 
 /** A cancellation deletes the new replicas. One that is in sync must stay while an original replica is not. */

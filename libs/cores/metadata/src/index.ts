@@ -31,7 +31,15 @@ export * from "./retained-topics";
 export { commitPreparedChange } from "./prepared-change";
 export { type ShardMove, shardMoves } from "./shard-moves";
 export { byShareStateOwner, type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
+export * from "./sibling-nodes";
 export { recordsOf } from "./snapshot";
-export { BROKERS_ONLY_MARKER, isMarker, PLACEMENT_MARKER, portOffsetMarker, portOffsetOf } from "./markers";
+export {
+  BROKERS_ONLY_MARKER,
+  closedPortMarker,
+  isMarker,
+  PLACEMENT_MARKER,
+  portOffsetMarker,
+  portOffsetOf,
+} from "./markers";
 export * from "./workload-changes";
 export * from "./workloads";

@@ -21,6 +21,18 @@ export function portOffsetOf(nodeId: NodeId, endpointNames: Iterable<string>): n
   return nodeId;
 }
 
+const CLOSED_PORT = "closed-port-";
+
+/** Of a gateway that cannot open a node's port. Its address is the listener's bootstrap address. */
+export function closedPortMarker(listener: string, nodeId: NodeId): string {
+  return `${CLOSED_PORT}${nodeId}-${listener}`;
+}
+
 export function isMarker(name: string): boolean {
-  return name === BROKERS_ONLY_MARKER || name === PLACEMENT_MARKER || name.startsWith(PORT_OFFSET);
+  return (
+    name === BROKERS_ONLY_MARKER ||
+    name === PLACEMENT_MARKER ||
+    name.startsWith(PORT_OFFSET) ||
+    name.startsWith(CLOSED_PORT)
+  );
 }

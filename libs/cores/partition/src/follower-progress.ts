@@ -1,5 +1,8 @@
 import type { NodeId } from "@moldau/base";
 
+/** A follower with a full disk is unlikely to catch up, so commits wait for it only briefly. */
+const FULL_DISK_LAG_MS = 2_000;
+
 /** A follower from the leader's point of view, according to its fetches and acknowledgements in this leader epoch. */
 export interface FollowerProgress {
   readonly replicaId: NodeId;
@@ -10,6 +13,7 @@ export interface FollowerProgress {
   nodeEpoch: number;
   /** Whether it may be in the ISR: it is unfenced, not shutting down, and its node epoch is current (KIP-841, KIP-903). */
   eligible: boolean;
+  hasFullDisk: boolean;
   /** The last time (ms) at which it had everything that the leader had. */
   lastCaughtUpMs: number;
   lastFetchMs: number;
@@ -40,6 +44,7 @@ export function newFollower(replicaId: NodeId, inSync: boolean, nowMs: number): 
     logStartOffset: -1,
     nodeEpoch: -1,
     eligible: false,
+    hasFullDisk: false,
     lastCaughtUpMs: inSync ? nowMs : -Infinity,
     lastFetchMs: -Infinity,
     leaderEndAtLastFetch: -1,
@@ -86,5 +91,6 @@ export function onAcknowledged(
 
 /** Whether it is in sync by time: it has everything now, or had it at most `lagMaxMs` ago. */
 export function isCaughtUp(follower: FollowerProgress, leaderEnd: number, nowMs: number, lagMaxMs: number): boolean {
-  return follower.logEndOffset === leaderEnd || nowMs - follower.lastCaughtUpMs <= lagMaxMs;
+  const limitMs = follower.hasFullDisk ? Math.min(lagMaxMs, FULL_DISK_LAG_MS) : lagMaxMs;
+  return follower.logEndOffset === leaderEnd || nowMs - follower.lastCaughtUpMs <= limitMs;
 }

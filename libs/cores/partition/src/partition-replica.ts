@@ -414,6 +414,12 @@ export class PartitionReplica {
     this.#advanceHighWatermark(nowMs);
   }
 
+  /** Followers with a full disk leave the ISR sooner if they fall behind. */
+  onFullDisks(hasFullDisk: (nodeId: NodeId) => boolean): void {
+    if (this.#state.role !== "leader") return;
+    for (const follower of this.#state.followers.values()) follower.hasFullDisk = hasFullDisk(follower.replicaId);
+  }
+
   /** The replica from which a consumer should read (KIP-392), see `closestReplica`; -1 for this one. */
   closestReplica(reader: RackAwareReader): NodeId {
     return this.#state.role === "leader" ? closestReplica(this.#state, this.nodeId, reader) : -1;

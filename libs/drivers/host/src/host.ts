@@ -35,6 +35,7 @@ import { type ClusterSecurity, openClusterSecurity } from "./protection/cluster-
 import { SharedPort } from "./shared-port";
 import { StoredSettingsReport } from "./stored-settings-report";
 import { systemRandom } from "./process/system-random";
+import { NodeMarkers } from "./registration/node-markers";
 
 /** A node in this process: an id, its configuration, its roles. */
 export interface NodeSpec {
@@ -48,6 +49,7 @@ export interface HostOptions {
   telemetry: Telemetry;
   /** Called once, when a role reports that it cannot continue. */
   onFatal(error: Error): void;
+  onStopProgress?: () => void;
   /** Default: the system's clock, random numbers and disk. */
   environment?: Environment;
   /** For tests: wraps the stubs that roles get, for example to encode and decode every message. */
@@ -89,6 +91,7 @@ const startOrder = ["controller", "broker", "coordinator", "gateway"] as const;
 interface HostedNode {
   readonly spec: NodeSpec;
   readonly incarnationId: Uuid;
+  readonly markers: NodeMarkers;
   readonly loggers: Loggers;
   readonly services: LocalServices;
   readonly peers: OwnedPeers;
@@ -269,7 +272,8 @@ class Host implements RunningHost {
       onRefused: security.onRefused,
     });
     const incarnationId = randomUuid(this.environment.random);
-    return { spec, incarnationId, loggers, services, peers, security, sharedPort: sharedPortOf(config) };
+    const markers = new NodeMarkers();
+    return { spec, incarnationId, markers, loggers, services, peers, security, sharedPort: sharedPortOf(config) };
   }
 
   /** Opens the node's listener for the roles of other processes, if it has one. */
@@ -327,12 +331,14 @@ class Host implements RunningHost {
       access,
       audit,
       facts: this.view.facts,
+      markers: node.markers,
       sharedPort,
       onControllerImage: (image) => {
         if (this.observes()) return;
         this.controllerImage = image;
         this.storedSettings.check(spec, image);
       },
+      onStopProgress: this.options.onStopProgress,
       fatal: (error) => this.fatal(error),
     };
   }

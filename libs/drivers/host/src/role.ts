@@ -6,6 +6,7 @@ import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { Peers, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
 import type { FactExchange } from "./console/pipeline-facts";
+import type { NodeMarkers } from "./registration/node-markers";
 import type { SharedPort } from "./shared-port";
 import type { AuditLog, Telemetry } from "@moldau/telemetry";
 
@@ -36,6 +37,8 @@ export interface RoleContext extends Environment {
   audit?: AuditLog | undefined;
   /** For the health checks and the pipeline's graph. */
   facts?: FactExchange | undefined;
+  /** Facts that a role adds to the node's registration. */
+  markers?: NodeMarkers | undefined;
   /** The port that this node's clients share with the other roles. */
   sharedPort?: SharedPort | undefined;
   /**
@@ -43,6 +46,8 @@ export interface RoleContext extends Environment {
    * nodes from them, and warns of the node's settings that they override.
    */
   onControllerImage?(image: MetadataImage): void;
+  /** A stopping role has finished a part of its work, so the shutdown timeout begins again. */
+  onStopProgress?: (() => void) | undefined;
   /** Reports a failure after which the role cannot continue. The host logs it, stops cleanly and exits with status 1. */
   fatal(error: Error): void;
 }

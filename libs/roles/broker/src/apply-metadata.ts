@@ -24,6 +24,7 @@ import {
 import type { BrokerMetrics } from "./broker-metrics";
 import type { DirectoryAssignments } from "./directories/directory-assignments";
 import type { DirectoryMoves } from "./directories/directory-moves";
+import type { StrayLogs } from "./directories/stray-logs";
 import { withoutRetention } from "./mirroring/local-access";
 import { beginOwnEpoch, followMirroredTopic } from "./mirroring/take-over";
 import { HostedPartition, type PartitionHost } from "./partitions/hosted-partition";
@@ -50,6 +51,7 @@ export interface MetadataApplierOptions {
   absent: AbsentReplicas;
   directories: DirectoryAssignments;
   moves: DirectoryMoves;
+  strays: StrayLogs;
   registration: NodeRegistration;
   metrics: BrokerMetrics;
   throttles: ReplicationThrottles;
@@ -167,7 +169,7 @@ export class MetadataApplier {
       const { topicId, partition } = hosted;
       const isReplica = context.observer.image.partition(topicId, partition)?.replicas.includes(context.nodeId);
       if (isReplica) this.#assign(hosted);
-      else this.#remove(hosted, KafkaError.NOT_LEADER_OR_FOLLOWER);
+      else this.#remove(hosted, KafkaError.NOT_LEADER_OR_FOLLOWER, { isStray: true });
     }
   }
 
@@ -258,7 +260,8 @@ export class MetadataApplier {
     if (this.#stopped) return;
     const image = context.observer.image.partition(topicId, partition);
     if (this.#isRegistered && !image?.replicas.includes(context.nodeId)) {
-      await store.deleteLog(topicId, partition);
+      if (image) void this.#releaseStray(log);
+      else await store.deleteLog(topicId, partition);
       return;
     }
     this.#reconfigure(hosted);
@@ -421,19 +424,22 @@ export class MetadataApplier {
     if (!image.topicsByName.has(topic)) metrics.forgetTopic(topic);
   }
 
-  #remove(hosted: HostedPartition, error: KafkaErrorCode): void {
-    const { context, store, partitions, fetchers, moves } = this.#options;
+  #remove(hosted: HostedPartition, error: KafkaErrorCode, { isStray = false } = {}): void {
+    const { topicId, partition } = hosted;
+    const { context, store, partitions, fetchers, moves, strays } = this.#options;
     partitions.remove(hosted);
     fetchers.unfollow(hosted);
     const lastUpload = this.#options.tiering.forget(hosted);
     hosted.remove(error);
-    const key = keyOf(hosted.topicId, hosted.partition);
+    const key = keyOf(topicId, partition);
     const removal = hosted
       .whenIdle()
       .then(() => lastUpload)
       .then(() => moves.end(hosted))
       .then(() => awaitIntactReplica(context, hosted.log, this.#stopping.signal))
-      .then((isSpare) => (isSpare ? store.deleteLog(hosted.topicId, hosted.partition) : undefined))
+      .then(async (isSpare) => {
+        if (isSpare) await (isStray ? strays.add(topicId, partition) : store.deleteLog(topicId, partition));
+      })
       .catch((failure: unknown) =>
         context.telemetry.log.error(
           { err: failure, partition: hosted.name },
@@ -449,7 +455,7 @@ export class MetadataApplier {
     if (lastUpload) this.#openingByName.set(hosted.name, removal);
   }
 
-  /** When the metadata are complete: renames logs that they do not place here to `-stray`; an operator decides about them (KIP-858). */
+  /** When the metadata are complete: removes the logs that they do not place here. */
   setStraysAside(): void {
     const { context, store } = this.#options;
     if (this.#setStraysAside || !this.#isRegistered || !context.observer.caughtUp) return;
@@ -464,18 +470,19 @@ export class MetadataApplier {
     }
     for (const log of [...store.logs()]) {
       const { topicId, topic, partition } = log;
-      if (topicId === undefined || image.topicsByName.get(topic)?.id !== topicId) {
-        // Opening the new topic of that name deletes this log.
-        if (image.topicsByName.has(topic)) continue;
-      }
-      if (topicId === undefined || image.partition(topicId, partition)?.replicas.includes(context.nodeId)) continue;
-      context.telemetry.log.warn(
-        { path: log.path },
-        "this log is not assigned to this broker; renaming it with the suffix -stray",
-      );
-      store.setAside(topicId, partition).catch((error: unknown) => {
-        context.telemetry.log.error({ err: error, path: log.path }, "cannot rename a stray log");
-      });
+      if (topicId === undefined || this.#removing.has(keyOf(topicId, partition))) continue;
+      // If that is a new topic with the same name, opening it deletes this log.
+      if (image.topicsByName.get(topic)?.partitions[partition]?.replicas.includes(context.nodeId)) continue;
+      void this.#releaseStray(log);
+    }
+  }
+
+  async #releaseStray(log: PartitionLog): Promise<void> {
+    const { context, strays } = this.#options;
+    try {
+      if (await awaitIntactReplica(context, log, this.#stopping.signal)) await strays.add(log.topicId!, log.partition);
+    } catch (error) {
+      context.telemetry.log.error({ err: error, path: log.path }, "cannot rename a stray log");
     }
   }
 }

@@ -27,6 +27,7 @@ import { AppliedMetadata } from "./directories/applied-metadata";
 import { directoryGauges } from "./directories/directory-gauges";
 import { DirectoryAssignments } from "./directories/directory-assignments";
 import { DirectoryMoves } from "./directories/directory-moves";
+import { StrayLogs } from "./directories/stray-logs";
 import { createEpochEnds } from "./requests/epoch-ends";
 import { Housekeeping } from "./partitions/housekeeping";
 import { forgetIncarnation, recordIncarnation, type SurvivingIncarnations } from "./directories/incarnation-file";
@@ -163,7 +164,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     },
     async stop() {
       shares.stop();
-      await stopParts(parts);
+      await stopParts(parts, context.onStopProgress);
       await core.schemas.stop();
       stopGauges();
     },
@@ -293,8 +294,11 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
   });
   const repairs = new LogRepairs(context, partitions, registration, base.setAside);
   const checker = new LogChecker(context, store);
+  const strays = new StrayLogs(context, store);
+  context.facts?.provide(async () => ({ findings: await strays.findings() }));
   const applier = new MetadataApplier({
     context,
+    strays,
     repairs,
     store,
     partitions,
@@ -310,7 +314,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     tiering,
   });
   const cleaner = new LogCleaner(context, store, partitions);
-  const housekeeping = new Housekeeping(context, store, partitions, isrChanges, setAside);
+  const housekeeping = new Housekeeping(context, store, partitions, isrChanges, setAside, strays);
   return {
     ...base,
     isrChanges,
@@ -383,7 +387,7 @@ function registerGauges({ clock, config, disk, observer, telemetry }: RoleContex
 }
 
 /** The order matters: first everything that begins new work, then the work under way, then the logs. */
-async function stopParts(parts: BrokerParts): Promise<void> {
+async function stopParts(parts: BrokerParts, onProgress: RoleContext["onStopProgress"]): Promise<void> {
   const { registration, applier, isrChanges, assignments, moves, fetchers, housekeeping, cleaner } = parts;
   const { partitions, store, timers } = parts;
   store.stopWaitingForSpace();
@@ -404,7 +408,7 @@ async function stopParts(parts: BrokerParts): Promise<void> {
   await housekeeping.writeSnapshots();
   for (const hosted of partitions.all()) hosted.remove(KafkaError.NOT_LEADER_OR_FOLLOWER);
   await parts.absent.stop();
-  await store.close(registration.nodeEpoch);
+  await store.close(registration.nodeEpoch, onProgress);
   timers.stop();
 }
 

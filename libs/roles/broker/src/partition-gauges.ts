@@ -153,5 +153,5 @@ function isLedByPreferred({ replica }: HostedPartition): boolean {
 }
 
 function isUnderReplicated({ replica }: HostedPartition): boolean {
-  return replica.isLeader && replica.isr.size < replica.replicas.length;
+  return replica.isLeader && replica.isr.size < replica.replicationFactor;
 }

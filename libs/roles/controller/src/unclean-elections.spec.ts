@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join as path } from "node:path";
 import { until } from "@moldau/e2e-support";
 import { ApiKey } from "@moldau/protocol";
+import { noContext } from "@moldau/rpc";
 import { ask, beat, Follower, join, RoleCluster } from "./testing/role-cluster";
 
 it("counts an election as unclean only if its leader may lack records", async () => {
@@ -44,6 +45,17 @@ it("counts an election as unclean only if its leader may lack records", async ()
     await passTimeUntil("the end of the leader", () => partition()?.leader === -1);
     await beatOf(second);
     await until("the other leader", () => partition()?.leader === second);
+    expect(await unclean()).toBe("1");
+
+    await beatOf(first);
+    const topics = [{ name: "a", partitions: [{ partitionIndex: 0, replicas: [first] }] }];
+    await ask(node, ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs: 1000 });
+    await until("the move", () => partition()?.removing.length === 1);
+    const newIsr = [first, second].map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
+    const topicId = follower.image.topicsByName.get("a")!.id;
+    const partitions = [{ ...partition()!, topicId, newIsr, leaderRecoveryState: 0 }];
+    await node.service.alterPartition({ brokerId: second, brokerEpoch: epochs.get(second)!, partitions }, noContext);
+    await until("the end of the move", () => partition()?.leader === first);
     expect(await unclean()).toBe("1");
     expect(await node.telemetry.metrics.render()).toMatch(/^kafka_topic_partitions\{topic="a"\} 1$/m);
   } finally {

@@ -1,4 +1,4 @@
-import { BROKERS_ONLY_MARKER } from "@moldau/metadata";
+import { BROKERS_ONLY_MARKER, closedPortMarker } from "@moldau/metadata";
 import { advertise, CLIENT_SHARES, nodeOfName, shareOf, successorOf, type AdvertisedNode } from "./advertise";
 
 const node = (nodeId: number, options: Partial<AdvertisedNode> & { kafkaPort?: number } = {}): AdvertisedNode => ({
@@ -154,4 +154,20 @@ describe("sni", () => {
     expect(successorAmong(twin(302, false, { ...own, port: 444 }))).toBe("other address");
     expect(successorAmong(twin(302, true))).toBeUndefined();
   });
+});
+
+it("never advertises a port that a gateway cannot open", () => {
+  const addressesWith = (closedAt: string) => {
+    const gateways = ["a", "b"].map((host, index) => {
+      const names = closedAt.includes(host) ? ["L", closedPortMarker("L", 1)] : ["L"];
+      const endpoints = new Map(names.map((name) => [name, { host, port: 9092 }]));
+      return node(301 + index, { roles: ["gateway"], endpoints });
+    });
+    const policy = { kind: "ports", listener: "L", own: { host: "a", port: 9092 } } as const;
+    const all = Array.from({ length: CLIENT_SHARES }, (_, share) =>
+      advertise([node(1), ...gateways], { share, ...policy }).of(1)!,
+    );
+    return [...new Set(all.map(({ host, port }) => `${host}:${port}`))].sort();
+  };
+  expect(["", "a", "ab"].map(addressesWith)).toEqual([["a:9093", "b:9093"], ["b:9093"], ["a:9092", "b:9092"]]);
 });

@@ -1,5 +1,5 @@
 import { type NodeId, shardOf } from "@moldau/base";
-import { BROKERS_ONLY_MARKER, PLACEMENT_MARKER, portOffsetOf } from "@moldau/metadata";
+import { BROKERS_ONLY_MARKER, closedPortMarker, PLACEMENT_MARKER, portOffsetOf } from "@moldau/metadata";
 
 /** How a gateway gives clients the addresses of the cluster's nodes (`moldau.advertise`). */
 export type AdvertisePolicy =
@@ -167,8 +167,13 @@ function gatewayAddresses(
   const serving = gateways.filter(isServing);
   return ({ nodeId }: AdvertisedNode): Address => {
     const place = placeOf(nodeId);
-    const gateway = preferredGateway(serving, place, policy);
-    return addressAt(gateway?.endpoints.get(policy.listener) ?? policy.own, place, policy);
+    const closed = closedPortMarker(policy.listener, nodeId);
+    const open = serving.filter(({ endpoints }) => !endpoints.has(closed));
+    const gateway = preferredGateway(open.length > 0 ? open : serving, place, policy);
+    // If no gateway has the node's port, a bootstrap port stands in: it routes records to every leader.
+    return (
+      gateway?.endpoints.get(closed) ?? addressAt(gateway?.endpoints.get(policy.listener) ?? policy.own, place, policy)
+    );
   };
 }
 

@@ -1,4 +1,5 @@
 export { KafkaError, type KafkaErrorCode, type KafkaErrorName, kafkaErrorName } from "@moldau/base";
+export { withoutAddingReplicas } from "./admin/adding-replicas";
 export { createAdmin } from "./admin/create-admin";
 export type * from "./api";
 export { KafkaClientError } from "./client-error";

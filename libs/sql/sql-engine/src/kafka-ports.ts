@@ -1,4 +1,4 @@
-import { type Admin, KafkaClientError, KafkaError, type KafkaErrorCode } from "@moldau/client";
+import { type Admin, KafkaClientError, KafkaError, type KafkaErrorCode, withoutAddingReplicas } from "@moldau/client";
 import { compiledBytes } from "@moldau/schema-codecs";
 import { type RegistryClient, SchemaRegistryError } from "@moldau/serdes";
 import type { Ports, RegistryPort, TopicPort } from "./ports";
@@ -17,7 +17,8 @@ function unless(code: KafkaErrorCode): (error: unknown) => undefined {
 
 function topicPort(admin: Admin): TopicPort {
   const describe: TopicPort["describe"] = async (topic) => {
-    const [found] = (await admin.describeTopics([topic]).catch(unless(KafkaError.UNKNOWN_TOPIC_OR_PARTITION))) ?? [];
+    const described = await admin.describeTopics([topic]).catch(unless(KafkaError.UNKNOWN_TOPIC_OR_PARTITION));
+    const [found] = await withoutAddingReplicas(admin, described ?? []);
     return found && { partitions: found.partitions.length, replicas: found.partitions[0]?.replicas.length ?? 1 };
   };
   return {

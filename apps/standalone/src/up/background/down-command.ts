@@ -1,3 +1,5 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Command } from "commander";
 import { errnoOf, isProcessAlive } from "@moldau/disk";
@@ -6,7 +8,7 @@ import { parseCommand } from "@moldau/offline";
 import { clusterCommand, clusterPidOf, dataDirOf } from "./find-cluster";
 
 const POLL_MS = 25;
-/** Several times the default of `moldau.shutdown.timeout.ms`, after which a cluster exits on its own. */
+/** Several times the default of `moldau.shutdown.timeout.ms`, after which a cluster without progress exits on its own. */
 const STOP_MS = 60_000;
 
 export function downDefinition(): Command {
@@ -33,7 +35,8 @@ export async function downCommand(args: readonly string[]): Promise<void> {
     report: (text) => process.stderr.write(`${text}\n`),
   });
   for (const deadlineMs = performance.now() + STOP_MS; isProcessAlive(pid); await delay(POLL_MS)) {
-    if (performance.now() < deadlineMs) continue;
+    const progressMs = statSync(join(dataDir, "run"), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (performance.now() < deadlineMs || Math.abs(Date.now() - progressMs) < STOP_MS) continue;
     process.stderr.write(`moldau: process ${pid} is still running; see the logs in ${dataDir}, or kill it\n`);
     return void (process.exitCode = 1);
   }

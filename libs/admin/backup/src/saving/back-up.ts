@@ -1,4 +1,10 @@
-import { type Admin, type ClientOptions, createAdmin, type TopicDescription } from "@moldau/client";
+import {
+  type Admin,
+  type ClientOptions,
+  createAdmin,
+  type TopicDescription,
+  withoutAddingReplicas,
+} from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
 import { BackupError, some } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
@@ -142,7 +148,7 @@ async function planTopics(
   const before = new Map(earlier.map((topic) => [identityOf(topic), topic]));
   const nowMs = Date.now();
   const topics: SavedTopic[] = [];
-  await inLanes(selected, options, async (topic) => {
+  await inLanes(await withoutAddingReplicas(admin, selected), options, async (topic) => {
     const { name, topicId, partitions } = topic;
     const entries = await admin.describeConfigs({ type: "topic", name });
     const config = valuesOf(entries);
@@ -153,7 +159,7 @@ async function planTopics(
     topics.push({
       name,
       topicId,
-      // A partition has more replicas while it is reassigned.
+      // The least, because this user may not be allowed to list the reassignments.
       replicationFactor: partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
       configs: valuesOf(ownEntries("topic", entries)),
       partitions: partitions.map((_, index) => {

@@ -54,7 +54,8 @@ function* candidatesOn(layout: Layout, broker: Broker, directory: DirectoryState
   const byDistance: Slot[][] = [];
   for (const slot of broker.slots) {
     yield;
-    if (slot.bytes < directory.totalBytes * SHARE_MIN || !layout.isMovable(slot)) continue;
+    // A replica falls out of sync when its disk is completely full.
+    if (slot.bytes < directory.totalBytes * SHARE_MIN || !layout.isMovable(slot, broker.id)) continue;
     if (layout.directoryOf(slot, broker.id) !== directory) continue;
     (byDistance[Math.round(Math.abs(Math.log2(slot.bytes / excessBytes)))] ??= []).push(slot);
   }

@@ -1,6 +1,6 @@
 import { planNextMoves } from "@moldau/balancer";
 import { atOnce, type DecommissionRequest, KafkaError } from "@moldau/base";
-import { isCordoned, ownMovesOf } from "@moldau/metadata";
+import { cordonedBrokers, isCordoned, ownMovesOf } from "@moldau/metadata";
 import { on, World } from "../testing/world";
 import { alterPartitionReassignments } from "../topics/reassign-partitions";
 import { BalancerMemory, type BalancerSettings } from "./balancer-memory";
@@ -109,6 +109,18 @@ it("a decommission is checked, cordons, and unregisters only an empty broker tha
   expect([3, 4, 5].map(remove)).toEqual([false, false, true]);
   world.node(5);
   expect(isCordoned(world.image, 5)).toBe(false);
+});
+
+it("the decommission of a service's first node includes its other processes", () => {
+  world.node(6, { host: "a", port: 9_000 });
+  world.node(1006, { host: "a", port: 9_100 });
+  world.node(2006, { host: "b", port: 9_200 });
+  expect(decommission(1006)).toMatchObject({ warnings: [expect.stringContaining("decommission 6")] });
+  expect(cordonedBrokers(world.image)).toEqual([1006]);
+  expect(decommission(6, "cancel")).toMatchObject({ siblings: [1006] });
+  expect(cordonedBrokers(world.image)).toEqual([]);
+  decommission(6);
+  expect(cordonedBrokers(world.image)).toEqual([6, 1006]);
 });
 
 it("steady traffic needs no new plan, and idle partitions cost no work", () => {

@@ -208,7 +208,7 @@ function addSavedTopic(context: MirrorContext, mirror: Mirror, frozen: TopicImag
   const topic: SourceTopic = {
     name: nameOf(count),
     sourceTopicId: ZERO_UUID,
-    replicationFactor: frozen.partitions[0]!.replicas.length,
+    replicationFactor: frozen.partitions[0]!.replicas.length - frozen.partitions[0]!.adding.length,
     leaderEpochs: frozen.partitions.map(({ leaderEpoch }) => leaderEpoch),
     configs: { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
   };

@@ -57,3 +57,10 @@ test("the leader stays while all replicas are demoted", () => {
   report(1, full(1));
   expect(leaders()).toEqual([3, 3]);
 });
+
+test("new partitions avoid a full broker, which leads none of them", () => {
+  report(1, full(1));
+  world.create({ name: "placed", numPartitions: 6, replicationFactor: 2 }, { name: "own", assignments: on([1, 2]) });
+  expect(world.image.topicsByName.get("placed")!.partitions.flatMap(({ replicas }) => replicas)).not.toContain(1);
+  expect(leaders("own")).toEqual([2]);
+});

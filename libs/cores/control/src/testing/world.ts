@@ -69,14 +69,19 @@ export class World {
     return decision.reply;
   }
 
-  node(nodeId: NodeId, options: { rack?: string; roles?: string[]; host?: string; logDirs?: string[] } = {}): void {
+  node(
+    nodeId: NodeId,
+    options: { rack?: string; roles?: string[]; host?: string; port?: number; logDirs?: string[] } = {},
+  ): void {
     this.apply([
       record("RegisterBrokerRecord", {
         brokerId: nodeId,
         incarnationId: `${nodeId}A`.padStart(22, "A"),
         brokerEpoch: -1,
         endPoints:
-          options.host === undefined ? [] : [{ name: "RPC", host: options.host, port: 19092, securityProtocol: 0 }],
+          options.host === undefined
+            ? []
+            : [{ name: "RPC", host: options.host, port: options.port ?? 19092, securityProtocol: 0 }],
         rack: options.rack ?? null,
         fenced: true,
         inControlledShutdown: false,

@@ -8,7 +8,7 @@ import {
   type Uuid,
   ZERO_UUID,
 } from "@moldau/base";
-import { ConfigResourceType, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import { ConfigResourceType, isBrokerFull, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import type {
   CreateTopicsRequest,
   CreateTopicsRequestCreatableTopic,
@@ -207,7 +207,7 @@ export function newPartition(
     isr,
     removingReplicas: [],
     addingReplicas: [],
-    leader: isr[0] ?? -1,
+    leader: isr.find((nodeId) => !isBrokerFull(image, nodeId)) ?? isr[0] ?? -1,
     leaderRecoveryState: 0,
     leaderEpoch: 0,
     partitionEpoch: 0,

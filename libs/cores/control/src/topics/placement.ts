@@ -1,5 +1,12 @@
 import { FailureDomains, KafkaError, type NodeId, type Random } from "@moldau/base";
-import { cordonedBrokers, hasRole, isActive, type MetadataImage, type NodeRegistration } from "@moldau/metadata";
+import {
+  cordonedBrokers,
+  hasRole,
+  isActive,
+  isBrokerFull,
+  type MetadataImage,
+  type NodeRegistration,
+} from "@moldau/metadata";
 import { type ApiError, apiError } from "../decision";
 
 export interface PlacementRequest {
@@ -12,7 +19,7 @@ export interface PlacementRequest {
  * The other replicas go to the other racks first. After as many partitions as there are active brokers, everything is shuffled, so
  * that the same sets of replicas do not repeat. Inactive brokers are used only if there are too few active ones, and never for the
  * first replica. Source: Kafka's StripedReplicaPlacer (KIP-455, KIP-631). Without racks, machines count as
- * racks, and replicas within a rack go to different machines, which Kafka does not do.
+ * racks, and replicas within a rack go to different machines, which Kafka does not do. Full brokers count as inactive, unless all are full.
  */
 export function placeReplicas(
   image: MetadataImage,
@@ -26,7 +33,10 @@ export function placeReplicas(
   const domains = new FailureDomains(
     brokers.map(({ nodeId, rack, endpoints }) => ({ nodeId, rack, machine: endpoints.get("RPC")?.host })),
   );
-  const racks = new Racks(brokers, domains, random);
+  const running = brokers.filter(isActive).map(({ nodeId }) => nodeId);
+  const withSpace = running.filter((nodeId) => !isBrokerFull(image, nodeId));
+  const active = withSpace.length > 0 ? withSpace : running;
+  const racks = new Racks(brokers, new Set(active), domains, random);
   const { replicationFactor } = request;
   const refuse = (message: string) => ({ error: apiError(KafkaError.INVALID_REPLICATION_FACTOR, message) });
   if (racks.total < replicationFactor) {
@@ -42,7 +52,6 @@ export function placeReplicas(
   }
   const assignments: NodeId[][] = [];
   for (let index = 0; index < request.partitions; index++) assignments.push(racks.place(replicationFactor));
-  const active = brokers.filter(isActive).map(({ nodeId }) => nodeId);
   // Ties go to the first candidate, which must differ from topic to topic.
   const first = active.indexOf(assignments[0]?.[0] ?? -1);
   domains.spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
@@ -104,6 +113,7 @@ class Racks {
 
   constructor(
     nodes: readonly NodeRegistration[],
+    active: ReadonlySet<NodeId>,
     domains: FailureDomains,
     private readonly random: Random,
   ) {
@@ -115,9 +125,9 @@ class Racks {
       const name = hasSharedDomain || node.rack !== null ? domains.rackOf(node.nodeId)! : "";
       let rack = byName.get(name);
       if (rack === undefined) byName.set(name, (rack = { active: new Ring([]), inactive: new Ring([]) }));
-      (isActive(node) ? rack.active : rack.inactive).nodes.push(node.nodeId);
+      (active.has(node.nodeId) ? rack.active : rack.inactive).nodes.push(node.nodeId);
       this.total++;
-      if (isActive(node)) this.active++;
+      if (active.has(node.nodeId)) this.active++;
     }
     this.racks = [...byName.values()];
     this.shuffle();

@@ -144,6 +144,14 @@ describe("a reassignment", () => {
     expect(moving.isr(3, 4)).toBe("3@2 on 3,4 isr 3,4");
   });
 
+  it("cannot be cancelled while a new replica is the only eligible one", () => {
+    const moving = new Reassignment([1], { elr: true });
+    moving.reassign([3, 4]);
+    moving.isr(1, 3);
+    for (const nodeId of [1, 3]) moving.fence(nodeId);
+    expect(moving.reassign(null)).toContain("INVALID_REPLICA_ASSIGNMENT");
+  });
+
   it("completes with any change that leaves all remaining replicas in sync", () => {
     const moving = new Reassignment([1, 2, 3]);
     moving.reassign([4, 2]);

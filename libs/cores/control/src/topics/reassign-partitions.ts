@@ -173,12 +173,18 @@ function cancelled(
   const requested = { election: electionByConfig(image, settings, topic.name), ...cancellationOf(partition) };
   const { targetReplicas, targetIsr } = requested;
   const [first] = targetReplicas;
-  // If the ISR was empty before, the cancellation removes nothing from it, and the ELR tells which replicas may lead.
-  if (targetIsr.length > 0 || partition.isr.length === 0 || first === undefined) return requested;
+  if (targetIsr.length > 0 || first === undefined) return requested;
+  // Without a leader, an adding replica may be the only complete one, unless a replica that stays is in the ELR.
+  if (
+    partition.isr.length === 0 &&
+    (partition.adding.length === 0 || partition.elr.some((id) => targetReplicas.includes(id)))
+  )
+    return requested;
   if (!uncleanElectionEnabled(image, settings, topic.name)) {
     const message = `Unable to revert partition assignment for ${topic.name}:${partition.partition} because it would require an unclean leader election.`;
     return apiError(KafkaError.INVALID_REPLICA_ASSIGNMENT, message);
   }
+  if (partition.isr.length === 0) return requested;
   return { ...requested, targetIsr: [first], targetRecoveryState: LeaderRecoveryState.RECOVERING };
 }
 

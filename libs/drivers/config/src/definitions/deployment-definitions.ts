@@ -38,8 +38,8 @@ export const deploymentRows: readonly ConfigDefinition[] = [
     "int",
     "moldau.shutdown.timeout.ms",
     10_000,
-    "Maximum duration of a clean shutdown, after which the process exits with " +
-      "status 1. Keep it within the grace period of the process supervisor.",
+    "How long a clean shutdown may go without progress before the process exits with status 1. If it is set, it also limits " +
+      "the last uploads to tiered storage. Keep it within the grace period of the process supervisor.",
     { min: 2_000 },
   ),
   define(

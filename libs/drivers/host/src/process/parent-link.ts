@@ -22,11 +22,13 @@ export type FromChild =
   | { type: "traces"; id: number; spans: FinishedSpan[] }
   | { type: "report"; id: number; report: ProcessReport }
   | { type: "nodes"; id: number; nodes: KnownNode[] }
+  | { type: "stopAdvances" }
   | { type: "failed"; message: string };
 
 export interface ParentLink {
   /** Reports to the parent why this process ends. */
   failed(message: string): void;
+  stopAdvances?(): void;
 }
 
 /** The most characters of metrics in one message. */
@@ -81,5 +83,5 @@ export function linkToParent(handlers: {
     }
   });
   process.on("disconnect", () => handlers.stop("the parent process has exited"));
-  return { failed: (message) => send({ type: "failed", message }) };
+  return { failed: (message) => send({ type: "failed", message }), stopAdvances: () => send({ type: "stopAdvances" }) };
 }

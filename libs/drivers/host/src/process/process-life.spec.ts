@@ -86,3 +86,11 @@ it("ends with status 1 when the stop takes longer than its grace period", async 
   expect(await ended).toBe(1);
   expect(messages()).toEqual(["stopping", "the clean shutdown took too long; exiting now"]);
 });
+
+it("lets a stop continue for as long as it makes progress", async () => {
+  const stop = `() => new Promise((resolve) => (setInterval(life.noteStopProgress, 5), setTimeout(resolve, 900)))`;
+  const { child, said, ended } = run(`process.send("ready"); return { stop: ${stop} };`, 400);
+  await said();
+  child.kill("SIGTERM");
+  expect(await ended).toBe(0);
+});

@@ -37,6 +37,8 @@ export interface ProcessLife {
   fatal(error: Error): void;
   /** Ends the process after a clean stop, with status 0. */
   stop(reason: string): void;
+  /** A part of the stop is done, so its timeout begins again. */
+  noteStopProgress(): void;
   /** Resolves when the stop begins. */
   readonly ended: Promise<void>;
   isEnding(): boolean;
@@ -46,6 +48,8 @@ export interface RunningProcess {
   stop(): Promise<void>;
   /** Reports to the parent process why this one ends. */
   failed?(message: string): void;
+  /** Reports to the process that waits for this one that its stop advances. */
+  stopAdvances?(): void;
   /** Makes the processes that this one started reopen their log files. */
   reopenLogs?(): void;
 }
@@ -89,12 +93,19 @@ export async function runUntilStopped(
   });
   // A closed pipe or terminal must not end the process.
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+  let timeout: { timer: NodeJS.Timeout; reportedMs: number } | undefined = undefined;
   const life: ProcessLife = {
     fatal(error) {
       if (ending) telemetry.log.error({ err: error }, "another failure during shutdown");
       end({ reason: error.message, error });
     },
     stop: (reason) => end({ reason }),
+    noteStopProgress() {
+      timeout?.timer.refresh();
+      if (timeout === undefined || performance.now() - timeout.reportedMs < Math.min(1_000, processMs / 10)) return;
+      timeout.reportedMs = performance.now();
+      started?.stopAdvances?.();
+    },
     ended: ended.then(() => undefined),
     isEnding: () => ending,
   };
@@ -111,7 +122,7 @@ export async function runUntilStopped(
     telemetry.log.error("the clean shutdown took too long; exiting now");
     exitProcess(1);
   };
-  setTimeout(giveUp, timerMs(processMs)).unref();
+  timeout = { timer: setTimeout(giveUp, timerMs(processMs)).unref(), reportedMs: performance.now() };
   setTimeout(() => started ?? giveUp(), UNFINISHED_START_MS).unref();
   const refused = outcome.error !== undefined && exitStatusOf(outcome.error) === 2;
   if (outcome.error && !refused) telemetry.log.fatal({ err: outcome.error }, outcome.error.message);

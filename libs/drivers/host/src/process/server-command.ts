@@ -110,7 +110,12 @@ export async function serverCommand(args: string[], options: ServerCommandOption
     );
   }
   await runUntilStopped(telemetry, stopTimes(config), async (life) => {
-    const host = await startHost({ nodes: [{ nodeId, config, roles }], telemetry, onFatal: life.fatal });
+    const host = await startHost({
+      nodes: [{ nodeId, config, roles }],
+      telemetry,
+      onFatal: life.fatal,
+      onStopProgress: life.noteStopProgress,
+    });
     let admin: AdminServer | undefined;
     const endReports = reportWaiting({ notReady: () => host.notReady(), report: (text) => telemetry.log.info(text) });
     const stop = async () => {
@@ -157,7 +162,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       stop: life.stop,
       reopenLog: () => telemetry.reopenLog(),
     });
-    return { stop, failed: link.failed };
+    return { stop, failed: link.failed, stopAdvances: link.stopAdvances };
   });
 }
 

@@ -2,7 +2,7 @@ import type { Config } from "@moldau/config";
 
 /** How the time for a clean stop (`moldau.shutdown.timeout.ms`) is divided. */
 export interface StopTimes {
-  /** The process ends after this time, whatever is left to do: a little before its supervisor would kill it. */
+  /** The process ends after this time without progress, whatever is left to do. */
   readonly processMs: number;
   /** How long a coordinator waits for its successors to read the logs of its shards. */
   readonly readAheadMs: number;
@@ -12,7 +12,7 @@ export interface StopTimes {
   readonly handoverMs: number;
   /** How long a broker uploads to tiered storage after its handover, which takes its full time only without a controller. */
   readonly uploadMs: number;
-  /** While the store responds, uploads may continue until this time after the beginning of the stop. */
+  /** With a configured timeout, uploads end this long after the beginning of the stop, even if the store responds. */
   readonly lastUploadMs: number;
   /** The time over which a gateway closes the connections of its clients. */
   readonly clientsMs: number;

@@ -178,11 +178,8 @@ class Registration implements NodeRegistration {
     });
     this.#stopListening = options.endpoints
       ? () => undefined
-      : context.config.onChange(["listeners"], () => {
-          this.#endpoints = advertisedEndpoints(context);
-          this.#endpointsChanged = true;
-          this.heartbeatNow();
-        });
+      : context.config.onChange(["listeners"], () => this.#registerAgain(advertisedEndpoints(context)));
+    if (context.markers) context.markers.onChange = () => this.#registerAgain([...this.#endpoints]);
     void this.#run();
   }
 
@@ -223,6 +220,13 @@ class Registration implements NodeRegistration {
     this.heartbeatNow();
   }
 
+  /** `endpoints` must be a new array, so that a registration in progress notices the change. */
+  #registerAgain(endpoints: readonly Endpoint[]): void {
+    this.#endpoints = endpoints;
+    this.#endpointsChanged = true;
+    this.heartbeatNow();
+  }
+
   async #run(): Promise<void> {
     let failures = 0;
     while (!this.#stopped) {
@@ -252,7 +256,11 @@ class Registration implements NodeRegistration {
         clusterId: this.#options.clusterId || observer.image.clusterId,
         incarnationId: this.#context.incarnationId,
         roles: [...this.#roles],
-        endpoints: [...endpoints, ...markersOf(config, this.#roles, endpoints)],
+        endpoints: [
+          ...endpoints,
+          ...markersOf(config, this.#roles, endpoints),
+          ...(this.#context.markers?.all() ?? []),
+        ],
         rack: rack === "" ? undefined : rack,
         logDirs: [...(this.#options.logDirs ?? [])],
         previousNodeEpoch: this.#options.previousNodeEpoch ?? -1,

@@ -86,14 +86,14 @@ export class FutureLogs {
 
 /**
  * Renames the directory of a retired log to `-delete` or `-stray`, and schedules the deletion of the first. Afterwards the log does not
- * come back after a crash.
+ * come back after a crash. Returns the new path.
  */
 export async function setAsideAs(
   environment: Environment,
   directory: LogDirectory,
   log: PartitionLog,
   { state, delayMs }: { state: "delete" | "stray"; delayMs: number },
-): Promise<void> {
+): Promise<string> {
   const topic = storableTopic(environment.disk, log.topic);
   const marked = join(dirname(log.path), markedDirectory(topic, log.partition, uniqueDigits(environment), state));
   await directory.guard("Deleting a log", log.path, async () => {
@@ -101,6 +101,7 @@ export async function setAsideAs(
     await directory.syncNames();
     if (state === "delete") directory.deleteLater([marked], delayMs);
   });
+  return marked;
 }
 
 function uniqueDigits(environment: Environment): string {

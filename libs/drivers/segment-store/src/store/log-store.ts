@@ -192,9 +192,14 @@ export class LogStore {
     return this.#inTurn(partitionDirectory(future.topic, partition), () => this.#promote(future));
   }
 
-  /** Removes a log that the cluster does not know, and renames its directory to `-stray`. */
-  async setAside(topicId: Uuid, partition: number): Promise<void> {
-    await this.#remove(topicId, partition, "stray");
+  /** Removes a log that the cluster does not know, and renames its directory to `-stray`. Returns the new path. */
+  setAside(topicId: Uuid, partition: number): Promise<string | undefined> {
+    return this.#remove(topicId, partition, "stray");
+  }
+
+  /** Deletes a directory that `setAside` has returned. */
+  deleteStray(path: string): void {
+    this.#directories.find((directory) => isWithin(path, directory.path))?.deleteLater([path], 0);
   }
 
   /** Deletes expired segments of all logs. Returns their number. */
@@ -257,7 +262,7 @@ export class LogStore {
    * Stops cleanly: flushes every log, writes checkpoints and the marker file, and releases the locks. The next start then needs no
    * recovery. `brokerEpoch`: that of the last registration, -1 for none.
    */
-  async close(brokerEpoch = -1): Promise<void> {
+  async close(brokerEpoch = -1, onLogClosed?: () => void): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
     this.stopWaitingForSpace();
@@ -268,6 +273,7 @@ export class LogStore {
       const directory = this.#directoryOf(log);
       if (directory.offline) return;
       await log.close().catch((error: unknown) => failures.set(directory, error));
+      onLogClosed?.();
     });
     for (const directory of this.#directories) {
       if (!directory.offline && !failures.has(directory)) {
@@ -418,28 +424,30 @@ export class LogStore {
     return created;
   }
 
-  async #remove(topicId: Uuid, partition: number, state: "delete" | "stray"): Promise<void> {
+  async #remove(topicId: Uuid, partition: number, state: "delete" | "stray"): Promise<string | undefined> {
     const log = this.log(topicId, partition);
-    if (!log) return;
-    await this.#inTurn(partitionDirectory(log.topic, partition), async () => {
-      if (this.log(topicId, partition) !== log) return;
+    if (!log) return undefined;
+    return this.#inTurn(partitionDirectory(log.topic, partition), async () => {
+      if (this.log(topicId, partition) !== log) return undefined;
       const directory = this.#directoryOf(log);
       this.#logs.delete(keyOf(topicId, partition));
       const future = this.futureLog(topicId, partition);
       // Delete the copy first: if it were left alone, the next start would use it as the log.
       if (future) await this.#futures.drop(this.#directoryOf(future), future);
-      await this.#retire(directory, log, state);
+      const path = await this.#retire(directory, log, state);
       await this.#ignoringFailures(() => directory.checkpoint());
+      return path;
     });
   }
 
-  async #retire(directory: LogDirectory, log: PartitionLog, state: "delete" | "stray"): Promise<void> {
+  async #retire(directory: LogDirectory, log: PartitionLog, state: "delete" | "stray"): Promise<string> {
     this.#retiring.add(log.path);
     await this.#pacer.next();
     await log.retire().finally(() => this.#retiring.delete(log.path));
-    await setAsideAs(this.#environment, directory, log, { state, delayMs: log.config.fileDeleteDelayMs });
+    const path = await setAsideAs(this.#environment, directory, log, { state, delayMs: log.config.fileDeleteDelayMs });
     this.#byName.delete(partitionDirectory(log.topic, log.partition));
     directory.logs.delete(log);
+    return path;
   }
 
   async #promote(future: PartitionLog): Promise<PartitionLog> {

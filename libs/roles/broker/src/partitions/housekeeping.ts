@@ -1,6 +1,8 @@
 import { eachInParallel, FILES_AT_ONCE } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import type { LogStore } from "@moldau/segment-store";
+import { hasDemotions, hasFullDirectory } from "@moldau/metadata";
+import type { StrayLogs } from "../directories/stray-logs";
 import type { HostedPartition } from "./hosted-partition";
 import type { IsrChanges } from "../replication/isr-changes";
 import type { SetAsideFiles } from "../replication/set-aside-files";
@@ -33,6 +35,7 @@ export class Housekeeping {
   readonly #partitions: Partitions;
   readonly #isrChanges: IsrChanges;
   readonly #chores: Chore[];
+  #hadDemotions = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -41,6 +44,7 @@ export class Housekeeping {
     partitions: Partitions,
     isrChanges: IsrChanges,
     setAside: SetAsideFiles,
+    strays: StrayLogs,
   ) {
     this.#context = context;
     this.#store = store;
@@ -68,6 +72,8 @@ export class Housekeeping {
       chore(SHRINK_INTERVAL_MS, () => store.shrinkBuffers()),
       chore(SNAPSHOT_INTERVAL_MS, () => this.#shortenReplays()),
       chore(config.number("replica.lag.time.max.ms") / 2, () => this.#lookForLaggards()),
+      chore(0, () => this.#watchFullFollowers()),
+      chore(0, () => strays.review()),
     ];
   }
 
@@ -82,10 +88,11 @@ export class Housekeeping {
     for (const { running } of this.#chores) await running;
   }
 
-  /** Writes the producer snapshots of all partitions with appends since the last one. */
+  /** For a stop: writes the producer snapshots of all partitions with appends since the last one. */
   async writeSnapshots(): Promise<void> {
     await eachInParallel([...this.#partitions.all()], FILES_AT_ONCE, async (hosted) => {
       if (!hosted.isBusy) await hosted.snapshots.write();
+      this.#context.onStopProgress?.();
     });
   }
 
@@ -123,6 +130,20 @@ export class Housekeeping {
   #expireProducers(): void {
     const nowMs = this.#context.clock.nowMs();
     for (const { replica } of this.#partitions.all()) replica.expireProducers(nowMs);
+  }
+
+  /** A follower without disk space would hold back all commits until `replica.lag.time.max.ms` is over. */
+  #watchFullFollowers(): void {
+    const { image } = this.#context.observer;
+    const hadDemotions = this.#hadDemotions;
+    this.#hadDemotions = [...image.brokers.keys()].some((id) => hasDemotions(image, id));
+    if (!hadDemotions && !this.#hadDemotions) return;
+    for (const hosted of this.#partitions.all()) {
+      const state = hosted.replica.isLeader && image.partition(hosted.topicId, hosted.partition);
+      if (!state) continue;
+      hosted.replica.onFullDisks((id) => hasFullDirectory(image, state, id));
+      this.#isrChanges.note(hosted);
+    }
   }
 
   #lookForLaggards(): void {

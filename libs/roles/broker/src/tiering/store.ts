@@ -47,7 +47,7 @@ export interface Deadline {
 }
 
 export class Store {
-  /** Counts the calls that have succeeded. */
+  /** Counts the calls that have succeeded, and the parts of long calls. */
   responses = 0;
   readonly #open: () => Promise<OpenedStore>;
   readonly #timeoutMs: number;
@@ -80,10 +80,14 @@ export class Store {
       suspend();
       timer = setTimeout(expire, timerMs(this.#timeoutMs)).unref();
     };
+    const advance = () => {
+      this.responses++;
+      restart();
+    };
     restart();
     onAbort(signal, abort);
     try {
-      const result = await work(objects, { signal: controller.signal, suspend, restart });
+      const result = await work(objects, { signal: controller.signal, suspend, restart: advance });
       this.responses++;
       return result;
     } finally {

@@ -2,6 +2,7 @@ import type { NodeId } from "@moldau/base";
 import type { Endpoint } from "@moldau/contracts";
 import { advertisedEndpoints, type RoleContext } from "@moldau/host";
 import type { Connection, KafkaServer } from "@moldau/net";
+import { closedPortMarker } from "@moldau/metadata";
 import { type GatewayPolicy, nodeOfName } from "../advertise";
 import type { ClientListeners } from "./client-listeners";
 import type { SharedListener } from "./listener-policies";
@@ -28,7 +29,7 @@ export interface OpenListener extends SharedListener {
 }
 
 export function nodeAddresses(
-  context: Pick<RoleContext, "config" | "telemetry">,
+  context: Pick<RoleContext, "config" | "telemetry" | "markers" | "facts" | "nodeId">,
   { server, listeners }: { server: Pick<KafkaServer<unknown>, "unlisten">; listeners: ClientListeners },
   { listener, kind, bound, firstPort }: OpenListener,
 ): NodeAddresses {
@@ -42,12 +43,28 @@ export function nodeAddresses(
     const policy = { kind, listener: listener.name, own, hostPattern };
     return { policy, endpoint, ports: undefined, targetOf: ({ serverName }) => nodeOfName(policy, serverName) };
   }
+  const markerOf = (nodeId: NodeId): Endpoint => {
+    return { ...advertised, name: closedPortMarker(listener.name, nodeId), port: advertised.port || bound };
+  };
   const ports = new NodePorts(
     first,
     (port) => listeners.listen({ ...listener, port }),
     (port) => server.unlisten(port, UNLISTEN_GRACE_MS),
     context.telemetry.log,
+    (nodeIds) => context.markers?.set(listener.name, nodeIds.map(markerOf)),
   );
+  const subject = String(context.nodeId);
+  context.facts?.provide(() => ({
+    findings: ports.problems().map((problem) => {
+      return {
+        check: "gateways",
+        level: "warning",
+        subject,
+        message: `at gateway ${subject}, ${problem}`,
+        isSelfContained: true,
+      };
+    }),
+  }));
   return {
     policy: { kind, listener: listener.name, own },
     endpoint,

@@ -19,6 +19,7 @@ export class NodePorts {
     private readonly listen: (port: number) => Promise<number>,
     private readonly unlisten: (port: number) => Promise<void>,
     private readonly log: RoleContext["telemetry"]["log"],
+    private readonly onTaken?: (nodeIds: NodeId[]) => void,
   ) {}
 
   follow(nodes: readonly { nodeId: NodeId; portOffset: number }[]): void {
@@ -43,6 +44,15 @@ export class NodePorts {
       .map(([port, nodeId]) => `port ${port} of node ${nodeId} is not open`);
   }
 
+  /** One message for each port that cannot be opened. */
+  problems(): string[] {
+    return this.closed().map(([port, nodeId]) => problemOf({ port, nodeId }));
+  }
+
+  private closed(): [port: number, nodeId: NodeId][] {
+    return lacking(this.wanted, this.open).filter(([, nodeId]) => this.taken.has(nodeId));
+  }
+
   private async reconcile(): Promise<void> {
     clearTimeout(this.again);
     const gone = lacking(this.open, this.wanted).map(([port]) => port);
@@ -55,20 +65,24 @@ export class NodePorts {
         this.open.set(port, nodeId);
         this.taken.delete(nodeId);
       } catch (error) {
-        // Clients cannot reach this node through this gateway until the port is free. All other ports still serve.
-        const message =
-          `clients cannot reach node ${nodeId}, because its port ${port} cannot be opened: set another ` +
-          "moldau.node.port.offset on that node, or move the listener or process that has the port";
-        if (!this.taken.has(nodeId)) this.log.error({ targetNode: nodeId, err: error }, message);
+        if (!this.taken.has(nodeId)) this.log.error({ targetNode: nodeId, err: error }, problemOf({ port, nodeId }));
         this.taken.add(nodeId);
       }
     }
+    this.onTaken?.(this.closed().map(([, nodeId]) => nodeId));
     if (lacking(this.wanted, this.open).length === 0) return;
     this.again = setTimeout(() => {
       this.work = this.work.then(() => this.reconcile());
     }, timerMs(AGAIN_MS));
     this.again.unref();
   }
+}
+
+function problemOf({ port, nodeId }: { port: number; nodeId: NodeId }): string {
+  return (
+    `port ${port} of node ${nodeId} cannot be opened: set another ` +
+    "moldau.node.port.offset on that node, or move the listener or process that has the port"
+  );
 }
 
 /** The entries of `all` that `some` does not have. */

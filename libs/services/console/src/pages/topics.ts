@@ -1,4 +1,4 @@
-import type { Admin, TopicDescription } from "@moldau/client";
+import { type Admin, type TopicDescription, withoutAddingReplicas } from "@moldau/client";
 import { splitList } from "@moldau/config";
 import type { Topic, TopicLoad, TopicRow } from "@moldau/console-api";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
@@ -82,7 +82,7 @@ async function loadsFor(ctx: UserContext): Promise<Loads> {
 async function rowsOf(ctx: UserContext, topics: readonly TopicDescription[], loads: Loads): Promise<TopicRow[]> {
   const boundsOf = await readBounds(ctx.admin, topics);
   const remoteLogs = await (await ctx.clusterReportsIfAllowed())?.remoteLogs();
-  return topics.map(({ name, partitions }) => ({
+  return (await withoutAddingReplicas(ctx.admin, topics)).map(({ name, partitions }) => ({
     name,
     partitions: partitions.length,
     replicas: partitions[0]?.replicas.length ?? 0,

@@ -19,7 +19,7 @@ export async function keepSchemaTopic(local: LocalCluster, name: string, remove:
   const wanted = {
     name: topic.name,
     numPartitions: 1,
-    replicationFactor: topic.partitions[0]!.replicas.length,
+    replicationFactor: topic.partitions[0]!.replicas.length - topic.partitions[0]!.adding.length,
     configs: [{ name: "cleanup.policy", value: "compact" }],
   };
   try {

@@ -17,6 +17,7 @@ export interface TopicAtSource {
     readonly leaderId: number;
     readonly leaderEpoch: number;
     readonly replicas: number;
+    readonly inSync: number;
   }[];
 }
 
@@ -84,7 +85,12 @@ export class Source {
     return response.topics.map(({ name, topicId, errorCode, partitions }) => {
       const ordered = partitions
         .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-        .map(({ leaderId, leaderEpoch, replicaNodes }) => ({ leaderId, leaderEpoch, replicas: replicaNodes.length }));
+        .map(({ leaderId, leaderEpoch, replicaNodes, isrNodes }) => ({
+          leaderId,
+          leaderEpoch,
+          replicas: replicaNodes.length,
+          inSync: isrNodes.length,
+        }));
       const topic = { name: name ?? "", topicId, errorCode, partitions: ordered };
       this.#topics.set(topic.name, topic);
       return topic;

@@ -2,6 +2,7 @@ import { KafkaError, kafkaErrorName, type MirrorNote } from "@moldau/base";
 import { resourceProblem } from "@moldau/config";
 import { ConfigResourceType, copiedConfigsOf, hasRole, type MetadataImage, type SourceTopic } from "@moldau/metadata";
 import { selectConfigs } from "@moldau/mirror";
+import { withoutAddingReplicas } from "@moldau/client";
 import { grantRemedy, noteAbout, someOf } from "../access/notes";
 import { calls } from "../calls";
 import type { LocalCluster } from "../local-cluster";
@@ -22,6 +23,7 @@ export async function readSourceTopics(
   const add = <K>(lists: Map<K, string[]>, key: K, name: string) =>
     lists.get(key)?.push(name) ?? lists.set(key, [name]);
   const brokers = [...local.image.brokers.values()].filter((node) => hasRole(node, "broker")).length;
+  const settled = await settledFactors(source, names);
   for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
     const resources = names.slice(from, from + TOPICS_PER_REQUEST).map((resourceName) => {
       return { resourceType: ConfigResourceType.TOPIC, resourceName, configurationKeys: null };
@@ -31,7 +33,8 @@ export async function readSourceTopics(
       const { topicId, partitions = [] } = source.topic(name) ?? {};
       if (errorCode !== KafkaError.NONE) add(failedWith, errorCode, name);
       if (errorCode !== KafkaError.NONE || partitions.length === 0) continue;
-      const replicationFactor = partitions.reduce((least, { replicas }) => Math.min(least, replicas), Infinity) || 1;
+      const replicationFactor =
+        partitions.reduce((least, { replicas }) => Math.min(least, replicas), settled.get(name) ?? Infinity) || 1;
       const { copied, skipped } = selectConfigs(configs, (key, value) => {
         // With fewer replicas, the loss of one broker would stop the writes.
         if (key === "min.insync.replicas" && brokers < replicationFactor) return false;
@@ -74,4 +77,15 @@ function unreadNotes(source: Source, errorCode: number, names: readonly string[]
   return noteAbout(names, { level: "warning", kind: "config" }, (list) => {
     return `The source does not return the settings of ${list}: ${kafkaErrorName(errorCode)}. ${remedy}`;
   });
+}
+
+/** The replication factors of the topics whose partitions may all have additional replicas, because they are being moved. */
+async function settledFactors(source: Source, names: readonly string[]): Promise<Map<string, number | undefined>> {
+  const unsure = names.filter((name) => {
+    const { partitions = [] } = source.topic(name) ?? {};
+    return partitions.length > 0 && partitions.every(({ inSync, replicas }) => inSync < replicas);
+  });
+  const described = unsure.length === 0 ? [] : await source.admin.describeTopics(unsure).catch(() => []);
+  const topics = await withoutAddingReplicas(source.admin, described);
+  return new Map(topics.map(({ name, partitions }) => [name, partitions[0]?.replicas.length]));
 }

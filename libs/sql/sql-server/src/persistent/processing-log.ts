@@ -1,5 +1,12 @@
 import { hasCode, KafkaError } from "@moldau/base";
-import { type Admin, createProducer, KafkaClientError, type Producer, type ProducerQueue } from "@moldau/client";
+import {
+  type Admin,
+  createProducer,
+  KafkaClientError,
+  type Producer,
+  type ProducerQueue,
+  withoutAddingReplicas,
+} from "@moldau/client";
 import { type LogEntry, quoteName, quoteString } from "@moldau/sql";
 import type { ServiceState } from "../commands/service-state";
 import type { NodeSettings } from "../options";
@@ -72,7 +79,8 @@ export class ProcessingLog {
     const name = this.settings.processingLogTopic;
     this.isTopicMissing = false;
     if ((await admin.listTopics()).some((topic) => topic.name === name)) return;
-    const replicationFactor = (await admin.describeTopics([commandTopic]))[0]!.partitions[0]!.replicas.length;
+    const [commands] = await withoutAddingReplicas(admin, await admin.describeTopics([commandTopic]));
+    const replicationFactor = commands!.partitions[0]!.replicas.length;
     await admin.createTopic({ name, partitions: 1, replicationFactor, configs: RETENTION }).catch((error: unknown) => {
       if (!(error instanceof KafkaClientError && error.code === KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
     });

@@ -108,7 +108,8 @@ export class MoveChecks {
     );
     const holders = new Set(partitionsOf(image).flatMap(({ state }) => state.replicas));
     const down = brokers.filter((id) => !isUp(id) && holders.has(id));
-    if (2 * down.length >= brokers.filter(isUp).length) this.fail("move-during-outage", `${down.join()} down: ${text}`);
+    if (down.length > 1 && 2 * down.length >= brokers.filter(isUp).length)
+      this.fail("move-during-outage", `${down.join()} down: ${text}`);
     if (move.goal === "repair" || move.goal === "drain") {
       if (replaced.some((id) => isUp(id) || !isSteady(id))) this.fail("repair-too-early", text);
       return;

@@ -1,0 +1,120 @@
+import { join } from "node:path";
+import { countText, type HealthFinding, KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
+import type { RoleContext } from "@moldau/host";
+import { isDemoted, type MetadataImage } from "@moldau/metadata";
+import { type LogStore, parsePartitionDirectory } from "@moldau/segment-store";
+
+const CALL_TIMEOUT_MS = 2_000;
+
+interface Stray {
+  readonly path: string;
+  readonly topicId: Uuid;
+  readonly partition: number;
+  readonly highWatermark: number;
+  /** Of its last committed record; undefined if it has none. */
+  readonly leaderEpoch: number | undefined;
+}
+
+/**
+ * The logs that a returning broker finds, but is no longer assigned. Each is renamed to `-stray` (KIP-858), and deleted once its
+ * committed records are safely elsewhere: all replicas of the partition are in sync, and the leader's log includes those records.
+ * An operator decides about the others. A topic that the metadata lack may have been deleted, but the metadata may also be outdated.
+ */
+export class StrayLogs {
+  readonly #context: RoleContext;
+  readonly #store: LogStore;
+  readonly #waiting = new Set<Stray>();
+  /** Saves the listing of large directories. */
+  #mayExist = true;
+
+  constructor(context: RoleContext, store: LogStore) {
+    this.#context = context;
+    this.#store = store;
+  }
+
+  async add(topicId: Uuid, partition: number): Promise<void> {
+    const { observer, telemetry } = this.#context;
+    const log = this.#store.log(topicId, partition);
+    if (log === undefined) return;
+    if (log.logEndOffset === 0) return this.#store.deleteLog(topicId, partition);
+    const { highWatermark } = log;
+    const leaderEpoch = log.epochForOffset(highWatermark - 1);
+    const isKnown = observer.image.partition(topicId, partition) !== undefined;
+    const path = await this.#store.setAside(topicId, partition);
+    if (path === undefined) return;
+    this.#mayExist = true;
+    if (isKnown) this.#waiting.add({ path, topicId, partition, highWatermark, leaderEpoch });
+    else telemetry.log.warn({ path }, "the cluster does not know this log's topic; delete it if it is not needed");
+  }
+
+  /** Deletes the logs that have become redundant. Call this periodically. */
+  async review(): Promise<void> {
+    const { image } = this.#context.observer;
+    const byLeader = new Map<NodeId, Stray[]>();
+    for (const stray of this.#waiting) {
+      if (!image.topicsById.has(stray.topicId)) this.#delete(stray);
+      const leader = leaderIfWhole(image, stray);
+      if (leader === NO_NODE) continue;
+      if (!byLeader.has(leader)) byLeader.set(leader, []);
+      byLeader.get(leader)!.push(stray);
+    }
+    await Promise.all([...byLeader].map(([leader, strays]) => this.#compare(image, leader, strays)));
+  }
+
+  /** Reads the directories, because an operator may have deleted logs, and earlier starts may have left some. */
+  async findings(): Promise<HealthFinding[]> {
+    if (!this.#mayExist) return [];
+    this.#mayExist = false;
+    const { disk, nodeId } = this.#context;
+    const paths: string[] = [];
+    for (const { path, offline } of this.#store.directories()) {
+      const entries = offline ? [] : await disk.list(path).catch(() => []);
+      for (const { name } of entries)
+        if (parsePartitionDirectory(name)?.state === "stray") paths.push(join(path, name));
+    }
+    if (paths.length === 0) return [];
+    this.#mayExist = true;
+    const message =
+      `broker ${nodeId} keeps ${countText(paths.length, "stray log")} whose records may exist nowhere else, ` +
+      `such as ${paths[0]}; delete the directories that end in -stray if you do not need them`;
+    return [{ check: "disks", level: "warning", subject: String(nodeId), message, isSelfContained: true }];
+  }
+
+  async #compare(image: MetadataImage, leader: NodeId, strays: readonly Stray[]): Promise<void> {
+    const { peers, nodeId, telemetry } = this.#context;
+    const partitions = strays.map(({ topicId, partition, leaderEpoch = -1 }) => {
+      return { topicId, partition, leaderEpoch, currentLeaderEpoch: image.partition(topicId, partition)!.leaderEpoch };
+    });
+    try {
+      const call = { traceparent: "", deadlineMs: CALL_TIMEOUT_MS, callerNodeId: nodeId };
+      const reply = await peers.broker(leader).epochEnds({ replicaId: -1, partitions }, call);
+      for (const [index, end] of reply.partitions.entries()) {
+        if (end.errorCode !== KafkaError.NONE) continue;
+        const stray = strays[index]!;
+        const { path, leaderEpoch, highWatermark } = stray;
+        if (leaderEpoch === undefined || (end.leaderEpoch === leaderEpoch && end.endOffset >= highWatermark)) {
+          this.#delete(stray);
+        } else {
+          this.#waiting.delete(stray);
+          telemetry.log.warn({ path, leader }, "keeping a stray log, because the leader may lack its records");
+        }
+      }
+    } catch (error) {
+      telemetry.log.debug({ err: error, leader }, "cannot compare stray logs with their leader");
+    }
+  }
+
+  #delete(stray: Stray): void {
+    this.#waiting.delete(stray);
+    this.#context.telemetry.log.info({ path: stray.path }, "deleting the log of a replica that is no longer needed");
+    this.#store.deleteStray(stray.path);
+  }
+}
+
+/** The partition's leader if all its replicas are in sync and sound; otherwise `NO_NODE`. */
+function leaderIfWhole(image: MetadataImage, { topicId, partition }: Stray): NodeId {
+  const state = image.partition(topicId, partition);
+  if (state === undefined) return NO_NODE;
+  const isSound = (id: NodeId) => state.isr.includes(id) && !isDemoted(image, topicId, state, id);
+  return state.replicas.every((id) => state.adding.includes(id) || isSound(id)) ? state.leader : NO_NODE;
+}
