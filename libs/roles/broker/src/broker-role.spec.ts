@@ -111,6 +111,8 @@ it("deletes a removed replica's log only after its own registration is in the me
   register();
   await starting;
   await eventually(async () => expect(await read(1, topics[0]!)).toEqual(["a", "b"]));
+  // The log stays until the new replica has verified its own.
+  await cluster.startBroker(2);
   await eventually(() => expect(readdirSync(directory)).not.toContain("gone-0"));
 });
 
