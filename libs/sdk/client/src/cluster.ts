@@ -2,7 +2,7 @@
 import { setMaxListeners } from "node:events";
 import { fakeTimersProblem, formatAddress, KafkaError, type Uuid } from "@moldau/base";
 import type { MetadataResponse } from "@moldau/protocol";
-import type { ClientOptions, SaslOptions } from "./api";
+import type { ClientOptions, ConnectionHooks, SaslOptions } from "./api";
 import { type Call, calls, type RequestFor } from "./calls";
 import { check, isClientError, KafkaClientError, refused } from "./client-error";
 import { Connection } from "./connection";
@@ -80,7 +80,7 @@ export class Cluster {
   readonly events: Events;
   /** Totals over all connections. */
   readonly traffic = new Traffic();
-  private readonly bootstrap: Address[];
+  private bootstrap: Address[] = [];
   private readonly tls: TlsConnector | undefined;
   private readonly sasl: SaslOptions | undefined;
   private readonly nodesById = new Map<number, NodeInfo>();
@@ -100,11 +100,11 @@ export class Cluster {
   delaysJobs = false;
   private features: { epoch: number; levels: ReadonlyMap<string, number> } = { epoch: -1, levels: new Map() };
 
-  constructor(options: ClientOptions) {
-    if (options.bootstrap.length === 0) {
-      throw new KafkaClientError("no bootstrap address; give at least one host:port", KafkaError.INVALID_REQUEST);
-    }
-    this.bootstrap = options.bootstrap.map((address) => parseAddress(address, options));
+  constructor(
+    options: ClientOptions,
+    readonly hooks: ConnectionHooks = {},
+  ) {
+    this.setBootstrap(options);
     this.tls = options.tls ? new TlsConnector(options.tls === true ? {} : options.tls) : undefined;
     this.sasl = options.sasl;
     this.clientId = options.clientId ?? "moldau-client";
@@ -114,6 +114,13 @@ export class Cluster {
     // Every waiting call adds a listener.
     setMaxListeners(0, this.ended.signal);
     this.backoff = new ReconnectBackoff(this.ended.signal);
+  }
+
+  setBootstrap(options: ClientOptions): void {
+    if (options.bootstrap.length === 0) {
+      throw new KafkaClientError("no bootstrap address; give at least one host:port", KafkaError.INVALID_REQUEST);
+    }
+    this.bootstrap = options.bootstrap.map((address) => parseAddress(address, options));
   }
 
   /** Aborted when the client is closed. */
@@ -164,11 +171,15 @@ export class Cluster {
   /** Repeats `attempt` after retriable errors until `timeoutMs` (by default the client's) is over. */
   retry<T>(attempt: (number: number) => Promise<T>, options: Partial<RetryOptions> = {}): Promise<T> {
     const again = options.again ?? ((error): boolean => error.retriable);
+    const startedMs = performance.now();
+    const mayRetry = (retries: number): boolean =>
+      this.hooks.mayRetry?.({ retries, elapsedMs: performance.now() - startedMs }) ??
+      (this.reached || retries < FIRST_CONTACT_ROUNDS);
     return withRetries(
       {
-        deadlineMs: options.deadlineMs ?? performance.now() + this.timeoutMs,
+        deadlineMs: options.deadlineMs ?? startedMs + this.timeoutMs,
         signal: options.signal ?? this.ended.signal,
-        again: (error, number) => again(error, number) && (this.reached || number < FIRST_CONTACT_ROUNDS),
+        again: (error, number) => again(error, number) && mayRetry(number),
         pauseMs: options.pauseMs,
         onRetry: (error, number, pauseMs) => this.events.emit({ type: "retry", error, attempt: number + 1, pauseMs }),
       },
@@ -427,12 +438,13 @@ export class Cluster {
 
   private async open({ host, port }: Address, opening: Opening, onClosed: () => void): Promise<Connection> {
     if (this.ended.signal.aborted) throw closedError();
-    const { clientId, traffic, tls, sasl } = this;
-    const whyClosed = (stage: EarlyStage) => this.whyClosed({ host, port }, stage);
+    const { clientId, traffic, tls, sasl, hooks } = this;
+    // The examination opens plain sockets, which would bypass the proxy or the encryption of a custom one.
+    const whyClosed = hooks.openSocket ? undefined : (stage: EarlyStage) => this.whyClosed({ host, port }, stage);
     const onLost = () => {
       if (this.nodesById.size > 0) this.nodeRefresh.connectionLost();
     };
-    const options = { host, port, clientId, traffic, tls, sasl, whyClosed, onLost };
+    const options = { host, port, clientId, traffic, tls, sasl, whyClosed, onLost, hooks, connectMs: hooks.connectMs };
     const { connection, ready } = Connection.open(options, (reason) => {
       onClosed();
       this.events.emit({ type: "disconnected", address: formatAddress(host, port), reason: reason.message });

@@ -15,11 +15,11 @@ import {
   writeRequestHeader,
   Writer,
 } from "@moldau/protocol";
-import type { SaslOptions } from "./api";
+import type { ConnectionHooks, SaslOptions } from "./api";
 import { type Call, calls, messageFor, type RequestFor } from "./calls";
 import { isClientError, KafkaClientError } from "./client-error";
 import type { EarlyStage } from "./security/early-stage";
-import { authenticate } from "./security/authenticate";
+import { authenticate, authenticateCustom, type Exchange } from "./security/authenticate";
 import { SaslSession } from "./security/sasl-session";
 import { certificateOf, type NodeCertificate } from "./security/node-certificate";
 import type { TlsConnector } from "./security/tls-connector";
@@ -36,6 +36,7 @@ const KEEP_ALIVE_MS = 30_000;
 const RESTED_MS = 10_000;
 const PROBE_MS = 3_000;
 const BLOCKED_MS = 100;
+const WAITING_API_KEYS = [calls.fetch.key, calls.joinGroup.key, calls.syncGroup.key];
 const SOFTWARE_NAME = "moldau-client";
 
 export interface ConnectionOptions {
@@ -53,11 +54,14 @@ export interface ConnectionOptions {
   whyClosed?(stage: EarlyStage): Promise<Error | undefined>;
   /** Counts this connection's traffic. */
   traffic?: Traffic;
+  hooks?: ConnectionHooks;
 }
 
 interface Waiting {
   correlationId: number;
   apiKey: number;
+  apiName: string;
+  sentMs: number;
   version: number;
   timer: NodeJS.Timeout;
   memoryFor: Call<unknown, unknown>["memoryFor"];
@@ -89,13 +93,13 @@ export class Connection {
   ) {
     this.traffic = options.traffic ?? new Traffic();
     this.traffic.connectionsMade++;
-    if (options.sasl !== undefined) {
+    if ((options.hooks?.sasl ?? options.sasl) !== undefined) {
       this.login = new SaslSession(
         () => this.authenticate(),
         (error) => this.close(this.notRenewed(error)),
       );
     }
-    if (options.tls === undefined) this.use(connect(this.socketOptions()));
+    if (options.tls === undefined && options.hooks?.openSocket === undefined) this.use(connect(this.socketOptions()));
   }
 
   private socketOptions(): { host: string; port: number; noDelay: boolean; onread: OnReadOpts } {
@@ -127,7 +131,8 @@ export class Connection {
 
   private use(socket: Socket): void {
     this.socket = socket;
-    socket.setKeepAlive(true, KEEP_ALIVE_MS);
+    // A custom socket may be any duplex stream, such as a channel of an SSH tunnel.
+    socket.setKeepAlive?.(true, KEEP_ALIVE_MS);
     socket.on("connect", () => (this.stage = this.options.tls === undefined ? "first answer" : "TLS handshake"));
     socket.on("error", (error) => this.lost(this.failureOf(error)));
     socket.on("close", () => this.lost(this.connectionError("the connection was closed by the peer")));
@@ -269,8 +274,9 @@ export class Connection {
       timerMs(connectMs),
     );
     try {
-      const { tls } = this.options;
-      if (tls !== undefined) await this.encrypt(tls);
+      const { tls, hooks } = this.options;
+      if (hooks?.openSocket !== undefined) await this.openCustom(hooks.openSocket);
+      else if (tls !== undefined) await this.encrypt(tls);
       await this.negotiate(connectMs);
       this.stage = this.login === undefined ? "first request" : "in use";
       await this.login?.begin();
@@ -281,6 +287,17 @@ export class Connection {
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  private openCustom(openSocket: NonNullable<ConnectionHooks["openSocket"]>): Promise<void> {
+    const { host, port, onread } = this.socketOptions();
+    return new Promise((resolve, reject) => {
+      this.failHandshake = reject;
+      const socket = openSocket({ host, port, onread }, resolve);
+      this.use(socket);
+      socket.setNoDelay?.(true);
+      socket.on("data", (chunk: Buffer) => feed(onread, chunk));
+    });
   }
 
   private async encrypt(tls: TlsConnector): Promise<void> {
@@ -304,9 +321,9 @@ export class Connection {
   }
 
   private authenticate(): Promise<number> {
-    const { sasl, tls, connectMs: timeoutMs = CONNECT_MS } = this.options;
+    const { host, port, hooks, sasl, tls, connectMs: timeoutMs = CONNECT_MS } = this.options;
     const { address } = this;
-    return authenticate(sasl!, {
+    const exchange: Exchange = {
       address,
       encrypted: tls !== undefined,
       ask: (call, request) =>
@@ -319,7 +336,8 @@ export class Connection {
           else
             this.throttleQueue.add({ send, fail: reject, timeoutMs: Infinity, what: `authentication at ${address}` });
         }),
-    });
+    };
+    return hooks?.sasl ? authenticateCustom(hooks.sasl, { host, port }, exchange) : authenticate(sasl!, exchange);
   }
 
   private async negotiate(timeoutMs: number): Promise<void> {
@@ -369,7 +387,9 @@ export class Connection {
     },
   ): void {
     if (this.closedBy !== undefined) return handlers.fail(this.closedBy);
-    const { timeoutMs, traceparent, take, fail } = handlers;
+    const { traceparent, take, fail } = handlers;
+    const limitMs = WAITING_API_KEYS.includes(call.key) ? undefined : this.options.hooks?.requestMsMax;
+    const timeoutMs = Math.min(handlers.timeoutMs, limitMs ?? Infinity);
     let chunks: Uint8Array[];
     const correlationId = this.nextCorrelationId;
     try {
@@ -377,8 +397,10 @@ export class Connection {
     } catch (error) {
       return fail(error instanceof Error ? error : new Error(String(error)));
     }
-    const dueMs = performance.now() + timeoutMs;
+    const sentMs = performance.now();
+    const dueMs = sentMs + timeoutMs;
     const expire = (): void => {
+      this.completed(waiting, undefined);
       const what = `${call.name}: no response from ${this.address} within ${timeoutMs} ms`;
       this.close(new KafkaClientError(what, KafkaError.REQUEST_TIMED_OUT));
     };
@@ -387,7 +409,8 @@ export class Connection {
       if (performance.now() - dueMs < BLOCKED_MS) expire();
       else waiting.timer = setTimeout(expire, BLOCKED_MS);
     }, timerMs(timeoutMs));
-    const waiting = { correlationId, apiKey: call.key, version, timer, memoryFor: call.memoryFor, take, fail };
+    const { key: apiKey, name: apiName, memoryFor } = call;
+    const waiting: Waiting = { correlationId, apiKey, apiName, sentMs, version, timer, memoryFor, take, fail };
     this.waiting.push(waiting);
     this.write(chunks);
   }
@@ -437,12 +460,28 @@ export class Connection {
         throw new Error(`received response ${correlationId} instead of ${waiting.correlationId}`);
       }
       waiting.take(reader);
+      this.completed(waiting, frame.length);
       if (this.waiting.length === 0) this.login?.allAnswered();
     } catch (error) {
       const failure = this.connectionError(messageOf(error), error);
       waiting.fail(failure);
       this.close(failure);
     }
+  }
+
+  private completed(
+    { apiKey, apiName, version, correlationId, sentMs }: Waiting,
+    responseBytes: number | undefined,
+  ): void {
+    this.options.hooks?.onRequest?.({
+      address: this.address,
+      apiKey,
+      apiName,
+      apiVersion: version,
+      correlationId,
+      durationMs: performance.now() - sentMs,
+      responseBytes,
+    });
   }
 
   private unsupported<Q, S>(call: Call<Q, S>): KafkaClientError {
@@ -461,6 +500,16 @@ export class Connection {
   private connectionError(why: string, cause?: unknown): KafkaClientError {
     const what = this.apiVersions === undefined ? "cannot reach" : "lost";
     return new KafkaClientError(`${what} ${this.address}: ${why}`, KafkaError.NETWORK_EXCEPTION, { cause });
+  }
+}
+
+/** Passes received bytes to `onread`, as a socket with that option would. */
+function feed({ buffer, callback }: OnReadOpts, chunk: Buffer): void {
+  for (let at = 0; at < chunk.length;) {
+    const space = typeof buffer === "function" ? buffer() : buffer;
+    const bytes = chunk.copy(space, 0, at);
+    if (!callback(bytes, space)) return;
+    at += bytes;
   }
 }
 

@@ -5,6 +5,7 @@ export type * from "./api";
 export { KafkaClientError } from "./client-error";
 export { createConsumer } from "./consumer/create-consumer";
 export { createProducer, createTransactionalProducer } from "./producer/create-producer";
+export { createClientParts } from "./client-parts";
 export { createProtocolClient } from "./protocol-client";
 export { createShareConsumer } from "./share/create-share-consumer";
 export { createWorker } from "./share/create-worker";

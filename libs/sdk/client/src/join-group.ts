@@ -1,7 +1,14 @@
 // A member of a classic group with a protocol of its own: join → sync → heartbeats → join …. Needs Kafka 2.4 or later.
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/timers";
-import type { ConsumerGroupMetadata, GroupMember, GroupProtocol, JoinGroup, OffsetToCommit } from "./api";
+import type {
+  ConsumerGroupMetadata,
+  GroupMember,
+  GroupProtocol,
+  GroupProtocols,
+  JoinGroup,
+  OffsetToCommit,
+} from "./api";
 import { type Call, calls } from "./calls";
 import { check, isClientError } from "./client-error";
 import { ANSWER_SLACK_MS, Cluster } from "./cluster";
@@ -16,9 +23,29 @@ const SESSIONS_PER_REBALANCE = 6;
 const { MEMBER_ID_REQUIRED, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION } = KafkaError;
 const joinAgain: readonly number[] = [MEMBER_ID_REQUIRED, UNKNOWN_MEMBER_ID, REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION];
 
-export const joinGroup: JoinGroup = (client, protocol) => new Member(new Cluster(readOptions(client)), protocol);
+export const joinGroup: JoinGroup = (client, protocol) =>
+  new Member(new Cluster(readOptions(client)), onlyOffer(protocol));
 
-class Member implements GroupMember {
+function onlyOffer(protocol: GroupProtocol): GroupProtocols {
+  const { groupId, groupInstanceId, type, sessionTimeoutMs, heartbeatIntervalMs, otherProtocolWaitMs } = protocol;
+  return {
+    groupId,
+    groupInstanceId,
+    type,
+    sessionTimeoutMs,
+    heartbeatIntervalMs,
+    otherProtocolWaitMs,
+    // Longer than a session: dead members are gone before a generation is formed without their answer.
+    rebalanceTimeoutMs: SESSIONS_PER_REBALANCE * sessionTimeoutMs,
+    offers: () => [{ name: protocol.name, metadata: protocol.metadata() }],
+    assign: (members) => Promise.resolve(protocol.assign(members)),
+    onAssigned: (assignment) => protocol.onAssigned(assignment),
+    onRevoked: (reason) => protocol.onRevoked(reason),
+    onError: (error) => protocol.onError(error),
+  };
+}
+
+export class Member implements GroupMember {
   readonly ended: Promise<void>;
   private readonly leaving = new AbortController();
   private memberId = "";
@@ -34,7 +61,7 @@ class Member implements GroupMember {
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly protocol: GroupProtocol,
+    private readonly protocol: GroupProtocols,
   ) {
     this.ended = this.run();
   }
@@ -99,13 +126,11 @@ class Member implements GroupMember {
 
   private async takePartInGeneration(): Promise<void> {
     const { protocol } = this;
-    const { type: protocolType, name, sessionTimeoutMs, heartbeatIntervalMs } = protocol;
-    // Longer than a session: dead members are gone before a generation is formed without their answer.
-    const rebalanceTimeoutMs = SESSIONS_PER_REBALANCE * sessionTimeoutMs;
+    const { type: protocolType, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs } = protocol;
     const timeoutMs = rebalanceTimeoutMs + ANSWER_SLACK_MS;
     this.wantsRejoin = false;
     this.isSynced = false;
-    const protocols = [{ name, metadata: protocol.metadata() }];
+    const protocols = protocol.offers();
     const join = { sessionTimeoutMs, rebalanceTimeoutMs, protocolType, protocols, ...this.identity() };
     const joined = await this.ask(calls.joinGroup, join, timeoutMs);
     if (joined.errorCode === 0 || joined.errorCode === MEMBER_ID_REQUIRED) this.memberId = joined.memberId;
@@ -113,7 +138,8 @@ class Member implements GroupMember {
     if (joined.errorCode !== 0 || joined.skipAssignment) return;
 
     const member = { generationId: joined.generationId, ...this.identity() };
-    const assignments = joined.leader === joined.memberId ? protocol.assign(joined.members) : [];
+    const protocolName = joined.protocolName ?? "";
+    const assignments = joined.leader === joined.memberId ? await protocol.assign(joined.members, protocolName) : [];
     let sentMs = performance.now();
     const synced = await this.ask({ ...calls.syncGroup, max: 4 }, { assignments, ...member }, timeoutMs);
     if (synced.errorCode !== 0 || this.leaving.signal.aborted) return;
@@ -121,13 +147,14 @@ class Member implements GroupMember {
     this.assigned = { memberId: member.memberId, generationId: member.generationId };
     this.isSynced = true;
     this.isRevoked = false;
-    protocol.onAssigned(synced.assignment);
+    protocol.onAssigned(synced.assignment, { leaderId: joined.leader, protocolName });
     while (!this.wantsRejoin) {
       await this.heartbeat.sleep(heartbeatIntervalMs);
       if (this.wantsRejoin) return;
       sentMs = performance.now();
       if ((await this.ask(calls.heartbeat, member, sessionTimeoutMs)).errorCode !== 0) return;
       this.confirmedMs = sentMs;
+      protocol.onHeartbeat?.();
     }
   }
 
@@ -158,10 +185,10 @@ class Member implements GroupMember {
   }
 
   private async keepSession(signal: AbortSignal): Promise<void> {
-    const { heartbeatIntervalMs, sessionTimeoutMs } = this.protocol;
+    const { heartbeatIntervalMs, sessionTimeoutMs, rebalanceTimeoutMs } = this.protocol;
     const member = { generationId: this.assigned.generationId, ...this.identity() };
     // At the rebalance timeout, the coordinator removes a member in spite of its heartbeats.
-    const confirmsUntilMs = this.confirmedMs + (SESSIONS_PER_REBALANCE - 1) * sessionTimeoutMs;
+    const confirmsUntilMs = this.confirmedMs + rebalanceTimeoutMs - sessionTimeoutMs;
     for (;;) {
       await pause(heartbeatIntervalMs, signal);
       if (signal.aborted || this.leaving.signal.aborted || this.isLost) return;

@@ -23,6 +23,14 @@ export function backoffAfter(errorCode: number, attempt: number): number {
   return retryPauseMs(ofMoves.includes(errorCode) ? attempt - 2 : attempt);
 }
 
+/** Attempts for a topic that a node does not know: it may just have been created. */
+const UNKNOWN_TOPIC_ATTEMPTS = 6;
+
+/** Whether to look up a topic again after this error. */
+export function mayTopicAppear(error: KafkaClientError, attempt: number): boolean {
+  return error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || attempt < UNKNOWN_TOPIC_ATTEMPTS);
+}
+
 export interface RetryOptions {
   /** Deadline on the clock of `performance.now()`. A running attempt may end a little later. */
   deadlineMs: number;

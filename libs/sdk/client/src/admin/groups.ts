@@ -5,7 +5,7 @@ import {
   readRebalances,
   rebalancesWanted,
 } from "@moldau/protocol";
-import type { Admin, CommittedOffset, GroupDescription } from "../api";
+import type { Admin, ClassicGroup, CommittedOffset, GroupDescription } from "../api";
 import { calls } from "../calls";
 import { check, isClientError } from "../client-error";
 import type { Ask, Cluster } from "../cluster";
@@ -71,6 +71,18 @@ export function describeGroups(cluster: Cluster, ids: readonly string[]): Promis
       }),
     ),
   );
+}
+
+export function describeClassicGroup(cluster: Cluster, groupId: string): Promise<ClassicGroup> {
+  return cluster.withCoordinator(groupId, async (ask) => {
+    const [group] = (await ask(calls.describeGroups, { groups: [groupId] })).groups;
+    if (group === undefined || group.errorCode === KafkaError.GROUP_ID_NOT_FOUND) {
+      return { state: DEAD, protocolType: "", protocol: "", members: [] };
+    }
+    check(`group ${groupId}`, group.errorCode, group.errorMessage);
+    const { groupState: state, protocolType, protocolData: protocol, members } = group;
+    return { state, protocolType, protocol, members };
+  });
 }
 
 /** A KIP-848 group, which DescribeGroups reports as dead; undefined if there is none, or the cluster does not know such groups. */

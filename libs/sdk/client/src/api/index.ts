@@ -7,6 +7,7 @@ import type { Producer, ProducerOptions, TransactionalProducer, TransactionalPro
 
 export type * from "./admin";
 export type * from "./assignor";
+export type * from "./client-parts";
 export type * from "./common";
 export type * from "./consuming";
 export type * from "./events";

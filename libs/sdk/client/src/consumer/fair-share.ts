@@ -16,12 +16,16 @@ export const PARTITION_BYTES_MAX = 1024 * 1024;
  * How many bytes to fetch for one partition. A partition is fetched again while it has less than its share, so it
  * holds up to twice as much. Partitions that are read to their end need no share.
  */
-export function bytesShare(partitions: readonly AssignedPartition[], fetchBytesMax: number): number {
+export function bytesShare(
+  partitions: readonly AssignedPartition[],
+  fetchBytesMax: number,
+  partitionBytesMax = PARTITION_BYTES_MAX,
+): number {
   let behind = 0;
   for (const { isPaused, highWatermark, position } of partitions) {
     if (!isPaused && (highWatermark < 0 || position < highWatermark)) behind++;
   }
-  return Math.min(PARTITION_BYTES_MAX, Math.ceil(fetchBytesMax / (2 * Math.max(1, behind))));
+  return Math.min(partitionBytesMax, Math.ceil(fetchBytesMax / (2 * Math.max(1, behind))));
 }
 
 /** Thrown by `RoundRobin.take` for data that cannot be read. */
@@ -67,11 +71,15 @@ export class RoundRobin {
   }
 }
 
-/** Appends fetched records of one partition until `records` has `max`. */
-export function takeFrom(partition: AssignedPartition, max: number, records: IncomingRecord[]): void {
-  while (records.length < max) {
-    const fetched = partition.buffered[0];
-    if (fetched === undefined) return;
+/** Appends fetched records of one partition until `records` has `max`, or only `keptResponses` remain buffered. */
+export function takeFrom(
+  partition: AssignedPartition,
+  max: number,
+  records: IncomingRecord[],
+  keptResponses = 0,
+): void {
+  while (records.length < max && partition.buffered.length > keptResponses) {
+    const fetched = partition.buffered[0]!;
     const record = fetched.read();
     partition.position = fetched.position;
     if (fetched.leaderEpoch >= 0) partition.leaderEpoch = fetched.leaderEpoch;

@@ -103,7 +103,10 @@ export class FetchedRecords {
         leaderEpoch: this.leaderEpoch,
         key: this.view(cursor.keyStart, cursor.keyLength),
         value: this.view(cursor.valueStart, cursor.valueLength),
-        headers: cursor.headerCount === 0 ? [] : cursor.headers().map(({ key, value }) => ({ name: key, value })),
+        headers:
+          cursor.headerCount === 0
+            ? []
+            : cursor.headers().map(({ key, value }) => ({ name: key, value: value && asBuffer(value) })),
       };
     }
   }

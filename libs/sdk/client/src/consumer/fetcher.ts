@@ -3,7 +3,7 @@
 import { KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
 import { CompressionError } from "@moldau/compression";
 import type { FetchResponse, FetchResponsePartitionData } from "@moldau/protocol";
-import type { ConsumerOptions, IncomingRecord } from "../api";
+import type { ConsumerOptions, FetchHooks, IncomingRecord } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
@@ -18,7 +18,7 @@ import { FetchedRecords } from "./fetched-records";
 /** The part of `Cluster` that the fetcher needs. */
 export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "followHint" | "metadata" | "call">;
 
-export interface FetcherOptions {
+export interface FetcherOptions extends FetchHooks {
   maxWaitMs: number;
   /** Limit of one answer, and of all buffered records: above it no more is fetched. */
   fetchBytesMax: number;
@@ -109,7 +109,7 @@ export class Fetcher {
     const nowMs = performance.now();
     let laterMs = Infinity;
     if (!this.makeRoom()) return;
-    const share = bytesShare(this.partitions, this.options.fetchBytesMax);
+    const share = bytesShare(this.partitions, this.options.fetchBytesMax, this.options.partitionBytesMax);
     const leaderless = new Set<string>();
     const wanted = this.partitions.filter((partition) => {
       if (partition.start !== undefined || partition.fetching || partition.isPaused) return false;
@@ -169,6 +169,7 @@ export class Fetcher {
     { share, some }: { share: number; some: boolean },
   ): Promise<void> {
     const { maxWaitMs, fetchBytesMax, readCommitted } = this.options;
+    const { fetchBytesMin = 1, partitionBytesMax = PARTITION_BYTES_MAX } = this.options;
     this.busy.add(nodeId);
     for (const partition of partitions) partition.fetching = true;
     const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
@@ -178,12 +179,13 @@ export class Fetcher {
       return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
     });
     try {
+      const onFetched = this.options.onFetch?.(nodeId);
       const response = await this.cluster.call(
         nodeId,
         calls.fetch,
         {
           maxWaitMs: waitMs,
-          minBytes: 1,
+          minBytes: fetchBytesMin,
           maxBytes: fetchBytesMax,
           isolationLevel: readCommitted ? 1 : 0,
           rackId: this.options.rack,
@@ -195,7 +197,7 @@ export class Fetcher {
               partition: one.partition,
               fetchOffset: one.fetchOffset,
               currentLeaderEpoch: this.leaderEpochOf(one),
-              partitionMaxBytes: Math.min(Math.max(share, one.batchBytes), PARTITION_BYTES_MAX, fetchBytesMax),
+              partitionMaxBytes: Math.min(Math.max(share, one.batchBytes), partitionBytesMax, fetchBytesMax),
             })),
           })),
         },
@@ -203,6 +205,7 @@ export class Fetcher {
       );
       check(`fetch from node ${nodeId}`, response.errorCode);
       for (const one of asked) this.settle(one, response);
+      onFetched?.();
     } catch (error) {
       if (!this.cluster.signal.aborted) {
         const failure = error instanceof Error ? error : new Error(String(error));

@@ -1,12 +1,19 @@
 // Synchronous access to the fetcher's buffers, partition by partition.
 import { KafkaError } from "@moldau/base";
-import type { IncomingRecord, PartitionReader, PartitionReaders, PartitionReadersOptions } from "../api";
+import type {
+  BatchReader,
+  BatchReaders,
+  FetchHooks,
+  IncomingRecord,
+  PartitionReaders,
+  PartitionReadersOptions,
+} from "../api";
 import { KafkaClientError, refused } from "../client-error";
 import { Cluster } from "../cluster";
 import { readOptions } from "../options";
 import { partitionName } from "../topic-partition";
 import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
-import { takeFrom } from "./fair-share";
+import { PARTITION_BYTES_MAX, takeFrom } from "./fair-share";
 import { Fetcher, fetcherOptionsOf, unreadable } from "./fetcher";
 
 /** Creates readers of single partitions. They connect when the first one is opened. */
@@ -14,18 +21,21 @@ export function createPartitionReaders(options: PartitionReadersOptions): Partit
   return new SharedFetcher(readOptions(options));
 }
 
-class SharedFetcher implements PartitionReaders {
-  private readonly cluster: Cluster;
+export class SharedFetcher implements BatchReaders {
   private readonly fetcher: Fetcher;
   private readonly partitions = new Map<string, AssignedPartition>();
   private readonly errors = new WeakMap<AssignedPartition, Error>();
   private isScheduled = false;
 
-  constructor(private readonly options: PartitionReadersOptions) {
-    this.cluster = new Cluster(options);
+  constructor(
+    private readonly options: PartitionReadersOptions,
+    private readonly cluster: Cluster = new Cluster(options),
+    readonly hooks: FetchHooks = {},
+  ) {
+    const fetcherOptions = { ...hooks, ...fetcherOptionsOf(options) };
     const fail = (partition: AssignedPartition, code: number): void =>
       this.fail(partition, refused(`fetch ${partitionName(partition)} at ${partition.position}`, code));
-    this.fetcher = new Fetcher(this.cluster, fetcherOptionsOf(options), {
+    this.fetcher = new Fetcher(this.cluster, fetcherOptions, {
       onNews: () => options.onReadable(),
       onError: (error, partitions) => partitions.forEach((partition) => this.fail(partition, error)),
       onOutOfRange: (partition) => fail(partition, KafkaError.OFFSET_OUT_OF_RANGE),
@@ -33,7 +43,7 @@ class SharedFetcher implements PartitionReaders {
     });
   }
 
-  open(from: Parameters<PartitionReaders["open"]>[0]): PartitionReader {
+  open(from: Parameters<PartitionReaders["open"]>[0]): BatchReader {
     const name = partitionName(from);
     if (this.partitions.has(name)) {
       throw new KafkaClientError(`${name} already has a reader; close it first`, KafkaError.INVALID_REQUEST);
@@ -48,13 +58,13 @@ class SharedFetcher implements PartitionReaders {
     return new Reader(partition, this);
   }
 
-  read(partition: AssignedPartition, recordsMax: number): IncomingRecord[] {
+  read(partition: AssignedPartition, recordsMax: number, keptResponses = 0): IncomingRecord[] {
     const records: IncomingRecord[] = [];
     if (partition.start !== undefined) throw this.errors.get(partition)!;
     if (partition.buffered.length === 0) return records;
     const { bufferedBytes } = partition;
     try {
-      takeFrom(partition, recordsMax, records);
+      takeFrom(partition, recordsMax, records, keptResponses);
     } catch (error) {
       if (records.length === 0) throw unreadable(partition, partition.position, error);
     }
@@ -101,7 +111,9 @@ class SharedFetcher implements PartitionReaders {
   }
 }
 
-class Reader implements PartitionReader {
+class Reader implements BatchReader {
+  private batchEndOffset = -1;
+
   constructor(
     private readonly partition: AssignedPartition,
     private readonly shared: SharedFetcher,
@@ -129,7 +141,23 @@ class Reader implements PartitionReader {
     return this.shared.read(this.partition, recordsMax);
   }
 
+  get isWithinBatch(): boolean {
+    return (this.partition.buffered[0]?.endOffset ?? Infinity) <= this.batchEndOffset;
+  }
+
+  readBatch(recordsMax: number): IncomingRecord[] {
+    const { buffered } = this.partition;
+    if (!this.isWithinBatch) {
+      let room = this.shared.hooks.partitionBytesMax ?? PARTITION_BYTES_MAX;
+      const fitting = buffered.filter(({ bytes }, index) => (room -= bytes) >= 0 || index === 0);
+      this.batchEndOffset = fitting.at(-1)?.endOffset ?? -1;
+    }
+    const later = buffered.filter(({ endOffset }) => endOffset > this.batchEndOffset);
+    return this.shared.read(this.partition, recordsMax, later.length);
+  }
+
   seek(offset: number): void {
+    this.batchEndOffset = -1;
     seek(this.partition, offset);
     this.shared.fetchSoon();
   }

@@ -15,6 +15,7 @@ export interface Encoded {
   bytes: Uint8Array;
   identity: ProducerIdentity | undefined;
   baseSequence: number;
+  codec: number;
 }
 
 type Entry = PendingRecord | PackedRecords;

@@ -5,6 +5,7 @@ import type {
   ClientMetric,
   DeliveryListener,
   Producer,
+  ProducerHooks,
   ProducerOptions,
   ProducerQueue,
   RecordPlace,
@@ -13,7 +14,7 @@ import type {
 import { activeTraceparent } from "../opentelemetry";
 import { KafkaClientError, refused } from "../client-error";
 import { closedError, type Cluster } from "../cluster";
-import { timedOut } from "../retry";
+import { mayTopicAppear, timedOut } from "../retry";
 import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator, packedOf } from "./accumulator";
@@ -37,8 +38,6 @@ const RECORD_OBJECTS_BYTES = 400;
 const PACKED_RECORD_BYTES = 32;
 /** How often the numbers of partitions are refreshed, of the topics that records are sent to. */
 const METADATA_AGE_MS = 2_000;
-/** Attempts for a topic that a node does not know: it may just have been created. */
-const UNKNOWN_TOPIC_ATTEMPTS = 6;
 
 interface TopicState {
   sticky: StickyPartition;
@@ -113,6 +112,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     options: ProducerOptions,
     /** The transaction that all records belong to. */
     private readonly transaction?: SenderTransaction,
+    hooks?: ProducerHooks,
   ) {
     const { acks = -1, compression = "none" } = options;
     this.traceparent = options.traceparent ?? activeTraceparent;
@@ -131,7 +131,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
       largeBatchBytesMax: options.batchBytesMax ?? LARGE_BATCH_BYTES_MAX,
     });
     const codec = compressionId(compression) ?? 0;
-    const settings = { acks, codec, idempotent, transaction };
+    const settings = { acks, codec, idempotent, transaction, hooks, mayRetry: cluster.hooks.mayRetry };
     this.sender = new Sender(this.cluster, this.accumulator, settings, () => this.admitQueued());
   }
 
@@ -399,8 +399,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private findTopic(topic: string, deadlineMs: number): Promise<TopicInfo> {
     const found = this.cluster.retry(() => this.cluster.topicMetadata(topic, { autoCreate: this.autoCreate }), {
       deadlineMs,
-      again: (error, number) =>
-        error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),
+      again: mayTopicAppear,
     });
     return withinOrThrow(deadlineMs - performance.now(), found, () =>
       timedOut(`produce to ${topic}: the cluster reported no leader`),

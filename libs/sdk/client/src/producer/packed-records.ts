@@ -37,6 +37,8 @@ export interface PackedLedger {
 /** For larger records, the objects do not matter. */
 const DATA_LENGTH_MAX = 1024;
 const FIRST_BYTES = 512;
+/** Up to this size, an allocation costs more than unused memory. */
+const FAST_GROWTH_BYTES_MAX = 8 * 1024;
 /** Up to this length, a loop is faster than a native call. */
 const LOOPED_LENGTH_MAX = 24;
 /** The difference of two such timestamps is a valid argument of `writeVarint`. */
@@ -162,7 +164,7 @@ export class PackedRecords {
   }
 
   private grow(bytesMin: number): void {
-    const size = 2 ** Math.ceil(Math.log2(bytesMin));
+    const size = Math.max(2 ** Math.ceil(Math.log2(bytesMin)), Math.min(4 * this.buffer.length, FAST_GROWTH_BYTES_MAX));
     const larger = Buffer.from(this.memory.take(size).buffer, 0, size);
     larger.set(this.used());
     this.memory.giveBack(this.buffer);

@@ -4,6 +4,7 @@ import { KafkaError, timerMs } from "@moldau/base";
 import { compress, CompressionError } from "@moldau/compression";
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { buildBatch, Codec } from "@moldau/record-batch";
+import type { ConnectionHooks, ProducerHooks } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
@@ -43,6 +44,8 @@ export interface SenderOptions {
   codec: number;
   idempotent: boolean;
   transaction?: SenderTransaction;
+  hooks?: ProducerHooks;
+  mayRetry?: ConnectionHooks["mayRetry"];
 }
 
 /** The transaction that all records belong to. */
@@ -163,8 +166,9 @@ export class Sender {
   }
 
   private dispatch(nodeId: number, queues: PartitionQueue[]): void {
+    const requestsMax = this.options.hooks?.requestsMax ?? REQUESTS_MAX;
     let next = 0;
-    while (next < queues.length && (this.requestsByNode.get(nodeId) ?? 0) < REQUESTS_MAX) {
+    while (next < queues.length && (this.requestsByNode.get(nodeId) ?? 0) < requestsMax) {
       const chosen: PartitionQueue[] = [];
       let bytes = 0;
       while (next < queues.length) {
@@ -196,10 +200,12 @@ export class Sender {
 
   private async exchange(nodeId: number, queues: readonly PartitionQueue[]): Promise<void> {
     if (queues.length === 0) return;
-    const { acks, transaction } = this.options;
+    const { acks, transaction, hooks } = this.options;
     // A repeated batch is not written twice, so an idempotent producer need not wait long for an answer that may have been lost.
     const longestMs = this.options.idempotent ? REPEAT_MS : Infinity;
-    const timeoutMs = Math.min(longestMs, Math.max(1000, this.cluster.timeoutMs / 2));
+    let timeoutMs = Math.min(longestMs, Math.max(1000, this.cluster.timeoutMs / 2));
+    for (const { topic } of queues)
+      timeoutMs = Math.min(timeoutMs, hooks?.settingsOf?.(topic)?.replicationMsMax ?? Infinity);
     const topicData = [...groupBy(queues, ({ topic }) => topic)].map(([name, list]) => ({
       name,
       topicId: this.cluster.topic(name)?.topicId,
@@ -233,6 +239,7 @@ export class Sender {
         const answer = this.answerFor(queue, answers);
         open.delete(queue);
         if (answer.errorCode !== 0) this.cluster.followHint(queue, answer.currentLeader, response.nodeEndpoints);
+        hooks?.onResponse?.(answer);
         this.settle(queue, answer, epochs[i]!);
       }
     } catch (error) {
@@ -292,7 +299,8 @@ export class Sender {
     const lost = idempotent && transaction === undefined && identityLost.includes(code);
     if (lost) this.forgetIdentity(batch);
     const nowMs = performance.now();
-    const again = (lost || (isClientError(error) && error.retriable)) && nowMs < batch.deadlineMs;
+    const mayRetry = this.options.mayRetry?.({ retries: batch.attempts, elapsedMs: nowMs - batch.createdMs }) ?? true;
+    const again = (lost || (isClientError(error) && error.retriable && mayRetry)) && nowMs < batch.deadlineMs;
     if (!again || transaction?.over !== undefined) return this.fail(queue, error);
     if (code === KafkaError.CONCURRENT_TRANSACTIONS) {
       queue.notBeforeMs = nowMs + Math.min(CONCURRENT_MS, retryPauseMs(batch.attempts++));
@@ -308,7 +316,7 @@ export class Sender {
   private acknowledge(queue: PartitionQueue, baseOffset: number): void {
     const batch = this.accumulator.remove(queue);
     // No socket reads it any more: each attempt was answered, or has lost its connection. Not so for one that fails (CVE-2026-35554).
-    if (this.options.codec === Codec.none && !packedOf(batch)) this.memory.giveBack(batch.encoded!.bytes);
+    if (batch.encoded!.codec === Codec.none && !packedOf(batch)) this.memory.giveBack(batch.encoded!.bytes);
     queue.nextSequence = sequenceAfter(queue.nextSequence, countOf(batch));
     batch.records.forEach((record, index) =>
       record.resolve({ partition: queue.partition, offset: baseOffset < 0 ? -1 : baseOffset + index }),
@@ -374,14 +382,14 @@ export class Sender {
     }
     try {
       const baseSequence = identity === undefined ? -1 : queue.nextSequence;
-      const { codec } = this.options;
+      const { codec } = this.options.hooks?.settingsOf?.(queue.topic) ?? this.options;
       const transactional = this.options.transaction !== undefined;
       const allocate = codec === Codec.none ? this.memory.take : undefined;
       const fields = { codec, compress, allocate, transactional, baseSequence, ...identity };
       const bytes =
         packedOf(batch)?.encode(fields) ??
         buildBatch({ records: recordsOf(batch).map(({ draft }) => draft), ...fields });
-      batch.encoded = { bytes, identity, baseSequence };
+      batch.encoded = { bytes, identity, baseSequence, codec };
       return true;
     } catch (error) {
       const failure =

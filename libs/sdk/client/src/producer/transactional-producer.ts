@@ -5,6 +5,7 @@ import type {
   ConsumerGroupMetadata,
   DeliveryListener,
   OffsetToCommit,
+  ProducerHooks,
   ProducerQueue,
   RecordPlace,
   RecordToSend,
@@ -35,7 +36,7 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
   /** Of the code that began the open transaction. Its requests are sent from other asynchronous contexts. */
   private traceparent: string | undefined;
 
-  constructor(options: TransactionalProducerOptions) {
+  constructor(options: TransactionalProducerOptions, shared?: { cluster: Cluster; hooks: ProducerHooks }) {
     const { transactionalId, transactionTimeoutMs = TRANSACTION_TIMEOUT_MS } = options;
     if (transactionalId === "") {
       throw new KafkaClientError(
@@ -44,10 +45,15 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
       );
     }
     this.transactionalId = transactionalId;
-    const cluster = new Cluster({ traceparent: () => this.traceparent, ...options });
+    const cluster = shared?.cluster ?? new Cluster({ traceparent: () => this.traceparent, ...options });
     const settings = { transactionalId, transactionTimeoutMs };
     this.driver = new TransactionDriver(cluster, settings, () => this.records.wake());
-    this.records = new BufferedProducer(cluster, { ...options, acks: -1, idempotent: true }, this.driver);
+    this.records = new BufferedProducer(
+      cluster,
+      { ...options, acks: -1, idempotent: true },
+      this.driver,
+      shared?.hooks,
+    );
     this.core = this.driver.core;
   }
 

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
-import type { SaslOptions } from "../api";
+import type { CustomSasl, SaslOptions } from "../api";
 import { type Call, calls, type RequestFor } from "../calls";
-import { KafkaClientError, refused } from "../client-error";
+import { check, isClientError, KafkaClientError, refused } from "../client-error";
 
 /** A connection on which nothing else happens meanwhile. */
 export interface Exchange {
@@ -46,6 +46,31 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
     const said = `${who} at ${address} failed: ${withoutSecret(error.message, sasl)}`;
     throw new KafkaClientError(said, KafkaError.SASL_AUTHENTICATION_FAILED);
   }
+}
+
+/** Like `authenticate`, with a mechanism that the application implements. */
+export async function authenticateCustom(
+  sasl: CustomSasl,
+  node: { host: string; port: number },
+  { address, encrypted, ask }: Exchange,
+): Promise<number> {
+  const { mechanism } = sasl;
+  const { errorCode, mechanisms } = await ask(saslHandshake, { mechanism });
+  if (errorCode !== 0) throw refusedMechanism({ address, encrypted, mechanism, errorCode, mechanisms });
+  const what = `${mechanism} authentication at ${address}`;
+  let lifetimeMs = 0;
+  try {
+    await sasl.authenticate(node, async (authBytes) => {
+      const response = await ask(calls.saslAuthenticate, { authBytes });
+      check(what, response.errorCode, response.errorMessage);
+      lifetimeMs = response.sessionLifetimeMs;
+      return response.authBytes;
+    });
+  } catch (cause) {
+    if (isClientError(cause)) throw cause;
+    throw new KafkaClientError(`${what}: ${String(cause)}`, KafkaError.SASL_AUTHENTICATION_FAILED, { cause });
+  }
+  return lifetimeMs;
 }
 
 async function loginOf(sasl: SaslOptions) {
