@@ -1,15 +1,20 @@
-// NestJS with the transport beside it.
+// NestJS with its own Kafka transport. The package from ../guides/kafkajs.md takes the place of kafkajs.
 import "reflect-metadata";
 import { Controller, Module } from "@nestjs/common";
 import { NestFactory } from "@nestjs/core";
-import { EventPattern, MessagePattern, type MicroserviceOptions, Payload, RpcException } from "@nestjs/microservices";
-import { MoldauTransport } from "./nest-transport";
+import {
+  EventPattern,
+  MessagePattern,
+  type MicroserviceOptions,
+  Payload,
+  RpcException,
+  Transport,
+} from "@nestjs/microservices";
 
 @Controller()
 class Shipping {
   @EventPattern("orders")
   ship(@Payload() order: { item: string; count: number }): void {
-    if (!(order.count > 0)) throw new RpcException("the order is empty");
     console.log(`shipping ${order.count} ${order.item}`);
   }
 
@@ -24,9 +29,12 @@ class Shipping {
 class App {}
 
 async function main(): Promise<void> {
-  const bootstrap = (process.env.KAFKA ?? "127.0.0.1:9092").split(",");
-  const strategy = new MoldauTransport({ bootstrap, groupId: "nest", offsetReset: "earliest" });
-  const app = await NestFactory.createMicroservice<MicroserviceOptions>(App, { strategy, logger: ["error"] });
+  const brokers = (process.env.KAFKA ?? "127.0.0.1:9092").split(",");
+
+  const app = await NestFactory.createMicroservice<MicroserviceOptions>(App, {
+    transport: Transport.KAFKA,
+    options: { client: { brokers }, consumer: { groupId: "shipping" }, subscribe: { fromBeginning: true } },
+  });
   app.enableShutdownHooks();
   await app.listen();
 }

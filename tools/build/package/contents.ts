@@ -26,6 +26,7 @@ export const programs = [
 export const libraries = {
   client: "libs/sdk/client/src/index.ts",
   connect: "libs/connect/connect/src/index.ts",
+  kafkajs: "libs/sdk/kafkajs/src/index.ts",
   serdes: "libs/sdk/serdes/src/index.ts",
   sql: "libs/sql/sql-server/src/user-api.ts",
   streams: "libs/streams/streams/src/index.ts",
@@ -127,6 +128,7 @@ export interface Manifest {
   version: string;
   license?: string;
   main?: string;
+  engines?: Record<string, string>;
   dependencies?: Record<string, string>;
   optionalDependencies?: Record<string, string>;
 }

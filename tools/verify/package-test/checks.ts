@@ -20,7 +20,7 @@ export function expectThat(holds: boolean, message: string): void {
   if (!holds) throw new Error(message);
 }
 
-function bytesOf(path: string): number {
+export function bytesOf(path: string): number {
   const stat = lstatSync(path);
   return stat.isDirectory() ? readdirSync(path).reduce((sum, name) => sum + bytesOf(join(path, name)), 0) : stat.size;
 }

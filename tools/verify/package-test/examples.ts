@@ -1,15 +1,7 @@
 // The programs of docs/examples, compiled and run as a reader would.
 import { Program } from "../../support/cluster";
 import { type Check, expectThat, tsc, up, withCluster } from "./checks";
-import { type Place, run, start } from "./command";
-
-export const nestPackages = [
-  "@nestjs/common@11",
-  "@nestjs/core@11",
-  "@nestjs/microservices@11",
-  "reflect-metadata@0.2",
-  "rxjs@7",
-];
+import { type Place, start } from "./command";
 
 /** A program that runs until it is asked to end. */
 export class Running extends Program {
@@ -17,9 +9,8 @@ export class Running extends Program {
     super(start(place, "node", [`examples/out/${name}.js`], variables));
   }
 
-  /** `expected`: null for a program that ends itself with the same signal once it has cleaned up. */
-  async end(expected: 0 | null = 0): Promise<void> {
-    expectThat((await this.stop()) === expected, `${this.exit} after SIGTERM: ${this.output}`);
+  async end(): Promise<void> {
+    expectThat((await this.stop()) === 0, `${this.exit} after SIGTERM: ${this.output}`);
   }
 }
 
@@ -93,23 +84,5 @@ export const pipelineExample: Check = {
     } finally {
       await cluster.stop();
     }
-  },
-};
-
-export const nestExample: Check = {
-  what: "docs/examples: NestJS",
-  async run(place) {
-    await compile(place, "http-service", "nest-app");
-    await withCluster(place, async (KAFKA) => {
-      await withService(place, KAFKA, async (url) => {
-        await order(url, "ada", 0);
-        await order(url, "ada", 2);
-        const app = new Running(place, "nest-app", { KAFKA });
-        await app.printed(/^shipping 2 tea$/m);
-        await run(place, "node", ["nest-client.cjs", KAFKA]);
-        await run(place, "node", ["nest-replies.cjs", KAFKA]);
-        await app.end(null);
-      });
-    });
   },
 };

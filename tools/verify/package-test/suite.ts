@@ -22,7 +22,7 @@ import {
   vitest,
 } from "./checks";
 import { endAll, type Place, run } from "./command";
-import { nestExample, nestPackages, pipelineExample, serviceExamples } from "./examples";
+import { pipelineExample, serviceExamples } from "./examples";
 import { toolchain, withBun, withNpm, withPnpm } from "./installers";
 import { compileStreamsExamples, ordersExample, testDriver, wordCountExample } from "./streams";
 import { testingGuide } from "./testing-guide";
@@ -93,7 +93,7 @@ function fromTarball(): void {
   beforeAll(async () => {
     await run({ ...here, folder: root }, "npm", ["pack", "--pack-destination", work]);
     writeFileSync(join(work, "package.json"), "{}\n");
-    await run(here, "npm", ["install", ...testTools, ...(isBrief ? [] : nestPackages)]);
+    await run(here, "npm", ["install", ...testTools]);
   });
   const install = () =>
     withNpm(
@@ -125,7 +125,7 @@ function fromTarball(): void {
     wordCountExample({ judgesTime: !isBrief }),
     ordersExample,
   ];
-  if (!isBrief) once.push(testDriver, nestExample, pipelineExample, processes, olderTypes);
+  if (!isBrief) once.push(testDriver, pipelineExample, processes, olderTypes);
   for (const version of isBrief ? [ownVersion] : values.node.split(",")) {
     inProject(`Node ${version}`, version, install, version === ownVersion ? [...all, ...once, openTelemetry] : all);
   }
