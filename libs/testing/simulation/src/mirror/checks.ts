@@ -2,7 +2,7 @@
 import type { MirrorHandover } from "@moldau/base";
 import { nameOf, type TopicPartition } from "../clients/client";
 import { GROUP, type Group, GROUP_TOPIC } from "./group";
-import { check, checkRecords, Control, describeWrite, type Log, promisedMs, type Write } from "./model";
+import { check, checkRead, checkRecords, Control, describeWrite, type Log, promisedMs, type Write } from "./model";
 import type { Operator } from "./operator";
 import { newestLog, offsetOf, readCommitted, replicaLogs } from "./read-logs";
 import type { Site } from "./site";
@@ -133,6 +133,7 @@ export class Checks {
       "mirror-batches-differ",
       `the replicas of ${name} have different last values`,
     );
+    for (const other of others) checkRecords(name, other, this.#writesOf(at));
     check(
       log!.stableOffset === log!.endOffset,
       "mirror-open-transaction",
@@ -212,18 +213,7 @@ export class Checks {
     const read = await stage.until(`a read of ${name}`, () => readCommitted(site, at, range));
     this.polled += read.length;
     const expected = log.committed.filter(({ offset }) => offset >= startOffset);
-    const textOf = (entries: typeof expected) => {
-      const kept =
-        at.topic === "compacted" ? [...new Map(entries.map((entry) => [entry.key, entry])).values()] : entries;
-      return kept.toSorted((a, b) => a.offset - b.offset).map(({ offset, value }) => `${value}@${offset}`);
-    };
-    const [actual, wanted] = [textOf(read), textOf(expected)];
-    const first = [...wanted, undefined].findIndex((each, i) => each !== actual[i]);
-    check(
-      first < 0,
-      "mirror-wrong-committed-read",
-      `a consumer of ${name} gets ${actual[first]} instead of ${wanted[first]}`,
-    );
+    checkRead(name, { read, expected, isCompacted: at.topic === "compacted" });
   }
 
   async #groupHasAll(site: Site): Promise<void> {

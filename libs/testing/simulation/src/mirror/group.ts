@@ -101,14 +101,22 @@ export class Group {
 
   async #consume(member: Member): Promise<void> {
     const { consumer, site } = member;
-    const begun = new Set<number>();
+    const lasts = new Map<number, { offset: number; atMs: number }>();
     const step = async () => {
       const records = await consumer.poll(300);
       for (const { partition, offset, value } of records) {
         const committed = this.#committed.get(partition) ?? 0;
         const message = `${GROUP} gets offset ${offset} of partition ${partition} on ${site.name}, but has committed ${committed}`;
-        check(!member.isExact || begun.has(partition) || offset >= committed, "mirror-group-repeats", message);
-        begun.add(partition);
+        check(!member.isExact || lasts.has(partition) || offset >= committed, "mirror-group-repeats", message);
+        const last = lasts.get(partition);
+        const isNext =
+          last === undefined || offset > last.offset || this.stage.wasDisturbed(last.atMs) || member.isStranded;
+        check(
+          isNext,
+          "mirror-group-repeats",
+          `${GROUP} gets offset ${offset} of partition ${partition} again, without a fault`,
+        );
+        lasts.set(partition, { offset, atMs: this.stage.nowMs });
         this.received.add(String(Buffer.from(value!)));
       }
       if (records.length === 0) return;

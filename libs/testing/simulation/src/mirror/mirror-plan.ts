@@ -62,6 +62,8 @@ export interface MirrorPlan {
   /** One way, between the clusters. */
   readonly latencyMs: number;
   readonly throughTheWire: boolean;
+  /** Whether the clusters have the default timeouts, intervals, durability and balancer. */
+  readonly hasDefaults: boolean;
   /** The others have the default. */
   readonly syncIntervalMs: number | undefined;
   readonly events: readonly MirrorEvent[];
@@ -91,20 +93,22 @@ const TRANSITIONS: Record<Procedure, readonly (readonly Transition[])[]> = {
 export function drawMirrorPlan(seed: number): MirrorPlan {
   const random = new SeededRandom(seed ^ 0x71374491);
   const procedure = random.pick(PROCEDURES);
+  const hasDefaults = seed % 2 === 0;
   const sites = Array.from({ length: procedure === "chain" ? 3 : 2 }, () => ({
     controllers: random.chance(0.1) ? 3 : 1,
     brokers: random.pick([1, 1, 2, 3, 3]),
     gateways: random.pick([0, 0, 1, 2]),
-    fsync: random.chance(0.3),
-    sessionTimeoutMs: random.pick([2_000, 2_000, 9_000]),
+    fsync: random.chance(0.3) && !hasDefaults,
+    sessionTimeoutMs: random.pick(hasDefaults ? [9_000] : [2_000, 2_000, 9_000]),
   }));
   return {
     seed,
     procedure,
     sites,
+    hasDefaults,
     latencyMs: random.pick([0, 0, 5, 50]),
     throughTheWire: random.chance(0.1),
-    syncIntervalMs: random.chance(0.5) ? 500 : undefined,
+    syncIntervalMs: random.chance(0.5) && !hasDefaults ? 500 : undefined,
     // Without faults, nothing excuses a rejected command or a declined promotion.
     events: random.chance(0.1) ? [] : drawEvents(random, procedure, sites),
   };

@@ -169,9 +169,13 @@ export function checkRecords(name: string, log: Log, writes: readonly Write[]): 
   const byValue = new Map(writes.map((write, number) => [write.value, { write, number }]));
   const offsets = new Map<string, number>();
   const lastNumbers = new Map<string | undefined, number>();
-  for (const { offset, value } of log.records) {
+  for (const { offset, key, value } of log.records) {
     const found = byValue.get(value);
-    check(found !== undefined && !found.write.isRejected, "mirror-phantom", `${name} has ${value} at offset ${offset}`);
+    check(
+      found?.write.key === key && !found.write.isRejected,
+      "mirror-phantom",
+      `${name} has ${key}=${value} at offset ${offset}`,
+    );
     const { write, number } = found;
     check(
       !offsets.has(value),
@@ -192,4 +196,26 @@ export function checkRecords(name: string, log: Log, writes: readonly Write[]): 
     const isRising = i === 0 || leaderEpoch >= log.batches[i - 1]!.leaderEpoch;
     check(isRising, "mirror-epoch-behind", `the leader epochs of ${name} decrease at offset ${baseOffset}`);
   });
+}
+
+/** Compares what a consumer has read with the committed records. Of a compacted log, it needs only the last value of each key. */
+export function checkRead(
+  name: string,
+  { read, expected, isCompacted }: Record<"read" | "expected", readonly Entry[]> & { isCompacted: boolean },
+): void {
+  const repeated = read.find(({ offset }, i) => offset <= (read[i - 1]?.offset ?? -1));
+  check(!repeated, "mirror-wrong-committed-read", `a consumer of ${name} goes back to offset ${repeated?.offset}`);
+  const textOf = (entries: readonly Entry[]) => {
+    const latest = new Map(entries.map((entry) => [entry.key, entry]));
+    return entries
+      .filter((entry) => !isCompacted || latest.get(entry.key) === entry)
+      .map(({ offset, key, value }) => `${key}=${value}@${offset}`);
+  };
+  const [actual, wanted] = [textOf(read), textOf(expected)];
+  const first = [...wanted, undefined].findIndex((each, i) => each !== actual[i]);
+  check(
+    first < 0,
+    "mirror-wrong-committed-read",
+    `a consumer of ${name} gets ${actual[first]} instead of ${wanted[first]}`,
+  );
 }

@@ -1,4 +1,5 @@
 // Reads logs from the disks with `libs/wire/record-batch` alone, and as a consumer.
+import { gunzipSync } from "node:zlib";
 import {
   type BatchAt,
   batchesOf,
@@ -43,7 +44,7 @@ export async function logOnDisk(node: SimulatedNode, at: TopicPartition): Promis
       const { baseOffset, attributes, producerId } = header;
       // Segments overlap while the cleaner replaces them.
       if (baseOffset < (batches.at(-1)?.endOffset ?? 0)) continue;
-      const records = readRecords(file, position);
+      const records = readRecords(file, position, (_, packed) => gunzipSync(packed));
       batches.push({
         baseOffset,
         endOffset: baseOffset + header.lastOffsetDelta + 1,

@@ -107,13 +107,9 @@ export class Site {
   }
 }
 
-function sharedConfig({ syncIntervalMs }: MirrorPlan, { brokers, fsync, sessionTimeoutMs }: SitePlan) {
+function sharedConfig({ syncIntervalMs, hasDefaults }: MirrorPlan, { brokers, fsync, sessionTimeoutMs }: SitePlan) {
   const inSync = String(Math.max(1, brokers - 1));
-  return {
-    "moldau.durability": fsync ? "fsync" : "buffer",
-    "broker.session.timeout.ms": String(sessionTimeoutMs),
-    "broker.heartbeat.interval.ms": String(sessionTimeoutMs / 4),
-    "replica.lag.time.max.ms": "4000",
+  const sizes = {
     "default.replication.factor": String(brokers),
     "min.insync.replicas": inSync,
     "offsets.topic.num.partitions": "1",
@@ -121,14 +117,22 @@ function sharedConfig({ syncIntervalMs }: MirrorPlan, { brokers, fsync, sessionT
     "transaction.state.log.num.partitions": "1",
     "transaction.state.log.replication.factor": String(brokers),
     "transaction.state.log.min.isr": inSync,
+    "moldau.disk.reserve.bytes": "4096",
+    "log.cleaner.dedupe.buffer.size": "12000",
+  };
+  if (hasDefaults) return sizes;
+  return {
+    ...sizes,
+    "moldau.durability": fsync ? "fsync" : "buffer",
+    "broker.session.timeout.ms": String(sessionTimeoutMs),
+    "broker.heartbeat.interval.ms": String(sessionTimeoutMs / 4),
+    "replica.lag.time.max.ms": "4000",
     "auto.create.topics.enable": "false",
     "moldau.balancer.mode": "off",
-    "moldau.disk.reserve.bytes": "4096",
     "group.initial.rebalance.delay.ms": "0",
     "group.consumer.min.session.timeout.ms": String(GROUP_SESSION_MS),
     "group.consumer.session.timeout.ms": String(GROUP_SESSION_MS),
     "log.cleaner.backoff.ms": "1000",
-    "log.cleaner.dedupe.buffer.size": "12000",
     ...(syncIntervalMs && { "moldau.mirror.sync.interval.ms": String(syncIntervalMs) }),
   };
 }

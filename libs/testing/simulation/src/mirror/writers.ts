@@ -171,9 +171,9 @@ export class IdempotentWriter extends Writer {
   readonly #producer = createProducer({
     onEvent: ({ type }) => void (this.#hasConnected ||= type === "connected"),
     bootstrap: this.site.bootstrap,
-    lingerMs: 0,
     timeoutMs: TIMEOUT_MS,
-    batchBytesMax: 1_024,
+    compression: this.stage.plan.seed % 3 === 0 ? "gzip" : "none",
+    ...(!this.stage.plan.hasDefaults && { lingerMs: 0, batchBytesMax: 1_024 }),
   });
 
   protected async step(): Promise<void> {

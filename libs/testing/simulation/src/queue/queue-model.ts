@@ -8,16 +8,31 @@ export type QueueInvariant =
   | "queue-key-order"
   | "queue-repeated-job"
   | "queue-lost-job"
+  | "queue-invented-job"
+  | "queue-false-alarm"
   | "queue-dead-letter"
   | "queue-redrive";
 
 /** A ready job and a free worker may exist together for this long. */
 const IDLE_MS_MAX = 1_500;
+/** Without a fault, the outcome of a run is stored within this time. */
+const ACKNOWLEDGE_MS = 1_000;
+
+interface Place {
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export interface DeadLetter extends Place {
+  readonly error: string;
+  /** The job in its value. The letter of a job at the size limit may have no value. */
+  readonly id: number | undefined;
+}
 
 export interface JobHistory {
   readonly job: PlannedJob;
   /** Set when the producer has its response. */
-  place?: { readonly partition: number; readonly offset: number };
+  place?: Place;
   /** The job must not start earlier. */
   notBeforeMs: number;
   /** The job can start from then on, unless it waits for its key. */
@@ -28,6 +43,10 @@ export interface JobHistory {
   lastStartMs: number;
   /** When it last succeeded, was rejected, or failed its last attempt. */
   endedMs?: number;
+  /** Until then, a fault can lose the outcome of its last run. */
+  unsettledUntilMs: number;
+  /** A fault has met its last run before that time. */
+  mayRepeat: boolean;
   hasSucceeded: boolean;
   redrivenRuns: number;
 }
@@ -50,16 +69,31 @@ export class QueueModel {
 
   excuseWaiting(forMs: number): void {
     this.#slowUntilMs = Math.max(this.#slowUntilMs, performance.now() + forMs);
+    for (const history of this.#unsettled()) this.#awaitAcknowledgement(history);
   }
 
+  /** A fault excuses one more run of the jobs in progress, and of those that start within `forMs`. */
   excuseRepeats(forMs: number): void {
     this.#lossyUntilMs = Math.max(this.#lossyUntilMs, performance.now() + forMs);
+    for (const history of this.#unsettled()) history.mayRepeat = true;
+  }
+
+  /** The job that a handler has received, unless it was never sent to that place. */
+  historyOf(id: number, place?: Place): JobHistory | undefined {
+    const history = this.jobs.get(id);
+    if (history && (!place || !history.place || isSamePlace(place, history.place))) return history;
+    this.violation("queue-invented-job", `job ${id} at ${JSON.stringify(place)}`);
+    return undefined;
+  }
+
+  onWarning(message: string): void {
+    if (this.#slowUntilMs === 0 && this.#lossyUntilMs < 0) this.violation("queue-false-alarm", message);
   }
 
   onSending(job: PlannedJob): JobHistory {
     const counts = { runs: 0, running: 0, failures: 0, redrivenRuns: 0 };
     const times = { notBeforeMs: performance.now() + job.delayMs, readyMs: Infinity, lastStartMs: Infinity };
-    this.jobs.set(job.id, { job, hasSucceeded: false, ...counts, ...times });
+    this.jobs.set(job.id, { job, hasSucceeded: false, mayRepeat: false, unsettledUntilMs: 0, ...counts, ...times });
     return this.jobs.get(job.id)!;
   }
 
@@ -72,7 +106,7 @@ export class QueueModel {
         `job ${job.id}: attempt ${deliveryCount} after ${failures} failures`,
       );
     }
-    if (history.lastStartMs > this.#lossyUntilMs) {
+    if (!history.mayRepeat) {
       // Timestamps are whole milliseconds.
       if (nowMs < history.notBeforeMs - 2)
         this.violation("queue-early-job", `job ${job.id} is due at ${history.notBeforeMs}`);
@@ -84,6 +118,7 @@ export class QueueModel {
         this.violation("queue-key-order", `job ${job.id} starts out of turn with job ${other.job.id}`);
       }
     }
+    history.mayRepeat = nowMs <= this.#lossyUntilMs;
     history.runs++;
     history.running++;
     history.lastStartMs = nowMs;
@@ -94,6 +129,7 @@ export class QueueModel {
     const nowMs = performance.now();
     const { attempts, backoffMs } = this.plan;
     history.running--;
+    this.#awaitAcknowledgement(history);
     if (outcome === "failed") history.failures++;
     history.hasSucceeded ||= outcome === "succeeded";
     const isLast = outcome === "failed" && deliveryCount >= attempts;
@@ -118,12 +154,16 @@ export class QueueModel {
     }
   }
 
-  /** `lettersOf`: the error messages of a job's dead letters. */
-  checkEnds(lettersOf: (history: JobHistory) => string[], reportedAsDeleted: number): void {
+  checkEnds(letters: readonly DeadLetter[], reportedAsDeleted: number): void {
+    for (const letter of letters) {
+      const job = [...this.jobs.values()].find(({ place }) => isSamePlace(letter, place!))?.job;
+      if (job && (letter.id === undefined ? job.isLarge : letter.id === job.id)) continue;
+      this.violation("queue-dead-letter", `${JSON.stringify(letter)} is the dead letter of no job`);
+    }
     let deleted = 0;
     for (const history of this.jobs.values()) {
       const { job, hasSucceeded, failures } = history;
-      const [letter, ...more] = lettersOf(history);
+      const [letter, ...more] = errorsOf(history, letters);
       if (letter === undefined) {
         if (!hasSucceeded && this.#isDeleted(history)) deleted++;
         else if (!hasSucceeded) this.violation("queue-lost-job", `job ${job.id} has not ended`);
@@ -136,14 +176,25 @@ export class QueueModel {
     if (deleted > reportedAsDeleted) {
       this.violation("queue-lost-job", `retention deleted ${deleted} jobs, and ${reportedAsDeleted} are reported`);
     }
+    if (reportedAsDeleted > 0 && this.deletedBelow.size === 0)
+      this.violation("queue-false-alarm", `${reportedAsDeleted} jobs are reported as deleted`);
   }
 
-  checkRedrive(lettersOf: (history: JobHistory) => string[]): void {
+  checkRedrive(letters: readonly DeadLetter[]): void {
     for (const history of this.jobs.values()) {
       const { job, redrivenRuns } = history;
-      if (redrivenRuns === lettersOf(history).length || (redrivenRuns === 0 && this.#isDeleted(history))) continue;
+      if (redrivenRuns === errorsOf(history, letters).length || (redrivenRuns === 0 && this.#isDeleted(history)))
+        continue;
       this.violation("queue-redrive", `job ${job.id} ran ${redrivenRuns} times after the skip and the redrive`);
     }
+  }
+
+  #unsettled(): JobHistory[] {
+    return [...this.jobs.values()].filter((each) => each.running > 0 || each.unsettledUntilMs > performance.now());
+  }
+
+  #awaitAcknowledgement(history: JobHistory): void {
+    history.unsettledUntilMs = Math.max(performance.now(), this.#slowUntilMs) + ACKNOWLEDGE_MS;
   }
 
   #isDeleted({ place }: JobHistory): boolean {
@@ -157,6 +208,14 @@ export class QueueModel {
       (each) => each.job.key === key && each.place && (withDeleted || !this.#isDeleted(each)),
     );
   }
+}
+
+function isSamePlace(a: Place, b: Place): boolean {
+  return a.partition === b.partition && a.offset === b.offset;
+}
+
+function errorsOf({ place }: JobHistory, letters: readonly DeadLetter[]): string[] {
+  return letters.filter((letter) => isSamePlace(letter, place!)).map(({ error }) => error);
 }
 
 function isPoison({ script }: PlannedJob): boolean {

@@ -3,7 +3,8 @@ import { drawPlan, type Plan } from "../plan";
 
 export const QUEUE_PROFILE = "queue";
 export const QUEUE = "jobs";
-export const LOCK_MS = 3_000;
+const SHORT_LOCK_MS = 3_000;
+const DEFAULTS = { lockMs: 30_000, attempts: 5, backoffMs: 1_000, concurrency: 1 };
 export const JOB_TIMEOUT_MS = 5_000;
 export const RETRY_LATER_MS = 700;
 export const MESSAGE_BYTES_MAX = 4_000;
@@ -48,6 +49,9 @@ export interface QueueEvent {
 
 export interface QueuePlan {
   readonly cluster: Plan;
+  /** Neither the queue nor its workers have any option. The other fields then hold the defaults. */
+  readonly hasDefaults: boolean;
+  readonly lockMs: number;
   readonly partitions: number;
   readonly workers: number;
   readonly concurrency: number;
@@ -65,7 +69,9 @@ export interface QueuePlan {
 
 export function drawQueuePlan(seed: number): QueuePlan {
   const random = new SeededRandom(seed ^ 0x71374491);
-  const [hasTimeout, hasTightLimits, orderByKey] = [random.chance(0.2), random.chance(0.2), random.chance(0.35)];
+  const hasDefaults = seed % 2 === 0;
+  const option = (chance: number) => random.chance(chance) && !hasDefaults;
+  const [hasTimeout, hasTightLimits, orderByKey] = [option(0.35), option(0.35), option(0.5)];
   const rare: Script[] = random.pick([[], [], [], ["crash"], ["crash", "crash"], ["freeze"]]);
   if (hasTimeout) rare.push("compute", "hang once");
   let id = 0;
@@ -99,7 +105,9 @@ export function drawQueuePlan(seed: number): QueuePlan {
     concurrency: random.pick([1, 1, 3, 10]),
     attempts: random.pick([2, 3, 5]),
     backoffMs: random.pick([0, 200]),
-    ...{ orderByKey, hasTimeout, hasTightLimits, bursts },
+    lockMs: SHORT_LOCK_MS,
+    ...(hasDefaults && DEFAULTS),
+    ...{ hasDefaults, orderByKey, hasTimeout, hasTightLimits, bursts },
     events: some(random.below(7), drawEvent).sort((a, b) => a.atMs - b.atMs),
   };
   if (!orderByKey || !hasTimeout) return { ...plan, whileBlocked: undefined };

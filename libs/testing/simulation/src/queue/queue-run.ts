@@ -6,16 +6,8 @@ import type { SimulatedProcess } from "../node/process";
 import { type Owner, SIMULATION, type VirtualTime } from "../time/virtual-time";
 import { World } from "../world";
 import { ClientProcesses, sleep } from "./client-modules";
-import { type JobHistory, QueueModel } from "./queue-model";
-import {
-  ACTIVE_MS,
-  LOCK_MS,
-  MESSAGE_BYTES_MAX,
-  type PlannedJob,
-  QUEUE,
-  type QueueEvent,
-  type QueuePlan,
-} from "./queue-plan";
+import { type DeadLetter, QueueModel } from "./queue-model";
+import { ACTIVE_MS, MESSAGE_BYTES_MAX, type PlannedJob, QUEUE, type QueueEvent, type QueuePlan } from "./queue-plan";
 import { ScriptedWorker, type WorkerSurroundings } from "./scripted-worker";
 
 const LETTERS = `dlq.${QUEUE}`;
@@ -89,7 +81,8 @@ export class QueueRun implements WorkerSurroundings {
   async #operate(): Promise<void> {
     const { plan, model, bootstrap } = this;
     const admin = (this.#admin = createAdmin({ bootstrap }));
-    const producer = (this.#producer = createProducer({ bootstrap, batchBytesMax: MESSAGE_BYTES_MAX }));
+    const batching = plan.hasDefaults ? ({ compression: "gzip" } as const) : { batchBytesMax: MESSAGE_BYTES_MAX };
+    const producer = (this.#producer = createProducer({ bootstrap, ...batching }));
     await this.#createQueue();
     // This job holds back the start offset, until the operator skips it.
     await producer.send({ topic: QUEUE, partition: 0, value: "stuck", delayMs: 2 * RUN_MS_MAX });
@@ -102,10 +95,10 @@ export class QueueRun implements WorkerSurroundings {
     ]);
     const isStuck = !model.deletedBelow.has(0);
     await this.#drain(isStuck ? 1 : 0);
-    const lettersOf = await this.#readLetters();
+    const letters = await this.#readLetters();
     const expired = this.world.brokers.map(({ counters }) => counters.get("moldau_share_group_expired_records_total"));
     model.checkEnds(
-      lettersOf,
+      letters,
       expired.reduce((sum, cell) => sum + (cell?.value ?? 0), 0),
     );
 
@@ -120,7 +113,7 @@ export class QueueRun implements WorkerSurroundings {
       await redrive({ admin, producer }, { topic: LETTERS, groupId: QUEUE, limit });
     this.#workersWanted = 1;
     await this.#drain(Math.min(1, lag));
-    model.checkRedrive(lettersOf);
+    model.checkRedrive(letters);
   }
 
   /** Starts a redrive, and kills it when its first record has arrived. */
@@ -144,10 +137,11 @@ export class QueueRun implements WorkerSurroundings {
   }
 
   async #createQueue(): Promise<void> {
-    const { partitions, attempts, backoffMs, orderByKey, hasTightLimits } = this.plan;
+    const { partitions, attempts, backoffMs, orderByKey, hasTightLimits, hasDefaults, lockMs } = this.plan;
+    if (hasDefaults) return void (await this.#admin.createQueue({ name: QUEUE, partitions, replicationFactor: 3 }));
     const group = { type: "group", name: QUEUE } as const;
     await this.#admin.alterConfigs(group, {
-      "share.record.lock.duration.ms": String(LOCK_MS),
+      "share.record.lock.duration.ms": String(lockMs),
       "share.partition.max.record.locks": hasTightLimits ? "100" : "2000",
     });
     await this.#admin.createQueue({ name: QUEUE, partitions, replicationFactor: 3, attempts, backoffMs, orderByKey });
@@ -271,15 +265,19 @@ export class QueueRun implements WorkerSurroundings {
     while (this.#workers.size > 0) await sleep(100);
   }
 
-  async #readLetters(): Promise<(history: JobHistory) => string[]> {
+  async #readLetters(): Promise<DeadLetter[]> {
     const { records } = await this.#admin.readRecords(
       { topic: LETTERS, partition: 0, offset: 0 },
       { bytesMax: 1 << 20 },
     );
-    const origins = [...records].map((letter) => deadLetterOrigin(letter)!);
-    return ({ place }) =>
-      origins
-        .filter((at) => at.partition === place!.partition && at.offset === place!.offset)
-        .map(({ error }) => error!);
+    return [...records].map((letter) => {
+      const { partition, offset, error } = deadLetterOrigin(letter)!;
+      return {
+        partition: partition!,
+        offset: offset!,
+        error: error!,
+        id: letter.value ? Buffer.from(letter.value).readInt32BE() : undefined,
+      };
+    });
   }
 }

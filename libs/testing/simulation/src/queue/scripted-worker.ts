@@ -10,7 +10,7 @@ import type { SimulatedProcess } from "../node/process";
 import type { World } from "../world";
 import { sleep } from "./client-modules";
 import type { JobHistory, Outcome, QueueModel } from "./queue-model";
-import { JOB_TIMEOUT_MS, LOCK_MS, QUEUE, type QueuePlan, RETRY_LATER_MS } from "./queue-plan";
+import { JOB_TIMEOUT_MS, QUEUE, type QueuePlan, RETRY_LATER_MS } from "./queue-plan";
 
 const JOIN_MS = 1_000;
 
@@ -71,7 +71,7 @@ export class ScriptedWorker {
     this.process.owner.alive = false;
     if (!isFrozen) world.network.detach(this.process, false);
     model.excuseRepeats(0);
-    const lockMs = LOCK_MS + (plan.hasTimeout ? 2 * JOB_TIMEOUT_MS : 0);
+    const lockMs = plan.lockMs + (plan.hasTimeout ? 2 * JOB_TIMEOUT_MS : 0);
     model.excuseWaiting(isFrozen ? lockMs + 500 : plan.orderByKey ? lockMs : 0);
     this.#end();
   }
@@ -102,11 +102,14 @@ export class ScriptedWorker {
       bootstrap: around.bootstrap,
       groupId: QUEUE,
       topics: [QUEUE],
-      concurrency: around.plan.concurrency,
+      concurrency: around.plan.hasDefaults ? undefined : around.plan.concurrency,
       jobTimeoutMs: around.plan.hasTimeout ? JOB_TIMEOUT_MS : undefined,
       value: { serialize: () => null, deserialize },
       onFailure: () => undefined,
-      onWarning: (message) => around.world.note(`worker ${this.process.nodeId}: ${message}`),
+      onWarning: (message) => {
+        around.world.note(`worker ${this.process.nodeId}: ${message}`);
+        around.model.onWarning(message);
+      },
     });
     await this.#worker.run((job, context) => this.#handle(job, context));
     this.#end();
@@ -117,9 +120,9 @@ export class ScriptedWorker {
     context: JobContext,
   ): Promise<void> {
     const { model, world, plan, isRedriving } = this.around;
-    const history = model.jobs.get(id)!;
+    const history = model.historyOf(id, isRedriving ? undefined : { partition, offset });
     // A dead process still completes its current event.
-    if (this.#state === "gone") return never();
+    if (this.#state === "gone" || history === undefined) return never();
     if (isRedriving) return void history.redrivenRuns++;
     world.note(
       `worker ${this.process.nodeId} starts job ${id} (${history.job.script}, ${partition}:${offset}) #${deliveryCount}`,
@@ -136,7 +139,7 @@ export class ScriptedWorker {
       this.#die({ isFrozen: script === "freeze" });
       return never();
     }
-    if (script === "compute") await this.#block(1.3 * LOCK_MS, partition);
+    if (script === "compute") await this.#block(1.3 * plan.lockMs, partition);
     if (script === "hang once" && history.runs === 1) {
       await new Promise((resolve) => (context.signal.aborted ? resolve(null) : (context.signal.onabort = resolve)));
       end("failed");

@@ -21,6 +21,8 @@ export interface Site {
   readonly brokers: readonly number[];
   readonly controllers: readonly number[];
   readonly config: Readonly<Record<string, string>>;
+  /** Whether segments, intervals and compaction have their default settings. */
+  readonly hasDefaults: boolean;
   readonly segmentsPerPage: number;
   note(line: string): void;
 }

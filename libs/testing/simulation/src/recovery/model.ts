@@ -6,6 +6,7 @@ export type RecoveryInvariant =
   | "unavailable"
   | "unrepaired"
   | "unreported"
+  | "false-alarm"
   | "bucket-changed";
 
 export class Violation extends Error {
@@ -47,9 +48,18 @@ export class ModelLog {
     this.entries = this.entries.filter(({ offset }) => offset < from || offset >= to);
   }
 
-  /** Compaction may remove any record that the table does not need. */
+  /** Compaction may remove any record that the table does not need, but changes none. */
   compare(read: readonly Entry[]): void {
     const all = this.entries.toSorted((a, b) => a.offset - b.offset);
+    const written = new Set(all.map((each) => textOf([each])));
+    read.forEach((each, at) => {
+      const isNext = written.has(textOf([each])) && each.offset > (read[at - 1]?.offset ?? -1);
+      check(
+        isNext,
+        "wrong-records",
+        `${this.topic}: read ${textOf([each])}, which was not committed or comes out of turn`,
+      );
+    });
     const [expected, actual] = [all, read].map((each) => textOf(this.topic === "compacted" ? tableOf(each) : each));
     check(expected === actual, "wrong-records", `${this.topic}: expected ${expected}, but read ${actual}`);
   }
@@ -77,6 +87,8 @@ export class ModelSchemas {
   }
 
   compare(registered: ReadonlyMap<number, string>): void {
+    for (const [id, schema] of registered)
+      check(this.#meanings.has(id), "wrong-schema", `id ${id} was never assigned to ${schema}`);
     for (const [id, schema] of this.#meanings) {
       const found = registered.get(id);
       const isKept = found === schema || (found === undefined && this.#lost.has(id));

@@ -40,7 +40,8 @@ export async function runEvent(scene: Scene, event: RecoveryEvent): Promise<void
     return segment && { ...segment, topic, isLocal: segment.baseOffset >= localOffset };
   };
   await procedures[kind](scene, damage, event);
-  // A consumer cannot pass abandoned offsets at the end of a log before it has a later record.
+  await scene.compare();
+  if (damages.length === 0 && kind !== "failing-store") await scene.expectNoAlarm();
   await scene.write();
   await scene.compare();
   await scene.heal();

@@ -1,4 +1,5 @@
 // The requests of the recovery test's client. Each topic has one partition.
+import { gunzipSync } from "node:zlib";
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { AppendResult, LogDirReplica } from "@moldau/contracts";
 import { ConfigResourceType, GROUP_METADATA_TOPIC } from "@moldau/metadata";
@@ -131,7 +132,7 @@ export async function readAll(cluster: Cluster, topic: string, startOffset: numb
       );
       for (const { offset, key, value } of isAborted || isControl(header.attributes)
         ? []
-        : readRecords(bytes, position)) {
+        : readRecords(bytes, position, (_, packed) => gunzipSync(packed))) {
         if (offset >= fetchOffset)
           entries.push({ offset, key: String(Buffer.from(key!)), value: value && String(Buffer.from(value)) });
       }

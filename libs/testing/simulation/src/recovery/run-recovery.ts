@@ -46,10 +46,11 @@ export async function runRecovery(
   return { violations, faults, acked, polled, lines, traceHash: site.trace.hash, kinds: site.trace.kinds };
 }
 
-/** Most seeds have the default intervals. */
+/** Even seeds have the default settings. The others have tiny segments, and some of them short intervals. */
 function drawSite(seed: number, time: VirtualTime): Omit<Site, "note"> {
   const random = new SeededRandom(seed ^ 0x923f82a4);
   const brokers = random.pick([[1], [1], [1, 2, 3]]);
+  const hasDefaults = seed % 2 === 0;
   const config = {
     "remote.log.storage.system.enable": "true",
     "moldau.remote.storage.url": "s3://simulated",
@@ -57,18 +58,19 @@ function drawSite(seed: number, time: VirtualTime): Omit<Site, "note"> {
     // The client writes the transaction markers itself.
     "transaction.partition.verification.enable": "false",
     "moldau.disk.reserve.bytes": "4096",
-    "log.cleaner.backoff.ms": "1000",
+    ...(!hasDefaults && { "log.cleaner.backoff.ms": "1000" }),
     "log.cleaner.dedupe.buffer.size": "12000",
-    ...(random.chance(0.4) && {
-      "remote.log.manager.task.interval.ms": "250",
-      "moldau.log.remote.upload.interval.ms": String(random.pick([-1, 500])),
-      "moldau.remote.storage.sweep.interval.ms": "2000",
-    }),
+    ...(random.chance(0.4) &&
+      !hasDefaults && {
+        "remote.log.manager.task.interval.ms": "250",
+        "moldau.log.remote.upload.interval.ms": String(random.pick([-1, 500])),
+        "moldau.remote.storage.sweep.interval.ms": "2000",
+      }),
   };
   const sizes = {
     brokers,
     controllers: random.chance(0.15) ? [201, 202, 203] : [201],
     segmentsPerPage: random.pick([2, 3, 256]),
   };
-  return { seed, time, config, trace: new Trace(), store: new SimulatedStore(time, random), ...sizes };
+  return { seed, time, config, hasDefaults, trace: new Trace(), store: new SimulatedStore(time, random), ...sizes };
 }

@@ -1,7 +1,8 @@
+import { gzipSync } from "node:zlib";
 import { SeededRandom } from "@moldau/base";
 import { checkBucket, type Finding } from "@moldau/cluster-bucket";
 import { GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
-import { buildBatch } from "@moldau/record-batch";
+import { buildBatch, Codec } from "@moldau/record-batch";
 import { Cluster, type Disks, type Site } from "./cluster";
 import { beginTransaction } from "./coordinated-transaction";
 import { BucketDamage } from "./damage";
@@ -53,8 +54,14 @@ export class Scene {
   async createTopics(): Promise<void> {
     await this.cluster.until("the start", () => this.cluster.isReady);
     const size = { partitions: 1, replicationFactor: this.site.brokers.length };
+    const isWanted = ([key]: [string, string]) =>
+      !this.site.hasDefaults || key === "cleanup.policy" || key === "remote.storage.enable";
     await this.cluster.admin.createTopics(
-      Object.entries(CONFIGS).map(([name, configs]) => ({ name, ...size, configs: Object.entries(configs) })),
+      Object.entries(CONFIGS).map(([name, configs]) => ({
+        name,
+        ...size,
+        configs: Object.entries(configs).filter(isWanted),
+      })),
     );
     await this.write();
     await this.upload();
@@ -168,6 +175,13 @@ export class Scene {
     return findings;
   }
 
+  /** After an event without damage, neither health nor the check of the bucket may report any. */
+  async expectNoAlarm(): Promise<void> {
+    const errors = (await remoteLogs(this.cluster)).flatMap(({ remoteError }) => remoteError ?? []);
+    const alarms = [...errors, ...(await this.checkBucket("verify"))];
+    check(alarms.length === 0, "false-alarm", JSON.stringify(alarms));
+  }
+
   /** Health and the bucket must become flawless, so that the next event begins without damage. */
   async heal(): Promise<void> {
     await this.checkBucket("repair");
@@ -201,6 +215,10 @@ export class Scene {
     }));
     const batch = buildBatch({
       records,
+      ...(this.site.seed % 3 === 0 && {
+        codec: Codec.gzip,
+        compress: (_: number, bytes: Uint8Array) => gzipSync(bytes),
+      }),
       ...(transaction && { producerEpoch: 0, ...transaction, transactional: true }),
     });
     const baseOffset = await append(this.cluster, topic, batch);
