@@ -18,6 +18,8 @@ export const tableOf = ({ topic }: SourceRecord): string | undefined => topic.sp
 export class CaptureTask {
   /** All topics, in one order. */
   readonly records: SourceRecord[] = [];
+  /** The positions in `records` from which earlier records may repeat. */
+  readonly replays: number[] = [];
   readonly warnings: string[] = [];
   /** The server has ended the task's connections, which justifies one failure. */
   isDisconnected = false;
@@ -32,6 +34,10 @@ export class CaptureTask {
     private readonly config: Config,
     readonly isExactlyOnce: boolean,
   ) {}
+
+  get isRunning(): boolean {
+    return this.harness !== undefined;
+  }
 
   get hasIncrementalWork(): boolean {
     const entry = this.stored.offsets.find(({ partition }) => partition.__state === "incremental-snapshots");
@@ -76,6 +82,7 @@ export class CaptureTask {
     this.isDisconnected = false;
     this.isInSnapshot = this.stored.isInSnapshot;
     if (this.isExactlyOnce) this.records.length = this.stored.records;
+    else if (this.records.length > this.stored.records) this.replays.push(this.records.length);
   }
 
   private async start(): Promise<SourceHarness> {

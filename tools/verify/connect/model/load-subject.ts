@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import type * as connectors from "./subject";
 
-export type Subject = typeof connectors;
+export type Subject = typeof connectors & {
+  /** Moves the connectors' clock forward, so that a seed need not wait for their periodic work. */
+  advanceClock(ms: number): void;
+};
 
 const ROOT = join(__dirname, "../../../..");
 let builds = 0;
@@ -23,6 +26,9 @@ export async function loadSubject({
     platform: "node",
     conditions: ["@moldau/source"],
     external: ["pg", "mysql2", "iconv-lite"],
+    define: { "Date.now": "advancedNow" },
+    banner: { js: '"use strict"; let clockLeadMs = 0; const advancedNow = () => Date.now() + clockLeadMs;' },
+    footer: { js: "module.exports.advanceClock = (ms) => void (clockLeadMs += ms);" },
     logLevel: "error",
     outfile,
     plugins,

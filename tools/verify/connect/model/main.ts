@@ -82,9 +82,10 @@ async function huntMutants(server: string, options: Options): Promise<boolean> {
 async function main(): Promise<void> {
   if (seeds.length === 0 || positionals.some((name) => !(name in servers)))
     throw new Error(`Pass --seeds=COUNT, and any of: ${Object.keys(servers).join(", ")}`);
-  const subject = await loadSubject();
   const release = values.release ? await loadSubject({ checkout: values.release }) : undefined;
   const run = async (server: string): Promise<void> => {
+    // Each server has its own clock.
+    const subject = await loadSubject();
     const dialect = await servers[server]!();
     if (dialect === undefined) console.log(`SKIPPED: ${server} is not installed.`);
     else if (

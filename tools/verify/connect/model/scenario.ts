@@ -1,18 +1,22 @@
 // One seed. Each table must equal its copy, unless the connector has named the table after a migration. The operator then
 // takes an incremental snapshot into an empty copy, which must equal the table too.
 import assert from "node:assert/strict";
-import { formatJson, type SourceConnector, type SourceRecord, type Struct, testSink } from "@moldau/connect";
+import { formatJson, type SourceConnector, type SourceRecord, testSink } from "@moldau/connect";
 import { CaptureTask, tableOf } from "./capture-task";
+import { checkRepeats, compactedKeys, compareCopy, type Excuses } from "./compare";
 import { FORMATS, throughConverter } from "./converters";
 import type { Subject } from "./load-subject";
-import { type Config, createTable, type Dialect, Dice, type Row, type Table } from "./schema";
+import { type Config, createTable, type Dialect, Dice, type Table } from "./schema";
 import { Workload } from "./workload";
 
 const STEPS = 24;
+/** A running PostgreSQL task publishes new tables and reviews the catalog at this interval. */
+const REVIEW_MS = 30_000;
 const RACING_UPDATES = 25;
 /** A dropped partition has no rows that a snapshot could read. */
 const NAMED_TABLE = /(?:connect snapshot \S+ \w+|^public(?=\.\w+_p\d+ was dropped))\.([a-z\d]+)/;
 const NEW_COLUMN = /^The column (\w+) of \S+ is new/;
+const TRUNCATED = /^\w+\.([a-z\d]+) was truncated, but its copies keep their rows/;
 const SINK = {
   "insert.mode": "upsert",
   "pk.mode": "record_key",
@@ -48,11 +52,13 @@ export class Scenario {
     const { dialect, subject, release } = options;
     const dice = (this.dice = new Dice(seed));
     this.dialect = dialect;
-    this.format = dice.pick(FORMATS);
+    const hasDefaults = seed % 2 === 0;
+    const orDefault = <T>(drawn: T, preset: T): T => (hasDefaults ? preset : drawn);
+    this.format = orDefault(dice.pick(FORMATS), "Json");
     const settings = dialect.isPostgres
       ? (["all_tables", "all_tables", "filtered", "filtered", "partial"] as const)
       : (["FULL", "MINIMAL", "MINIMAL"] as const);
-    this.setting = release ? settings[0] : dice.pick(settings);
+    this.setting = release ? settings[0] : orDefault(dice.pick(settings), settings[1]);
     // The keys that the release wrote for a timestamp differ between its snapshot and its stream.
     const key = dialect.types.key.filter(([sql]) => !release || sql !== "timestamp(3)");
     const traits = this.setting === "partial" || release ? ["plain"] : dialect.traits;
@@ -64,12 +70,11 @@ export class Scenario {
       ...dialect.sourceConfig,
       "topic.prefix": "p",
       "table.exclude.list": ".*ghost.*",
-      "skipped.operations": "none",
-      "incremental.snapshot.chunk.size": 4,
-      ...(dialect.isPostgres && !release && dice.oneIn(3) && { "publish.via.partition.root": true }),
+      ...orDefault<Config>({ "skipped.operations": "none", "incremental.snapshot.chunk.size": 4 }, {}),
+      ...(dialect.isPostgres && !release && orDefault(dice.oneIn(3), false) && { "publish.via.partition.root": true }),
       ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
     };
-    const isExactlyOnce = dice.oneIn(2);
+    const isExactlyOnce = orDefault(!dice.oneIn(3), false);
     this.task = new CaptureTask(this.sourceOf(release ?? subject), this.config, isExactlyOnce);
     this.trace.push(`-- ${this.format}, ${this.setting}, ${isExactlyOnce ? "exactly" : "at least"} once`);
   }
@@ -79,18 +84,19 @@ export class Scenario {
     try {
       await this.setUp();
       for (let step = 0; step < STEPS; step++) await this.step();
-      // A start publishes new tables and reviews the catalog at once, which a running task does every 30 seconds.
-      if (this.dialect.isPostgres || task.isDisconnected) await this.crash();
       await this.catchUp();
-      // The review that follows the backlog.
-      if (this.dialect.isPostgres) await this.crash().then(() => this.catchUp());
+      await this.review();
+      checkRepeats(task.records, task.replays);
+      for (const warning of task.warnings) assert.ok(this.hasCause(warning), `a warning without a cause: ${warning}`);
       const named = task.warnings.filter((each) => !NEW_COLUMN.test(each)).map((each) => NAMED_TABLE.exec(each)?.[1]);
       const reported: Table[] = [];
       for (const table of workload.tables) {
         const [isNamed, lacking] = [named.includes(table.name), this.lackingColumns(table)];
+        const keepsOldRows = task.warnings.some((each) => TRUNCATED.exec(each)?.[1] === table.name);
+        if (keepsOldRows) assert.ok(table.wasTruncated, `${table.name} was not truncated`);
         if (isNamed) assert.ok(table.mayBeStale, `${table.name} was reported without a reason`);
-        else if (!lacking.includes(table.id)) await this.compare(table, task.records, lacking);
-        if (isNamed || lacking.length > 0) reported.push(table);
+        else if (!lacking.includes(table.id)) await this.compare(table, task.records, { lacking, keepsOldRows });
+        if (isNamed || keepsOldRows || lacking.length > 0) reported.push(table);
       }
       totals.reported = reported.length;
       totals.equal = workload.tables.length - reported.length;
@@ -99,6 +105,27 @@ export class Scenario {
       this.trace.push(...new Set(task.warnings.map((warning) => `-- warning: ${warning}`)));
       await task.crash();
     }
+  }
+
+  /** The task keeps running. It reviews the catalog between the two marks. */
+  private async review(): Promise<void> {
+    this.options.subject.advanceClock(REVIEW_MS);
+    await this.catchUp();
+    await this.catchUp();
+  }
+
+  /** `run` checks the causes of the warnings that excuse something. */
+  private hasCause(warning: string): boolean {
+    const hasRun = (statement: string) => this.trace.some((line) => new RegExp(`^(${statement})\\b`).test(line));
+    const dropped = /^\w+\.(\w+) was dropped/.exec(warning)?.[1];
+    // The connector knows a table by the last name that it has seen.
+    if (dropped)
+      return hasRun(`DROP TABLE ${dropped}`) || (hasRun(`ALTER TABLE ${dropped} RENAME TO`) && hasRun("DROP TABLE"));
+    const incomplete = /^Some events of \w+\.([a-z\d]+)\w* have a placeholder/.exec(warning)?.[1];
+    if (incomplete) return hasRun(`UPDATE ${incomplete}`) && hasRun(".*generate_series");
+    const migrated = /^(?:Changed rows|The key or the query) of \w+\.([a-z\d]+)/.exec(warning)?.[1];
+    if (migrated) return hasRun(`DROP TABLE ${migrated}(_p\\d+)?|ALTER TABLE ${migrated} RENAME`);
+    return [NAMED_TABLE, NEW_COLUMN, TRUNCATED].some((pattern) => pattern.test(warning));
   }
 
   /** A warning about a new column excuses only that column, and only while no row has it. */
@@ -162,8 +189,12 @@ export class Scenario {
     if (kind === 5) return this.crash();
     if (kind === 6 && dice.oneIn(2)) {
       this.trace.push("-- disconnect");
-      task.isDisconnected = true;
+      task.isDisconnected = task.isRunning;
       return dialect.disconnect();
+    }
+    if (kind === 9 && this.seed % 3 === 0) {
+      this.trace.push("-- half a minute passes");
+      this.options.subject.advanceClock(REVIEW_MS);
     }
     if (kind === 7 && !dialect.isPostgres)
       return this.execute([dice.oneIn(4) ? "SET GLOBAL binlog_row_metadata = FULL" : "FLUSH BINARY LOGS"]);
@@ -229,7 +260,11 @@ export class Scenario {
     }
   }
 
-  private async compare(table: Table, all: readonly SourceRecord[], lacking: readonly string[] = []): Promise<void> {
+  private async compare(
+    table: Table,
+    all: readonly SourceRecord[],
+    { lacking = [], keepsOldRows = false }: Partial<Excuses> = {},
+  ): Promise<void> {
     const { dialect } = this;
     const { name } = table;
     const records = all.filter((record) => tableOf(record) === name);
@@ -248,19 +283,9 @@ export class Scenario {
       `SELECT * FROM ${name}${isPartial ? " WHERE id % 3 <> 0" : ""} ORDER BY ${table.id}`,
     );
     const copied = await dialect.query("copy", `SELECT * FROM ${name} ORDER BY ${table.id}`);
-    const idsOf = (list: Row[]): string => list.map((row) => row[table.id]).join();
-    assert.ok(idsOf(copied) === idsOf(rows), `${name} has the rows ${idsOf(rows)}, and its copy ${idsOf(copied)}`);
-    for (const [index, row] of rows.entries()) {
-      for (const [column, value] of Object.entries(isPartial ? { ...row, secret: null } : row)) {
-        if (lacking.includes(column)) continue;
-        const other = copied[index]![column];
-        assert.ok(
-          value === other,
-          `${name}.${column} of row ${row[table.id]} is ${String(value).slice(0, 60)}, and in the copy ${String(other).slice(0, 60)}`,
-        );
-      }
-    }
-    assert.equal(compactedKeys(records), rows.length, `the compacted topic of ${name} has other keys than the table`);
+    const expected = isPartial ? rows.map((row) => ({ ...row, secret: null })) : rows;
+    compareCopy(table, { rows: expected, copied, lacking, keepsOldRows });
+    assert.equal(compactedKeys(records), copied.length, `the compacted topic of ${name} has other keys than the table`);
     this.totals.rows += rows.length;
   }
 
@@ -297,14 +322,4 @@ export class Scenario {
     this.trace.push(...statements);
     for (const statement of statements) await this.dialect.query("shop", statement);
   }
-}
-
-function compactedKeys(records: readonly SourceRecord[]): number {
-  const keys = new Set<string>();
-  for (const { key, value } of records) {
-    if (value === null) keys.delete(formatJson(key));
-    else if ((value as Struct).op === "t") keys.clear();
-    else keys.add(formatJson(key));
-  }
-  return keys.size;
 }

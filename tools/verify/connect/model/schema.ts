@@ -51,6 +51,7 @@ export interface Table {
   readonly trait: string;
   /** A migration may have changed its rows without events, so the connector may say that its copy is outdated. */
   mayBeStale: boolean;
+  wasTruncated?: boolean;
 }
 
 export type Row = Record<string, string | null>;

@@ -115,6 +115,7 @@ export class Workload {
     // PostgreSQL's catalog has only the last state, so after a drop or a rewrite, the first values of a new column are unknown.
     table.mayBeStale ||=
       dialect.isPostgres && (kind === 0 || (kind < 3 && table.columns.some(({ isAdded }) => isAdded)));
+    table.wasTruncated ||= kind === 0;
     if (kind === 0) return [`TRUNCATE ${table.name}`];
     if (kind < 3 && table.columns.length > 1)
       return [`${alter} DROP COLUMN ${table.columns.splice(dice.below(table.columns.length), 1)[0]!.name}`];

@@ -1,0 +1,60 @@
+// Compares change events and the copy made from them with their table.
+import assert from "node:assert/strict";
+import { formatJson, type SourceRecord, type Struct } from "@moldau/connect";
+import type { Row, Table } from "./schema";
+
+/** What warnings have named. */
+export interface Excuses {
+  /** New columns that no record has. */
+  readonly lacking: readonly string[];
+  /** The table was truncated without an event. Its current rows must still be right. */
+  readonly keepsOldRows: boolean;
+}
+
+/** Both lists are in the order of their ids. */
+export function compareCopy(
+  { name, id }: Pick<Table, "name" | "id">,
+  { rows, copied: all, lacking, keepsOldRows }: Excuses & Record<"rows" | "copied", readonly Row[]>,
+): void {
+  const copied = keepsOldRows
+    ? all.filter((each) => rows.some((row) => row[id] === each[id] && row["k"] === each["k"]))
+    : all;
+  const idsOf = (list: readonly Row[]): string => list.map((row) => row[id]).join();
+  assert.ok(idsOf(copied) === idsOf(rows), `${name} has the rows ${idsOf(rows)}, and its copy ${idsOf(copied)}`);
+  const brief = (value: unknown) => String(value).slice(0, 60);
+  for (const [index, row] of rows.entries()) {
+    for (const [column, value] of Object.entries(row)) {
+      const other = copied[index]![column];
+      assert.ok(
+        value === other || lacking.includes(column),
+        `${name}.${column} of row ${row[id]} is ${brief(value)}, and in the copy ${brief(other)}`,
+      );
+    }
+  }
+}
+
+/** A copy hides repeated changes. A change may repeat only if one of the positions in `replays` lies between the two records. */
+export function checkRepeats(records: readonly SourceRecord[], replays: readonly number[]): void {
+  const positions = new Map<string, number>();
+  for (const [position, { topic, key = null, value }] of records.entries()) {
+    const { op = "r", source, after = null } = (value ?? {}) as Struct;
+    if (op === "r") continue;
+    const { lsn, file, pos, row } = source as Struct;
+    const change = formatJson([topic, key, op, lsn ?? [file!, pos!, row!], after]);
+    const earlier = positions.get(change);
+    const isReplay = replays.some((start) => earlier! < start && start <= position);
+    assert.ok(earlier === undefined || isReplay, `a change is repeated without a crash: ${change.slice(0, 200)}`);
+    positions.set(change, position);
+  }
+}
+
+/** The number of keys that compaction would leave. */
+export function compactedKeys(records: readonly SourceRecord[]): number {
+  const keys = new Set<string>();
+  for (const { key, value } of records) {
+    if (value === null) keys.delete(formatJson(key));
+    else if ((value as Struct).op === "t") keys.clear();
+    else keys.add(formatJson(key));
+  }
+  return keys.size;
+}
