@@ -7,6 +7,7 @@ import { captureMutants } from "./change-capture";
 import { fileOf, scenarioFiles } from "./direct";
 import { bundleScenario, runScenario } from "./hunt";
 import { plant } from "./mutant";
+import { sqlMutants } from "./sql";
 
 const root = join(__dirname, "../../..");
 
@@ -15,12 +16,15 @@ it("has at least 24 mutants with unique names", () => {
   expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
 });
 
-it.each([...mutants, ...captureMutants])("$name still applies, changes the file and compiles", (mutant) => {
-  const source = readFileSync(join(root, mutant.file), "utf8");
-  const planted = plant(mutant, source);
-  const compiled = (text: string): string => transformSync(text, { loader: "ts", minify: true }).code;
-  expect(compiled(planted)).not.toBe(compiled(source));
-});
+it.each([...mutants, ...captureMutants, ...sqlMutants])(
+  "$name still applies, changes the file and compiles",
+  (mutant) => {
+    const source = readFileSync(join(root, mutant.file), "utf8");
+    const planted = plant(mutant, source);
+    const compiled = (text: string): string => transformSync(text, { loader: "ts", minify: true }).code;
+    expect(compiled(planted)).not.toBe(compiled(source));
+  },
+);
 
 it("names a mutant that does not match exactly once", () => {
   const mutant = { ...mutants[0]!, find: "a", replace: "b", also: undefined };

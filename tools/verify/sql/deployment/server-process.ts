@@ -11,14 +11,14 @@ export class ServerProcess {
     readonly url: string,
     private readonly stateDir: string,
     private readonly env: NodeJS.ProcessEnv,
-    private readonly nodeFlags: readonly string[],
+    private readonly nodeArguments: readonly string[],
   ) {}
 
   static async start(
     bootstrap: readonly string[],
     stateDir: string,
     env: NodeJS.ProcessEnv = {},
-    nodeFlags: readonly string[] = [],
+    nodeArguments: readonly string[] = [bundleOf("sql")],
   ): Promise<ServerProcess> {
     const url = `http://127.0.0.1:${await freePort()}`;
     const settings = {
@@ -28,13 +28,13 @@ export class ServerProcess {
       KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest",
       ...env,
     };
-    const server = new ServerProcess(url, stateDir, settings, nodeFlags);
+    const server = new ServerProcess(url, stateDir, settings, nodeArguments);
     await server.restart();
     return server;
   }
 
   async restart(): Promise<void> {
-    this.program = Program.node([...this.nodeFlags, bundleOf("sql")], { env: { ...process.env, ...this.env } });
+    this.program = Program.node(this.nodeArguments, { env: { ...process.env, ...this.env } });
     await this.program.printed(/^SQL server ready/m);
   }
 

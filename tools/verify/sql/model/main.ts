@@ -1,6 +1,7 @@
 // npm run sql-model
 import { parseArgs } from "node:util";
 import type { LocalCluster } from "../../../support/cluster";
+import { huntMutants } from "./hunt-mutants";
 import { drawSeed, QUERIES_PER_SEED, type Result, runSeed, type SeedOptions } from "./run-seed";
 import { emptyCluster, startSharedCluster } from "./shared-cluster";
 
@@ -11,7 +12,8 @@ const HELP = `Compares random finite, push and persistent queries with DuckDB. E
   npm run sql-model -- --jobs 3                           three seeds at a time
   npm run sql-model -- --seed 17 --query 4                one query, with its sources and DuckDB's statement
   npm run sql-model -- --seed 17 --query 4 --no-events    the same without restarts, pauses and other events
-  npm run sql-model -- --seed 17 --log                    with the log of the SQL servers`;
+  npm run sql-model -- --seed 17 --log                    with the log of the SQL servers
+  npm run sql-model -- --mutants --only join              planted faults, which the seeds must find`;
 
 function describe(seed: number, options: SeedOptions): void {
   const { workload, checks } = drawSeed(seed, options);
@@ -28,7 +30,11 @@ async function main(seeds: readonly number[], jobs: number, options: SeedOptions
   let queries = 0;
   const run = async (seed: number, cluster: LocalCluster): Promise<void> => {
     if (options.only !== undefined) describe(seed, options);
-    const events = drawSeed(seed, options).workload.events.filter(Boolean).join(", ") || "no events";
+    const events =
+      drawSeed(seed, options)
+        .workload.events.map((each) => each.join(" + "))
+        .filter(Boolean)
+        .join(", ") || "no events";
     const results = await runSeed(seed, cluster, options).catch((error: Error): Result[] => {
       console.log(`npm run sql-model -- --seed ${seed}  # ${events}\n  ${error.stack}`);
       totals.set("failed", totals.get("failed")! + 1);
@@ -65,15 +71,29 @@ async function main(seeds: readonly number[], jobs: number, options: SeedOptions
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 const { values } = parseArgs({
-  options: { from: text, seeds: text, seed: text, jobs: text, query: text, "no-events": flag, log: flag, help: flag },
+  options: {
+    from: text,
+    seeds: text,
+    seed: text,
+    jobs: text,
+    query: text,
+    "no-events": flag,
+    log: flag,
+    mutants: flag,
+    only: text,
+    help: flag,
+  },
 });
 const { seed, from = seed ?? "1", seeds = seed === undefined ? "100" : "1", jobs = "1", query } = values;
 if (values.help || ![from, seeds, jobs, query ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
   console.log(HELP);
   process.exit(values.help ? 0 : 2);
 }
-void main(
-  Array.from({ length: Number(seeds) }, (_, index) => Number(from) + index),
-  Number(jobs),
-  { only: query === undefined ? undefined : Number(query), omitsEvents: values["no-events"], printsLog: values.log },
-);
+const chosen = Array.from({ length: Number(seeds) }, (_, index) => Number(from) + index);
+if (values.mutants) void huntMutants(chosen, new RegExp(values.only ?? ""));
+else
+  void main(chosen, Number(jobs), {
+    only: query === undefined ? undefined : Number(query),
+    omitsEvents: values["no-events"],
+    printsLog: values.log,
+  });

@@ -118,7 +118,7 @@ export class SourceWriter {
     this.schemas.push({ id, type: Type.forSchema(schema as Schema, { typeHook, wrapUnions: false }) });
   }
 
-  private recordOf({ id, timeMs, values }: Row, phase: number) {
+  private recordOf({ id, index, timeMs, values }: Row, phase: number) {
     const key = {
       int32: int32(id),
       jsonNumber: Buffer.from(`${id}`),
@@ -129,10 +129,9 @@ export class SourceWriter {
       murmur2: partitionOfKey(key, this.partitions),
       crc32: crc32(key) % this.partitions,
       fnv1a: Math.abs(fnv1a(key) % this.partitions),
-      roundRobin: (timeMs % 1000) % this.partitions,
+      roundRobin: index % this.partitions,
     }[this.source.partitioner];
-    const value =
-      values && (this.source.format === "JSON" ? jsonOf(values, timeMs % 1000) : this.avroOf(values, phase));
+    const value = values && (this.source.format === "JSON" ? jsonOf(values, index) : this.avroOf(values, phase));
     return { topic: `${this.source.name}-topic`, partition, key, value, timestampMs: timeMs };
   }
 

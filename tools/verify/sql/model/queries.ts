@@ -13,6 +13,10 @@ export interface Query {
   /** With `EMIT FINAL`, the condition of the windows that have closed. A pull query also returns the others, and warns of that. */
   readonly closed?: string;
   readonly isTable: boolean;
+  /** Some results are due only when later records have closed their windows. */
+  readonly needsLaterRecords?: boolean | undefined;
+  /** The stream whose JSON topic it reads without a declaration. */
+  readonly inferredFrom?: string | undefined;
   readonly isOrdered?: boolean;
   /** A condition that finds every row of the persistent table by its key. */
   readonly lookup?: string | undefined;
@@ -24,7 +28,7 @@ export interface Query {
 export const COPIES = { copied_orders: "orders", copied_items: "items" } as const;
 
 /** What a `SELECT` reads. */
-interface Input {
+interface Input extends Pick<Query, "needsLaterRecords"> {
   readonly kind: string;
   readonly forms: readonly Form[];
   readonly from: Sql;
@@ -104,7 +108,11 @@ export class Queries {
           moldau: sql`WITHIN 30 SECONDS ${GRACE} ON ${on}`,
           duckdb: sql`ON ${on} AND ABS(a.ts - b.ts) <= 30000`,
         });
-        return { ...input, from: sql`${stream} a ${type} JOIN shipments b ${within}` };
+        return {
+          ...input,
+          needsLaterRecords: type !== "INNER",
+          from: sql`${stream} a ${type} JOIN shipments b ${within}`,
+        };
       }
       case "stream-table": {
         const current = sql`${table}_versions b ON ${on} AND a.ts >= b.ts AND a.ts < b.until`;
@@ -152,6 +160,7 @@ export class Queries {
     return {
       kind: `GROUP BY on a ${input.kind}`,
       forms: input.forms,
+      needsLaterRecords: input.needsLaterRecords,
       isTable: true,
       text: sql`SELECT ${selected(keys, aggregates)} FROM ${input.from} ${where} GROUP BY ${list(keys)}${having}`,
       countColumn: input.isTable ? keys.length : undefined,
@@ -197,7 +206,7 @@ export class Queries {
       kind: `${shape} window`,
       forms: isFinal ? CONTINUOUS : ALL,
       isTable: true,
-      ...(isFinal && { emit: "FINAL", closed }),
+      ...(isFinal && { emit: "FINAL", closed, needsLaterRecords: true }),
       text: spelled({
         moldau: sql`SELECT ${columns} FROM ${input.from} WINDOW ${shape} (${size}${options}) ${where} GROUP BY ${list(keys)}`,
         duckdb: sql`SELECT ${columns} FROM (${windows}) a${closed} GROUP BY ${list(keys)}, WINDOWSTART, WINDOWEND`,
@@ -251,7 +260,11 @@ export class Queries {
   private undeclared(): Query {
     const name = this.random.pick(STREAMS);
     const from = sql`${spelled({ moldau: `\`${name}-topic\``, duckdb: name })} a`;
-    return this.report({ ...this.source(false), kind: "topic", from }, true);
+    const isJson = this.workload.sources.some((source) => source.name === name && source.format === "JSON");
+    return {
+      ...this.report({ ...this.source(false), kind: "topic", from }, true),
+      inferredFrom: isJson ? name : undefined,
+    };
   }
 
   private where(expressions: Expressions | undefined, alsoInDuckdb: Sql = sql`TRUE`): Sql {

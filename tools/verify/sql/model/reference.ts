@@ -19,13 +19,13 @@ export const COLUMNS = {
   bonus: "INT",
 } as const;
 
-function literalsOf({ id, timeMs, values }: Row): string {
+function literalsOf({ id, timeMs, values }: Row, position: number): string {
   const literals = (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((name) => {
     const value = values?.[name] ?? null;
     if (value === null) return "NULL";
     return name === "placed" ? `epoch_ms(${value})` : quoted(String(value));
   });
-  return `(${id}, ${timeMs}, ${values === null}, ${literals.join(", ")})`;
+  return `(${id}, ${position}, ${timeMs}, ${values === null}, ${literals.join(", ")})`;
 }
 
 /** A table has its current rows, and as NAME_versions each row with the time `until` which it was current. */
@@ -33,13 +33,13 @@ function statementsOf(name: string, { isTable, phases }: Source): string {
   const log = isTable ? `${name}_log` : name;
   const columns = Object.entries(COLUMNS).map((column) => column.join(" "));
   const committed = phases.flat().filter(({ isAborted }) => !isAborted);
-  const rows = `CREATE TABLE ${log} (id INT, ts BIGINT, deleted BOOLEAN, ${columns.join(", ")});
+  const rows = `CREATE TABLE ${log} (id INT, sequence INT, ts BIGINT, deleted BOOLEAN, ${columns.join(", ")});
     INSERT INTO ${log} VALUES ${committed.map(literalsOf).join(", ")};`;
   if (!isTable) return rows;
   const forever = Number.MAX_SAFE_INTEGER;
   return `${rows}
     CREATE TABLE ${name}_versions AS
-      SELECT *, LEAD(ts, 1, ${forever}) OVER (PARTITION BY id ORDER BY ts) AS until FROM ${log} QUALIFY NOT deleted;
+      SELECT *, LEAD(ts, 1, ${forever}) OVER (PARTITION BY id ORDER BY sequence) AS until FROM ${log} QUALIFY NOT deleted;
     CREATE TABLE ${name} AS SELECT * FROM ${name}_versions WHERE until = ${forever};`;
 }
 
@@ -51,10 +51,11 @@ export class Reference {
     private readonly connection: DuckDBConnection,
   ) {}
 
-  static async open(sources: readonly Source[]): Promise<Reference> {
+  /** With the rows up to and including `lastPhase`. */
+  static async open(sources: readonly Source[], lastPhase: number): Promise<Reference> {
     const instance = await DuckDBInstance.create(":memory:", { threads: "1", autoinstall_known_extensions: "false" });
     const connection = await instance.connect();
-    for (const source of sources) {
+    for (const source of sources.map((each) => ({ ...each, phases: each.phases.slice(0, lastPhase + 1) }))) {
       await connection.run(statementsOf(source.name, source));
       for (const [copy, original] of Object.entries(COPIES)) {
         if (original === source.name) await connection.run(statementsOf(copy, source));

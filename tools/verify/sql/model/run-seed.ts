@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { SeededRandom } from "@moldau/base";
 import { type Admin, createAdmin, createProducer, createTransactionalProducer } from "@moldau/client";
-import { type LocalCluster, until } from "../../../support/cluster";
+import { bundleOf, type LocalCluster, until } from "../../../support/cluster";
 import { readCommitted } from "../deployment/read-committed";
 import { ServerProcess } from "../deployment/server-process";
 import { PersistentQuery, runFinite, TransientQuery } from "./forms";
@@ -23,6 +23,8 @@ export interface SeedOptions {
   readonly only?: number | undefined;
   readonly printsLog?: boolean | undefined;
   readonly omitsEvents?: boolean | undefined;
+  /** The bundle of a SQL server with a planted fault. The run ends at its first failure. */
+  readonly mutant?: string | undefined;
 }
 
 export interface Result {
@@ -41,11 +43,14 @@ interface Check {
   readonly phase: number;
   push?: TransientQuery;
   persistent?: PersistentQuery;
+  /** The first failure is final. */
   verdict?: Verdict;
 }
 
 /** A result that differs counts as wrong when no result has changed for this time. */
 const QUIET_MS = Number(process.env["SQL_MODEL_QUIET_MS"] ?? 45_000);
+/** A result that keeps changing has this deadline. */
+const RESULT_MS = 4 * QUIET_MS;
 const POLL_MS = 700;
 const POLLS_PER_PASS = 8;
 /** A SQL server lives for seconds, and V8's optimizing compiler would take 40 % of its CPU time. */
@@ -71,38 +76,49 @@ export async function runSeed(seed: number, cluster: LocalCluster, options: Seed
   const { bootstrap } = cluster;
   const clients = {
     admin: createAdmin({ bootstrap }),
-    producer: createProducer({ bootstrap }),
+    producer: createProducer({ bootstrap, compression: workload.compression }),
     transactional: createTransactionalProducer({ bootstrap, transactionalId: "aborting" }),
     registryUrl: await cluster.serviceUrl("registry"),
   };
-  const reference = await Reference.open(workload.sources);
+  // A hunt for mutants runs a seed several times on one cluster.
+  const serviceId = `seed${seed}-${Date.now()}`;
   const servers: ServerProcess[] = [];
   const addServer = async (): Promise<void> => {
     const env = {
       KSQL_KSQL_SCHEMA_REGISTRY_URL: clients.registryUrl,
-      KSQL_KSQL_SERVICE_ID: `seed${seed}`,
+      KSQL_KSQL_SERVICE_ID: serviceId,
       KSQL_KSQL_LOGGING_PROCESSING_TOPIC_NAME: PROCESSING_LOG,
     };
-    servers.push(await ServerProcess.start(bootstrap, join(folder, `${servers.length}`), env, NODE_FLAGS));
+    servers.push(
+      await ServerProcess.start(bootstrap, join(folder, `${servers.length}`), env, [
+        ...NODE_FLAGS,
+        options.mutant ?? bundleOf("sql"),
+      ]),
+    );
   };
   try {
     await addServer();
     const writers = workload.sources.map((source) => new SourceWriter(source, clients));
     const run = new Run(checks, writers, servers[0]!, clients.admin, addServer);
     await run.declare();
-    for (let phase = 0; phase < PHASES; phase++) await run.runPhase(phase, workload.events[phase]);
-    await run.start(PHASES);
-    await run.judge(reference);
-    return checks.map(({ number, query, form, verdict }) => ({ number, query, form, verdict: verdict! }));
+    await run.start(0);
+    for (let phase = 0; phase <= PHASES && !(options.mutant && checks.some(hasFailed)); phase++) {
+      await run.runPhase(phase, workload.events[phase]);
+      await run.start(phase + 1);
+      const reference = await Reference.open(workload.sources, phase);
+      await run.judge(phase, reference).finally(() => reference.close());
+    }
+    return checks.flatMap(({ number, query, form, verdict }) => (verdict ? { number, query, form, verdict } : []));
   } finally {
     if (options.printsLog) for (const { program } of servers) console.log(program.output);
     for (const { push } of checks) push?.close();
-    reference.close();
     await Promise.all([clients.admin.close(), clients.producer.close(), clients.transactional.close()]);
     await Promise.all(servers.map(({ program }) => program.stop("SIGKILL")));
     rmSync(folder, { recursive: true, force: true });
   }
 }
+
+const hasFailed = ({ verdict }: Check): boolean => verdict?.outcome === "failed";
 
 class Run {
   constructor(
@@ -132,13 +148,13 @@ class Run {
     await Promise.all(due.flatMap(({ persistent }) => persistent?.create(this.server.url) ?? []));
   }
 
-  async runPhase(phase: number, event: Event | undefined): Promise<void> {
-    await this.start(phase);
-    const finish = await this.begin(event);
+  async runPhase(phase: number, events: readonly Event[] = []): Promise<void> {
+    const endings = [];
+    for (const event of events) endings.unshift(await this.begin(event));
     for (const isTable of [true, false]) {
       for (const writer of this.writers) if (writer.source.isTable === isTable) await writer.write(phase);
     }
-    await finish?.();
+    for (const end of endings) await end?.();
     // The next event then meets queries that have state, and some that are still at work.
     const written = this.writerOf("orders")
       .source.phases.slice(0, phase + 1)
@@ -151,45 +167,73 @@ class Run {
     );
   }
 
-  /** Waits until every result is right, and then checks all of them once more, since a duplicate may come late. */
-  async judge(reference: Reference): Promise<void> {
-    let [previous, changedMs] = ["", performance.now()];
-    for (let open = this.checks, polls = 0; ; await delay(POLL_MS)) {
-      // While one result is incomplete, reading the others would only take CPU time from the servers.
-      await this.judgeOnce(open.slice(0, 1), reference, false);
-      if (open[0]!.verdict!.outcome !== "failed" || ++polls % POLLS_PER_PASS === 0)
-        await this.judgeOnce(open.slice(1), reference, false);
-      open = open.filter(({ verdict }) => (verdict?.outcome ?? "failed") === "failed");
-      if (open.length === 0) {
-        await this.judgeOnce(this.checks, reference, true);
-        open = this.checks.filter(({ verdict }) => verdict!.outcome === "failed");
-      }
-      const current = JSON.stringify(open.map(({ number, verdict }) => [number, verdict]));
-      if (current !== previous) [previous, changedMs] = [current, performance.now()];
-      if (open.length === 0) return;
-      if (performance.now() - changedMs > QUIET_MS) return this.judgeOnce(this.checks, reference, true);
-    }
+  /**
+   * A finite query on complete sources is judged by its first response, after each phase. The other forms must become right
+   * without further records, unless they wait for a window to close.
+   */
+  async judge(phase: number, reference: Reference): Promise<void> {
+    const open = this.checks.filter((check) => !hasFailed(check));
+    const finite = open.filter(({ form }) => form === "finite");
+    const ofTableCopy = finite.filter(({ query }) => query.text("finite").includes("copied_items"));
+    if (phase < PHASES)
+      await this.record(
+        finite.filter((check) => !ofTableCopy.includes(check)),
+        reference,
+      );
+    if (phase < PHASES - 1) return;
+    const isClosed = phase === PHASES;
+    const due = open.filter(({ form, query }) => form !== "finite" && (isClosed || !query.needsLaterRecords));
+    // A result can be right by chance while its query is at work, so there are two passes.
+    if (await this.waitFor(due, reference)) await this.waitFor(due, reference);
+    // All results are read once more, since a duplicate may come late.
+    await this.record(isClosed ? [...due, ...ofTableCopy] : due, reference, { pulls: isClosed });
   }
 
-  private async judgeOnce(checks: readonly Check[], reference: Reference, pulls: boolean): Promise<void> {
-    const { url } = this.server;
-    const log = (await readCommitted(this.admin, PROCESSING_LOG)).map(({ value }) => String(value));
-    for (const check of checks) {
-      const { query, form, push, persistent, verdict } = check;
-      const needsPull = pulls || (verdict?.outcome === "failed" && /^(scan|lookup):/.test(verdict.why));
-      const observed: Observed =
-        push?.observed() ??
-        (await (persistent?.observe(this.admin, log, needsPull ? url : undefined) ??
-          runFinite(url, query.text("finite"))));
-      check.verdict = await verdictOf(query, form, observed, reference);
+  /** Whether each result becomes right before its deadline. */
+  private async waitFor(checks: readonly Check[], reference: Reference): Promise<boolean> {
+    const beganMs = performance.now();
+    const wrong = new Map(checks.map((check) => [check, ""]));
+    for (let changedMs = beganMs, polls = 1; wrong.size > 0; polls++) {
+      const log = await this.processingLog();
+      for (const [check, before] of wrong) {
+        const verdict = await this.verdictOf(check, reference, { log, pulls: false });
+        const why = verdict.outcome === "failed" ? verdict.why : undefined;
+        if (why !== before) changedMs = performance.now();
+        if (why === undefined) wrong.delete(check);
+        else wrong.set(check, why);
+        // While one result is incomplete, reading the others would only take CPU time from the servers.
+        if (why !== undefined && polls % POLLS_PER_PASS > 0) break;
+      }
+      if (performance.now() > Math.min(changedMs + QUIET_MS, beganMs + RESULT_MS)) return false;
+      await delay(POLL_MS);
     }
+    return true;
+  }
+
+  private async record(checks: readonly Check[], reference: Reference, { pulls = false } = {}): Promise<void> {
+    const log = await this.processingLog();
+    for (const check of checks) check.verdict = await this.verdictOf(check, reference, { log, pulls });
+  }
+
+  private async verdictOf(
+    { query, form, push, persistent }: Check,
+    reference: Reference,
+    { log, pulls }: { log: string[]; pulls: boolean },
+  ): Promise<Verdict> {
+    const { url } = this.server;
+    const observed: Observed =
+      push?.observed() ??
+      (await (persistent?.observe(this.admin, log, pulls ? url : undefined) ?? runFinite(url, query.text("finite"))));
+    return verdictOf(query, form, observed, reference);
+  }
+
+  private async processingLog(): Promise<string[]> {
+    return (await readCommitted(this.admin, PROCESSING_LOG)).map(({ value }) => String(value));
   }
 
   /** Returns what ends the event, if it lasts while the phase is written. */
-  private async begin(event: Event | undefined): Promise<(() => Promise<void>) | void> {
+  private async begin(event: Event): Promise<(() => Promise<void>) | void> {
     switch (event) {
-      case undefined:
-        return;
       case "restart":
       case "kill":
       case "loseState":

@@ -5,14 +5,14 @@
  * if the query has reported it.
  */
 export const DEPARTURES = {
-  comparisonWithNull: /NULL/,
-  concatenationWithNull: /CONCAT|\|\|/,
-  overflow: /overflow|out of range/i,
-  wrapping: /overflow|wrap/i,
-  aggregateOfNothing: /AVG|SUM/,
-  variance: /STDDEV_SAMP/,
-  nullKey: /NULL.*(GROUP BY|key|join)|(GROUP BY|key|join).*NULL/is,
-  emptyGroup: /(empty|last row|no rows?).*group|group.*(empty|last row|no rows?)/is,
+  comparisonWithNull: /a comparison with NULL is false/,
+  concatenationWithNull: /\|\| is CONCAT/,
+  overflow: /overflows INTEGER/,
+  wrapping: /wraps around|wrapped around/,
+  aggregateOfNothing: /(AVG|SUM) is 0 instead of NULL/,
+  variance: /STDDEV_SAMP returns the variance/,
+  nullKey: /a GROUP BY expression is NULL|its key is NULL/,
+  emptyGroup: /a group stays in the result/,
 } as const;
 export type Departure = keyof typeof DEPARTURES;
 

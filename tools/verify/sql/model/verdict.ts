@@ -42,31 +42,52 @@ function subsetsOf<T>(values: readonly T[]): T[][] {
   return all.sort((a, b) => a.length - b.length);
 }
 
-/** The departures that can change the result of this form. The aggregates of finite queries have none. */
+/** The departures that can change the result of this form. A finite query only has NULL in place of an overflow. */
 function departuresOf(query: Query, form: Form): Departure[] {
   const used = (Object.keys(DEPARTURES) as Departure[]).filter((each) => query.text([each]) !== query.text([]));
-  if (form === "finite") return used.filter((each) => each !== "aggregateOfNothing" && each !== "variance");
+  if (form === "finite") return used.filter((each) => each === "overflow");
   return query.countColumn === undefined ? used : [...used, "emptyGroup"];
 }
 
-export async function verdictOf(query: Query, form: Form, observed: Observed, reference: Reference): Promise<Verdict> {
+/** A group without rows occurs once, and its aggregates are those of no values. */
+function withoutEmptyGroups(rows: Rows, countColumn: number): Rows {
+  const keyOf = (row: readonly unknown[]) => row.slice(0, countColumn);
+  const isEmpty = (row: readonly unknown[]) =>
+    row.slice(countColumn).every((value) => isClose(value, 0)) &&
+    rows.filter((other) => isSameRow(keyOf(other), keyOf(row))).length === 1;
+  return rows.filter((row) => !isEmpty(row));
+}
+
+/** No record of the workload is late, unreadable in a used column, or lost, so any other report is a false alarm. */
+function hasCause(report: string, query: Query, form: Form): boolean {
+  if (form !== "finite" && report.startsWith("As in ksqlDB")) return true;
+  if (DEPARTURES.nullKey.test(report) && query.kind.includes("join")) return true;
+  return departuresOf(query, form).some((departure) => DEPARTURES[departure].test(report));
+}
+
+export async function verdictOf(
+  query: Query,
+  form: Form,
+  observed: Observed,
+  reference: Pick<Reference, "rows">,
+): Promise<Verdict> {
   const { results, reports, error } = observed;
   const departures = departuresOf(query, form);
-  // A sample cannot know a field that only a few records have. The query must then name it.
-  const namesField =
-    query.kind.endsWith("topic") &&
-    /\bbonus\b/.test(query.text(form)) &&
-    /\bbonus\b/i.test(`${error} ${reports.join()}`);
   if (error !== undefined) {
-    if (form === "finite" && departures.includes("overflow") && DEPARTURES.overflow.test(error))
-      return { outcome: "reported", cause: "overflow" };
-    return namesField ? { outcome: "reported", cause: "inference" } : { outcome: "failed", why: error };
+    // The sample has all records of these small topics, so a field is unknown only while no record has it.
+    const isUnknownField =
+      query.inferredFrom !== undefined &&
+      /Column \S*bonus\S* cannot be resolved/i.test(error) &&
+      (await reference.rows(`SELECT 1 FROM ${query.inferredFrom} WHERE bonus IS NOT NULL`)).length === 0;
+    return isUnknownField ? { outcome: "reported", cause: "unknown field" } : { outcome: "failed", why: error };
   }
+  const falseAlarm = reports.find((report) => !hasCause(report, query, form));
+  if (falseAlarm !== undefined) return { outcome: "failed", why: `a report without a cause: ${falseAlarm}` };
 
   async function differenceWith(followed: readonly Departure[]): Promise<string | undefined> {
     const expected = await reference.rows(query.text(followed));
     for (const [name, rows] of Object.entries(results)) {
-      const actual = followed.includes("emptyGroup") ? rows.filter((row) => row[query.countColumn!] !== 0) : rows;
+      const actual = followed.includes("emptyGroup") ? withoutEmptyGroups(rows, query.countColumn!) : rows;
       const difference = differenceOf({ actual, expected }, query.isOrdered === true);
       if (difference !== undefined) return `${name}: ${difference}`;
     }
@@ -82,7 +103,6 @@ export async function verdictOf(query: Query, form: Form, observed: Observed, re
       ? { outcome: "reported", cause: followed[0]! }
       : { outcome: "failed", why: `no report of ${silent.join(" and ")}` };
   }
-  if (namesField) return { outcome: "reported", cause: "inference" };
   const why = await differenceWith(departures.filter(isReported));
   return { outcome: "failed", why: [why, ...[...new Set(reports)].slice(0, 3)].join("\n    ") };
 }

@@ -16,13 +16,14 @@ export interface Values {
   readonly paid: boolean | null;
   readonly note: string | null;
   readonly placed: number | null;
-  /** Only a few rows in the middle of a topic have it, so a sample misses it. */
+  /** Only a few rows in the middle of a topic have it. */
   readonly bonus: number | null;
 }
 
 export interface Row {
   readonly id: number;
-  /** Unique within a source, because the order of equal timestamps is not defined. */
+  /** The position in its phase, which orders the rows of a key that have equal timestamps. */
+  readonly index: number;
   readonly timeMs: number;
   /** Null deletes the row of a table. */
   readonly values: Values | null;
@@ -38,29 +39,21 @@ export interface Source {
   /** Python's `json.dumps` writes a space after a colon. */
   readonly keyEncoding: "int32" | "jsonNumber" | "jsonObject" | "spacedJsonObject";
   readonly format: "JSON" | "AVRO";
-  /** The rows of each phase. */
+  /** The rows of each phase, and then those that close the windows. */
   readonly phases: readonly (readonly Row[])[];
 }
 
-const EVENTS = [
-  "restart",
-  "kill",
-  "loseState",
-  "pause",
-  "replace",
-  "secondServer",
-  "morePartitions",
-  "newSchema",
-  "administer",
-] as const;
-export type Event = (typeof EVENTS)[number];
+const OUTAGES = ["restart", "kill", "loseState"] as const;
+const OPERATIONS = ["pause", "replace", "secondServer", "morePartitions", "newSchema", "administer"] as const;
+export type Event = (typeof OUTAGES | typeof OPERATIONS)[number];
 
 export interface Workload {
   readonly hasStructKeys: boolean;
   readonly ids: number;
   readonly sources: readonly Source[];
-  /** What happens around the writes of each phase. */
-  readonly events: readonly (Event | undefined)[];
+  /** What happens around the writes of each phase. The events of a phase overlap. */
+  readonly events: readonly (readonly Event[])[];
+  readonly compression: "none" | "gzip" | "snappy" | "lz4" | "zstd";
   /** The time of the last rows, which close all earlier windows. */
   readonly closingMs: number;
 }
@@ -83,6 +76,9 @@ export function drawWorkload(random: SeededRandom, nowMs: number): Workload {
   const hasStructKeys = random.chance(0.3);
   const ids = 4 + random.below(16);
   const nullShare = random.pick([0.05, 0.15, 0.4]);
+  /** A producer gives this many records the same timestamp. */
+  const batchLength = random.pick([1, 4, 12]);
+  const lengths = random.chance(0.2) ? [1, 2] : [10, 30, 70];
   const drawId = () => Math.min(random.below(ids), random.below(2 * ids));
 
   function drawValues(nulls: number, hasBonus: boolean): Values {
@@ -104,29 +100,36 @@ export function drawWorkload(random: SeededRandom, nowMs: number): Workload {
   /** A table changes before the streams' rows of the same phase, so the row that each of them meets is defined. */
   function drawPhase(phase: number, isTable: boolean): Row[] {
     const phaseMs = startMs + phase * 15 * MINUTE_MS;
-    const length = isTable ? ids + random.below(ids) : random.pick([10, 30, 70]);
+    const length = isTable ? ids + random.below(ids) : random.pick(lengths);
+    let timeMs = 0;
     return Array.from({ length }, (_, index) => {
       const inOrderMs = phaseMs + 2 * MINUTE_MS + Math.floor((index / length) * 600) * 1000;
-      return {
-        id: drawId(),
-        timeMs: index + (isTable ? phaseMs : inOrderMs - 1000 * random.below(DISORDER_MS / 1000)),
-        values: isTable && random.chance(0.15) ? null : drawValues(nullShare, phase === 1 && random.chance(0.1)),
-        isAborted: random.chance(0.05),
-      };
+      if (index % batchLength === 0)
+        timeMs = isTable ? phaseMs + index : inOrderMs - 1000 * random.below(DISORDER_MS / 1000);
+      // The first row shows the types of the columns to a query on the undeclared topic.
+      if (phase + index === 0) return { id: drawId(), index, timeMs, values: drawValues(0, false), isAborted: false };
+      const values = isTable && random.chance(0.15) ? null : drawValues(nullShare, phase === 1 && random.chance(0.1));
+      return { id: drawId(), index, timeMs, values, isAborted: random.chance(0.05) };
     });
+  }
+
+  /** An outage comes last, because the operations need the server. */
+  function drawEvents(): Event[] {
+    const operations = new Set(Array.from({ length: random.below(3) }, () => random.pick(OPERATIONS)));
+    return [...operations, ...(random.chance(0.35) ? [random.pick(OUTAGES)] : [])];
   }
 
   /** Every key and join key occurs, so every task sees the end of time. */
   const closingRows = (): Row[] =>
     Array.from({ length: ids + 2 }, (_, id) => {
       const values = { ...drawValues(0, false), item: id, shop: SHOPS[id % SHOPS.length]! };
-      return { id, timeMs: closingMs + id, values, isAborted: false };
+      return { id, index: id, timeMs: closingMs + id, values, isAborted: false };
     });
 
   function drawSource(name: SourceName, isTable: boolean): Source {
     const format = random.chance(0.25) ? "AVRO" : "JSON";
     const phases = Array.from({ length: PHASES }, (_, phase) => drawPhase(phase, isTable));
-    if (!isTable) phases.at(-1)!.push(...closingRows());
+    phases.push(isTable ? [] : closingRows());
     if (format === "AVRO")
       phases[0] = phases[0]!.map((row) => ({ ...row, values: row.values && { ...row.values, note: NOTE_DEFAULT } }));
     return {
@@ -149,8 +152,7 @@ export function drawWorkload(random: SeededRandom, nowMs: number): Workload {
     ids,
     closingMs,
     sources: [...STREAMS.map((name) => drawSource(name, false)), ...TABLES.map((name) => drawSource(name, true))],
-    events: Array.from({ length: PHASES }, (_, phase) =>
-      phase > 0 && random.chance(0.7) ? random.pick(EVENTS) : undefined,
-    ),
+    events: Array.from({ length: PHASES }, (_, phase) => (phase > 0 ? drawEvents() : [])),
+    compression: random.pick(["none", "gzip", "snappy", "lz4", "zstd"] as const),
   };
 }

@@ -1,0 +1,66 @@
+import type { Query } from "./queries";
+import type { Rows } from "./reference";
+import { departing, type Form } from "./sql-text";
+import { type Observed, verdictOf } from "./verdict";
+
+const [TEA, RICE] = [
+  ["tea", 2, 5],
+  ["rice", 1, null],
+];
+const WITH_ZERO = [TEA, ["rice", 1, 0]];
+const ZERO_SUM = "As in ksqlDB, SUM is 0 instead of NULL if all values are NULL.";
+const EMPTY_GROUP = "As in ksqlDB, a group stays in the result when its last row leaves the table.";
+const query: Query = {
+  kind: "GROUP BY on a topic",
+  forms: [],
+  isTable: true,
+  countColumn: 1,
+  inferredFrom: "orders",
+  text: departing("aggregateOfNothing", { standard: "SUM(bonus)", imitation: "imitation" }),
+};
+
+async function outcomeOf(form: Form, rows: Rows, more: Partial<Observed> & { bonuses?: Rows } = {}): Promise<string> {
+  const results: Record<string, Rows> = { "SUM(bonus)": [TEA, RICE], imitation: WITH_ZERO };
+  const reference = { rows: async (text: string) => results[text] ?? more.bonuses ?? [] };
+  return (await verdictOf(query, form, { results: { rows }, reports: [], ...more }, reference)).outcome;
+}
+
+describe.each<[Form, string[]]>([
+  ["finite", []],
+  ["push", []],
+  ["persistent", [ZERO_SUM, EMPTY_GROUP]],
+])("a %s query", (form, reports) => {
+  it("may return its rows in any order", async () =>
+    expect(await outcomeOf(form, [RICE, TEA], { reports })).toBe("equal"));
+
+  it.each(
+    Object.entries({
+      missing: [TEA],
+      invented: [TEA, RICE, ["salt", 1, 1]],
+      altered: [["tea", 2, 6], RICE],
+      repeated: [TEA, RICE, RICE],
+      "empty but has a sum": [TEA, RICE, ["salt", 0, 3]],
+      "both empty and not": [TEA, RICE, ["tea", 0, 0]],
+    }),
+  )("fails with a row that is %s", async (_, rows) => expect(await outcomeOf(form, rows, { reports })).toBe("failed"));
+
+  it("fails with a report that has no cause", async () => {
+    expect(await outcomeOf(form, [TEA, RICE], { reports: ["A record is late."] })).toBe("failed");
+  });
+});
+
+it("accepts a departure only with its own report, and never from a finite query", async () => {
+  expect(await outcomeOf("push", WITH_ZERO, { reports: [ZERO_SUM] })).toBe("reported");
+  expect(await outcomeOf("push", WITH_ZERO, { reports: [EMPTY_GROUP] })).toBe("failed");
+  expect(await outcomeOf("finite", WITH_ZERO, { reports: [ZERO_SUM] })).toBe("failed");
+});
+
+it("accepts only the error for a field that no record has", async () => {
+  const error = "Column A.BONUS cannot be resolved.";
+  expect(await outcomeOf("finite", [], { error })).toBe("reported");
+  expect(await outcomeOf("finite", [], { error, bonuses: [[1]] })).toBe("failed");
+  expect(await outcomeOf("finite", [], { error: "Cannot read properties of undefined (reading 'bonus')" })).toBe(
+    "failed",
+  );
+  expect(await outcomeOf("finite", [], { reports: ["The field bonus is left out."] })).toBe("failed");
+});
