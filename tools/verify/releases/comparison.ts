@@ -1,3 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
+import { CONFLICTING_DEFAULTS } from "@moldau/base";
+import type { Observations } from "./programs/user";
+
 /** The result of comparing one kind of interface of a release with this checkout. */
 export interface Comparison {
   /** How many names, values or tests of the release were examined. */
@@ -10,6 +14,29 @@ export interface Comparison {
 export function compareNames(released: Iterable<string>, current: Iterable<string>): Comparison {
   const [before, now] = [new Set(released), new Set(current)];
   return { checked: before.size, breaks: [...before].filter((name) => !now.has(name)) };
+}
+
+/**
+ * A program must see what it saw with the release. `former` is what it sees with `MOLDAU_COMPATIBILITY`, if that selects the release.
+ * Only then may the rows of that table differ by default.
+ */
+export function compareObservations(seen: {
+  released: Observations;
+  current: Observations;
+  former?: Observations | undefined;
+}): Comparison {
+  const { released, current, former } = seen;
+  const differences = (names: string[], now: Observations, suffix = "") =>
+    names
+      .filter((name) => !isDeepStrictEqual(now[name], released[name]))
+      .map((name) => `${name}: ${JSON.stringify(now[name])} instead of ${JSON.stringify(released[name])}${suffix}`);
+  const all = Object.keys(released);
+  if (former === undefined) return { checked: all.length, breaks: differences(all, current) };
+  const others = all.filter((name) => !Object.keys(CONFLICTING_DEFAULTS).some((row) => name.startsWith(`[${row}]`)));
+  return {
+    checked: all.length,
+    breaks: [...differences(others, current), ...differences(all, former, " with MOLDAU_COMPATIBILITY")],
+  };
 }
 
 /** A break that is not one, such as a test of a wrong result that was corrected. */

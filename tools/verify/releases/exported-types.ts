@@ -12,7 +12,7 @@ export interface ModulePair {
   readonly current: string;
 }
 
-const options: ts.CompilerOptions = {
+export const compilerOptions: ts.CompilerOptions = {
   strict: true,
   target: ts.ScriptTarget.ES2023,
   lib: ["lib.es2023.d.ts"],
@@ -22,16 +22,16 @@ const options: ts.CompilerOptions = {
 };
 
 export function compareExportedTypes(modules: readonly ModulePair[], types: string[] = ["node"]): Comparison {
-  const host = ts.createCompilerHost(options);
-  const cache = ts.createModuleResolutionCache(host.getCurrentDirectory(), (name) => name, options);
+  const host = ts.createCompilerHost(compilerOptions);
+  const cache = ts.createModuleResolutionCache(host.getCurrentDirectory(), (name) => name, compilerOptions);
   // The compiler treats packages of equal name and version as one, so both sides would have the same types.
   host.resolveModuleNameLiterals = (literals, file) =>
     literals.map(({ text }) => {
-      const { resolvedModule } = ts.resolveModuleName(text, file, options, host, cache);
+      const { resolvedModule } = ts.resolveModuleName(text, file, compilerOptions, host, cache);
       return { resolvedModule: resolvedModule && { ...resolvedModule, packageId: undefined } };
     });
   const entries = modules.flatMap(({ released, current }) => [released, current]);
-  const program = ts.createProgram(entries, { ...options, types }, host);
+  const program = ts.createProgram(entries, { ...compilerOptions, types }, host);
   const checker = program.getTypeChecker();
   const exportsOf = (file: string) =>
     new Map(

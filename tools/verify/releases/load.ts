@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
 import type { Tree } from "./releases";
 
-/** Loads the exports of `source`, whose imports resolve in `tree` as they do in its `apps/cli/src`. */
-export function load<T>(tree: Tree, source: string): T {
+/** Bundles `source`, whose imports resolve in `tree` as they do in its `apps/cli/src`. The caller removes the returned file. */
+export function bundle(tree: Tree, source: string): string {
   // The command line reads its version from the package.json above its bundle.
   const outfile = join(tree.directory, "apps/cli/dist", `${randomUUID()}.cjs`);
   mkdirSync(dirname(outfile), { recursive: true });
@@ -20,6 +20,12 @@ export function load<T>(tree: Tree, source: string): T {
     alias: Object.fromEntries([...tree.packages].map(([name, directory]) => [name, join(directory, "src/index.ts")])),
     logLevel: "error",
   });
+  return outfile;
+}
+
+/** Loads the exports of such a bundle. */
+export function load<T>(tree: Tree, source: string): T {
+  const outfile = bundle(tree, source);
   try {
     return createRequire(outfile)(outfile) as T;
   } finally {

@@ -5,8 +5,8 @@ import { dirname, join, resolve } from "node:path";
 
 export const root = resolve(__dirname, "../../..");
 
-/** Oldest first. */
-export const releases: readonly string[] = ["211cb3f", "43dd64d", "2e6674d7"];
+/** Oldest first, from 0.1 on. */
+export const releases: readonly string[] = ["211cb3f", "43dd64d", "2e6674d7", "293a588c"];
 
 /** The sources of a release, or of this checkout. */
 export interface Tree {

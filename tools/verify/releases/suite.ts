@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { Command, Option } from "commander";
 import { check, describeUnless, temporaryFolder } from "../../support/suites";
+import { Behavior } from "./behavior";
 import { compareNames, type Comparison, type Explanation, isExplained } from "./comparison";
+import { compareCompiled, compilePrograms } from "./compiled-programs";
 import { compareConfigKeys } from "./config-keys";
 import explained from "./explained.json";
 import { compareExportedTypes } from "./exported-types";
@@ -12,9 +14,9 @@ import { checkoutTree, entryOf, hasCommit, releases, releaseTree, type Tree } fr
 import { observeCluster } from "./running-cluster";
 import { compareSerializedValues } from "./serialized-values";
 
-const kinds = ["types", "flags", "keys", "routes", "metrics", "values", "specs"] as const;
+const kinds = ["types", "compiles", "flags", "keys", "routes", "metrics", "values", "specs", "programs"] as const;
 type Kind = (typeof kinds)[number];
-type Check = (release: Tree) => Comparison | Promise<Comparison>;
+type Check = (release: Tree, minor: number) => Comparison | Promise<Comparison>;
 
 const options = new Command("npm run releases --")
   .description("Checks that programs, scripts and dashboards written against a release work with this checkout.")
@@ -28,6 +30,9 @@ const options = new Command("npm run releases --")
 function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
   const flags = onceForEachTree(flagsOf);
   const served = onceForEachTree(observeCluster);
+  const compiled = onceForEachTree((tree) => compilePrograms(tree, scratch));
+  const behavior = new Behavior(current, scratch);
+  afterAll(() => behavior.close());
   const modulesOf = (release: Tree) =>
     ["client", "serdes", "testkit", "streams", "connect"].flatMap((name) => {
       const released = entryOf(release, name);
@@ -35,6 +40,8 @@ function checksOf(current: Tree, scratch: string): Record<Kind, Check> {
     });
   return {
     types: (release) => compareExportedTypes(modulesOf(release)),
+    compiles: (release) => compareCompiled({ released: compiled(release), current: compiled(current) }),
+    programs: (release, minor) => behavior.compare(release, minor),
     flags: async (release) => compareNames(await flags(release), await flags(current)),
     keys: (release) => compareConfigKeys(release, current),
     routes: async (release) => compareNames((await served(release)).routes, (await served(current)).routes),
@@ -68,7 +75,7 @@ for (const release of options.release) {
     for (const kind of options.only) {
       check(kind, async () => {
         if (kind === "values" && entryOf(tree, "serdes") === undefined) return "This release has no serializers.";
-        const { checked, breaks } = await checks[kind](tree);
+        const { checked, breaks } = await checks[kind](tree, releases.indexOf(release) + 1);
         const reasons = (explained as Explanation[]).filter((each) => each.release === release && each.kind === kind);
         const unexplained = breaks.filter((line) => !isExplained(line, reasons));
         assert(unexplained.length === 0, `${unexplained.length} of ${checked} are broken:\n${unexplained.join("\n")}`);

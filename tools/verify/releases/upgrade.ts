@@ -17,7 +17,8 @@ async function upgrade(...more: string[]): Promise<number> {
 
 async function main(): Promise<number> {
   if (args.some((arg) => /^(--from(=.*)?|--help|-h)$/.test(arg))) return upgrade(...args);
-  for (const release of releases) {
+  // Each run takes a minute. Rolling upgrades are promised from the last release, and the first one differs most.
+  for (const release of args.includes("--brief") ? [releases[0]!, releases.at(-1)!] : releases) {
     if (!hasCommit(release)) {
       console.log(`SKIPPED upgrade from ${release}: this clone has no such commit; run git fetch --unshallow`);
       continue;

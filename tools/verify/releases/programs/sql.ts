@@ -1,0 +1,65 @@
+// An application that uses the HTTP API of the SQL server.
+import { type Observations, request, until } from "./user";
+
+const SETUP = `
+  CREATE TABLE users (id STRING PRIMARY KEY, title STRING, name STRING, age INT)
+    WITH (KAFKA_TOPIC = 'users', PARTITIONS = 1, VALUE_FORMAT = 'JSON');
+  CREATE STREAM sales (id INT KEY, buyer STRING, price DECIMAL(6, 2), quantity INT)
+    WITH (KAFKA_TOPIC = 'sales', PARTITIONS = 1, VALUE_FORMAT = 'JSON');
+  CREATE TABLE totals AS SELECT buyer, COUNT(*) AS orders, SUM(price) AS spent FROM sales GROUP BY buyer;
+  INSERT INTO users (ROWTIME, id, name) VALUES (NOW_MS, 'a', 'Ada');
+  INSERT INTO users (ROWTIME, id, title, name, age) VALUES (NOW_MS, 'b', 'Dr ', 'Bob', 40);
+  INSERT INTO sales VALUES (1, 'a', 10.50, 3);
+  INSERT INTO sales VALUES (2, 'a', NULL, NULL);
+  INSERT INTO sales VALUES (3, 'b', 0.25, -7);`;
+
+const QUERIES = [
+  "SELECT * FROM users WHERE id = 'b'",
+  "SELECT * FROM totals ORDER BY buyer",
+  "SELECT id, price * 2, quantity / 2, quantity % 2, CAST(price AS STRING) FROM sales",
+  "SELECT UCASE(name), SUBSTRING(name, 2), CONCAT(title, name), COALESCE(age, 0) FROM users ORDER BY 1",
+  "SELECT buyer, COUNT(price), SUM(quantity), AVG(quantity), COLLECT_LIST(id) FROM sales GROUP BY buyer ORDER BY 1",
+  "SELECT id FROM sales ORDER BY quantity DESC LIMIT 2",
+  "SELECT absent FROM sales",
+  "SELECT title || name, age > 1 FROM users EMIT CHANGES LIMIT 2",
+  "SELECT id FROM sales WHERE quantity NOT IN (3) EMIT CHANGES LIMIT 2",
+  "SELECT s.id, u.name FROM sales s JOIN users u ON s.buyer = u.id EMIT CHANGES LIMIT 3",
+];
+
+const QUERIES_WITH_NULL = [
+  "SELECT title || name, age > 1 FROM users WHERE id = 'a'",
+  "SELECT name FROM users WHERE id = 'a' AND title NOT IN ('Dr ')",
+  "SELECT id FROM sales WHERE quantity NOT BETWEEN 0 AND 5",
+  "SELECT SUM(quantity), SUM(price), AVG(quantity), STDDEV_SAMPLE(quantity), CORRELATION(id, quantity) FROM sales WHERE id = 2",
+  "SELECT COUNT(*), SUM(quantity), MAX(quantity) FROM sales WHERE id = 9",
+];
+
+export async function execute(ksql: string): Promise<void> {
+  const response = await request("sql", "POST /ksql", { ksql });
+  if (!response.ok) throw new Error(await response.text());
+}
+
+/** The types and the rows as text, or the status of an error. */
+export async function select(sql: string, properties: object = { "auto.offset.reset": "earliest" }): Promise<string> {
+  const response = await request("sql", "POST /query-stream", { sql: `${sql};`, properties });
+  if (!response.ok) return `status ${response.status}`;
+  const [header, ...lines] = (await response.text()).trim().split("\n");
+  const { columnNames, columnTypes } = JSON.parse(header!) as Record<string, string[]>;
+  return [columnNames, columnTypes, ...lines].join(" ");
+}
+
+export async function observeSql(): Promise<Observations> {
+  const seen: Observations = {};
+  await execute(SETUP.replaceAll("NOW_MS", String(Date.now() - 60_000)));
+  await until("the table has the last sale", async () => (await select("SELECT * FROM totals")).includes('["b"'));
+  for (const sql of QUERIES) seen[sql] = await select(sql);
+  for (const sql of QUERIES_WITH_NULL) seen[`[nullInPullQueries] ${sql}`] = await select(sql);
+
+  let first: string | undefined;
+  void select("SELECT id = 'c' FROM users EMIT CHANGES LIMIT 1", {}).then((row) => (first = row));
+  await until("the push query returns a row", async () => {
+    await execute("INSERT INTO users (id, name) VALUES ('c', 'Cy');");
+    return first !== undefined;
+  });
+  return { ...seen, "[pushQueryStart] whether the first row is a change": first };
+}
