@@ -9,4 +9,4 @@ export * from "./table";
 export type { TableEvents } from "./table-events";
 export * from "./temporal-types";
 export { transactionBlockSchema } from "./transactions";
-export { reportMissedChanges, reportStaleRows } from "./incremental/stale-rows";
+export { reportMissedChanges, reportStaleRows, reportSurplusRows } from "./incremental/stale-rows";

@@ -1,6 +1,7 @@
 // Plays the worker and Kafka for one source: it takes records when the seed says so, stores offsets, and crashes.
 import {
   errorKindOf,
+  type Log,
   type SourceConnector,
   type SourceHarness,
   type SourceRecord,
@@ -21,6 +22,8 @@ export class CaptureTask {
   /** The positions in `records` from which earlier records may repeat. */
   readonly replays: number[] = [];
   readonly warnings: string[] = [];
+  /** The open incidents that health would show, by key. */
+  readonly incidents = new Map<string, string>();
   /** The server has ended the task's connections, which justifies one failure. */
   isDisconnected = false;
   isInSnapshot = true;
@@ -87,11 +90,15 @@ export class CaptureTask {
 
   private async start(): Promise<SourceHarness> {
     const { source, config, isExactlyOnce } = this;
+    const incidents: Log["incidents"] = {
+      open: ({ key, message, repair }) => void this.incidents.set(key, `${message} ${repair}`),
+      resolve: (key) => void this.incidents.delete(key),
+    };
     const withCheckpoints: SourceConnector = {
       ...source,
       validate: undefined,
       async *read(context) {
-        for await (const items of source.read(context))
+        for await (const items of source.read({ ...context, log: { ...context.log, incidents } }))
           yield [items]
             .flat()
             .map((item) => (item.topic === undefined ? { ...item, topic: CHECKPOINT, value: null } : item));

@@ -17,6 +17,8 @@ const RACING_UPDATES = 25;
 const NAMED_TABLE = /(?:connect snapshot \S+ \w+|^public(?=\.\w+_p\d+ was dropped))\.([a-z\d]+)/;
 const NEW_COLUMN = /^The column (\w+) of \S+ is new/;
 const TRUNCATED = /^\w+\.([a-z\d]+) was truncated, but its copies keep their rows/;
+/** These look like routine maintenance, for which an incident would be a false alarm. Any other excuse must reach health. */
+const ONLY_LOGGED = /after SET UNLOGGED|_p\d+ was dropped/;
 const SINK = {
   "insert.mode": "upsert",
   "pk.mode": "record_key",
@@ -88,11 +90,12 @@ export class Scenario {
       await this.review();
       checkRepeats(task.records, task.replays);
       for (const warning of task.warnings) assert.ok(this.hasCause(warning), `a warning without a cause: ${warning}`);
-      const named = task.warnings.filter((each) => !NEW_COLUMN.test(each)).map((each) => NAMED_TABLE.exec(each)?.[1]);
+      const reports = [...task.incidents.values(), ...task.warnings.filter((each) => ONLY_LOGGED.test(each))];
+      const named = reports.map((each) => NAMED_TABLE.exec(each)?.[1]);
       const reported: Table[] = [];
       for (const table of workload.tables) {
         const [isNamed, lacking] = [named.includes(table.name), this.lackingColumns(table)];
-        const keepsOldRows = task.warnings.some((each) => TRUNCATED.exec(each)?.[1] === table.name);
+        const keepsOldRows = reports.some((each) => TRUNCATED.exec(each)?.[1] === table.name);
         if (keepsOldRows) assert.ok(table.wasTruncated, `${table.name} was not truncated`);
         if (isNamed) assert.ok(table.mayBeStale, `${table.name} was reported without a reason`);
         else if (!lacking.includes(table.id)) await this.compare(table, task.records, { lacking, keepsOldRows });
@@ -235,6 +238,11 @@ export class Scenario {
       if (dice.oneIn(8)) await this.crash();
     }
     await this.catchUp();
+    for (const { name } of tables)
+      assert.ok(
+        !task.incidents.has(`stale-rows:${this.dialect.namespace}.${name}`),
+        `the incident of ${name} outlasts its repair`,
+      );
     for (const table of tables)
       await this.compare(
         { ...table, columns: table.columns.map((each) => ({ ...each, isAdded: false })) },

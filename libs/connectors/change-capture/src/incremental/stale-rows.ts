@@ -39,3 +39,9 @@ export function reportMissedChanges(log: Log, message: string): void {
   const repair = "Find the rows that differ with moldau connect verify, correct them, and acknowledge the incident.";
   reportIncident(log, { key: "missed-changes", message, repair });
 }
+
+/** For rows that have left a table without events. A snapshot does not remove them from a copy. */
+export function reportSurplusRows(log: Log, table: TableId | string, message: string): void {
+  const repair = "Delete those rows from the copies unless they are wanted, and acknowledge the incident.";
+  reportIncident(log, { key: `surplus-rows:${nameOf(table)}`, message, repair });
+}

@@ -1,6 +1,12 @@
 // Turns binlog events into batches of records. Each batch ends with a checkpoint, so records carry no offsets.
 import { type Checkpoint, ConfigError, type SourceItem } from "@moldau/connect";
-import { eventTime, type IncrementalSnapshots, reportStaleRows, type TableId } from "@moldau/connectors-change-capture";
+import {
+  eventTime,
+  type IncrementalSnapshots,
+  reportStaleRows,
+  reportSurplusRows,
+  type TableId,
+} from "@moldau/connectors-change-capture";
 import {
   type BinlogEvent,
   type BinlogPosition,
@@ -229,7 +235,7 @@ export class ChangeStream {
   private async truncate(out: SourceItem[], id: TableId, event: BinlogEvent): Promise<void> {
     const { selection, catalog, context } = this.options;
     const warning = selection.capture.truncationWarning(id);
-    if (warning) context.log.warn(warning);
+    if (warning) reportSurplusRows(context.log, id, warning);
     if (context.config["skipped.operations"].includes("t")) return;
     const definition = (await catalog.table(id)) ?? { ...id, columns: [], primaryKey: [] };
     selection.table(definition, "binlog").events.truncate(out, selection.source.of(id, this.provenanceOfDdl(event)));
