@@ -53,6 +53,9 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
   it("a broker on older disks waits while the controller repairs the owner of the bucket", () =>
     expectKept(71, "recovery"));
 
+  it("a replica on a snapshot that wins the comparison of replicas continues from the bucket", () =>
+    expectKept(60, "recovery"));
+
   it("writes are acknowledged while all controllers are down or unreachable", async () => {
     for (let seed = 1, checked = 0; checked < 2 * SEEDS_PER_PROFILE; seed++) {
       const { controllers, nodes, chaosMs } = drawPlan(seed, "calm");

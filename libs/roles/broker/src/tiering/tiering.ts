@@ -48,8 +48,10 @@ export class Tiering {
   readonly #isEnabled: boolean;
   readonly #wasKilled: boolean;
   #hasCopiedDisks = false;
-  /** The replicas that have been compared with the bucket since the start, or must catch up with a leader before they lead. */
+  /** The replicas that have been compared with the bucket since the start, or have caught up with a leader. */
   readonly #current = new WeakSet<HostedPartition>();
+  /** The replicas that have been outside the ISR since the start, while another one led. */
+  readonly #rejoining = new WeakSet<HostedPartition>();
   readonly #abort = new AbortController();
   readonly #shared: SharedTiering;
   readonly #sweep: BucketSweep;
@@ -188,7 +190,10 @@ export class Tiering {
     const mode = leader === this.#context.nodeId ? (this.#modeOf(hosted) ?? (before && "disabled")) : undefined;
     if (before && before.mode === mode && before.leaderEpoch === leaderEpoch) return before.mayLead;
     void this.#end(hosted);
-    if (leader !== NO_NODE && ![...image.isr, ...image.elr].includes(this.#context.nodeId)) this.#current.add(hosted);
+    if (leader !== NO_NODE && ![...image.isr, ...image.elr].includes(this.#context.nodeId)) this.#rejoining.add(hosted);
+    // A comparison of replicas can elect one that has never caught up. It is then alone in the ISR.
+    const sharesIsr = image.isr.length > 1 && image.isr.includes(this.#context.nodeId);
+    if (sharesIsr && this.#rejoining.has(hosted)) this.#current.add(hosted);
     const isCopy = this.#hasCopiedDisks && !hosted.isNew && !this.#current.has(hosted);
     const mayBeSnapshot = isCopy || (this.#wasKilled && !this.#current.has(hosted));
     if (mode === undefined || this.#abort.signal.aborted) return true;
