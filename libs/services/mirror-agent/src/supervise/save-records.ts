@@ -33,13 +33,26 @@ export async function saveRecords(session: Session, { topic, atSource, handovers
   const ranges = await unmirroredRanges(session, topic, handovers);
   const continues =
     ranges.every((range) => range === undefined) && topic.partitions.length <= atSource.leaderEpochs.length;
-  if (continues && state === undefined) return local.change(name, { kind: "adopt-topic", topicId: topic.id });
+  if (continues && state === undefined && !(await isDamaged(session, topic)))
+    return local.change(name, { kind: "adopt-topic", topicId: topic.id });
   await local.change(name, { kind: "add-saved-topic", topicId: topic.id });
   const topicId = savedTopic()!.topic.id;
   for (const [partition, range] of ranges.entries()) {
     if (range) await copyRange(session, { from: { topicId: topic.id, partition }, to: { topicId, partition } }, range);
   }
   await local.change(name, { kind: "seal-saved-topic", topicId });
+}
+
+/** A power failure can leave a gap inside a log. A copy that continued at the log's end would never fill it. */
+async function isDamaged({ local }: Session, { id, partitions }: TopicImage): Promise<boolean> {
+  for (const leaderId of new Set(partitions.map(({ leader }) => leader))) {
+    const { dirs } = await local.context.peers.broker(leaderId).describeLogDirs({ topicIds: [id] }, local.call());
+    const led = dirs
+      .flatMap(({ replicas }) => replicas)
+      .filter((each) => partitions[each.partition]?.leader === leaderId);
+    if (led.some(({ damageState }) => damageState !== undefined)) return true;
+  }
+  return false;
 }
 
 /** By partition: the offsets that the source lacks, or has aborted; undefined if there are none. */

@@ -17,3 +17,7 @@ it.each(["cutover", "failover", "failback"])("a %s keeps every acknowledged writ
   expect(violations.map((each) => ({ ...each, repeat: reproduction(seed, options) }))).toEqual([]);
   expect(polled).toBeGreaterThan(0);
 });
+
+it("a failback copies a topic again if a power failure has left a gap in it", async () => {
+  expect((await runSeed(22, { only: [], ...options })).violations).toEqual([]);
+});
