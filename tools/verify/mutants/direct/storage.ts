@@ -18,10 +18,11 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     for (let i = 0; i < 3; i++) await appendOne(log);
     const path = "/data/orders-0/00000000000000000000.log";
     const bytes = Buffer.from(disk.contentOf(path));
-    bytes.fill(0, bytes.length - 30);
+    // The second of the three batches: a torn last one would also be found after a clean stop.
+    bytes.fill(0, bytes.length / 3, bytes.length / 3 + 30);
     const torn: MemoryDisk = disk.crash("process");
     torn.setContent(path, bytes);
     const { store: after } = await openStore({ disk: torn });
-    expect(after.log(TOPIC_ID, 0)?.logEndOffset === log.logEndOffset - 1, "the log ends before it");
+    expect(after.log(TOPIC_ID, 0)?.logEndOffset === 1, "the log ends before it");
   },
 };

@@ -125,6 +125,13 @@ it("does not take the value of an unfinished batch for a batch", async () => {
   await expectWhole(await reopened(next));
 });
 
+it("does not extend the log by a last batch with a wrong base offset", async () => {
+  const { store, disk } = await written();
+  await store.close();
+  flip(disk, fileOf(33), 6 * SIZE + 6);
+  expect((await reopened(disk)).logEndOffset).toBe(COUNT - 1);
+});
+
 it("truncates just after a corrupt batch that was not known", async () => {
   const { disk, log } = await written();
   flip(disk, fileOf(33), 16);

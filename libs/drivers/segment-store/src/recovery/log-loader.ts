@@ -61,6 +61,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
     listed,
     damaged: stored.damaged,
     syncedOffset,
+    recoveryPoint: request.recoveryPoint,
     highWatermark: request.highWatermark,
     cleanOffset: request.cleanOffset ?? 0,
     epochs: epochs.found,
@@ -131,7 +132,9 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
     inventory,
     firstLostWrite: recovered.firstLostWrite,
     highWatermark: Math.max(logStartOffset, Math.min(request.highWatermark, logEndOffset)),
-    cleanOffset: request.cleanOffset,
+    // An older copy of the log is less compacted than the checkpoint says.
+    cleanOffset:
+      logEndOffset < Math.max(request.recoveryPoint, request.cleanOffset ?? 0) ? undefined : request.cleanOffset,
     isNew: false,
     wasRecovered: !request.cleanStop || recovered.read.size > 0,
   };
@@ -297,6 +300,7 @@ async function recover(
   const read = new Map<Segment, RecoveredSegment>();
   const placed = (i: number) => ({ segment: segments[i]!, endOffset: segments[i + 1]?.baseOffset ?? Infinity });
   const holdsRecoveryPoint = segments.findLastIndex((segment) => segment.baseOffset <= request.recoveryPoint);
+  let wasClosed = true;
   let firstUnflushed = request.cleanStop ? segments.length : Math.max(0, holdsRecoveryPoint);
   await Promise.all(
     segments.slice(0, firstUnflushed).map(async (segment, i) => {
@@ -309,6 +313,7 @@ async function recover(
         segment.modifiedMs = Math.min(segment.modifiedMs, next.modifiedMs);
       }
       const defect = await indexDefect(environment, segment);
+      if (defect && !next) wasClosed = false;
       if (defect) await rebuildIndexes(environment, request, segment, defect);
     }),
   );
@@ -316,8 +321,8 @@ async function recover(
     const last = placed(segments.length - 1);
     const end =
       knownDamage(evidence, last).length > 0 ? undefined : await endOfIntactSegment(environment, last.segment);
-    if (end !== undefined) return { logEndOffset: end, read };
-    // The file was damaged after a clean stop.
+    if (end !== undefined && wasClosed && end === (request.recoveryPoint || end)) return { logEndOffset: end, read };
+    // The file was damaged after a clean stop, or replaced by a copy of an open log, whose indexes and epochs may be incomplete.
     firstUnflushed--;
   }
   let logEndOffset = request.logStartOffset;

@@ -23,6 +23,7 @@ export interface Evidence {
   damaged: readonly OffsetRange[];
   /** Exclusive: everything below was on the disk. */
   syncedOffset: number;
+  recoveryPoint: number;
   highWatermark: number;
   cleanOffset: number;
   epochs: LeaderEpochs;
@@ -119,6 +120,16 @@ async function judgeSegment(
   const explainedEnd = Math.max(first.nextOffset, evidence.listed.get(baseOffset)?.to ?? evidence.cleanOffset);
   const suspected = endOffset > explainedEnd && endOffset < Infinity ? [...known, lastOffsetBelow(endOffset)] : known;
   if (suspected.length === 0 && !first.isDisordered && first.nextOffset <= endOffset) {
+    // The last batch has no successor that would contradict a wrong base offset, but the checkpoint may.
+    if (
+      endOffset === Infinity &&
+      first.validBytes === sizeBytes &&
+      first.lastGap?.nextOffset === evidence.highWatermark
+    ) {
+      const keptBytes = first.lastGap.position;
+      if (first.nextOffset > evidence.recoveryPoint)
+        return { found: await scan(keptBytes), keptBytes, ending: "behindCorruption" };
+    }
     if (first.validBytes === sizeBytes) return { found: first, keptBytes: sizeBytes, ending: undefined };
     // The usual result of a crash needs no second pass.
     const rest = { from: first.validBytes, to: sizeBytes };

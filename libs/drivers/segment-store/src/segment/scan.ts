@@ -188,6 +188,8 @@ export interface RecoveredSegment {
   hasAborts: boolean;
   /** An offset or a leader epoch is lower than that of the batch before. */
   isDisordered: boolean;
+  /** Set if the last batch follows a gap: where it begins, and where the segment would end without the gap. */
+  lastGap?: { position: number; nextOffset: number } | undefined;
   defect: string | undefined;
 }
 
@@ -230,6 +232,8 @@ export class RecoveryCollector {
       return false;
     }
     segment.validBytes = position;
+    const gap = header.baseOffset - segment.nextOffset;
+    segment.lastGap = gap > 0 ? { position, nextOffset: last + 1 - gap } : undefined;
     segment.firstBatchTimestamp ??= header.maxTimestamp;
     if (header.maxTimestamp > segment.largest.timestamp) {
       segment.largest = { timestamp: header.maxTimestamp, offset: last };
