@@ -95,9 +95,9 @@ export async function rollBackMetadata(scene: Scene, stopped: readonly NodeId[])
   }
 
   world.note(`remedy: ${accepts ? "the brokers accept the older metadata" : "the newest disks"}`);
-  if (!accepts) restore(newest);
+  if (accepts) for (const { nodeId } of world.brokers) scene.alarms.harm(nodeId, TOPICS);
+  else restore(newest);
   for (const node of world.brokers) {
-    if (accepts) scene.alarms.harm(node.nodeId, TOPICS);
     node.configure({ "moldau.broker.accept.older.metadata": String(accepts) });
     node.start();
     await scene.sleep(random.pick([1, 2_000]));
