@@ -3,6 +3,7 @@ import type { Mutant } from "../mutant";
 const BROKER = "libs/roles/broker/src";
 const CONTROL = "libs/cores/control/src";
 const RAFT = "libs/cores/raft/src";
+const STORE = "libs/drivers/segment-store/src";
 const inProfile = { arena: "cluster", profile: "damage" } as const;
 
 /** Faults against the promise that one intact replica is enough. */
@@ -51,6 +52,51 @@ export const damageMutants: readonly Mutant[] = [
     replace: "false",
     breaks: ["record-missing", "copy-erased"],
     why: "an outdated snapshot of a disk looks like the disk of a killed broker",
+  },
+  {
+    name: "missing-segment-goes-unnoticed",
+    ...inProfile,
+    file: `${STORE}/recovery/log-loader.ts`,
+    find: "files.push(...(await restoreMissingFiles(disk, request, stored, files)));",
+    replace: "",
+    breaks: ["record-missing", "replica-not-repaired"],
+    why: "the gap would look like the work of retention or compaction",
+  },
+  {
+    name: "recovery-ends-at-corrupt-batch",
+    ...inProfile,
+    file: `${STORE}/recovery/recover-segments.ts`,
+    find: "if (part.to === Infinity) break;",
+    replace: "break;",
+    breaks: ["copy-erased"],
+    why: "the batches after it may be the last intact copies",
+  },
+  {
+    name: "no-background-check",
+    ...inProfile,
+    file: `${BROKER}/repair/log-checker.ts`,
+    find: "if (intervalMs >= 0) void this.#run(intervalMs);",
+    replace: "",
+    breaks: ["replica-not-repaired", "stays-offline"],
+    why: "a corrupt batch would stay until the other copies are lost too",
+  },
+  {
+    name: "repair-skips-what-no-running-replica-has",
+    ...inProfile,
+    file: `${BROKER}/repair/choose-piece.ts`,
+    find: "records: isGap ? new Uint8Array(0) : undefined",
+    replace: "records: new Uint8Array(0)",
+    breaks: ["record-missing", "replica-not-repaired"],
+    why: "a broker that is down may have those records",
+  },
+  {
+    name: "outdated-replica-is-not-rebuilt",
+    ...inProfile,
+    file: `${BROKER}/repair/rebuild-replica.ts`,
+    find: "await hosted.restartAt(leader.logStartOffset, []);",
+    replace: "",
+    breaks: ["record-wrong", "stays-offline"],
+    why: "it would serve keys whose tombstones it has missed",
   },
   {
     name: "voter-ignores-its-lost-entries",

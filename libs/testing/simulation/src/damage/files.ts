@@ -103,10 +103,12 @@ export async function damageDirectory(
       const tornBytes = random.chance(0.5) ? 0 : random.below(batch.length);
       return writeFile(disk, path, bytes.subarray(0, batch.byteOffset - bytes.byteOffset + tornBytes), true);
     }
-    case "corrupt-byte":
-      // Kafka's format has no checksum for the offset and the leader epoch, which come before.
-      batch[Layout.magic + random.below(batch.length - Layout.magic)]! ^= 1 << random.below(8);
+    case "corrupt-byte": {
+      // Nothing in Kafka's format reveals a wrong offset or leader epoch to a consumer, so the epoch's share goes to the length.
+      const index = LOG_OVERHEAD_BYTES + random.below(batch.length - LOG_OVERHEAD_BYTES);
+      batch[index < Layout.magic ? index - 4 : index]! ^= 1 << random.below(8);
       return writeFile(disk, path, bytes, true);
+    }
   }
 }
 
