@@ -110,10 +110,10 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   const applied = await AppliedMetadata.open(context, store);
   if (applied.acceptsOlder) facts = { ...facts, previousNodeEpoch: -1, previousIncarnationIds: [] };
   // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
-  // If it ends before it has reported lost logs, its next start counts as unclean, because the checkpoints may no longer show them.
   await recordRunningIncarnation(context, store, {
-    brokerEpoch: facts.lostLogs ? -1 : facts.previousNodeEpoch,
-    incarnationIds: [...(facts.lostLogs ? [] : facts.previousIncarnationIds), incarnationId],
+    brokerEpoch: facts.previousNodeEpoch,
+    incarnationIds: [...facts.previousIncarnationIds, incarnationId],
+    lostLogs: facts.lostLogs,
   });
   const registration = register(context, { store, partitions, applied }, clusterId, facts);
   const parts = createParts(context, {

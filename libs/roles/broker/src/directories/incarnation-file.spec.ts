@@ -1,5 +1,6 @@
-import { makeDurableDirectory, MemoryDisk } from "@moldau/disk";
+import { makeDurableDirectory, MemoryDisk, writeFile } from "@moldau/disk";
 import { forgetIncarnation, recordIncarnation, survivingIncarnations } from "./incarnation-file";
+import { inspectDirectories } from "./log-directories";
 
 const RAN = { brokerEpoch: 17, incarnationIds: ["QUFBQUFBQUFBQUFBQUFBQQ"] };
 const NOBODY = { brokerEpoch: -1, incarnationIds: [] };
@@ -47,4 +48,13 @@ it("without a boot id only synced logs count as complete", async () => {
   disk.bootId = () => Promise.resolve("");
   await recordIncarnation(disk, ["/data"], { ...RAN, synced: false });
   expect(await survivingIncarnations(disk, "/data")).toEqual(NOBODY);
+});
+
+it("a broker that stops before it has registered remembers its epoch and its lost logs, also after a reboot", async () => {
+  const disk = await written(false);
+  const lostLogs = { shortened: ["orders-0"], emptied: [] };
+  await recordIncarnation(disk, ["/data"], { ...RAN, lostLogs, synced: false });
+  await writeFile(disk, "/data/.kafka_cleanshutdown", Buffer.from('{"version":0,"brokerEpoch":-1}'), true);
+  const rebooted = disk.crash({ random: () => 0, keep: 1 });
+  expect(await inspectDirectories(rebooted, ["/data"])).toMatchObject({ previousNodeEpoch: 17, lostLogs });
 });

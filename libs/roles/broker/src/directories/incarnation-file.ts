@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Uuid } from "@moldau/base";
+import type { LostLogs } from "@moldau/contracts";
 import { type Disk, isMissing, readText, replaceFile, writeFile } from "@moldau/disk";
 
 /** In each log directory while a broker runs on it. Kafka's tools ignore files whose names begin with a dot. */
@@ -7,7 +8,9 @@ const INCARNATION_FILE = ".moldau_incarnation";
 
 /** Which incarnations of the broker wrote to a directory, and whether their writes survive a power failure. */
 interface IncarnationFile {
-  version: 0;
+  /** 1 with `lostLogs`, so that earlier releases distrust the whole directory. */
+  version: 0 | 1;
+  lostLogs?: LostLogs | undefined;
   /** Epoch of the last incarnation that learned its epoch; -1 if records before it may be lost. */
   brokerEpoch: number;
   /** Later incarnations, which may have been killed between their registration and its reply. */
@@ -26,9 +29,16 @@ interface IncarnationFile {
 export async function recordIncarnation(
   disk: Disk,
   directories: readonly string[],
-  { brokerEpoch, incarnationIds, synced }: SurvivingIncarnations & { synced: boolean },
+  { brokerEpoch, incarnationIds, lostLogs, synced }: SurvivingIncarnations & { synced: boolean },
 ): Promise<void> {
-  const content: IncarnationFile = { version: 0, brokerEpoch, incarnationIds, bootId: await disk.bootId(), synced };
+  const content: IncarnationFile = {
+    version: lostLogs ? 1 : 0,
+    brokerEpoch,
+    incarnationIds,
+    lostLogs,
+    bootId: await disk.bootId(),
+    synced,
+  };
   const text = JSON.stringify(content);
   for (const directory of directories) {
     const path = join(directory, INCARNATION_FILE);
@@ -49,14 +59,20 @@ export interface SurvivingIncarnations {
   readonly brokerEpoch: number;
   /** Later incarnations, which did not learn their epochs. */
   readonly incarnationIds: readonly Uuid[];
+  /** The exceptions, until the controller knows them. The checkpoints may no longer show them. */
+  readonly lostLogs?: LostLogs | undefined;
 }
 
 const NONE: SurvivingIncarnations = { brokerEpoch: -1, incarnationIds: [] };
 /** How many incarnations without an epoch are kept; older ones are dropped. */
 const INCARNATIONS_KEPT = 32;
 
-/** Reads the file after an unclean stop. */
-export async function survivingIncarnations(disk: Disk, directory: string): Promise<SurvivingIncarnations> {
+/** Reads the file after a stop that left no epoch. `isSynced` means that the stop was clean. */
+export async function survivingIncarnations(
+  disk: Disk,
+  directory: string,
+  { isSynced = false } = {},
+): Promise<SurvivingIncarnations> {
   const text = await readText(disk, join(directory, INCARNATION_FILE)).catch((error: unknown) => {
     if (isMissing(error)) return "";
     return "unreadable";
@@ -64,14 +80,19 @@ export async function survivingIncarnations(disk: Disk, directory: string): Prom
   const file = parse(text);
   if (file === undefined) return NONE;
   const bootId = await disk.bootId();
-  if (!file.synced && (bootId === "" || file.bootId !== bootId)) return NONE;
-  return { brokerEpoch: file.brokerEpoch, incarnationIds: file.incarnationIds.slice(-INCARNATIONS_KEPT) };
+  if (!isSynced && !file.synced && (bootId === "" || file.bootId !== bootId)) return NONE;
+  return {
+    brokerEpoch: file.brokerEpoch,
+    incarnationIds: file.incarnationIds.slice(-INCARNATIONS_KEPT),
+    lostLogs: file.lostLogs,
+  };
 }
 
 function parse(text: string): IncarnationFile | undefined {
   try {
     const value = JSON.parse(text) as Partial<IncarnationFile> | null;
-    if (value?.version !== 0 || typeof value.bootId !== "string" || typeof value.synced !== "boolean") return undefined;
+    if (value === null || value.version !== (value.lostLogs ? 1 : 0)) return undefined;
+    if (typeof value.bootId !== "string" || typeof value.synced !== "boolean") return undefined;
     if (!Number.isSafeInteger(value.brokerEpoch) || !Array.isArray(value.incarnationIds)) return undefined;
     return value as IncarnationFile;
   } catch {

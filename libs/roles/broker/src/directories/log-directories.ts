@@ -28,8 +28,8 @@ export interface DirectoryFacts {
   previousNodeEpoch: number;
   /** Later incarnations that were killed before they learned their epochs, and lost nothing either. */
   previousIncarnationIds: readonly Uuid[];
-  /** Known once the logs are open. */
-  lostLogs?: { shortened: string[]; emptied: string[] };
+  /** Complete once the logs are open. */
+  lostLogs?: { shortened: string[]; emptied: string[] } | undefined;
 }
 
 export function withLostLogs(
@@ -37,9 +37,9 @@ export function withLostLogs(
   { logs, emptied }: Extract<StoreEvent, { type: "logsLost" }>,
 ): DirectoryFacts {
   const before = facts.lostLogs ?? { shortened: [], emptied: [] };
-  const empty = new Set(emptied);
-  const shortened = before.shortened.concat(logs.filter((name) => !empty.has(name)));
-  return Object.assign({}, facts, { lostLogs: { shortened, emptied: before.emptied.concat(emptied) } });
+  const empty = new Set([...before.emptied, ...emptied]);
+  const shortened = [...new Set([...before.shortened, ...logs])].filter((name) => !empty.has(name));
+  return Object.assign({}, facts, { lostLogs: { shortened, emptied: [...empty] } });
 }
 
 /** `log.dirs`, else `log.dir`. */
@@ -59,6 +59,8 @@ export async function inspectDirectories(disk: Disk, directories: readonly strin
     const marker = await read(".kafka_cleanshutdown");
     const stopped = marker === undefined ? undefined : readCleanShutdown(marker);
     if (stopped === undefined) found.push(await survivingIncarnations(disk, directory));
+    // The broker stopped before it had registered.
+    else if (stopped < 0) found.push(await survivingIncarnations(disk, directory, { isSynced: true }));
     else {
       // Without this checkpoint, a removed or shortened log would go unnoticed.
       const canVerify = readOffsets((await read(RECOVERY_POINT_FILE)) ?? "") !== undefined;
@@ -68,7 +70,12 @@ export async function inspectDirectories(disk: Disk, directories: readonly strin
   const epoch = found[0]?.brokerEpoch ?? -1;
   const previousNodeEpoch = found.every(({ brokerEpoch }) => brokerEpoch === epoch) ? epoch : -1;
   const isEverywhere = (id: Uuid) => found.every(({ incarnationIds }) => incarnationIds.includes(id));
-  return { clusterId, previousNodeEpoch, previousIncarnationIds: found[0]?.incarnationIds.filter(isEverywhere) ?? [] };
+  return {
+    clusterId,
+    previousNodeEpoch,
+    previousIncarnationIds: found[0]?.incarnationIds.filter(isEverywhere) ?? [],
+    lostLogs: found.find(({ lostLogs }) => lostLogs)?.lostLogs,
+  };
 }
 
 /** Opens all logs, and logs the progress once a second. */
