@@ -191,7 +191,12 @@ it.each<[string, Scene, string[]]>([
     ["degraded connect connect", "degraded connectors mail"],
   ],
   ["a worker that may still be starting", { records: connect(), uptimeMs: 20_000 }, []],
-  ["a worker that starts on its first use", { records: connect({ isStandalone: false }) }, []],
+  ["a worker that starts on its first use", { records: connect({ isStandalone: false }).slice(0, 1) }, []],
+  [
+    "a built-in worker that has not started its connectors",
+    { records: connect({ isStandalone: false }) },
+    ["degraded connect connect", "degraded connectors mail"],
+  ],
   ["a lost worker that is retired", { services: [worker({}, 20_000)], records: connect({ target: "retired" }) }, []],
   [
     "a lost worker whose topics are deleted",

@@ -31,8 +31,10 @@ export function withStoredServices(
     if (own.some(isReporting)) continue;
     const workloads = records.filter((each) => isRunBy(each, { service }));
     const isDeleted = stateTopics.length > 0 && !stateTopics.some(hasTopic);
-    const isUnexpected = target === "running" ? !isStandalone || uptimeMs < START_MS : workloads.length === 0;
-    if (target === "retired" || isDeleted || (own.length === 0 && isUnexpected)) {
+    // A cluster starts its built-in services only if they have work.
+    const hasWork = workloads.some((each) => each.target === "running");
+    const isMissed = target === "running" ? (hasWork || isStandalone) && uptimeMs >= START_MS : hasWork;
+    if (target === "retired" || isDeleted || (own.length === 0 && !isMissed)) {
       for (const each of own) sightings.delete(each);
       absent.push(service, ...workloads);
     } else if (own.length === 0) {
