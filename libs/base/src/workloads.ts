@@ -1,16 +1,16 @@
 // The stored records of workloads, and their changes. They are stored and exchanged as JSON, so they may only gain
 // optional fields. docs/operations/workloads.md describes them.
-import { SERVICE_TITLES } from "./health-checks";
+import { SERVICE_TITLES, type ServiceKind } from "./health-checks";
 
-export const WORKLOAD_TITLES = {
+export type WorkloadKind = ServiceKind | "query" | "connector" | "streams" | "queue";
+
+export const WORKLOAD_TITLES: Readonly<Record<WorkloadKind, string>> = {
   ...SERVICE_TITLES,
   query: "query",
   connector: "connector",
   streams: "streams application",
   queue: "queue",
-} as const;
-
-export type WorkloadKind = keyof typeof WORKLOAD_TITLES;
+};
 
 /** Longer texts and lists are cut. Further incidents of a workload are combined into one. */
 export const WORKLOAD_LIMITS = { textLength: 1_000, listLength: 1_000, incidents: 100 } as const;
