@@ -6,7 +6,7 @@ export type { CleaningRound, CleaningStats } from "./cleaner/clean-log";
 export type { CleaningPace } from "./cleaner/cleaning-pace";
 export { CleaningAborted } from "./cleaner/cleaning-aborted";
 export { IoThrottle } from "./cleaner/io-throttle";
-export { overlap, type OffsetRange } from "./damage/damaged-part";
+export type { OffsetRange } from "./damage/damaged-part";
 export type { RepairPiece, RepairSource } from "./damage/repair-segment";
 export type { StoreEvent } from "./environment";
 export * from "./files/file-names";
