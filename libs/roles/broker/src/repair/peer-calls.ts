@@ -1,7 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import type { InspectLogReply } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
-import type { CallContext } from "@moldau/rpc";
+import { type CallContext, isUnknownMethod } from "@moldau/rpc";
 import type { PartitionLog } from "@moldau/segment-store";
 
 const CALL_TIMEOUT_MS = 5_000;
@@ -25,6 +25,6 @@ export async function inspectPeer(
     const request = { brokerId: context.nodeId, topicId: topicId!, partition, checkId };
     return await context.peers.broker(peerId).inspectLog(request, callOf(context, signal));
   } catch (error) {
-    return String(error).includes("has no method") ? "earlier-release" : "no-response";
+    return isUnknownMethod(error) ? "earlier-release" : "no-response";
   }
 }
