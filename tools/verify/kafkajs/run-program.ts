@@ -1,6 +1,6 @@
 // Runs a generated program with one library, and returns everything that the program could observe.
 import { createAdmin } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { eventually, until } from "@moldau/e2e-support";
 import type { Kafka, KafkaMessage } from "kafkajs";
 import type { Library } from "./libraries";
 import { BASE_TIME_MS, type Consumption, type Program, type Step } from "./random-program";
@@ -36,7 +36,7 @@ export async function runProgram(library: Library, brokers: string[], program: P
   let clients = await connect();
   const disconnect = () => Promise.all(Object.values(clients).map((client) => client.disconnect()));
   const groupIds = [`${topic}-0`, `${topic}-1`] as const;
-  const waitForLeaders = () => observer.listOffsets(partitions, "latest");
+  const waitForLeaders = () => eventually(() => observer.listOffsets(partitions, "latest"));
 
   async function perform(step: Step): Promise<unknown> {
     const { admin, producer, transactional } = clients;
@@ -120,6 +120,8 @@ export async function runProgram(library: Library, brokers: string[], program: P
   try {
     await observer.createTopic({ name: topic, partitions: partitions.length });
     await waitForLeaders();
+    // kafkajs does not retry `fetchOffsets` while the coordinator is loading.
+    for (const groupId of groupIds) await observer.committedOffsets(groupId);
     const trace = [];
     for (const step of program.steps) {
       const result = await perform(step);
