@@ -31,7 +31,7 @@ export async function observeHealth(stoppedMs: number): Promise<Observations> {
   await until("the connector fails", () => hasFailed("unreadable"));
   if (installation.minor >= 4)
     await until("health knows of it", async () =>
-      /unreadable.*fail|fail.*unreadable/i.test((await moldau("cluster health")).output),
+      /unreadable.*fail|fail.*unreadable/i.test((await moldau("cluster health --scope all")).output),
     );
   return {
     "health and doctor after clean stops": afterCleanStops,
