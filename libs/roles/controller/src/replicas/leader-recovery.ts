@@ -56,7 +56,7 @@ export class LeaderRecovery {
     this.#isDue = true;
     if (this.#isRunning || this.#isStopped) return;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.#run(), delayMs);
+    this.#timer = setTimeout(() => void this.#run(), timerMs(delayMs));
     this.#timer.unref();
   }
 
