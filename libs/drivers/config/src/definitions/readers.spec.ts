@@ -52,7 +52,7 @@ it("the roles that are said to read a key are those whose code names it", () => 
     if (naming.length === 0 || roles.length === 0 || topicConfigDefinitions.has(key)) return [];
     // These are also read by code that all roles share.
     if (
-      /^(listeners|broker\.rack|process\.roles|(node|broker|moldau\.cluster)\.id|controller\.quorum\.voters|log\.dirs?|moldau\.bulk\.lane\.enable|moldau\.remote\.storage\.(overlay\.)?url)$/.test(
+      /^(listeners|authorizer\.class\.name|moldau\.shutdown\.timeout\.ms|broker\.rack|process\.roles|(node|broker|moldau\.cluster)\.id|controller\.quorum\.voters|log\.dirs?|moldau\.bulk\.lane\.enable|moldau\.remote\.storage\.(overlay\.)?url)$/.test(
         key,
       )
     )

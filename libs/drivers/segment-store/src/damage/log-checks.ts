@@ -1,24 +1,40 @@
 import type { BatchHeader } from "@moldau/record-batch";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
 import type { CleaningPace } from "../cleaner/cleaning-pace";
+import type { Environment } from "../environment";
+import type { LeaderEpochs } from "../files/leader-epochs";
 import type { OffsetIndex } from "../files/offset-index";
-import type { OpenLog } from "../log/open-log";
+import type { LogIo } from "../log/log-io";
 import type { Segment } from "../segment/segment";
+import type { SegmentList } from "../segment/segment-list";
 import { isMissing } from "../storage-error";
 import { type DamagedPart, rangesOf } from "./damaged-part";
 import { findDamage } from "./find-damage";
+import type { LogInventory } from "./log-inventory";
 
 /** A paced check reports its progress in steps of this size. */
 const PACE_BYTES = 64 * 1024;
 
+interface CheckedLog {
+  readonly environment: Environment;
+  readonly io: LogIo;
+  readonly path: string;
+  readonly segments: SegmentList;
+  readonly epochs: LeaderEpochs;
+  readonly inventory: LogInventory;
+  readonly writer: { readonly writtenOffset: number };
+  readonly reads: { forgetPositions(): void };
+  isBlocked(): boolean;
+}
+
 /** Checks the segments of an open log, and records their damage. */
 export class LogChecks {
-  readonly #log: OpenLog;
+  readonly #log: CheckedLog;
   /** The unpaced checks, which the readers of a segment share. */
   readonly #urgent = new Map<Segment, Promise<boolean>>();
   readonly #running = new Set<Promise<boolean>>();
 
-  constructor(log: OpenLog) {
+  constructor(log: CheckedLog) {
     this.#log = log;
   }
 

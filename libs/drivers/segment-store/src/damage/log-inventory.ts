@@ -1,7 +1,7 @@
 import { Coalesced } from "../coalesced";
-import type { OpenLog } from "../log/open-log";
+import type { Environment } from "../environment";
+import type { LogIo } from "../log/log-io";
 import type { Segment } from "../segment/segment";
-import { floorSegment } from "../segment/segment-list";
 import type { OffsetRange } from "./damaged-part";
 import {
   damageOf,
@@ -18,18 +18,26 @@ export interface SegmentChange {
   successor?: Segment;
 }
 
+interface ListedLog {
+  readonly environment: Environment;
+  readonly io: LogIo;
+  readonly path: string;
+  readonly segments: { readonly all: readonly Segment[] };
+  readonly flusher: { readonly recoveryPoint: number };
+}
+
 /** Keeps a log's inventory true at every moment: a segment is listed after its sync, and withdrawn before its files change. */
 export class LogInventory implements InventoryMarks {
   unindexed: OffsetRange | undefined;
   purgedOffset: number | undefined;
-  readonly #log: () => OpenLog;
+  readonly #log: () => ListedLog;
   #save: Coalesced | undefined;
   /** Undefined if the disk had no space for the last write. */
   #savedText: string | undefined;
   #listedEnd: number;
   #change: SegmentChange | undefined;
 
-  constructor(log: () => OpenLog, loaded: Inventory) {
+  constructor(log: () => ListedLog, loaded: Inventory) {
     this.#log = log;
     this.unindexed = loaded.unindexed;
     this.purgedOffset = loaded.purgedOffset;
@@ -40,7 +48,7 @@ export class LogInventory implements InventoryMarks {
   /** Whether a segment is synced and not listed yet. */
   get isDue(): boolean {
     const { segments, flusher } = this.#log();
-    const index = floorSegment(segments.all, flusher.recoveryPoint);
+    const index = segments.all.findLastIndex(({ baseOffset }) => baseOffset <= flusher.recoveryPoint);
     return index > 0 && segments.all[index]!.baseOffset > this.#listedEnd;
   }
 
