@@ -27,5 +27,10 @@ export function metricsOf(status: TopologyStatus): StreamsMetric[] {
         { "task-id": id, role },
       ),
     ),
+    ...status.tasks.flatMap(({ id, watermarks = {} }) =>
+      Object.entries(watermarks).flatMap(([step, timeMs]) =>
+        list("stream-processor-node-metrics", { "watermark-ms": timeMs }, { "task-id": id, "processor-node-id": step }),
+      ),
+    ),
   ];
 }

@@ -80,6 +80,7 @@ const topologyRules = {
   taskIdleMsMax: atLeast(-1),
   streamTime: oneOf("watermarks", "java"),
   upstreamIdleMs: atLeast(0),
+  closeWindowsAfterIdleMs: atLeast(1),
   futureMsMax: atLeast(0),
   lateRecordTopic: name,
   traceRecord: callback,
@@ -125,10 +126,12 @@ export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSetting
 }
 
 export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
-  return withFormerDefaults(read(given, topologyRules));
+  return completeTopologyOptions(read(given, topologyRules));
 }
 
-function withFormerDefaults(options: TopologyOptions): TopologyOptions {
+function completeTopologyOptions(options: TopologyOptions): TopologyOptions {
+  if (options.streamTime === "java" && options.closeWindowsAfterIdleMs !== undefined)
+    throw invalid('closeWindowsAfterIdleMs needs watermarks, so it cannot be used with streamTime "java"');
   return usesFormerDefault("futureTimestamps", process.env) ? { futureMsMax: Infinity, ...options } : options;
 }
 
@@ -139,7 +142,7 @@ export function readStreamsOptions(given: KafkaStreamsOptions): {
   const options = read(given, { applicationId: name, ...sharedRules, ...topologyRules });
   return {
     runtime: withDefaults(readName("applicationId", options.applicationId), options),
-    topology: withFormerDefaults(options),
+    topology: completeTopologyOptions(options),
   };
 }
 
@@ -166,6 +169,7 @@ function withDefaults(groupId: string, options: Omit<StreamsRuntimeOptions, "gro
     allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
     commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),
+    commitsEarly: options.commitIntervalMs === undefined && !isExactlyOnce,
     cacheBytesMax: options.cacheBytesMax ?? 10 * MIB,
     bufferBytesMax: options.bufferBytesMax ?? 8 * MIB,
     uncommittedBytesMax: options.uncommittedBytesMax ?? 16 * MIB,

@@ -25,6 +25,7 @@ export { Serdes } from "./serdes/serdes";
 export type { Window, Windowed } from "./serdes/windowed";
 export type * from "./stores/api";
 export { type StoreBuilder, type StoreBuilderOptions, Stores } from "./stores/stores";
+export { IdleInputs } from "./time/idle-inputs";
 export { type ProgressSample, type Upstream, UpstreamProgress } from "./time/upstream-progress";
 export { firstWriterIdOf, OUTPUT_WRITERS_MAX, siblingsOf, writerOf, WRITERS_MAX } from "./time/writer-header";
 export type * from "./ports";

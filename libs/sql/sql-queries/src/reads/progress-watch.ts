@@ -14,7 +14,7 @@ type Counts = ReadonlyMap<string, number>;
 /** A task of a persistent query, as the writer of a topic. */
 export interface Writer {
   readonly id: number;
-  /** The highest timestamp that it has committed to the topic. */
+  /** Its watermark for the topic. */
   readonly timeMs: number;
   /** The records before these offsets need not wait for it, because it has processed all input that preceded them. */
   readonly idleOffsets: Offsets;
@@ -100,7 +100,7 @@ export class ProgressWatch {
     if (this.tracked?.signature !== signature)
       this.tracked = { signature, progress: new UpstreamProgress(upstreams, this.idleMs) };
     const { progress } = this.tracked;
-    progress.add({ atMs, committed: new Map(committed), ends });
+    progress.add({ atMs, wallClockMs: Date.now(), committed: new Map(committed), ends });
     const written = topics.filter((topic) => upstreams.has(topic));
     const writers = new Map(written.map((topic) => [topic, this.writersOf(topic, progress, counts)]));
     return { ends, settledOffsets: this.settledOffsets, partitionCounts: counts, writers };
@@ -110,9 +110,10 @@ export class ProgressWatch {
   private writersOf(topic: string, progress: UpstreamProgress, counts: Counts): Writer[] {
     const length = Math.max(...this.topics.map((each) => counts.get(each)!));
     const byPartition = Array.from({ length }, (_, partition) => progress.of(topic, partition, this.topics));
-    return byPartition[0]!.map(({ writer, timeMs }, index) => {
+    return byPartition[0]!.map(({ writer, timeMs, activity }, index) => {
+      if (activity === "active") return { id: writer, timeMs, idleOffsets: new Map() };
       const offsets = byPartition.flatMap((all, partition) =>
-        Array.from(all[index]!.idle?.offsets ?? [], ([input, offset]) => [`${input}-${partition}`, offset] as const),
+        Array.from(all[index]!.passed ?? [], ([input, { offset }]) => [`${input}-${partition}`, offset] as const),
       );
       return { id: writer, timeMs, idleOffsets: new Map(offsets) };
     });

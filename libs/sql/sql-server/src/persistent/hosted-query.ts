@@ -10,7 +10,13 @@ import { type RunningTopology, type StreamsRuntime, StreamsRuntimeError } from "
 import type { IncidentKind } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
-import { CACHE_BYTES, FUTURE_MS_MAX, STREAM_TIME, UPSTREAM_IDLE_MS } from "../statements/query-properties";
+import {
+  CACHE_BYTES,
+  CLOSE_AFTER_IDLE_MS,
+  FUTURE_MS_MAX,
+  STREAM_TIME,
+  UPSTREAM_IDLE_MS,
+} from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { Incidents } from "./incidents";
 import type { ProcessingLog } from "./processing-log";
@@ -241,6 +247,7 @@ export class HostedQuery {
       cacheBytesMax: numberOf(CACHE_BYTES),
       streamTime: query.properties[STREAM_TIME] === "java" ? "java" : "watermarks",
       upstreamIdleMs: numberOf(UPSTREAM_IDLE_MS),
+      closeWindowsAfterIdleMs: numberOf(CLOSE_AFTER_IDLE_MS) || undefined,
       futureMsMax: numberOf(FUTURE_MS_MAX),
       onLateRecord: ({ record, timestampMs, streamTimeMs }) => {
         const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. Lengthen the GRACE PERIOD to include such rows.`;

@@ -6,6 +6,7 @@ export const OFFSET_RESET = "auto.offset.reset";
 export const CACHE_BYTES = "cache.max.bytes.buffering";
 export const STREAM_TIME = "moldau.stream.time";
 export const UPSTREAM_IDLE_MS = "moldau.upstream.idle.ms";
+export const CLOSE_AFTER_IDLE_MS = "moldau.close.windows.after.idle.ms";
 export const FUTURE_MS_MAX = "moldau.future.max.ms";
 
 interface Rule {
@@ -32,7 +33,7 @@ const RULES: readonly Rule[] = [
   },
   { names: /^moldau\.stream\.time$/, values: [/^(?:watermarks|java)$/i, "watermarks or java"] },
   { names: /^moldau\.key\.placement$/, values: [/^(?:any|murmur2)$/i, "any or murmur2"] },
-  { names: /^moldau\.(?:upstream\.idle|future\.max)\.ms$/, values: NUMBER },
+  { names: /^moldau\.(?:upstream\.idle|future\.max|close\.windows\.after\.idle)\.ms$/, values: NUMBER },
   { names: /^ksql\.functions\.collect_(?:list|set)\.limit$/, values: NUMBER },
   { names: /^ksql\.query\.pull\.(?:table\.scan|range\.scan|stream|limit\.clause)\.enabled$/, values: FLAG },
   { names: /^ksql\.(?:fail\.on\.deserialization\.error|timestamp\.throw\.on\.invalid)$/, values: FLAG },

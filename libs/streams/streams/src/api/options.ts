@@ -11,7 +11,8 @@ export interface SharedOptions extends ClientOptions {
   processingGuarantee?: "at_least_once" | "exactly_once_v2" | undefined;
   /**
    * Default: 100 with exactly-once, otherwise 1,000. A commit also forwards the updates in the record caches. While there is a backlog,
-   * the interval grows to as much as 2 s if commits would otherwise take more than a tenth of the time.
+   * the interval grows to as much as 2 s if commits would otherwise take more than a tenth of the time. With at-least-once
+   * and little traffic, the default also lets a task commit at once if later tasks wait for it.
    */
   commitIntervalMs?: number | undefined;
   /** The record caches of all tasks together; 0 forwards every update. Default: 10 MiB. */
@@ -72,12 +73,14 @@ export interface TopologyOptions {
   /** How long a task with several inputs waits for an empty one (`max.task.idle.ms`); -1 never waits, not even for upstream tasks. Default: 0. */
   taskIdleMsMax?: number | undefined;
   /**
-   * With "watermarks", a task before a window or join merges the records of its upstream tasks by timestamp, and waits for the one that is
-   * behind. With "java", it takes them as they arrive, and any timestamp advances stream time. Default: "watermarks".
+   * With "watermarks", windows close when all inputs and upstream tasks have passed them, and backlogs are merged by timestamp. With
+   * "java", a task takes records as they arrive, and any timestamp advances stream time. Default: "watermarks".
    */
   streamTime?: "watermarks" | "java" | undefined;
-  /** An upstream task without unprocessed input stops holding others back when its time has stood still for this long. Default: 1,000. */
+  /** An upstream task without unprocessed input stops holding the watermark back when its time has stood still for this long. Default: 1,000. */
   upstreamIdleMs?: number | undefined;
+  /** The watermark of an input partition that has had no record for this long follows the clock, at this distance. Default: never. */
+  closeWindowsAfterIdleMs?: number | undefined;
   /** A record that is further ahead of the clock and of stream time is processed, but closes no window. Default: 300,000. */
   futureMsMax?: number | undefined;
   /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. */

@@ -71,6 +71,10 @@ export interface TaskStatus {
   readonly lag: number;
   /** The changelog offsets that remain to be restored. */
   readonly restoreLag: number;
+  /** By name, the watermark of each step that depends on time, in milliseconds since the epoch; -1 until it is known. */
+  readonly watermarks?: Readonly<Record<string, number>>;
+  /** Set while the task's next record waits for an upstream task or for another input. */
+  readonly waitingFor?: string;
 }
 
 export interface TopologyStatus extends Readonly<StreamsCounters> {

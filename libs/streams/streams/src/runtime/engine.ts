@@ -430,7 +430,9 @@ export class Engine {
       this.relinking = undefined;
       for (const topology of this.hosted()) {
         const order = this.links.orderOf(topology.plan.applicationId);
-        if (signatureOf(order) !== signatureOf(topology.tasks!.context.watermarks.order)) void this.reload(topology);
+        const { progress } = topology.tasks!.context;
+        if (signatureOf(order) === signatureOf(progress.order)) progress.reorder(order);
+        else void this.reload(topology);
       }
     });
   }

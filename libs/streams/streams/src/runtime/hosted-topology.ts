@@ -103,18 +103,23 @@ export class HostedTopology {
     if (this.samples.push({ atMs, processed: this.counters.processed }) > RATE_SAMPLES) this.samples.shift();
   }
 
+  /** Processed records per second. */
+  get rate(): number {
+    const [oldest] = this.samples;
+    const seconds = oldest === undefined ? 0 : (performance.now() - oldest.atMs) / 1000;
+    return seconds > 0 && this.isLive ? (this.counters.processed - oldest!.processed) / seconds : 0;
+  }
+
   status(): TopologyStatus {
     const { state, isPaused, error, counters } = this;
     const tasks = this.tasks?.all().map((task) => task.status()) ?? [];
-    const [oldest] = this.samples;
-    const seconds = oldest === undefined ? 0 : (performance.now() - oldest.atMs) / 1000;
     return {
       applicationId: this.plan.applicationId,
       state,
       isPaused,
       error,
       ...counters,
-      rate: seconds > 0 && this.isLive ? (counters.processed - oldest!.processed) / seconds : 0,
+      rate: this.rate,
       lag: tasks.reduce((sum, { lag }) => sum + lag, 0),
       restoreLag: tasks.reduce((sum, { restoreLag }) => sum + restoreLag, 0),
       tasks,

@@ -10,7 +10,7 @@ import { TopologyTasks } from "../tasks/topology-tasks";
 import type { Links } from "../time/links";
 import type { SharedSamples } from "../time/shared-samples";
 import { UntimelyRecords } from "../time/untimely-records";
-import { Watermarks } from "../time/watermarks";
+import { ProgressWatch } from "../time/progress-watch";
 import { type HistoryNotes, InputHistory } from "../topics/input-history";
 import { OutputChecks } from "../topics/output-checks";
 import { partitionCountsOf, prepareTopics } from "../topics/prepare-topics";
@@ -59,7 +59,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   await upstreamPrepared;
   links.add({ plan, options, partitionCounts: partitionCountsOf(topics) });
   const time = {
-    watermarks: new Watermarks(links.orderOf(plan.applicationId), { ...context, samples }),
+    progress: new ProgressWatch(links.orderOf(plan.applicationId), { ...context, samples }),
     untimely: new UntimelyRecords(options, warn),
     mergedBytesMax: settings.bufferBytesMax / 2,
   };

@@ -15,7 +15,7 @@ import type { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import { attributed, commit, TaskError, throwFailures } from "./commit";
 import type { HostedTopology } from "./hosted-topology";
-import { type Alarm, SLICE_MS } from "./scheduling";
+import { type Alarm, Pace, SLICE_MS } from "./scheduling";
 import { flushUnlessStalled } from "./stalled-writes";
 import type { Timeouts } from "./timeouts";
 
@@ -37,6 +37,8 @@ export interface ProcessorServices {
 
 const WORK_PER_COMMIT = 9;
 const SPACED_MS_MAX = 2000;
+/** Early commits would defeat the caches of a busier topology, whose records rarely wait, because most writers have a next one. */
+const EARLY_RATE_MAX = 200;
 const IDLE_MS = 200;
 /** Responses free the producer's buffer without waking the loop. */
 const BUFFER_FULL_MS = 1;
@@ -47,6 +49,7 @@ export class Processor {
   private next = 0;
   /** The tasks that remain in the current round. */
   private unvisited = 0;
+  private readonly earlyCommits = new Pace({ gapMs: 5, intervalMs: 100, burst: 8 });
   private lastCommit = { endedMs: -Infinity, tookMs: 0 };
   /** open → committing → open; from both → rolledBack → open. During shutdown, rolledBack is final. */
   private state: "open" | "committing" | "rolledBack" = "open";
@@ -83,7 +86,8 @@ export class Processor {
       const isBusy = this.work(mayWork);
       let sleepMs = output.isFull ? BUFFER_FULL_MS : IDLE_MS;
       if (mayCommit && this.state === "open" && this.hasUncommittedWork) {
-        const leftMs = this.lastCommit.endedMs + this.commitIntervalMs(isBusy) - performance.now();
+        const regularMs = this.lastCommit.endedMs + this.commitIntervalMs(isBusy);
+        const leftMs = Math.min(regularMs, isBusy ? Infinity : this.earlyCommitMs()) - performance.now();
         if (leftMs <= 0 || isOverfull()) return await this.commit().then(() => 0);
         sleepMs = Math.min(sleepMs, leftMs);
       }
@@ -192,8 +196,17 @@ export class Processor {
     const endedMs = performance.now();
     this.state = "open";
     timeouts.onCommitted(endedMs);
+    this.earlyCommits.count(endedMs);
     for (const task of this.active) if (task.hasNewSources) task.requestCommit();
     this.lastCommit = { endedMs, tookMs: endedMs - startedMs };
+  }
+
+  /** Later tasks learn from a commit that a task has no backlog, so each repartition would otherwise add up to a commit interval. */
+  private earlyCommitMs(): number {
+    const isAwaited = ({ task, topology }: Processor["entries"][number]): boolean =>
+      task instanceof ActiveTask && task.isAwaited && !task.hasBacklog && topology.rate <= EARLY_RATE_MAX;
+    if (!this.services.settings.commitsEarly || !this.entries.some(isAwaited)) return Infinity;
+    return Math.max(this.earlyCommits.nextMs, this.lastCommit.endedMs + this.lastCommit.tookMs);
   }
 
   /** Tasks stand still during a commit. With a backlog, slow commits are therefore spaced out, which lowers the latency as well. */

@@ -37,3 +37,24 @@ export class Alarm {
     });
   }
 }
+
+/** Permits a few actions in quick succession, and one in each interval in the long run. */
+export class Pace {
+  private paidUntilMs = -Infinity;
+  private lastMs = -Infinity;
+
+  constructor(
+    private readonly limits: { readonly gapMs: number; readonly intervalMs: number; readonly burst: number },
+  ) {}
+
+  get nextMs(): number {
+    const { gapMs, intervalMs, burst } = this.limits;
+    return Math.max(this.lastMs + gapMs, this.paidUntilMs - (burst - 1) * intervalMs);
+  }
+
+  count(nowMs: number): void {
+    const { intervalMs, burst } = this.limits;
+    this.lastMs = nowMs;
+    this.paidUntilMs = Math.min(Math.max(this.paidUntilMs, nowMs) + intervalMs, nowMs + burst * intervalMs);
+  }
+}

@@ -14,6 +14,7 @@ import {
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
 import { asError } from "../errors";
+import { WRITE_SPREAD_MS } from "../time/progress-watch";
 import { isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
@@ -26,13 +27,13 @@ import { traceRecord } from "./trace-record";
 /** A step ends after the record with which it has taken this long, however slow the application's functions are. */
 const STEP_MS = 4;
 const RECORDS_PER_STEP_MAX = 1024;
-/** Records that a producer sends together reach their partitions a few milliseconds apart. */
-const WRITE_SPREAD_MS = 20;
 
 export class ActiveTask extends LocalTask {
   readonly role = "active";
   /** Whether the next commit must include this task. */
   isDirty = false;
+  /** Whether it has processed records for whose commit the records of later tasks may wait. */
+  isAwaited = false;
   /** The last committed positions. */
   committed: readonly TaskPosition[] = [];
   /** Set while the task is running. */
@@ -40,7 +41,7 @@ export class ActiveTask extends LocalTask {
   readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
-  private unfollowWatermarks: (() => void) | undefined;
+  private unfollowProgress: (() => void) | undefined;
   private namedSources: readonly SourceEntry[] | undefined;
   private hasWork = false;
   private nextDeadlineMs = Infinity;
@@ -97,6 +98,9 @@ export class ActiveTask extends LocalTask {
     const count = task.process(Math.min(RECORDS_PER_STEP_MAX, this.quota.remaining), nowMs, this.isOverdue);
     this.quota.take(count);
     this.hasWork = count > 0;
+    const { progress } = this.context;
+    if (count > 0) this.isAwaited = progress.order.awaited.has(this.subtopology.id);
+    else if (task.awaited.some(({ writer }) => writer !== undefined)) progress.hurry();
     this.nextDeadlineMs = task.nextDeadlineMs();
     this.collectCounters(task);
     return count > 0;
@@ -138,7 +142,7 @@ export class ActiveTask extends LocalTask {
     this.stores.commit();
     this.backfill ??= this.stores.missingRecords();
     this.committed = positions;
-    this.isDirty = false;
+    this.isDirty = this.isAwaited = false;
     this.hasWork ||= this.quota.remaining === 0;
     this.quota.renew();
     this.collectCounters(this.task!);
@@ -150,7 +154,7 @@ export class ActiveTask extends LocalTask {
   }
 
   resizeCache(bytesMax: number): void {
-    this.cacheBytesMax = this.context.watermarks.order.eager.has(this.subtopology.id) ? 0 : bytesMax;
+    this.cacheBytesMax = this.context.progress.order.eager.has(this.subtopology.id) ? 0 : bytesMax;
     this.task?.resizeCache(this.cacheBytesMax);
   }
 
@@ -163,7 +167,7 @@ export class ActiveTask extends LocalTask {
     this.isDirty = false;
     this.quota.renew();
     this.nextDeadlineMs = Infinity;
-    this.unfollowWatermarks?.();
+    this.unfollowProgress?.();
     for (const cursor of this.cursors.splice(0)) this.context.sources.remove(cursor);
     try {
       if (task !== undefined) this.collectCounters(task);
@@ -186,7 +190,14 @@ export class ActiveTask extends LocalTask {
       const fetchedEnd = this.cursors.find((cursor) => cursor.topic === topic)?.endOffset ?? 0;
       lag += Math.max(offset, fetchedEnd, this.ends.get(topic) ?? 0) - offset;
     }
-    return { ...super.status(), lag };
+    const awaited = this.task?.awaited.at(-1);
+    const watermarks = this.task?.watermarks ?? {};
+    return {
+      ...super.status(),
+      lag,
+      ...(Object.keys(watermarks).length > 0 && { watermarks }),
+      ...(awaited && { waitingFor: this.context.progress.describe(awaited, this.partition) }),
+    };
   }
 
   /** Stable offsets show that the last owner's commit is decided, so the changelog ends that are looked up next include it. */
@@ -219,7 +230,7 @@ export class ActiveTask extends LocalTask {
     const { context, partition } = this;
     this.backfill = this.stores.activate();
     const host = this.createHost();
-    const { order } = context.watermarks;
+    const { order } = context.progress;
     const task = this.subtopology.createTask(partition, host, {
       cacheBytesMax: this.cacheBytesMax,
       idleMsMax: context.options.taskIdleMsMax ?? 0,
@@ -233,14 +244,14 @@ export class ActiveTask extends LocalTask {
       confirmsInputs: true,
       outputWriters: order.outputWriters.get(this.subtopology.id),
       lookUpEnds: context.options.streamTime === "java" ? undefined : (onEnds) => this.lookUpEnds(onEnds),
-      forwardsEagerly: context.options.streamTime !== "java",
+      usesWatermarks: context.options.streamTime !== "java",
       mergedBytesMax: context.mergedBytesMax,
       ...context.untimely.taskOptions((topic, failure) =>
         this.sendDeadLetter(deadLetterRecord(topic, failure, Date.now())),
       ),
     });
     const { subtopology } = this;
-    this.unfollowWatermarks = context.watermarks.follow({ subtopology, partition, task, wake: host.wake });
+    this.unfollowProgress = context.progress.follow({ subtopology, partition, task, wake: host.wake });
     this.task = task;
     this.counted = { ...task.counters };
     this.writer = new TaskWriter(this.stores, context, (error, isCause) => {

@@ -8,7 +8,7 @@ import { asError, isTransient } from "../errors";
 import type { OffsetLookup } from "../reading/offset-lookup";
 import type { SharedReader } from "../reading/shared-reader";
 import type { UntimelyRecords } from "../time/untimely-records";
-import type { Watermarks } from "../time/watermarks";
+import type { ProgressWatch } from "../time/progress-watch";
 import type { OutputChecks } from "../topics/output-checks";
 import type { Topics } from "../topics/prepare-topics";
 import type { InputStarts } from "./input-starts";
@@ -26,7 +26,7 @@ export interface TaskContext {
   /** Undefined for a topology without stores. */
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;
-  readonly watermarks: Watermarks;
+  readonly progress: ProgressWatch;
   readonly untimely: UntimelyRecords;
   /** For each partition of an ordered repartition topic. */
   readonly mergedBytesMax: number;

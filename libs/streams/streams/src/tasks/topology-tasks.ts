@@ -35,7 +35,7 @@ export class TopologyTasks {
     // An instance that does not merge a topic by time can neither write it for one that does, nor continue that one's tasks.
     const ordered = plan.repartitionTopics
       .map(({ name }) => name)
-      .filter((name) => context.watermarks.order.writers.has(name))
+      .filter((name) => context.progress.order.writers.has(name))
       .sort();
     const version = createHash("sha256")
       .update(JSON.stringify([subtopologies, inputs, ...ordered]))

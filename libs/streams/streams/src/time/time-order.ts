@@ -28,6 +28,10 @@ export interface TimeOrder {
   readonly outputWriters: ReadonlyMap<number, number>;
   /** The subtopologies whose every update matters, because a later topology depends on time. They have no cache. */
   readonly eager: ReadonlySet<number>;
+  /** The subtopologies that write a topic whose readers wait for them. */
+  readonly awaited: ReadonlySet<number>;
+  /** Those among them whose watermarks close windows in later tasks. */
+  readonly feedingWindows: ReadonlySet<number>;
   /** What makes the order incomplete, and what to do about it. */
   readonly warnings: readonly string[];
 }
@@ -72,6 +76,8 @@ export class Chain {
     const partitionCounts = new Map(own.partitionCounts);
     const outputWriters = new Map<number, number>();
     const eager = new Set<number>();
+    const awaited = new Set<number>();
+    const feedingWindows = new Set<number>();
     const warnings: string[] = [];
     // A writer that depends on its own output would wait for itself, so it is left out.
     const trace = (topic: string): Upstream[] => {
@@ -115,8 +121,15 @@ export class Chain {
     };
     for (const part of merges(own) ? partsOf(own) : []) {
       const { subtopology, tasks } = part;
-      const feedsTime = ordersOutput && this.feedsTime(part);
+      const feedsTime = ordersOutput && this.reaches(part, (reader, isOutput) => reader.isTimed && isOutput);
       if (feedsTime && subtopology.stores.length > 0) eager.add(subtopology.id);
+      const writesOrdered = own.plan.repartitionTopics.some(
+        ({ name, isOrdered }) => isOrdered && subtopology.sinkTopics.includes(name),
+      );
+      if (feedsTime || writesOrdered) {
+        awaited.add(subtopology.id);
+        if (this.reaches(part, (reader) => reader.hasWindows)) feedingWindows.add(subtopology.id);
+      }
       for (const topic of subtopology.sourceTopics) {
         const internal = own.plan.repartitionTopics.find(({ name }) => name === topic);
         if (internal && (internal.isOrdered || (feedsTime && trace(topic).length > 0))) merge(topic, WRITERS_MAX);
@@ -139,17 +152,19 @@ export class Chain {
       partitionCounts,
       outputWriters,
       eager,
+      awaited,
+      feedingWindows,
       warnings,
     };
   }
 
-  /** Whether the results of the part reach, through an output topic, a part that depends on time. */
-  private feedsTime(first: Part): boolean {
+  /** Whether the results of the part reach such a reader. `isOutput`: it reads them from an output topic. */
+  private reaches(first: Part, matches: (reader: SubtopologyPlan, isOutput: boolean) => boolean): boolean {
     const reached = new Set([first]);
     for (const { link, subtopology } of reached) {
       for (const topic of subtopology.sinkTopics) {
         for (const reader of this.readers.get(topic) ?? []) {
-          if (reader.subtopology.isTimed && !isInternal(link, topic)) return true;
+          if (matches(reader.subtopology, !isInternal(link, topic))) return true;
           reached.add(reader);
         }
       }

@@ -106,6 +106,14 @@ function shapeOf(
   };
 }
 
+/** The lowest timestamp that the result of an open window can have. */
+function openFromMs({ windows }: Windowing, timeMs: number): number {
+  const closeMs = timeMs - windows.graceMs;
+  if (windows.kind === "time")
+    return (Math.floor((closeMs - windows.sizeMs) / windows.advanceMs) + 1) * windows.advanceMs;
+  return closeMs - (windows.kind === "session" ? windows.inactivityGapMs : windows.timeDifferenceMs);
+}
+
 export function aggregateStreams(aggregation: StreamAggregation, options: AnyMaterialized): TableFlow {
   const { kind, inputs, windowing } = aggregation;
   const first = inputs[0]!.grouping.flow;
@@ -129,7 +137,12 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
       parents: [flow.node],
       operator: operator(inputs[i]!.aggregator, i),
       stores: [store],
-      time: windowing && { graceMs, holdsResults: windowing.emitsOnClose },
+      time: windowing && {
+        graceMs,
+        holdsResults: windowing.emitsOnClose,
+        heldFromMs: (timeMs) => openFromMs(windowing, timeMs),
+        includesEnd: windowing.windows.kind !== "time",
+      },
     }),
   );
   const mergeName = isCogroup && graph.name("COGROUPKSTREAM-MERGE", stepName && `${stepName}-cogroup-merge`);

@@ -75,13 +75,19 @@ export function joinStreams(
       stores: [rightStore],
     }),
   ];
+  const waitMs = Math.max(0, windows.afterMs, type === "outer" ? windows.beforeMs : 0) + windows.graceMs;
   const sides = [thisName, otherName].map((sideName, i) =>
     graph.add({
       name: sideName,
       parents: [inputs[i]!],
       operator: operators[i]!,
       stores: [i === 0 ? rightStore : leftStore, ...(unmatched ? [unmatched] : [])],
-      time: { graceMs: windows.graceMs, holdsResults: unmatched !== undefined },
+      time: {
+        graceMs: windows.graceMs,
+        holdsResults: unmatched !== undefined,
+        heldFromMs: (timeMs) => timeMs - waitMs,
+        joinsStreams: true,
+      },
     }),
   );
   const node = graph.add({ name: `${name}-merge`, parents: sides, operator: passThrough });
@@ -119,7 +125,8 @@ export function joinTable(
           store: internalStore({ name: `${name}-Buffer`, ...requireSerdes(name, serdes, stream) }, "joinBuffer"),
         };
   const stores = buffer ? [buffer.store, ...view.stores] : view.stores;
-  const time = { graceMs, holdsResults: buffer !== undefined, looksUp: true };
+  const heldFromMs = buffer && ((timeMs: number) => timeMs - buffer.graceMs);
+  const time = { graceMs, heldFromMs, holdsResults: buffer !== undefined, looksUp: true };
   const node = addStep(
     stream,
     name,

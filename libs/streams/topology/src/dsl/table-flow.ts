@@ -1,4 +1,5 @@
 // What the DSL knows about a table while the topology is built, and the tables that need no second one.
+import type { Node, StepTime } from "../graph/graph";
 import { integerAtLeast, synchronous, TopologyError } from "../errors";
 import type { KeyValueFunction, ValueFunction } from "../operators/stateless";
 import { suppress, suppressedView, VERSION_3 } from "../operators/suppress";
@@ -125,6 +126,11 @@ export function stepNameOf({ name, store }: AnyDerived): string | undefined {
 
 const BUFFER_BYTES_DEFAULT = 64 * 1024 * 1024;
 
+/** The nearest windowed aggregations up to this step. */
+function windowsAt({ time, parents, source }: Node): StepTime[] {
+  return time?.includesEnd === undefined ? (source?.writer ? [source.writer] : parents).flatMap(windowsAt) : [time];
+}
+
 export function suppressTable(parent: TableFlow, options: UntilWindowCloses | UntilTimeLimit): TableFlow {
   const name = checkedName(options?.name, "The step suppress");
   const isFinal = "untilWindowCloses" in options;
@@ -142,14 +148,22 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
   );
   const limit = (option: string, value = Infinity) => (value === Infinity ? value : integerAtLeast(0, option, value));
   parent.sendOldValues(true);
+  const waitMs = isFinal ? parent.graceMs! : integerAtLeast(0, "timeLimitMs", options.timeLimitMs);
+  const windows = isFinal ? windowsAt(parent.node) : [];
+  const heldFromMs = (timeMs: number): number =>
+    windows.reduce(
+      (lowestMs, each) => Math.min(lowestMs, each.heldFromMs!(timeMs - waitMs + each.graceMs!)),
+      timeMs - waitMs,
+    );
   const operator = suppress({
     store,
     isFinal,
-    waitMs: isFinal ? parent.graceMs! : integerAtLeast(0, "timeLimitMs", options.timeLimitMs),
+    waitMs,
+    includesEnd: windows.some(({ includesEnd }) => includesEnd),
     recordsMax: limit("recordsMax", recordsMax),
     bytesMax: limit("bytesMax", bytesMax),
     emitsWhenFull: !isFinal && options.whenFull !== "fail",
   });
-  const node = addStep(parent, name, operator, { stores: [store], time: { holdsResults: true } });
+  const node = addStep(parent, name, operator, { stores: [store], time: { holdsResults: true, heldFromMs } });
   return { ...parent, node, storeName: undefined, view: () => suppressedView(parent.view(), store) };
 }

@@ -23,6 +23,18 @@ export interface Source {
   readonly writer?: Node | undefined;
 }
 
+export interface StepTime {
+  readonly graceMs?: number | undefined;
+  /** Whether it forwards some results only when its time has advanced. */
+  readonly holdsResults: boolean;
+  /** The lowest timestamp of a result that is not final at this time. */
+  readonly heldFromMs?: ((timeMs: number) => number) | undefined;
+  /** Whether the end of one of its windows is part of that window. */
+  readonly includesEnd?: boolean;
+  readonly looksUp?: boolean;
+  readonly joinsStreams?: boolean;
+}
+
 export interface NodeOptions {
   readonly name: string;
   /** The name in errors, if the application has named the step's store but not the step. */
@@ -34,10 +46,8 @@ export interface NodeOptions {
   readonly formats?: readonly Format[];
   readonly isAsync?: boolean;
   readonly isProcessor?: boolean;
-  /** Set if its results depend on the order of time. With `holdsResults`, it forwards some of them only when stream time has advanced. */
-  readonly time?:
-    | { readonly graceMs?: number | undefined; readonly holdsResults: boolean; readonly looksUp?: boolean }
-    | undefined;
+  /** Set if its results depend on the order of time. */
+  readonly time?: StepTime | undefined;
   /** Its parent reads a repartition topic, whose records it needs in the order of their timestamps. */
   readonly mergesWriters?: boolean;
   /** It holds records in the task's cache, although it has no store. */

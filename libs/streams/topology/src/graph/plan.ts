@@ -9,7 +9,7 @@ import { stagesOf } from "../task/stages";
 import { StreamTask } from "../task/stream-task";
 import type { Application } from "../task/task-scope";
 import { descendantsOf, type Feed, lanesOf, leadingTablesOf, leadsOf } from "../time/lanes";
-import { followersOf, type TimePlan, timePlanOf } from "../time/time-plan";
+import { type TimePlan, timePlanOf } from "../time/time-plan";
 import type { Graph, Node } from "./graph";
 import { connectedGroups, subtopologiesOf, usersOfStores } from "./subtopologies";
 
@@ -79,7 +79,7 @@ function viewOf(application: Application, store: StoreDefinition, bytes: ByteSto
     headers: NO_HEADERS,
     cache: { bytes: 0, bytesMax: 0 },
     horizonMs: Infinity,
-    hasLeadingRecords: false,
+    usesWatermarks: false,
     acceptTime() {},
     codec: (format) => application.codec(format),
     mark: (_name, value) => ({ value }),
@@ -124,8 +124,6 @@ function subtopologyPlan(
   const isTimed = time.timed.has(nodes);
   const graceMsMax = isTimed ? time.graceMsMax : undefined;
   const lanes = lanesOf(nodes, time.leads);
-  const followersAt = ({ source, children }: Feed) =>
-    time.ordered.has(source.source!.topics[0]!) ? followersOf(children, nodes) : [];
   const eagerStores = stores.filter((store) => time.eagerStores.has(store));
   const template = {
     id,
@@ -135,7 +133,6 @@ function subtopologyPlan(
     isTimed,
     graceMsMax,
     lanes,
-    followersAt,
     eagerStores,
     stages: stagesOf(nodes),
   };
@@ -145,15 +142,15 @@ function subtopologyPlan(
   const sinksOf = (some: Iterable<Node>) => namesOf([...some].flatMap((node) => node.sink?.topic ?? []));
   const laneOf = (feeds: readonly Feed[]): LanePlan => ({
     inputs: feeds.flatMap((feed) =>
-      namesOf([...feed.source.source!.topics]).map((topic) => {
-        return { topic, reading: feed.reading, releasesResults: followersAt(feed).length > 0 };
-      }),
+      namesOf([...feed.source.source!.topics]).map((topic) => ({ topic, reading: feed.reading })),
     ),
     sinkTopics: sinksOf(descendantsOf(feeds.flatMap(({ children }) => children))),
   });
   return {
     id,
     isTimed,
+    hasWindows: nodes.some(({ time }) => time?.heldFromMs !== undefined),
+    holdsResults: nodes.some(({ time }) => time?.holdsResults),
     lanes: lanes.feeds.map(laneOf),
     leadingTables: leadingTablesOf(nodes, lanes),
     sourceTopics: namesOf(nodes.flatMap((node) => node.source?.topics ?? [])),

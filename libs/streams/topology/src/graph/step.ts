@@ -1,7 +1,7 @@
 // What an operator sees of its task.
 import type { Header, OutputRecord, RecordFailure, TaskHost } from "../ports";
 import type { TopicRef } from "../serdes/codec";
-import type { OpenStore, RecordScope, StoreDefinition } from "../stores/definition";
+import type { Mark, OpenStore, RecordScope, StoreDefinition } from "../stores/definition";
 
 /** Takes one record. Its parts are separate arguments, so that a step allocates nothing to forward it. */
 export type Receiver = (key: unknown, value: unknown, timestampMs: number, headers: readonly Header[]) => void;
@@ -19,11 +19,11 @@ export interface TaskContext extends RecordScope {
   readonly taskId: string;
   readonly partition: number;
   readonly nowMs: number;
-  /** See `TaskOptions`. */
-  readonly forwardsEagerly: boolean;
   streamTimeMs: number;
-  /** The horizon of each lane; undefined with one lane. Work that has waited must see those of its own turn. */
-  horizons: readonly number[] | undefined;
+  /** The highest timestamp that is not suspected to come from a wrong clock. */
+  readonly trustedMs: number;
+  /** The steps that have no space for the results of records that are ahead of the watermark. Such records wait meanwhile. */
+  readonly crowded: Set<Step>;
   readonly counters: { droppedInvalid: number };
   /** Counts and reports that the current record has come too late for a step. */
   dropLate(step: string, timestampMs: number): void;
@@ -31,8 +31,8 @@ export interface TaskContext extends RecordScope {
   dropNull(step: string, missing: "key" | "value"): void;
   /** Whether a timestamp is too far ahead of the clock and of stream time to be believed. */
   isFuture(timestampMs: number): boolean;
-  /** The header that names this task in the records of a topic; undefined if no reader merges the topic's writers by time. */
-  writerHeader(topic: TopicRef, isAhead: boolean): Header | undefined;
+  /** By code, the header that names this task in the records of a topic; undefined if no reader merges the topic's writers by time. */
+  writerHeaders(topic: TopicRef): ((code: number) => Header) | undefined;
   store<S extends OpenStore>(definition: StoreDefinition<S>): S;
   globalStore(name: string): OpenStore | undefined;
   /** State that several steps share, created once for each task. */
@@ -71,6 +71,14 @@ export interface OrderedQueue {
   poll(): void;
 }
 
+/** How a step follows its watermark without records. */
+export interface Timer {
+  /** The step has forwarded all results that were due at this time. */
+  readonly time: Mark;
+  holdsResults(): boolean;
+  advance(timeMs: number): void;
+}
+
 export interface Step {
   readonly task: TaskContext;
   /** The name in errors. */
@@ -83,10 +91,9 @@ export interface Step {
   schedule(intervalMs: number, type: PunctuationType, punctuate: (timestampMs: number) => void): Cancellable;
   /** Runs when all steps exist, parents first. */
   onStart(start: () => void): void;
-  /** Runs when the upstream tasks have reached a time, although no record with that timestamp has come to this task. */
-  onWatermark(listener: (timeMs: number) => void): void;
-  /** For a listener that another step calls: the result runs with the time of this step. */
-  inOwnLane(listener: (timeMs: number) => void): (timeMs: number) => void;
+  onWatermark(timer: Timer): void;
+  /** A processor calls it before it forwards a record. `isChosen`: the timestamp is not that of its input. */
+  beforeForward(timestampMs: number, isChosen: boolean): void;
   /** Runs when the caches are flushed, for a step that holds records back. It returns whether it has forwarded any. */
   onFlush(flush: () => boolean): void;
   onClose(close: () => void): void;

@@ -9,7 +9,7 @@ export class FinalResults {
   /** The close time up to which windows were emitted. Java commits it under the store's name too. */
   private readonly emitted: Mark;
   /** No window closes before this time has been passed. */
-  private dueMs = -Infinity;
+  private dueMs = Infinity;
 
   /** A window with the time T in the store is closed when the close time has reached T + `closesAfterMs`. */
   constructor(
@@ -19,6 +19,16 @@ export class FinalResults {
     private readonly closesAfterMs: number,
   ) {
     this.emitted = step.task.mark(storeName, -1);
+    const [first] = store.current().idsByTime(this.openFromMs);
+    if (first !== undefined) this.add(store.layout.timeOf(first));
+  }
+
+  get hasOpenWindows(): boolean {
+    return this.dueMs < Infinity;
+  }
+
+  private get openFromMs(): number {
+    return this.emitted.value < 0 ? 0 : this.emitted.value - this.closesAfterMs + 1;
   }
 
   /** Notes a window that was written. */
@@ -29,7 +39,7 @@ export class FinalResults {
   emit(closeMs: number, headers: readonly Header[]): void {
     const { store, emitted, closesAfterMs } = this;
     if (closeMs <= emitted.value) return;
-    const fromMs = emitted.value < 0 ? 0 : emitted.value - closesAfterMs + 1;
+    const fromMs = this.openFromMs;
     emitted.value = closeMs;
     if (closeMs < this.dueMs) return;
     this.dueMs = Infinity;

@@ -133,6 +133,7 @@ class Context implements ProcessorContext<unknown, unknown> {
     if (!Number.isSafeInteger(forwardedMs) || forwardedMs < 0)
       throw new RangeError(`${forwardedMs} is not a timestamp`);
     if (forwardedMs !== timestampMs) task.acceptTime(forwardedMs);
+    this.step.beforeForward(forwardedMs, forwardedMs !== timestampMs || this.key === NO_RECORD);
     receiver(this.keepsKey ? this.key : record.key, record.value, forwardedMs, record.headers ?? headers);
     // A later processor may have changed them.
     task.timestampMs = timestampMs;

@@ -5,8 +5,7 @@ import type { Operator, OrderedQueue, Receiver, Step } from "../graph/step";
 import type { Header } from "../ports";
 import type { Codec, Formats } from "../serdes/codec";
 import { type BuiltInSerde, defined, kept, type SerdeContext } from "../serdes/serde";
-import { advanceTime, type Mark } from "../stores/definition";
-import { sentTimeMark } from "../time/writer-header";
+import { AHEAD_CODE, codeOfDistance } from "../time/writer-header";
 
 /** Chooses the topic of each record. The topic must exist. */
 export type TopicNameExtractor<K, V> = (
@@ -57,11 +56,13 @@ class Sink {
   private readonly keys: BuiltInSerde<unknown>;
   private readonly values: BuiltInSerde<unknown>;
   /** For a topic whose readers merge its writers by time. */
-  private readonly writer: { readonly sentTime: Mark; readonly inTime: Header; readonly ahead: Header } | undefined;
+  private readonly writerHeaders: ((code: number) => Header) | undefined;
   /** Created when a serializer first returns a promise. */
   private queue: OrderedQueue | undefined;
   /** Takes the place of `write` from then on. */
   limitedWrite: Receiver | undefined;
+  /** The watermark while the step is receiving a record. */
+  receivedAtMs = -1;
 
   constructor(
     private readonly step: Step,
@@ -72,18 +73,10 @@ class Sink {
     this.valueCodec = step.task.codec(options.formats.value);
     this.keys = this.keyCodec.serde;
     this.values = this.valueCodec.serde;
-    const { task } = step;
-    const { topic } = options.formats.key;
-    const inTime = options.topicOf ? undefined : task.writerHeader(topic, false);
-    if (inTime === undefined) return;
-    this.writer = {
-      sentTime: task.mark(sentTimeMark(task.applicationId, this.topic), -1),
-      inTime,
-      ahead: task.writerHeader(topic, true)!,
-    };
+    this.writerHeaders = options.topicOf ? undefined : step.task.writerHeaders(options.formats.key.topic);
   }
 
-  write(key: unknown, value: unknown, timestampMs: number, shared: readonly Header[]): void {
+  write(key: unknown, value: unknown, timestampMs: number, shared: readonly Header[], watermarkMs: number): void {
     const { topicOf, partitioner } = this.options;
     const topic = topicOf ? synchronous(topicOf(key, value, { timestampMs, headers: shared })) : this.topic;
     if (typeof topic !== "string") throw new TypeError(`its function returned ${topic} instead of a topic name`);
@@ -95,10 +88,21 @@ class Sink {
     const isKeyPending = isPromise(keyData);
     if (isKeyPending) abandon(keyData);
     const valueData = serialize(this.values, value, contextOf(this.valueCodec, topic, headers));
+    const { task } = this.step;
+    const writer = this.writerHeaders?.(
+      timestampMs > task.trustedMs ? AHEAD_CODE : codeOfDistance(timestampMs - watermarkMs),
+    );
     if (isKeyPending || isPromise(valueData) || (this.queue && !this.queue.isIdle)) {
-      this.sendLater(topic, partitions, Promise.all([keyData, kept(this.values, valueData)]), timestampMs, headers);
+      this.sendLater(
+        topic,
+        partitions,
+        Promise.all([keyData, kept(this.values, valueData)]),
+        timestampMs,
+        headers,
+        writer,
+      );
     } else {
-      this.send(topic, partitions, keyData as Data, valueData as Data, timestampMs, headers);
+      this.send(topic, partitions, keyData as Data, valueData as Data, timestampMs, headers, writer);
     }
   }
 
@@ -121,16 +125,18 @@ class Sink {
     data: Promise<[Data, Data]>,
     timestampMs: number,
     headers: Header[],
+    writer: Header | undefined,
   ): void {
     const { task, label } = this.step;
     const queue = (this.queue ??= this.step.queue());
-    this.limitedWrite ??= queue.limited(label, (...record) => this.write(...record));
+    // A record that has waited for space must not carry the watermark of a later one.
+    this.limitedWrite ??= queue.limited(label, (...record) => this.write(...record, this.receivedAtMs));
     const complete = queue.reserve();
     void Promise.allSettled([data]).then(([result]) => {
       complete(() => {
         try {
           if (result.status === "rejected") throw result.reason;
-          this.send(topic, partitions, result.value[0], result.value[1], timestampMs, headers);
+          this.send(topic, partitions, result.value[0], result.value[1], timestampMs, headers, writer);
         } catch (error) {
           task.fail("serialization", label, error);
         }
@@ -146,14 +152,12 @@ class Sink {
     value: Data,
     timestampMs: number,
     headers: Header[],
+    writer: Header | undefined,
   ): void {
     const { task } = this.step;
     checkedData(key);
     checkedData(value);
-    if (this.writer) {
-      const { sentTime, inTime, ahead } = this.writer;
-      headers.push(timestampMs <= advanceTime(sentTime, timestampMs, task) ? inTime : ahead);
-    }
+    if (writer) headers.push(writer);
     if (partitions) {
       for (const partition of partitions) task.send({ topic, partition, timestampMs, key, value, headers });
       return;
@@ -171,8 +175,10 @@ export function sink(options: SinkOptions): Operator {
   return (step) => {
     const instance = new Sink(step, options);
     return (key, value, timestampMs, headers) => {
-      if (instance.limitedWrite) instance.limitedWrite(key, value, timestampMs, headers);
-      else instance.write(key, value, timestampMs, headers);
+      if (!instance.limitedWrite) return instance.write(key, value, timestampMs, headers, step.task.horizonMs);
+      instance.receivedAtMs = step.task.horizonMs;
+      instance.limitedWrite(key, value, timestampMs, headers);
+      instance.receivedAtMs = -1;
     };
   };
 }

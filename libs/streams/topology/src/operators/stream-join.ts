@@ -37,7 +37,7 @@ export function joinWindow(definition: StoreDefinition<WindowRecords>): Operator
 export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
   const { windows, joiner } = join;
   const openUnmatched = (task: TaskContext) =>
-    join.unmatched && new UnmatchedRecords(task.store(join.unmatched), windows);
+    join.unmatched && new UnmatchedRecords(task.store(join.unmatched), windows, task.usesWatermarks);
 
   const emitClosed = ({ task, forward, label }: Step, streamTimeMs: number, headers: readonly Header[]) => {
     task.shared(openUnmatched)!.emitClosed(streamTimeMs, ({ key: storeKey, isLeft, timestampMs, data }) => {
@@ -65,13 +65,18 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
       const beforeMs = isLeft ? windows.beforeMs : windows.afterMs;
       const afterMs = isLeft ? windows.afterMs : windows.beforeMs;
       const combine: Joiner = isLeft ? joiner : (value, partner, key) => joiner(partner, value, key);
-      if (unmatched) step.onWatermark((timeMs) => emitClosed(step, advanceTime(streamTime, timeMs, task), NO_HEADERS));
+      const advance = (timeMs: number, headers = NO_HEADERS): void => {
+        advanceTime(streamTime, timeMs, task);
+        if (task.usesWatermarks && unmatched?.isDue(isLeft, streamTime.value))
+          emitClosed(step, streamTime.value, headers);
+      };
+      step.onWatermark({ time: streamTime, holdsResults: () => unmatched?.isEmpty === false, advance });
       return (key, value, timestampMs, headers) => {
-        advanceTime(streamTime, timestampMs, task);
+        advance(timestampMs, headers);
         if (value === null || (key === null && !isOuter))
           return task.dropNull(step.label, value === null ? "value" : "key");
         if (key === null) return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
-        if (timestampMs === streamTime.value && unmatched?.isDue(isLeft, timestampMs))
+        if (!task.usesWatermarks && timestampMs === streamTime.value && unmatched?.isDue(isLeft, timestampMs))
           emitClosed(step, timestampMs, headers);
         const storeKey = other.keys.storeKey(key);
         const toMs = Math.max(0, timestampMs + afterMs);

@@ -28,7 +28,7 @@ export interface StreamTableJoin {
 
 /** Delays records by the grace period, in timestamp order (KIP-923). An id is a zero, the timestamp, the key and a sequence number. */
 function delayed(
-  { task, label, onWatermark, inOwnLane }: Step,
+  { task, label, onWatermark }: Step,
   { store: definition, graceMs }: GraceBuffer,
   versions: VersionedRecords | undefined,
   join: Receiver,
@@ -36,8 +36,9 @@ function delayed(
   const store = task.store(definition);
   const streamTime = task.mark(`${definition.name}#time`, -1);
   const sequence = task.mark(`${definition.name}#sequence`, 0);
+  const [first] = store.layout.bytes.range({});
   /** No buffered record is older. */
-  let firstMs = 0;
+  let firstMs = first ? int64OfKey(first[0], 1) : Infinity;
 
   const release = (untilMs: number) => {
     const { record } = task;
@@ -66,13 +67,13 @@ function delayed(
     const untilMs = advanceTime(streamTime, timeMs, task) - graceMs;
     if (firstMs <= untilMs) release(untilMs);
   };
-  onWatermark(advance);
+  onWatermark({ time: streamTime, holdsResults: () => firstMs < Infinity, advance });
   // In Java, only the stream ends the wait, so the last records before a pause can outlast the table's history.
   const followTable = (versionMs: number) => {
     const untilMs = Math.min(versionMs - 1, task.horizonMs) - graceMs;
     if (firstMs <= untilMs) release(untilMs);
   };
-  if (task.forwardsEagerly) versions?.beforeVersion(inOwnLane(followTable));
+  if (task.usesWatermarks) versions?.beforeVersion(followTable);
 
   return (key, value, timestampMs, headers) => {
     if (key === null || timestampMs < streamTime.value - graceMs) return join(key, value, timestampMs, headers);

@@ -2,7 +2,7 @@
 // Source: KTableSuppressProcessorSupplier, InMemoryTimeOrderedKeyValueChangeBuffer.
 import { bytesOfKey } from "../bytes/text";
 import { StreamsError } from "../errors";
-import type { Operator, Step } from "../graph/step";
+import type { Operator, Step, Timer } from "../graph/step";
 import type { Header, StoreKey } from "../ports";
 import { type Change, change } from "../serdes/change";
 import type { Windowed } from "../serdes/windowed";
@@ -18,6 +18,8 @@ export interface Suppression {
   /** How long an update waits: from the end of its window if `isFinal`, and otherwise from the key's first buffered update. */
   readonly waitMs: number;
   readonly isFinal: boolean;
+  /** Whether a record at the end of a window still changes it. Java emits such a window 1 ms too early, and then again. */
+  readonly includesEnd: boolean;
   readonly recordsMax: number;
   readonly bytesMax: number;
   readonly emitsWhenFull: boolean;
@@ -43,9 +45,10 @@ interface Slot {
 }
 
 /** The records are in the store. Their order is in memory. */
-class SuppressionBuffer {
+class SuppressionBuffer implements Timer {
   private readonly store: InternalRecords;
-  private readonly streamTime: Mark;
+  readonly time: Mark;
+  private readonly waitMs: number;
   private readonly slots = new Map<StoreKey, Slot>();
   private readonly order = new Heap<Slot>(
     (a, b) => a.bufferMs < b.bufferMs || (a.bufferMs === b.bufferMs && a.id < b.id),
@@ -59,11 +62,13 @@ class SuppressionBuffer {
   ) {
     this.store = step.task.store(options.store);
     this.store.onCommit = () => this.logChanges();
-    this.streamTime = step.task.mark(`${options.store.name}#time`, -1);
+    this.waitMs = options.waitMs + Number(options.includesEnd && step.task.usesWatermarks);
+    this.time = step.task.mark(`${options.store.name}#time`, -1);
     for (const [id, stored] of this.store.layout.bytes.range({})) {
       const buffered = decodeBuffered(valueOf(stored));
       this.account(id, buffered.bufferMs, sizeOf(id, buffered, buffered.oldValue === buffered.priorValue));
     }
+    this.reportSpace();
   }
 
   process(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
@@ -78,8 +83,21 @@ class SuppressionBuffer {
   }
 
   advance(timeMs: number): void {
-    const untilMs = advanceTime(this.streamTime, timeMs, this.step.task) - this.options.waitMs;
+    const untilMs = advanceTime(this.time, timeMs, this.step.task) - this.waitMs;
     while ((this.order.peek()?.bufferMs ?? Infinity) <= untilMs) this.emitFirst();
+    this.reportSpace();
+  }
+
+  holdsResults(): boolean {
+    return this.slots.size > 0;
+  }
+
+  /** A cache can deliver any number of records at once, so a limit on their number leaves no reserve. */
+  private reportSpace(): void {
+    const { recordsMax, bytesMax, emitsWhenFull } = this.options;
+    const { crowded, cache } = this.step.task;
+    if (!emitsWhenFull && (recordsMax < Infinity || this.bytes + cache.bytesMax > bytesMax / 2)) crowded.add(this.step);
+    else if (crowded.size > 0) crowded.delete(this.step);
   }
 
   private put(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
@@ -159,7 +177,7 @@ class SuppressionBuffer {
 export function suppress(options: Suppression): Operator {
   return (step) => {
     const buffer = new SuppressionBuffer(step, options);
-    step.onWatermark((timeMs) => buffer.advance(timeMs));
+    step.onWatermark(buffer);
     return (key, changed, timestampMs, headers) => buffer.process(key, changed as Change, timestampMs, headers);
   };
 }

@@ -25,9 +25,13 @@ export function openWindows<S extends SegmentedRecords>(
   const writer = new TableWriter(step, store, oldValues, emitsOnClose);
   const streamTime = step.task.mark(`${store.name}#time${input}`, -1);
   const finals = emitsOnClose ? new FinalResults(step, writer.store, store.name, closesAfterMs) : undefined;
-  step.onWatermark((timeMs) => {
-    const closeMs = advanceTime(streamTime, timeMs, step.task) - graceMs;
-    finals?.emit(closeMs, NO_HEADERS);
+  step.onWatermark({
+    time: streamTime,
+    holdsResults: () => finals?.hasOpenWindows === true,
+    advance(timeMs) {
+      const closeMs = advanceTime(streamTime, timeMs, step.task) - graceMs;
+      finals?.emit(closeMs, NO_HEADERS);
+    },
   });
   return { writer, streamTime, finals };
 }

@@ -29,19 +29,29 @@ export interface Unmatched {
 
 export class UnmatchedRecords {
   /**
-   * The store is not searched until the window of this timestamp has closed. As in Java, it is that of the last record that a search
-   * has seen, so searches are rare and results may come up to a window later than they could.
+   * Java does not search the store until the window of this timestamp has closed. It is that of the last record that a search has seen,
+   * so results may come up to a window later than they could.
    */
   private nextMs = Infinity;
+  /** For the right and the left side: no record of it is older. */
+  private readonly firstMs: [number, number] = [Infinity, Infinity];
 
   constructor(
     private readonly store: InternalRecords,
     private readonly windows: JoinWindows,
+    /** Whether a record is emitted as soon as its window closes. */
+    private readonly isPunctual: boolean,
   ) {
     for (const [id] of store.layout.bytes.range({})) {
       this.nextMs = int64OfKey(id, 0);
       break;
     }
+    this.firstMs.fill(this.nextMs);
+  }
+
+  /** Records that have found a partner may still count until their windows close. */
+  get isEmpty(): boolean {
+    return this.firstMs[0] === Infinity && this.firstMs[1] === Infinity;
   }
 
   add({ key, isLeft, timestampMs, data }: Unmatched): void {
@@ -56,6 +66,7 @@ export class UnmatchedRecords {
       .raw(data);
     this.store.putBytes(id, list.finish(), timestampMs, NO_HEADERS);
     this.nextMs = Math.min(this.nextMs, timestampMs);
+    this.firstMs[isLeft ? 1 : 0] = Math.min(this.firstMs[isLeft ? 1 : 0], timestampMs);
   }
 
   /** Forgets records that have found a partner. */
@@ -65,10 +76,36 @@ export class UnmatchedRecords {
   }
 
   isDue(isLeft: boolean, streamTimeMs: number): boolean {
-    return this.isClosed(this.nextMs, isLeft, streamTimeMs);
+    if (!this.isPunctual) return this.isClosed(this.nextMs, isLeft, streamTimeMs);
+    return this.isClosed(this.firstMs[0], false, streamTimeMs) || this.isClosed(this.firstMs[1], true, streamTimeMs);
   }
 
   emitClosed(streamTimeMs: number, emit: (record: Unmatched) => void): void {
+    if (!this.isPunctual) return this.emitAsJava(streamTimeMs, emit);
+    // Sides that wait equally long are emitted together, in the order of time.
+    const { beforeMs, afterMs } = this.windows;
+    for (const sides of beforeMs === afterMs ? [[0, 1]] : [[0], [1]]) {
+      const fromMs = Math.min(...sides.map((side) => this.firstMs[side]!));
+      if (!this.isClosed(fromMs, sides[0] === 1, streamTimeMs)) continue;
+      for (const side of sides) this.firstMs[side] = Infinity;
+      for (const [id, stored] of this.store.layout.bytes.range({ from: int64Key(fromMs) })) {
+        const timestampMs = int64OfKey(id, 0);
+        if (!this.isClosed(timestampMs, sides[0] === 1, streamTimeMs)) {
+          for (const side of sides) this.firstMs[side] = timestampMs;
+          break;
+        }
+        if (sides.includes(id.charCodeAt(8))) this.emitEntry(id, stored, streamTimeMs, emit);
+      }
+    }
+  }
+
+  private emitEntry(id: StoreKey, stored: Uint8Array, streamTimeMs: number, emit: (record: Unmatched) => void): void {
+    const [key, isLeft, timestampMs] = [id.slice(9), id[8] === "\x01", int64OfKey(id, 0)];
+    for (const item of itemsOf(stored)) emit({ key, isLeft, timestampMs, data: item.slice(1) });
+    this.store.putBytes(id, null, streamTimeMs, NO_HEADERS);
+  }
+
+  private emitAsJava(streamTimeMs: number, emit: (record: Unmatched) => void): void {
     let isLeftOpen = false;
     let isRightOpen = false;
     this.nextMs = Infinity;
@@ -80,8 +117,7 @@ export class UnmatchedRecords {
       if (isLeftOpen && isRightOpen) return;
       const isLeft = id[8] === "\x01";
       if (this.isClosed(timestampMs, isLeft, streamTimeMs)) {
-        for (const item of itemsOf(stored)) emit({ key: id.slice(9), isLeft, timestampMs, data: item.slice(1) });
-        this.store.putBytes(id, null, streamTimeMs, NO_HEADERS);
+        this.emitEntry(id, stored, streamTimeMs, emit);
         continue;
       }
       if (isLeft) isLeftOpen = true;

@@ -35,6 +35,10 @@ export interface SubtopologyPlan {
   readonly usesCache: boolean;
   /** Whether results depend on the order in which its tasks take their records. */
   readonly isTimed: boolean;
+  /** Whether a step has windows, a grace period or a time limit. */
+  readonly hasWindows: boolean;
+  /** Whether such a step forwards results only when its watermark has advanced. */
+  readonly holdsResults: boolean;
   /** The groups of inputs that a task merges by time. There are several only if a repartition topic leads back to the subtopology. */
   readonly lanes: readonly LanePlan[];
   /** The tables without versions in which a join after such a topic may find rows that are newer than its record. */
@@ -53,8 +57,6 @@ export interface LaneInput {
   readonly topic: string;
   /** Tells apart the lanes that read the same topic. */
   readonly reading: number;
-  /** Whether its watermark releases results that the task holds back, such as those of windows that close. */
-  readonly releasesResults: boolean;
 }
 
 export interface InternalTopic {

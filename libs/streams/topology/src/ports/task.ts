@@ -66,10 +66,25 @@ export interface WriterProgress {
   /** Its id. */
   readonly writer: number;
   readonly fromOffset: number;
-  /** The highest timestamp that it has committed to any partition of the topic. */
+  /** Its watermark. */
   readonly timeMs: number;
-  /** Set if it is idle. It then delays no record before these offsets of the reader's inputs, and no watermark up to this time. */
-  readonly idle: { readonly offsets: ReadonlyMap<string, number>; readonly timeMs: number } | undefined;
+  /** It has processed all input that was written before this cut, so the records before the cut do not wait for it. */
+  readonly passed: InputCut | undefined;
+  /** As `passed`, and no task up to this one holds results. */
+  readonly emptied: InputCut | undefined;
+  /** Unless it is active, its watermark stands still. An idle task holds no results either, so time continues without it. */
+  readonly activity: "active" | "holding" | "idle";
+}
+
+/** The inputs of a task at one moment, by topic: the end of the partition, and the highest watermark among its writers. */
+export type InputCut = ReadonlyMap<string, { readonly offset: number; readonly timeMs: number }>;
+
+/** An input partition that still ends at this offset has reached this time. */
+export interface IdleInput {
+  /** Otherwise the time is that of the other partitions of its topic. */
+  readonly followsClock: boolean;
+  readonly offset: number;
+  readonly timeMs: number;
 }
 
 /** What a task needs from one of its input partitions. */
@@ -104,10 +119,10 @@ export interface TaskOptions {
    */
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
   /**
-   * Whether the tables before a window, or before the table of a stream's join, forward every update, instead of caching it as in Java.
-   * The time of a versioned table then also ends the grace period of a join with it.
+   * Whether each step follows a watermark, instead of the highest timestamp that it has seen as in Java. The tables before a window, or
+   * before the table of a stream's join, then forward every update instead of caching it.
    */
-  readonly forwardsEagerly?: boolean | undefined;
+  readonly usesWatermarks?: boolean | undefined;
   /** Keeps two faults of Java: `suppress` retracts values that it never forwarded, and a cache does not retract an expired window. */
   readonly retractsAsJava?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
@@ -156,8 +171,15 @@ export interface Task {
   readonly awaited: readonly { readonly topic: string; readonly writer: number | undefined }[];
   /** Reports the progress of the tasks that write an ordered topic. */
   reportWriters(topic: string, writers: readonly WriterProgress[], reading?: number): void;
-  /** The inputs had these ends while no upstream task was unknown. Returns whether this or a report gives `process` new work. */
+  reportIdle(topic: string, idle: IdleInput): void;
+  /** The inputs had these ends while no upstream task was unknown. Returns whether this or a report lets a record continue. */
   confirm(endOf: (topic: string) => number): boolean;
+  /** Applies the reports to the watermarks of the inputs. Returns whether one has moved, so that `process` has new work. */
+  updateWatermarks(nowMs: number): boolean;
+  /** By step, for those that depend on time; -1 if it is unknown. */
+  readonly watermarks: Readonly<Record<string, number>>;
+  /** Whether any result waits for a watermark. */
+  readonly holdsResults: boolean;
   /**
    * Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count.
    * It ends early when `isOverdue`, which is called after each record, returns true.

@@ -16,12 +16,17 @@ export function triggerOf(record: InputRecord | ReleasedRecord | undefined): Inp
 /** A number that is committed with the task's offsets, such as the stream time of an operator. */
 export interface Mark {
   value: number;
+  /** For a stream time: the highest timestamp that was ahead of the watermark. It is not committed. */
+  aheadMs?: number;
 }
 
-/** Advances the stream time of an operator by a record, and returns it. */
+/** Advances the stream time of an operator by a record, as far as the horizon permits, and returns it. */
 export function advanceTime(streamTime: Mark, timestampMs: number, scope: RecordScope): number {
   const { horizonMs } = scope;
-  if (scope.hasLeadingRecords) timestampMs = Math.min(timestampMs, horizonMs);
+  if (scope.usesWatermarks) {
+    timestampMs = Math.max(timestampMs, streamTime.aheadMs ?? -1);
+    if (timestampMs > horizonMs) [streamTime.aheadMs, timestampMs] = [timestampMs, horizonMs];
+  }
   if (timestampMs > streamTime.value && timestampMs <= horizonMs) streamTime.value = timestampMs;
   return streamTime.value;
 }
@@ -42,10 +47,9 @@ export interface RecordScope {
   readonly cache: CacheBudget;
   /** See `TaskOptions`. */
   readonly retractsAsJava?: boolean;
-  /** A record with a later timestamp is ahead of time: it is processed, but it closes no window and makes nothing expire. */
+  /** No window closes and nothing expires after this time: the watermark of the current step, or else the highest credible timestamp. */
   readonly horizonMs: number;
-  /** Whether the current step also gets the records of a leading lane. They are usually ahead, and advance its time to the horizon. */
-  readonly hasLeadingRecords: boolean;
+  readonly usesWatermarks: boolean;
   /** Moves the horizon to a timestamp that the application has chosen, unless it is in the future. */
   acceptTime(timestampMs: number): void;
   codec(format: Format): Codec;
@@ -77,6 +81,8 @@ export interface OpenStore {
   readonly api: StoreView | undefined;
   /** Writes and forwards the cached updates. Returns whether there were any. */
   flushCache(): boolean;
+  /** Whether later steps receive its updates only when the cache is flushed. */
+  readonly delaysUpdates?: boolean;
   /** From now on, the cache delays no update. */
   forwardAtOnce?(): void;
   /** Drops clean cache entries until this fraction of the cache's size is left. */

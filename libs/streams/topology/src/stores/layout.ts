@@ -7,7 +7,7 @@ export type StoredEntry = readonly [id: StoreKey, stored: Uint8Array];
 
 export interface Horizon {
   readonly horizonMs: number;
-  readonly hasLeadingRecords: boolean;
+  readonly usesWatermarks: boolean;
 }
 
 export interface Layout {
@@ -23,8 +23,19 @@ export interface Layout {
 /** Marks the changelog record of a write that was ahead of time, so that it makes nothing expire when it is restored either. */
 export const AHEAD: Header = { name: "moldau.ahead", value: null };
 
-export function wasAhead(headers: readonly Header[]): boolean {
-  return headers.at(-1)?.name === AHEAD.name;
+/** As `AHEAD`, with the watermark, by which a restored store expires its entries although all of its records may be ahead. */
+export function aheadOf({ horizonMs, usesWatermarks }: Horizon): Header {
+  if (!usesWatermarks) return AHEAD;
+  const value = new Uint8Array(8);
+  writeInt64(value, 0, horizonMs);
+  return { name: AHEAD.name, value };
+}
+
+/** The horizon at the time of a write that was ahead of it. */
+export function horizonIn(headers: readonly Header[]): Horizon | undefined {
+  const last = headers.at(-1);
+  if (last?.name !== AHEAD.name) return undefined;
+  return { horizonMs: last.value?.length === 8 ? readInt64(last.value, 0) : -1, usesWatermarks: true };
 }
 
 /** A stored value is the record's timestamp followed by its value. */
@@ -75,7 +86,7 @@ export function restoreInto(layout: Layout, records: readonly InputRecord[]): vo
   for (const { key, value, timestampMs, headers } of records) {
     if (key === null) continue;
     const id = toStoreKey(key);
-    if (!wasAhead(headers)) layout.observe(id);
+    layout.observe(id, horizonIn(headers));
     layout.write(id, stamp(timestampMs, value));
   }
   layout.checkpoint();

@@ -9,7 +9,7 @@ import {
   type StoreContext,
   triggerOf,
 } from "./definition";
-import { AHEAD, type Layout, stamp, timestampOf, valueOf } from "./layout";
+import { aheadOf, type Layout, stamp, timestampOf, valueOf } from "./layout";
 
 /** An update of a store by a record. */
 export interface Update {
@@ -110,6 +110,10 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     return timestampMs;
   }
 
+  get delaysUpdates(): boolean {
+    return this.isCached && this.listener !== undefined && !this.forwardsAtOnce;
+  }
+
   forwardAtOnce(): void {
     this.forwardsAtOnce = true;
   }
@@ -176,7 +180,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     this.admit?.(id, data, timestampMs, headers);
     const isInTime = this.layout.observe(id, this.scope);
     this.layout.write(id, stamp(timestampMs, data));
-    this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
+    this.log(id, data, timestampMs, isInTime ? headers : [...headers, aheadOf(this.scope)]);
   }
 
   /** The layout with all cached updates in it, for a range query. */
@@ -258,7 +262,7 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     this.measure(entry);
     if (this.listener && data === null && old === null) return;
     const isInTime = this.layout.observe(id, this.scope);
-    this.log(id, data, timestampMs, isInTime ? NO_HEADERS : [AHEAD]);
+    this.log(id, data, timestampMs, isInTime ? NO_HEADERS : [aheadOf(this.scope)]);
     if (!this.listener) return;
     const oldValue = this.sendsOldValues ? this.values.decode(old) : null;
     this.listener(id, change(exact ?? this.values.decode(data), oldValue), timestampMs, headers);

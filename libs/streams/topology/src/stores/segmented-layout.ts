@@ -143,7 +143,7 @@ export class SegmentedLayout implements Layout {
 
   observeTime(timeMs: number, scope?: Horizon): boolean {
     if (scope !== undefined && timeMs > scope.horizonMs) {
-      if (scope.hasLeadingRecords) this.observedMs = Math.max(this.observedMs, scope.horizonMs);
+      if (scope.usesWatermarks) this.observedMs = Math.max(this.observedMs, scope.horizonMs);
       return false;
     }
     if (timeMs > this.observedMs) this.observedMs = timeMs;

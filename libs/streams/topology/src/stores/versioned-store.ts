@@ -9,7 +9,7 @@ import type { ByteStore, ChangelogEntry, InputRecord, KeyValueEntry, StoreKey, V
 import type { Codec, Formats } from "../serdes/codec";
 import type { VersionedStore } from "./api";
 import { NO_HEADERS, type OpenStore, type StoreContext } from "./definition";
-import { AHEAD, wasAhead } from "./layout";
+import { AHEAD, aheadOf, horizonIn } from "./layout";
 import type { Update } from "./record-store";
 
 const META = "\0";
@@ -117,7 +117,9 @@ export class VersionedLayout {
   restore(records: readonly InputRecord[]): void {
     for (const { key, value, timestampMs, headers } of records) {
       if (key === null) continue;
-      const isAhead = wasAhead(headers);
+      const horizon = horizonIn(headers);
+      const isAhead = horizon !== undefined;
+      if (isAhead) this.advanceTo(horizon.horizonMs);
       if (headers.some(({ name }) => name === ACCEPTED[0]!.name))
         this.write(toStoreKey(key), value, timestampMs, isAhead);
       else this.put(toStoreKey(key), value, timestampMs, isAhead);
@@ -202,10 +204,10 @@ export class VersionedRecords implements OpenStore {
   put({ id, value, timestampMs }: Update): PutResult {
     const data = this.values.bytes(value);
     const { admit, log, scope } = this.context;
-    const headersAt = (timeMs: number) => (timeMs > scope.horizonMs ? [AHEAD] : NO_HEADERS);
+    const headersAt = (timeMs: number) => (timeMs > scope.horizonMs ? [aheadOf(scope)] : NO_HEADERS);
     admit?.(id, data, timestampMs, NO_HEADERS);
     for (const listener of this.listeners) listener(timestampMs);
-    if (scope.hasLeadingRecords) this.layout.advanceTo(Math.min(timestampMs, scope.horizonMs));
+    if (scope.usesWatermarks) this.layout.advanceTo(Math.min(timestampMs, scope.horizonMs));
     const result = this.layout.put(id, data, timestampMs, timestampMs > scope.horizonMs);
     // Compaction keeps the last record of a key, so unlike in Java that record is always the latest version.
     if (result !== "expired") log(id, data, timestampMs, headersAt(timestampMs));

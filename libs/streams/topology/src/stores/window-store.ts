@@ -5,7 +5,7 @@ import type { Window, Windowed } from "../serdes/windowed";
 import type { SessionStore, WindowStore } from "./api";
 import { DeferredWrites } from "./deferred-writes";
 import { type Mark, NO_HEADERS, type StoreContext } from "./definition";
-import { AHEAD, type StoredEntry } from "./layout";
+import { aheadOf, type StoredEntry } from "./layout";
 import { RecordStore } from "./record-store";
 import { SegmentedLayout } from "./segmented-layout";
 import { ValueSlabs } from "./value-slabs";
@@ -142,7 +142,7 @@ export class WindowRecords extends SegmentedRecords {
     this.admit?.(id, data, timestampMs, headers);
     const isInTime = this.layout.observeTime(startMs, this.scope);
     this.layout.append({ id, key, timeMs: startMs, tail }, this.slabs.stamp(timestampMs, data));
-    this.log(id, data, timestampMs, isInTime ? headers : [...headers, AHEAD]);
+    this.log(id, data, timestampMs, isInTime ? headers : [...headers, aheadOf(this.scope)]);
   }
 }
 

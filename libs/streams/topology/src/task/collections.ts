@@ -52,6 +52,12 @@ export class Heap<T> {
     items[at] = item;
   }
 
+  remove(item: T): T {
+    if (this.peek() === item) return this.pop()!;
+    for (const each of this.items.splice(0)) if (each !== item) this.push(each);
+    return item;
+  }
+
   pop(): T | undefined {
     const { items } = this;
     const last = items.pop();

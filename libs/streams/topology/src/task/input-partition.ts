@@ -5,6 +5,8 @@
 // keeps its own next offset. The reader returns there when the task needs the queue again, so memory is bounded and no writer is paused.
 import { assert } from "@moldau/base";
 import type { InputRecord, WriterProgress } from "../ports";
+import type { SourceTime } from "../time/source-time";
+import { Watermark } from "../time/watermark";
 import { OUTPUT_WRITERS_MAX, siblingsOf, writerOf } from "../time/writer-header";
 import type { InputQueue } from "./input-queue";
 
@@ -35,8 +37,11 @@ export class InputPartition {
   readonly queues: InputQueue[] = [];
   /** The offset from which the host must continue to read; undefined until it is known. */
   readOffset: number | undefined;
-  /** The highest timestamp that an upstream task has committed to any partition of the topic. */
-  highestSentMs = -1;
+  readonly watermark = new Watermark();
+  /** Whether an extractor replaces the timestamps to which the watermarks of the writers refer; undefined before its first record. */
+  hasOwnTimestamps: boolean | undefined;
+  /** The highest values among the records that were taken. */
+  readonly taken = { offset: -1, timestampMs: -1, watermarkMs: -1 };
   /** When the task stops waiting for this partition while it is empty. */
   idleDeadlineMs: number | undefined;
   /** Records before this offset existed when the ends of the task's inputs were last looked up. */
@@ -57,10 +62,11 @@ export class InputPartition {
   constructor(
     readonly topic: string,
     private readonly createQueue: (partition: InputPartition, writer: number) => InputQueue,
-    /** The highest timestamp that has advanced stream time. */
-    public timeMs: number,
+    /** The time of the records that carry no watermark. */
+    readonly sourceTime: SourceTime,
     readonly merging: Merging | undefined,
   ) {
+    this.watermark.set(sourceTime.timeMs, -1);
     if (merging === undefined) {
       this.queues.push(createQueue(this, -1));
       return;
@@ -68,6 +74,23 @@ export class InputPartition {
     this.readOffset = Math.min(...merging.offsets.values());
     this.furthestOffset = Math.max(...merging.offsets.values());
     for (const writer of [...merging.offsets.keys(), ...merging.writers]) this.queueOf(writer);
+  }
+
+  get timeMs(): number {
+    return this.followsWriters ? this.watermark.timeMs : this.sourceTime.timeMs;
+  }
+
+  get doubtedMs(): number | undefined {
+    return this.sourceTime.doubted?.timestampMs;
+  }
+
+  get followsWriters(): boolean {
+    return this.awaitsWriters && this.hasOwnTimestamps === false;
+  }
+
+  /** Whether all records that are known to exist have been processed. */
+  get isCaughtUp(): boolean {
+    return this.isAtConfirmedEnd && this.queues.every((queue) => queue.isEmpty && !this.hasSkipped(queue));
   }
 
   get bytes(): number {
@@ -131,10 +154,7 @@ export class InputPartition {
   }
 
   report(writers: readonly WriterProgress[]): void {
-    for (const progress of writers) {
-      this.byWriter.get(progress.writer)?.report(progress);
-      this.highestSentMs = Math.max(this.highestSentMs, progress.timeMs);
-    }
+    for (const progress of writers) this.byWriter.get(progress.writer)?.report(progress);
   }
 
   /** Directs the reader to the next records of a queue. Returns whether the host must act. */

@@ -4,16 +4,16 @@ import type { Node } from "../graph/graph";
 import type { Receiver, TaskContext } from "../graph/step";
 import type { InputRecord, WriterProgress } from "../ports";
 import type { Codec } from "../serdes/codec";
-import { takeWriterHeader } from "../time/writer-header";
+import { CONTRADICTIONS, type SourceTime } from "../time/source-time";
+import { AHEAD_CODE, distanceMsOf, takeWriterHeader } from "../time/writer-header";
 import { Fifo } from "./collections";
 
 /** An estimate of a record's objects. */
 const RECORD_BYTES = 128;
 /** How many records an asynchronous deserializer decodes at the same time. */
 const DECODED_AHEAD = 256;
-/** A jump in time is not believed if the majority of the next records stay behind. Fewer could as well be late ones. */
-const SUCCESSORS_COMPARED = 5;
-const MAJORITY = 3;
+/** A doubtful timestamp is compared with this many records after it, or with fewer if they are large. */
+const SUCCESSORS = { min: 5, max: 1000, bytesMax: 256 * 1024 };
 
 export function bytesOfRecord({ key, value, headers }: InputRecord): number {
   let bytes = RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
@@ -42,13 +42,14 @@ export interface QueueSource {
   /** Set if another lane reads the topic first. That lane counts the records and reports their failures. */
   readonly leader: { hasPassed(writer: number, offset: number): boolean } | undefined;
   readonly isInternal: boolean;
-  readonly hasWindows: boolean;
   readonly keys: Codec;
   readonly values: Codec;
   /** Among equal timestamps, the lower rank goes first. */
   readonly rank: number;
-  /** A timestamp that is this far ahead of the records before and after it does not advance stream time. */
+  /** A timestamp that is this far ahead of the records before and after it comes from a wrong clock. */
   readonly jumpMsMax: number;
+  /** Whether the task may wait for unread records to find that out. */
+  readonly looksAhead: boolean;
 }
 
 /** The input partition to which a queue belongs. */
@@ -59,7 +60,11 @@ interface QueueOwner {
   readonly confirmedOffset: number;
   readonly settledOffset: number;
   readonly isAtEnd: boolean;
-  timeMs: number;
+  readonly timeMs: number;
+  readonly doubtedMs: number | undefined;
+  readonly sourceTime: SourceTime;
+  readonly taken: { offset: number; timestampMs: number; watermarkMs: number };
+  hasOwnTimestamps: boolean | undefined;
   hasSkipped(queue: InputQueue): boolean;
   request(queue: InputQueue): boolean;
 }
@@ -77,7 +82,16 @@ export class InputQueue {
   timestampMs = -1;
   /** The head's place among the queues: its timestamp, unless it is ahead of time. */
   orderMs = -1;
-  isAhead = false;
+  /** Whether the head's timestamp comes from a wrong clock, or is ahead of the task's clock and may still prove to be right. */
+  credibility: "right" | "doubted" | "wrong" = "right";
+  /** Whether the head's place depends on the next record, so that the queue holds others back as if it were empty. */
+  isOpenEnded = false;
+  /** The watermark that the head implies, or less than 0. */
+  headWatermarkMs = -1;
+  /** The watermark of a known writer after the records that were taken. */
+  watermarkMs = -1;
+  /** The last report whose offset the queue has reached. */
+  progress: WriterProgress | undefined;
   /** Whether the task waits for the upstream task that writes this queue. */
   readonly hasKnownWriter: boolean;
   /** none → (decoding → none) → decoded → ready → none. The head stays "decoded" while it must be compared with unread records. */
@@ -85,7 +99,10 @@ export class InputQueue {
   private readonly records = new Fifo<InputRecord>();
   private hasSharedRecords = false;
   private readonly decoded = new Fifo<PromiseSettledResult<[unknown, unknown]>>();
-  private progress: WriterProgress | undefined;
+  /** From the writer header of the head. */
+  private code: number | undefined;
+  /** The timestamps of the first records, as far as they were needed. */
+  private readonly timestamps = new Fifo<number>();
   /** Takes effect when the queue has reached its offset. */
   private reported: WriterProgress | undefined;
 
@@ -108,7 +125,7 @@ export class InputQueue {
   }
 
   get needsRecords(): boolean {
-    return this.isEmpty || (this.head === "decoded" && this.records.length <= SUCCESSORS_COMPARED);
+    return this.isEmpty || this.isOpenEnded || (this.head === "decoded" && !this.hasAllSuccessors);
   }
 
   /** The offset of the next record to process. */
@@ -120,9 +137,9 @@ export class InputQueue {
     return this.position < this.partition.confirmedOffset;
   }
 
-  /** The time up to which the writer of this empty queue holds nothing back. */
-  get writerTimeMs(): number {
-    return Math.max(this.progress?.timeMs ?? -1, this.progress?.idle?.timeMs ?? -1);
+  /** Whether the time of this queue is that of its writer, instead of being taken from its timestamps. */
+  get followsWriter(): boolean {
+    return this.hasKnownWriter && this.partition.hasOwnTimestamps === false;
   }
 
   add(record: InputRecord, isShared: boolean): void {
@@ -144,11 +161,14 @@ export class InputQueue {
     this.advanceTo(this.nextOffset);
   }
 
-  /** Whether the head of another queue may go first while this one is empty. */
-  yieldsTo({ orderMs, position, partition }: InputQueue): boolean {
+  /** Whether the head of another queue may go first while this one is empty. With `isPatient`, it waits for an active writer's time. */
+  yieldsTo({ orderMs, position, partition }: InputQueue, isPatient: boolean): boolean {
     const { progress } = this;
     if (progress === undefined) return false;
-    return progress.timeMs > orderMs || position < (progress.idle?.offsets.get(partition.topic) ?? 0);
+    if (this.followsWriter && progress.timeMs > orderMs) return true;
+    return (
+      position < (progress.passed?.get(partition.topic)?.offset ?? 0) && !(isPatient && progress.activity === "active")
+    );
   }
 
   /** Decodes the first record, and skips those that the application chooses to skip. Stops at a deserializer's promise. */
@@ -160,6 +180,8 @@ export class InputQueue {
       try {
         if (!this.decode(record)) return;
         this.timestampMs = this.timestampOf(record, this.key, this.value);
+        this.code = takeWriterHeader(record.headers, this.source.isInternal);
+        if (this.hasKnownWriter) this.partition.hasOwnTimestamps ||= this.timestampMs !== record.timestampMs;
         this.head = "decoded";
       } catch (error) {
         this.task.record = record;
@@ -168,45 +190,86 @@ export class InputQueue {
       }
     }
     if (this.head !== "decoded") return;
-    const isAhead = this.isHeadAhead();
-    if (isAhead === undefined) return;
-    this.isAhead = isAhead;
-    this.orderMs = isAhead ? this.orderOfAhead() : this.timestampMs;
+    const credibility = this.credibilityOfHead();
+    if (credibility === undefined) return;
+    const { timestampMs } = this;
+    const laterMs = credibility === "right" ? timestampMs : this.firstBehindHead();
+    this.credibility = credibility;
+    this.orderMs = laterMs ?? timestampMs;
+    this.isOpenEnded = laterMs === undefined && !this.hasAllSuccessors;
+    this.headWatermarkMs =
+      credibility !== "right" ? -1 : timestampMs - (this.followsWriter ? distanceMsOf(this.code!) : 0);
     this.head = "ready";
+  }
+
+  /** Makes `decodeHead` find the head's place again. */
+  reconsider(): void {
+    this.head = "decoded";
+    this.isOpenEnded = false;
+  }
+
+  /** Advances the time of the writer or of the partition by the head, which is about to be taken. */
+  acceptHead(): void {
+    const { taken } = this.partition;
+    taken.offset = Math.max(taken.offset, this.position);
+    taken.timestampMs = Math.max(taken.timestampMs, this.timestampMs);
+    taken.watermarkMs = Math.max(taken.watermarkMs, this.headWatermarkMs);
+    if (this.followsWriter) this.watermarkMs = Math.max(this.watermarkMs, this.headWatermarkMs);
+    else if (this.credibility !== "wrong")
+      this.partition.sourceTime.add(this.records.at(0)!, this.timestampMs, this.task.nowMs);
   }
 
   take(): InputRecord {
     this.head = "none";
-    if (!this.isAhead && this.orderMs > this.partition.timeMs) this.partition.timeMs = this.orderMs;
+    this.isOpenEnded = false;
     return this.remove();
   }
 
-  /** Undefined if that depends on records that have not been read yet. */
-  private isHeadAhead(): boolean | undefined {
-    const { source, timestampMs, partition, records } = this;
-    const wasAhead = takeWriterHeader(records.at(0)!.headers, source.isInternal);
-    if (wasAhead !== undefined && source.isInternal) return wasAhead;
-    if (this.task.isFuture(timestampMs)) return true;
-    // In a backlog, the clock no longer shows that a timestamp was in the future. The records after it do, if they continue the old time.
-    const limitMs = timestampMs - source.jumpMsMax;
-    if (limitMs <= partition.timeMs) return false;
-    let behind = 0;
-    for (let index = 1; index < records.length; index++) {
-      if (this.peekTimestamp(index) < limitMs) behind++;
-      if (behind === MAJORITY || index - behind === MAJORITY) return behind === MAJORITY;
-    }
-    return partition.isAtEnd && !partition.hasSkipped(this) ? false : undefined;
+  private get hasAllSuccessors(): boolean {
+    return this.records.length > (this.bytes < SUCCESSORS.bytesMax ? SUCCESSORS.max : SUCCESSORS.min);
   }
 
-  /** A head that is ahead of time goes as late as it can without delaying the records after it. */
-  private orderOfAhead(): number {
-    const { records, source, partition, task } = this;
-    if (records.length === 1) return !source.isInternal && !source.hasWindows && partition.isAtEnd ? task.nowMs : -1;
-    let lowestMs = Infinity;
-    for (let index = 1; index < records.length && index <= SUCCESSORS_COMPARED; index++) {
-      lowestMs = Math.min(lowestMs, this.peekTimestamp(index));
+  /** Undefined if it depends on records that have not been read yet. */
+  private credibilityOfHead(): InputQueue["credibility"] | undefined {
+    const { source, timestampMs, partition, code, task } = this;
+    if (code !== undefined && (source.isInternal || (this.followsWriter && code !== 0)))
+      return code === AHEAD_CODE ? "wrong" : "right";
+    if (task.isFuture(timestampMs)) return "wrong";
+    if (source.looksAhead && timestampMs - source.jumpMsMax > Math.max(partition.timeMs, this.watermarkMs)) {
+      if (this.isContradicted()) return "wrong";
+      if (!this.hasAllSuccessors && (!partition.isAtEnd || partition.hasSkipped(this))) return undefined;
     }
-    return lowestMs < this.timestampMs && !task.isFuture(lowestMs) ? lowestMs : -1;
+    return !this.followsWriter && partition.sourceTime.doubts(timestampMs, task.nowMs) ? "doubted" : "right";
+  }
+
+  /** In a backlog, the clock no longer shows that a timestamp was in the future. Later records do, if most of a run continue the old time. */
+  private isContradicted(): boolean {
+    const { jumpMsMax } = this.source;
+    const [fromMs, toMs] = [this.partition.timeMs - jumpMsMax, this.timestampMs - jumpMsMax];
+    const behind: number[] = [];
+    for (let index = 1; index < this.records.length && index <= SUCCESSORS.max; index++) {
+      const timeMs = this.timestampAt(index);
+      if (timeMs < fromMs || timeMs >= toMs) continue;
+      if (behind.push(index) >= CONTRADICTIONS && index - behind.at(-CONTRADICTIONS)! < SUCCESSORS.min) return true;
+    }
+    return false;
+  }
+
+  /** A head that is ahead of time takes the place of the first record that it would delay. */
+  private firstBehindHead(): number | undefined {
+    const toMs = this.timestampMs - this.source.jumpMsMax;
+    for (let index = 1; index < this.records.length && index <= SUCCESSORS.max; index++) {
+      const timeMs = this.timestampAt(index);
+      if (timeMs < toMs && !this.task.isFuture(timeMs)) return timeMs;
+    }
+    return undefined;
+  }
+
+  private timestampAt(index: number): number {
+    const { timestamps } = this;
+    if (timestamps.length === 0) timestamps.push(this.timestampMs);
+    while (timestamps.length <= index) timestamps.push(this.peekTimestamp(timestamps.length));
+    return timestamps.at(index)!;
   }
 
   /** Infinity for a record that cannot be decoded now. Its failure is reported when it is the head. */
@@ -240,6 +303,7 @@ export class InputQueue {
 
   private remove(): InputRecord {
     const record = this.records.shift()!;
+    this.timestamps.shift();
     this.bytes = this.isEmpty ? 0 : this.bytes - bytesOfRecord(record);
     return record;
   }
@@ -282,7 +346,7 @@ export class InputQueue {
     if (extract) {
       const { topic, partition, offset, headers } = record;
       const decoded = { topic, partition, offset, timestampMs, headers, key, value };
-      timestampMs = synchronous(extract(decoded, this.partition.timeMs));
+      timestampMs = synchronous(extract(decoded, this.partition.doubtedMs ?? this.partition.timeMs));
     }
     if (Number.isSafeInteger(timestampMs) && timestampMs >= 0) return timestampMs;
     throw new RangeError(`its timestamp is ${timestampMs}; the timestamp option of the source must return a valid one`);

@@ -29,7 +29,7 @@ it("a join sees each update of a derived table in a backlog", () => {
     .stream("in", strings)
     .leftJoin(prices, (_order, price) => price)
     .to("out", strings);
-  const harness = new Harness(builder, { forwardsEagerly: true });
+  const harness = new Harness(builder, { usesWatermarks: true });
   for (const timeMs of [1, 3]) {
     harness.add("prices", "k", String(timeMs), timeMs);
     harness.add("in", "k", "order", timeMs + 1);
@@ -49,7 +49,7 @@ it("a window sees each update of a table in a backlog", () => {
     .toStream()
     .map(({ window }, count) => [String(window.startMs), String(count)])
     .to("out", strings);
-  const harness = new Harness(builder, { forwardsEagerly: true });
+  const harness = new Harness(builder, { usesWatermarks: true });
   for (const timeMs of [1, 2, 11]) harness.add("in", "k", "v", timeMs);
   harness.commit();
   expect(harness.table()).toEqual({ 0: "2", 10: "1" });
@@ -62,7 +62,7 @@ it("a delayed record is joined before its version expires, and one that comes af
     .stream("orders", strings)
     .join(prices, (_order, price) => price, { name: "priced", graceMs: 10 })
     .to("out", strings);
-  const harness = new Harness(builder, { forwardsEagerly: true });
+  const harness = new Harness(builder, { usesWatermarks: true });
   harness.pipe("orders", "k", "", 5);
   harness.pipe("prices", "k", "later", 15);
   harness.pipe("prices", "k", "valid", 5);
@@ -84,12 +84,16 @@ it("the watermark of one side of a join waits for the hidden records of the othe
   const topic = "app-moved-repartition";
   const harness = new Harness(builder, {
     confirmsInputs: true,
+    usesWatermarks: true,
+    idleMsMax: 0,
     writers: new Map([[topic, [0]]]),
     committed: [{ topic, offset: 0, metadata: "" }],
   });
   const { task } = harness;
   for (const each of ["a", "b", topic]) task.advance(each, { position: 0, lag: 0 });
-  task.reportWriters(topic, [{ writer: 0, fromOffset: 0, timeMs: 1000, idle: undefined }]);
+  task.reportWriters(topic, [
+    { writer: 0, fromOffset: 0, timeMs: 1000, passed: undefined, emptied: undefined, activity: "active" },
+  ]);
   task.confirm((each) => (each === "a" ? 1 : 0));
   harness.commit();
   harness.pipe("a", "k", "hidden", 5);

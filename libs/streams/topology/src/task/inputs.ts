@@ -1,3 +1,4 @@
+import type { TaskContext } from "../graph/step";
 import type { InputRecord, TaskOptions } from "../ports";
 import { Fifo, Heap } from "./collections";
 import type { InputPartition } from "./input-partition";
@@ -11,7 +12,7 @@ const byTimeAndRank = (a: InputQueue, b: InputQueue): boolean =>
 
 /**
  * Chooses among the queues of a lane: the record with the lowest timestamp is next (KIP-353). An empty queue makes the task wait while
- * its partition has unread records (KIP-695), or while its upstream task may still write an earlier record.
+ * its partition has unread records (KIP-695), or while its upstream task has a backlog that may cause an earlier record.
  */
 export class Inputs {
   /** When the task stops waiting for an empty partition. */
@@ -26,12 +27,14 @@ export class Inputs {
   private readonly isMerging: boolean;
   /** Set if there is nothing to choose. */
   private readonly only: InputQueue | undefined;
+  /** By topic. Whatever was written before the records up to `dueOffset` has arrived by `endOffset`. */
+  private readonly backlog = new Map<string, { dueOffset: number; endOffset: number }>();
   private isLookingUp = false;
 
   constructor(
     readonly partitions: readonly InputPartition[],
     private readonly idleMsMax: number,
-    private readonly wake: () => void,
+    private readonly task: Pick<TaskContext, "wake" | "crowded">,
     private readonly lookUpEnds: TaskOptions["lookUpEnds"],
   ) {
     this.isMerging = partitions.some(({ merging }) => merging !== undefined);
@@ -42,7 +45,11 @@ export class Inputs {
   get mayStopWaiting(): boolean {
     const { awaitedWriter } = this;
     if (awaitedWriter === undefined) return false;
-    return awaitedWriter.hasHead ? awaitedWriter.isConfirmed : awaitedWriter.yieldsTo(this.ready.peek()!);
+    const first = this.firstHead();
+    if (first === undefined) return true;
+    return awaitedWriter.hasHead && (!awaitedWriter.isOpenEnded || awaitedWriter === first)
+      ? first.isConfirmed
+      : awaitedWriter.yieldsTo(first, this.task.crowded.size > 0);
   }
 
   add(partition: InputPartition, records: readonly InputRecord[], isShared: boolean): void {
@@ -51,7 +58,9 @@ export class Inputs {
     const hadRecords = partition.queues.map(({ isEmpty }) => !isEmpty);
     partition.add(records, isShared);
     partition.queues.forEach((queue, index) => {
-      if (!queue.isEmpty && !hadRecords[index]) this.undecoded.push(queue);
+      if (queue.isOpenEnded) this.ready.remove(queue).reconsider();
+      else if (queue.isEmpty || hadRecords[index]) return;
+      this.undecoded.push(queue);
     });
   }
 
@@ -71,8 +80,8 @@ export class Inputs {
       this.undecoded.shift();
     }
     if (this.isMerging) return this.nextMerged(nowMs);
-    const { size } = this.ready;
-    return size === this.partitions.length || (size > 0 && !this.mustWait(nowMs)) ? this.ready.pop() : undefined;
+    const first = this.ready.peek();
+    return first === undefined || this.mustWait(first, nowMs) ? undefined : this.ready.pop();
   }
 
   take(queue: InputQueue): InputRecord {
@@ -81,60 +90,72 @@ export class Inputs {
     return record;
   }
 
-  /** The time that all inputs have reached, apart from idle ones; -1 if it is unknown. */
-  watermarkMs(): number {
-    let timeMs = Infinity;
-    for (const partition of this.partitions) {
-      if (!partition.awaitsWriters && partition.bytes === 0 && !partition.isAtConfirmedEnd) return -1;
-      for (const queue of partition.queues) {
-        if (queue.hasHead && !queue.isConfirmed) timeMs = Math.min(timeMs, queue.writerTimeMs);
-        if (queue.hasHead) timeMs = Math.min(timeMs, queue.orderMs);
-        else if (!queue.isEmpty || partition.hasSkipped(queue)) return -1;
-        else if (queue.hasKnownWriter) timeMs = Math.min(timeMs, queue.writerTimeMs);
-      }
+  /** Call it after the writers were reported, and the partitions confirmed. */
+  onConfirmed(): void {
+    const writers = this.partitions.flatMap(({ queues }) => queues.filter(({ hasKnownWriter }) => hasKnownWriter));
+    if (writers.length === 0 || this.partitions.some(({ queues }) => queues.some((queue) => this.isOverdue(queue))))
+      return;
+    for (const { topic, confirmedOffset } of this.partitions) {
+      const dueOffset = Math.min(...writers.map(({ progress }) => progress?.passed?.get(topic)?.offset ?? 0));
+      this.backlog.set(topic, { dueOffset, endOffset: confirmedOffset });
     }
-    return timeMs;
+  }
+
+  private isOverdue({ position, partition }: InputQueue): boolean {
+    return position < (this.backlog.get(partition.topic)?.dueOffset ?? 0);
+  }
+
+  private isInBacklog({ position, partition }: InputQueue): boolean {
+    return position < (this.backlog.get(partition.topic)?.endOffset ?? Infinity);
+  }
+
+  /** The earliest head. A steady flow of lower timestamps from one writer must not keep back the records that were written before it. */
+  private firstHead(): InputQueue | undefined {
+    const first = this.ready.peek();
+    if (first === undefined || this.ready.size === 1 || this.isInBacklog(first) || this.task.crowded.size > 0)
+      return first;
+    const older = this.partitions.flatMap(({ queues }) =>
+      queues.filter((queue) => queue.hasHead && this.isInBacklog(queue)),
+    );
+    return older.some((queue) => this.isOverdue(queue)) ? older.reduce((a, b) => (byTimeAndRank(b, a) ? b : a)) : first;
   }
 
   private nextMerged(nowMs: number): InputQueue | undefined {
-    const first = this.ready.peek();
+    const first = this.firstHead();
+    const isPatient = this.task.crowded.size > 0;
     let missing: InputQueue | undefined;
     for (const partition of this.partitions) {
       for (const queue of partition.queues) {
-        if (queue.hasHead) continue;
+        if (queue.hasHead && (!queue.isOpenEnded || queue === first)) continue;
         if (partition.hasSkipped(queue)) return this.request(queue);
-        if (first && queue.hasKnownWriter && !queue.yieldsTo(first)) missing ??= queue;
+        if (first && queue.hasKnownWriter && !queue.yieldsTo(first, isPatient)) missing ??= queue;
         // A writer whose progress is not reported can only have records that are already in the topic.
         if (first && !queue.hasKnownWriter && queue.writer >= 0 && !partition.isAtEnd) return this.request(queue);
       }
     }
     if (missing) return this.request((this.awaitedWriter = missing));
-    if (first === undefined || this.mustWait(nowMs)) return undefined;
+    if (first === undefined || this.mustWait(first, nowMs)) return undefined;
     if (!first.isConfirmed) return void (this.awaitedWriter = first);
     const { queues } = first.partition;
-    return queues.length > 1 && queues[0]!.hasHead ? this.popOldest(queues) : this.ready.pop();
-  }
-
-  /** A record without a known writer may belong to any of them, so it neither overtakes nor is overtaken. */
-  private popOldest(queues: readonly InputQueue[]): InputQueue {
-    const oldest = queues.reduce((a, b) => (b.hasHead && b.position < a.position ? b : a));
-    const others: InputQueue[] = [];
-    for (let queue = this.ready.pop()!; queue !== oldest; queue = this.ready.pop()!) others.push(queue);
-    for (const queue of others) this.ready.push(queue);
-    return oldest;
+    if (queues.length === 1 || !queues[0]!.hasHead) return this.ready.remove(first);
+    // A record without a known writer may belong to any of them, so it neither overtakes nor is overtaken.
+    return this.ready.remove(queues.reduce((a, b) => (b.hasHead && b.position < a.position ? b : a)));
   }
 
   private request(queue: InputQueue): undefined {
-    if (queue.partition.request(queue)) this.wake();
+    if (queue.partition.request(queue)) this.task.wake();
   }
 
-  private mustWait(nowMs: number): boolean {
+  private mustWait(first: InputQueue, nowMs: number): boolean {
     if (this.idleMsMax < 0) return false;
     let untilMs = nowMs;
     let hasEmpty = false;
     for (const partition of this.partitions) {
-      if (partition.awaitsWriters || partition.bytes > 0) continue;
+      const queue = partition.queues[0]!;
+      const isOpenEnded = queue.isOpenEnded && queue !== first;
+      if (partition.awaitsWriters || (partition.bytes > 0 && !isOpenEnded)) continue;
       if (!partition.isAtEnd) {
+        if (isOpenEnded) this.request(queue);
         partition.idleDeadlineMs = undefined;
         this.awaitedPartition = partition;
         return true;
@@ -143,7 +164,7 @@ export class Inputs {
       untilMs = Math.max(untilMs, (partition.idleDeadlineMs ??= nowMs + this.idleMsMax));
     }
     if (untilMs > nowMs) this.deadlineMs = untilMs;
-    return untilMs > nowMs || (hasEmpty && !this.isSettled(this.ready.peek()!));
+    return untilMs > nowMs || (hasEmpty && !this.isSettled(first));
   }
 
   /** Whether everything that was written before a record is known. One lookup settles a whole backlog. */
@@ -158,7 +179,7 @@ export class Inputs {
         each.lookedUpEnd = ends.get(each.topic) ?? 0;
       });
       this.isLookingUp = false;
-      this.wake();
+      this.task.wake();
     });
     return false;
   }

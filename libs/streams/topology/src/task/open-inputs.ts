@@ -1,6 +1,7 @@
 import { StreamsError } from "../errors";
 import type { TaskOptions } from "../ports";
 import type { Lanes } from "../time/lanes";
+import { type Doubted, JUMP_MS, SourceTime } from "../time/source-time";
 import { onlyFillsTables } from "../time/time-plan";
 import { InputPartition } from "./input-partition";
 import { InputQueue } from "./input-queue";
@@ -31,6 +32,7 @@ export function openInputs(
   options: TaskOptions,
 ): OpenInputs {
   const { futureMsMax = Infinity, mergedBytesMax: bytesMax = MERGED_BYTES_MAX, idleMsMax } = options;
+  const doubtsClocks = futureMsMax < Infinity && (isTimed || options.outputWriters !== undefined);
   const readings = new Map<string, InputPartition[]>();
   // A lane needs the partitions of those that lead it.
   const lanes = feeds.toReversed().map((lane) => {
@@ -44,11 +46,11 @@ export function openInputs(
         children,
         leader: leading.at(-1),
         isInternal,
-        hasWindows: graceMsMax !== undefined,
         keys: task.codec(formats.key),
         values: task.codec(formats.value),
         rank: onlyFillsTables(children) ? index - sources.length : index,
-        jumpMsMax: isInternal || idleMsMax < 0 ? Infinity : futureMsMax + (graceMsMax ?? Infinity),
+        jumpMsMax: Math.min(futureMsMax, JUMP_MS) + (graceMsMax ?? 0),
+        looksAhead: doubtsClocks && !isInternal && idleMsMax >= 0,
       };
       const committed = options.committed?.find((at) => at.topic === topic);
       const metadata = decodePositionMetadata(committed?.metadata ?? "");
@@ -67,14 +69,23 @@ export function openInputs(
       const isMerged = writers !== undefined || offsets.size > 1 || offsets.get(-1) !== offset;
       const merging = isMerged ? { isInternal, writers: writers ?? [], offsets, bytesMax } : undefined;
       const createQueue = (owner: InputPartition, writer: number) => new InputQueue(task, source, owner, writer);
-      const partition = new InputPartition(topic, createQueue, saved.timeMs, merging);
+      const onWrong = ({ record, timestampMs }: Doubted): void => {
+        if (isTimed && leading.length === 0) task.reportAhead(node.label, record, timestampMs, time.timeMs);
+      };
+      const time = new SourceTime(
+        saved.timeMs,
+        saved.doubtedMs,
+        doubtsClocks && task.usesWatermarks ? onWrong : undefined,
+      );
+      const partition = new InputPartition(topic, createQueue, time, merging);
+      if (!node.source!.timestamp) partition.hasOwnTimestamps = false;
       readings.set(topic, [partition, ...leading]);
       return partition;
     });
     if (options.confirmsInputs && partitions.some(({ awaitsWriters }) => awaitsWriters)) {
       for (const partition of partitions) partition.confirmedOffset = 0;
     }
-    return new Inputs(partitions, idleMsMax, () => task.wake(), isTimed ? options.lookUpEnds : undefined);
+    return new Inputs(partitions, idleMsMax, task, isTimed ? options.lookUpEnds : undefined);
   });
   return { lanes: lanes.reverse(), readings };
 }

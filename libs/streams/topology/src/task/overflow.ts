@@ -14,7 +14,6 @@ export interface Route {
   readonly receiver: Receiver;
   readonly record: InputRecord | undefined;
   readonly streamTimeMs: number;
-  readonly horizons: readonly number[] | undefined;
 }
 
 type Entry = [route: number, ...Parameters<Receiver>];

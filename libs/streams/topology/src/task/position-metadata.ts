@@ -48,12 +48,15 @@ export function decodePositionMetadata(metadata: string): PositionMetadata {
 export interface Reading {
   /** By writer, the offset of the next record to process. The writer -1 stands for all records without a known one. */
   readonly offsets: ReadonlyMap<number, number>;
+  /** The watermark. */
   readonly timeMs: number;
+  /** A timestamp that is ahead of the clock, and has not become the watermark yet. */
+  readonly doubtedMs?: number | undefined;
 }
 
-const READING_MARK = /^moldau\.(?:read|time)(\d*) /;
+const READING_MARK = /^moldau\.(?:read|time|doubted)(\d*) /;
 
-const prefixOf = (kind: "read" | "time", reading: number): string => `moldau.${kind}${reading || ""} `;
+const prefixOf = (kind: "read" | "time" | "doubted", reading: number): string => `moldau.${kind}${reading || ""} `;
 
 /**
  * The committed offset of a partition is the lowest of all readings and writers. It is the value of a mark whose name lists their
@@ -62,7 +65,8 @@ const prefixOf = (kind: "read" | "time", reading: number): string => `moldau.${k
 export function positionOfReadings(readings: readonly Reading[]): PositionMetadata & { readonly offset: number } {
   const offset = Math.min(...readings.flatMap(({ offsets }) => [...offsets.values()]));
   const marks = new Map<string, number>();
-  readings.forEach(({ offsets, timeMs }, reading) => {
+  readings.forEach(({ offsets, timeMs, doubtedMs }, reading) => {
+    if (doubtedMs !== undefined) marks.set(prefixOf("doubted", reading), doubtedMs);
     if (reading > 0) marks.set(prefixOf("time", reading), timeMs);
     if ([...offsets.values()].every((each) => each === offset)) return;
     const entries = [...offsets].map(([writer, next], index) => {
@@ -93,5 +97,9 @@ export function readingOf(metadata: PositionMetadata, committedOffset: number, r
     const numbers = entry.split(":").map((digits) => parseInt(digits, 36));
     return [numbers.length > 1 ? numbers[0]! : index - 1, committedOffset + numbers.at(-1)!] as const;
   });
-  return { offsets: new Map(entries), timeMs: marks.get(prefixOf("time", reading)) ?? partitionTimeMs };
+  return {
+    offsets: new Map(entries),
+    timeMs: marks.get(prefixOf("time", reading)) ?? partitionTimeMs,
+    doubtedMs: marks.get(prefixOf("doubted", reading)),
+  };
 }

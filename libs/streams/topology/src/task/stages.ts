@@ -17,7 +17,6 @@ interface Slot {
   action: (() => void) | undefined;
   readonly record: InputRecord | undefined;
   readonly streamTimeMs: number;
-  readonly horizons: readonly number[] | undefined;
   readonly bytes: number;
   resultBytes: number;
 }
@@ -57,20 +56,19 @@ export class StageQueue implements OrderedQueue, Pending {
     return (key, value, timestampMs, headers) => {
       // The task stops at the limit, so only a step with a large fan-out reaches twice as much.
       if (overflow.isEmpty && this.bytes < 2 * QUEUED_BYTES_MAX) return receiver(key, value, timestampMs, headers);
-      const { record, streamTimeMs, horizons } = task;
-      const route = { receiver: later, record, streamTimeMs, horizons };
+      const { record, streamTimeMs } = task;
+      const route = { receiver: later, record, streamTimeMs };
       overflow.push(route, key, value, timestampMs, headers);
     };
   }
 
   reserve(value?: unknown): (action: () => void, result?: unknown) => void {
-    const { record, streamTimeMs, horizons } = this.task;
+    const { record, streamTimeMs } = this.task;
     const slot: Slot = {
       action: undefined,
       resultBytes: 0,
       record,
       streamTimeMs,
-      horizons,
       bytes: SLOT_BYTES + heapBytesOf(value) + (record ? bytesOfRecord(record) : 0),
     };
     this.slots.push(slot);
@@ -92,18 +90,16 @@ export class StageQueue implements OrderedQueue, Pending {
 
   poll(): void {
     const { task } = this;
-    const { streamTimeMs, horizons } = task;
+    const { streamTimeMs } = task;
     this.runFinished();
     while (!this.overflow.isEmpty && this.bytes + this.resultBytes < QUEUED_BYTES_MAX) {
       this.overflow.shift((route, record) => {
         task.record = route.record;
         task.streamTimeMs = route.streamTimeMs;
-        task.horizons = route.horizons;
         route.receiver(...record);
       });
     }
     task.streamTimeMs = streamTimeMs;
-    task.horizons = horizons;
   }
 
   close(): void {
@@ -119,7 +115,6 @@ export class StageQueue implements OrderedQueue, Pending {
       this.resultBytes -= slot.resultBytes;
       task.record = slot.record;
       task.streamTimeMs = slot.streamTimeMs;
-      task.horizons = slot.horizons;
       slot.action();
     }
   }

@@ -1,8 +1,9 @@
 import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
-import type { Cancellable, Pending, PunctuationType, Receiver, Step } from "../graph/step";
+import type { Cancellable, Pending, PunctuationType, Receiver, Step, Timer } from "../graph/step";
 import { NO_HEADERS } from "../stores/definition";
 import type { Lanes } from "../time/lanes";
+import { StepWatermarks, type Wiring } from "../time/step-watermarks";
 import { Punctuators } from "./punctuators";
 import { StageQueue } from "./stages";
 import type { TaskScope } from "./task-scope";
@@ -18,11 +19,11 @@ function toAll(receivers: readonly Receiver[]): Receiver {
 export class Steps {
   /** By lane. */
   readonly streamTime: readonly Punctuators[];
+  readonly watermarks: StepWatermarks | undefined;
   readonly wallClock = new Punctuators();
   readonly pending: Pending[] = [];
   readonly flushes: (() => boolean)[] = [];
   private readonly receivers = new Map<Node, Receiver>();
-  private readonly timeListeners = new Map<Node, (timeMs: number) => void>();
   private readonly queues: StageQueue[] = [];
   private readonly starts: (() => void)[] = [];
   private readonly closes: (() => void)[] = [];
@@ -31,13 +32,17 @@ export class Steps {
     private readonly task: TaskScope,
     private readonly stages: ReadonlyMap<Node, number>,
     private readonly lanes: Lanes,
+    inputsOf: Wiring["inputsOf"],
   ) {
+    const afterStage: Wiring["afterStage"] = (stage, receiver) => this.queueAfter(stage).behind("watermark", receiver);
+    if (task.usesWatermarks)
+      this.watermarks = new StepWatermarks(task, { nodes: [...stages.keys()], stages, inputsOf, afterStage });
     this.streamTime = lanes.feeds.map(() => new Punctuators());
   }
 
   start(nodes: readonly Node[]): void {
     for (const node of nodes.toReversed()) {
-      if (!node.source) this.receivers.set(node, this.inLaneOf(node, this.create(node)));
+      if (!node.source) this.receivers.set(node, this.create(node));
     }
     for (const start of this.starts) start();
   }
@@ -47,32 +52,20 @@ export class Steps {
     return toAll(children.map((child) => this.across(0, child, this.receivers.get(child)!)));
   }
 
-  /** A step that several lanes reach has the time of the one that follows the others. */
-  inLaneOf<A extends unknown[], R>(node: Node, work: (...args: A) => R): (...args: A) => R {
-    if (this.lanes.feeds.length === 1) return work;
+  /** The result runs with the watermark of the step. */
+  within<A extends unknown[], R>(node: Node, work: (...args: A) => R): (...args: A) => R {
     const { task } = this;
-    const [own = 0, leading] = this.lanes.ofStep.get(node)!;
+    const own = this.watermarks?.of(node);
+    if (own === undefined) return work;
     return (...args) => {
-      const { lane, hasLeadingRecords } = task;
-      task.enter(own);
-      task.hasLeadingRecords = leading !== undefined;
+      const { watermark } = task;
+      task.watermark = own;
       try {
         return work(...args);
       } finally {
-        task.enter(lane);
-        task.hasLeadingRecords = hasLeadingRecords;
+        task.watermark = watermark;
       }
     };
-  }
-
-  advanceTime(nodes: readonly Node[], timeMs: number): void {
-    for (const node of nodes) {
-      try {
-        this.timeListeners.get(node)?.(timeMs);
-      } catch (error) {
-        this.task.fail("processing", node.label, error);
-      }
-    }
   }
 
   /** Closes every step, and then throws the first error. */
@@ -90,7 +83,7 @@ export class Steps {
   }
 
   private create(node: Node): Receiver {
-    const { task } = this;
+    const { task, watermarks } = this;
     const { label } = node;
     const stage = this.stages.get(node)!;
     const outputStage = node.isAsync ? stage + 1 : stage;
@@ -103,11 +96,11 @@ export class Steps {
       children,
       forward: toAll([...children.values()]),
       queue: () => (node.isAsync ? this.queueAfter(stage) : this.newQueue()),
-      schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, this.inLaneOf(node, punctuate)),
+      schedule: (intervalMs, type, punctuate) => this.schedule(node, intervalMs, type, this.within(node, punctuate)),
       onStart: (start) => this.starts.unshift(() => this.runStart(label, start)),
-      onWatermark: (listener) => this.timeListeners.set(node, this.inLaneOf(node, listener)),
-      inOwnLane: (listener) => this.inLaneOf(node, listener),
-      onFlush: (flush) => this.flushes.push(this.inLaneOf(node, flush)),
+      onWatermark: (timer) => this.setTimer(node, timer),
+      beforeForward: (timestampMs, isChosen) => watermarks?.onForward(node, timestampMs, isChosen),
+      onFlush: (flush) => this.flushes.push(this.within(node, flush)),
       onClose: (close) => this.closes.push(close),
       track: (pending) => this.pending.push(pending),
     };
@@ -115,13 +108,31 @@ export class Steps {
     // A step that only forwards cannot fail.
     if (receiver === step.forward) return receiver;
     const failureStage = node.sink ? "serialization" : "processing";
+    const own = watermarks?.of(node);
     return (key, value, timestampMs, headers) => {
+      const { watermark } = task;
+      if (own !== undefined) {
+        task.watermark = own;
+        if (timestampMs > own.timeMs) watermarks!.onAhead(node);
+      }
       try {
         receiver(key, value, timestampMs, headers);
       } catch (error) {
         task.fail(failureStage, label, error);
       }
+      task.watermark = watermark;
     };
+  }
+
+  private setTimer(node: Node, timer: Timer): void {
+    const advance = this.within(node, (timeMs: number) => {
+      try {
+        timer.advance(timeMs);
+      } catch (error) {
+        this.task.fail("processing", node.label, error);
+      }
+    });
+    this.watermarks?.setTimer(node, { time: timer.time, holdsResults: () => timer.holdsResults(), advance });
   }
 
   private runStart(step: string, start: () => void): void {

@@ -2,6 +2,7 @@ import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
 import { usersOfStores } from "../graph/subtopologies";
 import type {
+  IdleInput,
   InputRecord,
   StoreView,
   Task,
@@ -12,7 +13,8 @@ import type {
   WriterProgress,
 } from "../ports";
 import type { OpenStore, StoreDefinition } from "../stores/definition";
-import { type Feed, type Lanes, lanesOf } from "../time/lanes";
+import { InputWatermarks } from "../time/input-watermarks";
+import { type Lanes, lanesOf } from "../time/lanes";
 import type { InputPartition } from "./input-partition";
 import type { InputQueue } from "./input-queue";
 import type { Inputs } from "./inputs";
@@ -38,8 +40,6 @@ export interface TaskTemplate extends InputTemplate {
   readonly stores: readonly StoreDefinition[];
   /** The stores of which a window or join needs every update. */
   readonly eagerStores: readonly StoreDefinition[];
-  /** The steps whose time advances with the watermark of a feed. */
-  followersAt(feed: Feed): readonly Node[];
 }
 
 /** A full cache is shrunk to this fraction of its limit, so that flushes are not too frequent. */
@@ -56,8 +56,10 @@ export class StreamTask implements Task {
   private readonly scope: TaskScope;
   private readonly lanes: readonly Inputs[];
   private readonly readings: ReadonlyMap<string, readonly InputPartition[]>;
-  /** The inputs whose watermark closes windows, and the steps that it reaches. */
-  private readonly followed: { lane: number; partition: InputPartition; followers: readonly Node[] }[] = [];
+  private readonly partitions: readonly InputPartition[];
+  private readonly inputWatermarks: InputWatermarks | undefined;
+  /** Whether a watermark has moved without a record. */
+  private hasNewWatermark = false;
   /** One for each store. */
   private readonly flushes: readonly (() => boolean)[];
   private readonly steps: Steps;
@@ -72,32 +74,39 @@ export class StreamTask implements Task {
     private readonly host: TaskHost,
     options: TaskOptions,
   ) {
-    const scope = new TaskScope(template.application, template.id, partition, host, options);
+    const layout = needsLanes(options) ? template.lanes : lanesOf(template.nodes);
+    const needsTime = template.isTimed || Boolean(options.writers?.size) || options.outputWriters !== undefined;
+    const usesWatermarks = (options.usesWatermarks === true && needsTime) || layout.feeds.length > 1;
+    const scope = new TaskScope(template.application, template.id, partition, host, options, usesWatermarks);
     for (const { metadata } of options.committed ?? []) {
       for (const [name, value] of decodePositionMetadata(metadata).marks) {
         if (isReadingMark(name)) continue;
         scope.committedMarks.set(name, Math.max(value, scope.committedMarks.get(name) ?? value));
       }
     }
-    const layout = needsLanes(options) ? template.lanes : lanesOf(template.nodes);
     this.scope = scope;
     ({ lanes: this.lanes, readings: this.readings } = openInputs(scope, layout, template, options));
-    this.lanes.forEach(({ partitions }, lane) => {
+    const byLane = this.lanes.map(({ partitions }) => partitions);
+    this.partitions = byLane.flat();
+    byLane.forEach((partitions, lane) => {
       scope.enter(lane);
-      for (const partition of partitions) {
-        scope.advanceTo(partition.timeMs);
-        const { node } = partition.queues[0]!.source;
-        const followers = template.followersAt(layout.feeds[lane]!.find(({ source }) => source === node)!);
-        if (followers.length > 0) this.followed.push({ lane, partition, followers });
-      }
+      for (const { timeMs } of partitions) scope.advanceTo(timeMs);
+      scope.trust(scope.streamTimeMs);
     });
-    this.steps = new Steps(scope, template.stages, layout);
+    const rules = { waits: options.idleMsMax >= 0, doubtsClocks: scope.trustedMs < Infinity };
+    if (usesWatermarks) this.inputWatermarks = new InputWatermarks(byLane, rules);
+    this.steps = new Steps(scope, template.stages, layout, (node, child) =>
+      this.partitions.flatMap(({ queues, watermark }) => {
+        const { source } = queues[0]!;
+        return source.node === node && source.children.includes(child) ? watermark : [];
+      }),
+    );
     this.stores = template.stores.map((store) => scope.store(store));
     const users = usersOfStores(template.nodes);
     this.flushes = template.stores.map((store, index) =>
-      this.steps.inLaneOf(users.get(store)![0]!, () => this.stores[index]!.flushCache()),
+      this.steps.within(users.get(store)![0]!, () => this.stores[index]!.flushCache()),
     );
-    if (options.forwardsEagerly) for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
+    if (options.usesWatermarks) for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
   }
 
   get counters(): TaskCounters {
@@ -134,14 +143,33 @@ export class StreamTask implements Task {
     this.input(topic, reading).report(writers);
   }
 
+  reportIdle(topic: string, { offset, timeMs }: IdleInput): void {
+    for (const { isCaughtUp, readOffset, sourceTime } of this.readings.get(topic)!) {
+      if (isCaughtUp && readOffset === offset) sourceTime.advanceTo(timeMs);
+    }
+  }
+
   confirm(endOf: (topic: string) => number): boolean {
-    for (const partition of this.lanes.flatMap(({ partitions }) => partitions)) {
+    for (const partition of this.partitions) {
       if (partition.confirmedOffset < Infinity) partition.confirmedOffset = endOf(partition.topic);
     }
-    return (
-      this.lanes.some(({ mayStopWaiting }) => mayStopWaiting) ||
-      this.followed.some(({ lane, partition }) => this.watermarkOf(lane, partition) > partition.timeMs)
-    );
+    for (const lane of this.lanes) lane.onConfirmed();
+    return this.lanes.some(({ mayStopWaiting }) => mayStopWaiting);
+  }
+
+  updateWatermarks(nowMs: number): boolean {
+    const values = () => this.partitions.flatMap(({ watermark }) => [watermark.timeMs, watermark.limitMs]);
+    const before = values();
+    this.inputWatermarks?.update(nowMs);
+    return (this.hasNewWatermark ||= values().some((value, index) => value > before[index]!));
+  }
+
+  get watermarks(): Task["watermarks"] {
+    return this.steps.watermarks?.times ?? {};
+  }
+
+  get holdsResults(): boolean {
+    return this.steps.watermarks?.holdsResults === true;
   }
 
   queuedBytes(topic: string): number {
@@ -158,10 +186,17 @@ export class StreamTask implements Task {
       const queue = lanes.length === 1 ? lanes[0]!.next(nowMs) : this.nextOfLanes(nowMs);
       if (!queue) break;
       const { source } = queue;
+      queue.acceptHead();
+      if (this.inputWatermarks) {
+        scope.record = undefined;
+        scope.trust(this.inputWatermarks.update(nowMs));
+        steps.watermarks!.update(0);
+      }
       const record = (scope.record = lanes[scope.lane]!.take(queue));
-      if (!queue.isAhead) scope.advanceTo(queue.orderMs);
+      if (queue.credibility === "right") scope.trust(queue.timestampMs);
+      if (queue.credibility !== "wrong") scope.advanceTo(queue.timestampMs);
       else if (!source.isInternal && !source.leader && this.template.isTimed) {
-        scope.reportAhead(source.node.label, queue.timestampMs);
+        scope.reportAhead(source.node.label, record, queue.timestampMs, scope.streamTimeMs);
       }
       queue.receiver ??= steps.receiverOf(source.children);
       const traced = this.host.traceRecord?.(record);
@@ -176,7 +211,15 @@ export class StreamTask implements Task {
       if (isOverdue?.()) break;
     }
     scope.record = undefined;
-    this.followWatermark();
+    for (const partition of this.partitions) {
+      if (partition.doubtedMs !== undefined && partition.isCaughtUp && partition.sourceTime.poll(nowMs))
+        this.hasNewWatermark = true;
+    }
+    if (this.hasNewWatermark) {
+      this.hasNewWatermark = false;
+      this.catchUpStreamTime();
+      if (this.holdsResults && this.isIdle()) this.followWatermarks();
+    }
     return count;
   }
 
@@ -184,7 +227,13 @@ export class StreamTask implements Task {
     if (!this.isStarted) return 0;
     const { pending, wallClock } = this.steps;
     const idleMs = this.isFull() ? Infinity : Math.min(...this.lanes.map(({ deadlineMs }) => deadlineMs));
-    return pending.reduce((first, { deadlineMs }) => Math.min(first, deadlineMs), Math.min(wallClock.dueMs, idleMs));
+    const doubts = this.partitions
+      .filter((each) => each.doubtedMs !== undefined && each.isCaughtUp)
+      .map(({ sourceTime }) => sourceTime);
+    return [...pending, ...doubts].reduce(
+      (first, { deadlineMs }) => Math.min(first, deadlineMs),
+      Math.min(wallClock.dueMs, idleMs),
+    );
   }
 
   drain(nowMs: number): boolean {
@@ -195,9 +244,11 @@ export class StreamTask implements Task {
 
   flush(nowMs: number): void {
     this.resume(nowMs);
-    this.flushCaches();
+    this.followWatermarks();
     this.isFlushing = !this.isIdle();
-    if (!this.isFlushing) for (const store of this.stores) store.checkpoint();
+    if (this.isFlushing) return;
+    this.steps.watermarks?.publish();
+    for (const store of this.stores) store.checkpoint();
   }
 
   positions(): readonly TaskPosition[] {
@@ -239,24 +290,27 @@ export class StreamTask implements Task {
     return undefined;
   }
 
-  /** The time that the steps after an input would have if its topic had only one partition. */
-  private watermarkOf(lane: number, { highestSentMs }: InputPartition): number {
-    return Math.min(highestSentMs, this.lanes[lane]!.watermarkMs());
+  /** Closes windows although no later record has reached them. It stops at an asynchronous call, after which a flush continues it. */
+  private followWatermarks(): void {
+    const { scope, steps } = this;
+    this.flushCaches();
+    if (!this.inputWatermarks) return;
+    scope.trust(this.inputWatermarks.update(scope.nowMs));
+    // Updates that wait in a cache or for a call would be late afterwards.
+    for (scope.record = undefined; this.isIdle() && steps.watermarks!.fireNext(); scope.record = undefined)
+      this.flushCaches();
   }
 
-  /** Closes windows although no later record has come to this partition. */
-  private followWatermark(): void {
-    for (const { lane, partition, followers } of this.followed) {
-      const timeMs = this.watermarkOf(lane, partition);
-      if (timeMs <= partition.timeMs || !this.isIdle()) continue;
-      // Updates that wait in a cache or for an asynchronous call would be late afterwards.
-      this.flushCaches();
-      if (!this.isIdle()) return;
-      partition.timeMs = timeMs;
-      this.scope.enter(lane);
-      this.scope.advanceTo(timeMs);
-      this.steps.advanceTime(followers, timeMs);
-    }
+  /** A timestamp that an upstream task has doubted advances stream time once the watermark has reached it. */
+  private catchUpStreamTime(): void {
+    const { scope, steps } = this;
+    this.lanes.forEach(({ partitions }, lane) => {
+      scope.enter(lane);
+      const timeMs = Math.max(...partitions.map(({ timeMs, taken }) => Math.min(timeMs, taken.timestampMs)));
+      if (timeMs <= scope.streamTimeMs) return;
+      scope.advanceTo(timeMs);
+      steps.streamTime[lane]!.run(timeMs);
+    });
   }
 
   /** Starts the steps on the first call, and continues with finished asynchronous work. */
@@ -283,8 +337,7 @@ export class StreamTask implements Task {
   /** Runs between records, so that no operator is in the middle of an update. */
   private limitCaches(): void {
     const { cache } = this.scope;
-    // With several lanes, a flush would apply a horizon that the waiting records have not reached. The next commit drains them.
-    if (cache.bytes <= cache.bytesMax || (this.lanes.length > 1 && !this.isIdle())) return;
+    if (cache.bytes <= cache.bytesMax) return;
     this.flushCaches();
     const fraction = (CACHE_FILL_AFTER_EVICTION * cache.bytesMax) / cache.bytes;
     if (fraction < 1) for (const store of this.stores) store.shrinkCache(fraction);
@@ -298,6 +351,7 @@ export class StreamTask implements Task {
         for (const flush of this.flushes) if (flush()) hasFlushed = true;
         for (const flush of this.steps.flushes) if (flush()) hasFlushed = true;
       }
+      this.steps.watermarks?.onCachesFlushed();
     } catch (cause) {
       if (cause instanceof StreamsError) throw cause;
       const message = `Task ${this.scope.taskId} failed to flush its caches: ${messageOf(cause)}`;

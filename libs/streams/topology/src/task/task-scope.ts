@@ -1,6 +1,6 @@
 import { recordKeyOf } from "../bytes/text";
 import { errorOf, messageOf, StreamsError, UsageError } from "../errors";
-import type { TaskContext } from "../graph/step";
+import type { Step, TaskContext } from "../graph/step";
 import type { Header, InputRecord, OutputRecord, RecordFailure, TaskHost, TaskOptions } from "../ports";
 import type { Codec, Format, TopicRef } from "../serdes/codec";
 import {
@@ -13,6 +13,7 @@ import {
 } from "../stores/definition";
 import { changelogOf } from "../stores/definitions";
 import { HostStore } from "../stores/host-store";
+import type { Watermark } from "../time/watermark";
 import { firstWriterIdOf, writerHeader } from "../time/writer-header";
 
 /** What all tasks of a planned topology share. */
@@ -30,9 +31,11 @@ export class TaskScope implements TaskContext {
   headers = NO_HEADERS;
   nowMs = 0;
   streamTimeMs = -1;
-  horizonMs: number;
-  hasLeadingRecords = false;
-  /** The lane whose stream time and horizon apply. */
+  trustedMs: number;
+  /** That of the current step; undefined if the task has no watermarks. */
+  watermark: Watermark | undefined = undefined;
+  readonly crowded = new Set<Step>();
+  /** The lane whose stream time applies. */
   lane = 0;
   readonly taskId: string;
   readonly applicationId: string;
@@ -42,7 +45,7 @@ export class TaskScope implements TaskContext {
   /** The marks of the last commit. */
   readonly committedMarks = new Map<string, number>();
   private readonly futureMsMax: number;
-  private readonly laneTimes: { streamTimeMs: number; horizonMs: number }[] = [];
+  private readonly laneTimes: number[] = [];
   private lastLate: InputRecord | undefined;
   private readonly stores = new Map<StoreDefinition, OpenStore>();
   private readonly sharedState = new Map<unknown, unknown>();
@@ -53,65 +56,59 @@ export class TaskScope implements TaskContext {
     readonly partition: number,
     private readonly host: TaskHost,
     private readonly options: TaskOptions,
+    readonly usesWatermarks: boolean,
   ) {
     this.taskId = `${subtopology}_${partition}`;
     this.applicationId = application.applicationId;
     this.cache = { bytes: 0, bytesMax: options.cacheBytesMax };
     this.futureMsMax = options.futureMsMax ?? Infinity;
-    this.horizonMs = this.futureMsMax === Infinity ? Infinity : -1;
+    this.trustedMs = this.futureMsMax === Infinity ? Infinity : -1;
   }
 
   enter(lane: number): void {
     if (lane === this.lane) return;
-    const { streamTimeMs, horizonMs, laneTimes } = this;
-    laneTimes[this.lane] = { streamTimeMs, horizonMs };
+    this.laneTimes[this.lane] = this.streamTimeMs;
     this.lane = lane;
-    this.streamTimeMs = laneTimes[lane]?.streamTimeMs ?? -1;
-    this.horizonMs = laneTimes[lane]?.horizonMs ?? (this.futureMsMax === Infinity ? Infinity : -1);
+    this.streamTimeMs = this.laneTimes[lane] ?? -1;
   }
 
-  get horizons(): readonly number[] | undefined {
-    const { laneTimes } = this;
-    if (laneTimes.length === 0) return undefined;
-    const length = Math.max(laneTimes.length, this.lane + 1);
-    return Array.from({ length }, (_, lane) => (lane === this.lane ? this.horizonMs : laneTimes[lane]!.horizonMs));
-  }
-
-  set horizons(horizons: readonly number[] | undefined) {
-    horizons?.forEach((horizonMs, lane) => {
-      if (lane === this.lane) this.horizonMs = horizonMs;
-      else this.laneTimes[lane]!.horizonMs = horizonMs;
-    });
+  get horizonMs(): number {
+    return this.watermark === undefined ? this.trustedMs : this.watermark.timeMs;
   }
 
   advanceTo(timeMs: number): void {
     if (timeMs > this.streamTimeMs) this.streamTimeMs = timeMs;
-    if (timeMs > this.horizonMs) this.horizonMs = timeMs;
+  }
+
+  trust(timeMs: number): void {
+    if (timeMs > this.trustedMs) this.trustedMs = timeMs;
   }
 
   isFuture(timestampMs: number): boolean {
-    return timestampMs > Math.max(this.nowMs, this.horizonMs) + this.futureMsMax;
+    return timestampMs > Math.max(this.nowMs, this.trustedMs, this.streamTimeMs) + this.futureMsMax;
   }
 
+  /** Only processors call it, and each has a watermark of its own. */
   acceptTime(timestampMs: number): void {
-    if (timestampMs > this.horizonMs && !this.hasLeadingRecords && !this.isFuture(timestampMs))
-      this.horizonMs = timestampMs;
+    if (this.isFuture(timestampMs)) return;
+    this.trust(timestampMs);
+    this.watermark?.set(timestampMs, -1);
   }
 
-  writerHeader(topic: TopicRef, isAhead: boolean): Header | undefined {
+  writerHeaders(topic: TopicRef): ((code: number) => Header) | undefined {
     const { writers, outputWriters: tasks } = this.options;
-    if (topic.isInternal)
-      return writers?.has(this.topicName(topic)) ? writerHeader(this.partition, isAhead) : undefined;
-    if (tasks === undefined) return undefined;
-    return writerHeader(this.partition, isAhead, {
-      tasks,
-      firstId: firstWriterIdOf(this.applicationId, this.subtopology),
-    });
+    if (topic.isInternal ? !writers?.has(this.topicName(topic)) : tasks === undefined) return undefined;
+    const output = topic.isInternal
+      ? undefined
+      : { tasks: tasks!, firstId: firstWriterIdOf(this.applicationId, this.subtopology) };
+    const headers: Header[] = [];
+    return (code) => (headers[code] ??= writerHeader(this.partition, code, output));
   }
 
   /** A record is counted for each of its windows, as in Java, but reported once. */
   dropLate(step: string, timestampMs: number): void {
-    const { record, streamTimeMs } = this;
+    const { record } = this;
+    const streamTimeMs = Math.max(this.streamTimeMs, this.watermark?.timeMs ?? -1);
     this.counters.droppedLate++;
     if (record !== undefined && record === this.lastLate) return;
     this.lastLate = record;
@@ -123,8 +120,8 @@ export class TaskScope implements TaskContext {
     this.options.onSkipped?.({ step, record: this.record, missing });
   }
 
-  reportAhead(step: string, timestampMs: number): void {
-    this.options.onAhead?.({ step, record: this.record, timestampMs, streamTimeMs: this.streamTimeMs });
+  reportAhead(step: string, record: InputRecord | undefined, timestampMs: number, streamTimeMs: number): void {
+    this.options.onAhead?.({ step, record, timestampMs, streamTimeMs });
   }
 
   codec(format: Format): Codec {
@@ -190,10 +187,6 @@ export class TaskScope implements TaskContext {
 
   get retractsAsJava(): boolean {
     return this.options.retractsAsJava === true;
-  }
-
-  get forwardsEagerly(): boolean {
-    return this.options.forwardsEagerly === true;
   }
 
   get spill(): TaskHost["spill"] {

@@ -16,7 +16,7 @@ export interface Feed {
 export interface Lanes {
   /** The feeds of each lane. A lane follows those with a higher index. */
   readonly feeds: readonly (readonly Feed[])[];
-  /** For each step, the lanes whose records reach it or a store that it keeps for them, in ascending order. */
+  /** For each step, the lanes whose records reach it, in ascending order. */
   readonly ofStep: ReadonlyMap<Node, readonly number[]>;
 }
 
@@ -73,13 +73,6 @@ export function lanesOf(part: readonly Node[], leads?: ReadonlyMap<Node, number>
   const reached = feeds.map((lane) => descendantsOf(lane.flatMap(({ children }) => children)));
   const lanesAt = (node: Node) => reached.flatMap((steps, lane) => (steps.has(node) ? lane : []));
   const ofStep = new Map(part.map((node) => [node, lanesAt(node)]));
-  // A versioned table keeps its history, and a join of streams its windows, for the lanes that follow.
-  for (const [{ kind }, users] of usersOfStores(part)) {
-    const isOfJoin = users.some(({ time }) => time) && !users.some(({ time }) => time?.looksUp);
-    for (const node of kind === "versioned" ? users.slice(0, 1) : isOfJoin ? users : []) {
-      ofStep.set(node, ascending([...ofStep.get(node)!, ...users.flatMap(lanesAt)]));
-    }
-  }
   return { feeds, ofStep };
 }
 

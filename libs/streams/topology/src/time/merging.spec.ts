@@ -5,7 +5,7 @@ import type { InputRecord, Task, TaskOptions, TaskPosition } from "../ports";
 import { encodePositionMetadata } from "../task/position-metadata";
 import { MapStore, strings } from "../testing/harness";
 import { UpstreamProgress } from "./upstream-progress";
-import { sentTimeMark, writerHeader } from "./writer-header";
+import { watermarkMark, writerHeader } from "./writer-header";
 
 const TOPIC = "app-moved-repartition";
 const BYTES_MAX = 4000;
@@ -37,6 +37,7 @@ class Reader {
     this.task = this.plan.subtopologies[1]!.createTask(0, host, {
       cacheBytesMax: 0,
       idleMsMax: 0,
+      usesWatermarks: true,
       committed,
       onFailure: () => "fail",
       ...merging,
@@ -46,7 +47,7 @@ class Reader {
 
   write(writer: number | undefined, ...times: number[]): void {
     for (const timestampMs of times) {
-      const headers = writer === undefined ? [] : [writerHeader(writer, false)];
+      const headers = writer === undefined ? [] : [writerHeader(writer, 0)];
       const data = { key: Buffer.from("k"), value: Buffer.from(String(timestampMs)), headers };
       this.log.push({ topic: TOPIC, partition: 0, offset: this.log.length, timestampMs, ...data });
     }
@@ -79,7 +80,13 @@ describe("a task after a repartition", () => {
       reader.write(writer, ...unsent[writer]!.splice(0, random.pick([3, 100, 1200])));
     }
     for (let round = 0; round < 200 && reader.seen.length < all.length; round++) {
-      const done = { fromOffset: all.length, timeMs: all.length, idle: undefined };
+      const done = {
+        fromOffset: all.length,
+        timeMs: all.length,
+        passed: undefined,
+        emptied: undefined,
+        activity: "active" as const,
+      };
       reader.task.reportWriters(
         TOPIC,
         [0, 1, 2, 3].map((writer) => ({ writer, ...done })),
@@ -109,7 +116,7 @@ describe("a task after a repartition", () => {
     expect(reader.run()).toEqual([1, 2, 5, 6, 3]);
   });
 
-  it("waits for a silent writer until that has no input left and its time stands still", () => {
+  it("holds records while a silent writer has input left, and the watermark until that writer is idle", () => {
     const reader = new Reader(2);
     const { inputs } = reader.plan.subtopologies[0]!.lanes[0]!;
     const upstream = { applicationId: "app", subtopology: 0, tasks: 2, firstId: 0, inputs };
@@ -117,20 +124,28 @@ describe("a task after a repartition", () => {
     const sample = (atMs: number, { offset, end, sentMs }: Record<"offset" | "end" | "sentMs", number>) => {
       const metadata = encodePositionMetadata({
         partitionTimeMs: sentMs,
-        marks: new Map([[sentTimeMark("app", TOPIC), sentMs]]),
+        marks: new Map([[watermarkMark("app", TOPIC), sentMs]]),
       });
       const ends = new Map(Object.entries({ "in-0": 2, "in-1": end, [`${TOPIC}-0`]: reader.log.length }));
-      progress.add({ atMs, committed: new Map([["app", new Map([["in-1", { offset, metadata }]])]]), ends });
+      progress.add({
+        atMs,
+        wallClockMs: atMs,
+        committed: new Map([["app", new Map([["in-1", { offset, metadata }]])]]),
+        ends,
+      });
       reader.task.reportWriters(TOPIC, progress.of(TOPIC, 0, [TOPIC]));
-      return reader.run();
+      reader.run();
+      reader.task.flush(0);
+      return reader.seen;
     };
     reader.write(0, 10, 50);
     expect(sample(0, { offset: 1, end: 2, sentMs: 5 })).toEqual([]);
     expect(sample(9000, { offset: 1, end: 2, sentMs: 5 })).toEqual([]);
     expect(reader.task.awaited).toEqual([{ topic: TOPIC, writer: 1 }]);
-    expect(sample(9100, { offset: 2, end: 2, sentMs: 20 })).toEqual([10]);
-    expect(sample(9900, { offset: 2, end: 2, sentMs: 20 })).toEqual([10]);
+    expect(sample(9100, { offset: 2, end: 2, sentMs: 20 })).toEqual([10, 50]);
+    expect(reader.task.watermarks).toEqual({ counts: 20 });
     expect(sample(10_100, { offset: 2, end: 2, sentMs: 20 })).toEqual([10, 50]);
+    expect(reader.task.watermarks).toEqual({ counts: 50 });
     reader.write(0, 60);
     expect(sample(10_200, { offset: 2, end: 3, sentMs: 20 })).toEqual([10, 50]);
   });

@@ -72,19 +72,6 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
   };
 }
 
-/**
- * The steps whose time follows the watermark of the source of the `first` steps, parents first; none unless one of them holds results
- * back. The watermark does not pass a step whose output can be older than its input.
- */
-export function followersOf(first: readonly Node[], nodes: Part): Node[] {
-  const reached = new Set(first);
-  for (const { children, isProcessor, time } of reached) {
-    if (!isProcessor && !time?.holdsResults) for (const child of children) reached.add(child);
-  }
-  const followers = nodes.filter((node) => reached.has(node) && node.time !== undefined);
-  return followers.some(({ time }) => time!.holdsResults) ? followers : [];
-}
-
 /** Whether the records that these steps receive only fill stores that other steps read, as on the table side of a join with a stream. */
 export function onlyFillsTables(first: readonly Node[]): boolean {
   return [...descendantsOf(first)].every(({ time }) => time === undefined);

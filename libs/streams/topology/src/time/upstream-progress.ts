@@ -2,11 +2,12 @@
 // therefore sends no heartbeats, and one that is paused, restoring or gone holds time back exactly while it has input left.
 //
 // The log ends of a sample are a cut through the application's input. A task has passed a cut when it has committed all records that
-// the input before the cut has caused. It is idle at a cut that it has passed, if its time had by then stood still for `idleMs`. Records
-// that existed one sample earlier need not wait for it: any input that was written before them lies before the cut.
-import type { LaneInput, WriterProgress } from "../ports";
+// the input before the cut has caused. Records that existed one sample earlier need not wait for it: any input that was written before
+// them lies before the cut. The watermark waits longer, until the task is idle: it holds no results, and its own watermark has stood
+// still for `idleMs`.
+import type { InputCut, LaneInput, WriterProgress } from "../ports";
 import { decodePositionMetadata, readingOf } from "../task/position-metadata";
-import { sentTimeMark } from "./writer-header";
+import { holdsResultsMark, watermarkMark } from "./writer-header";
 
 /** The tasks of one subtopology, as the writers of a topic. */
 export interface Upstream {
@@ -28,6 +29,7 @@ interface Position {
 export interface ProgressSample {
   /** On a monotonic clock. */
   readonly atMs: number;
+  readonly wallClockMs: number;
   /** By application id and partition. */
   readonly committed: ReadonlyMap<string, ReadonlyMap<string, Position>>;
   /** The high watermarks of all topics that the writers and readers of ordered topics read. */
@@ -37,14 +39,15 @@ export interface ProgressSample {
 interface Writer {
   readonly upstream: Upstream;
   readonly partition: number;
-  /** The highest timestamp that it has committed to the topic. */
+  /** Its committed watermark for the topic. */
   timeMs: number;
+  holdsResults: boolean;
   sinceMs: number | undefined;
 }
 
 interface Snapshot {
   readonly ends: ProgressSample["ends"];
-  /** The highest timestamp in each ordered topic. */
+  /** The highest watermark among the writers of each ordered topic. */
   readonly highestMs: ReadonlyMap<string, number>;
 }
 
@@ -53,17 +56,32 @@ interface Cut {
   readonly before: Snapshot | undefined;
 }
 
+interface Passage {
+  readonly passed: Cut;
+  /** As `passed`, while neither the writer nor any task before it holds results. */
+  readonly emptied: Cut;
+}
+
 interface Round extends Snapshot {
   readonly cut: Cut;
   /** For each ordered topic, the latest cut that each of its writers had passed. */
-  readonly passed: Map<string, readonly Cut[]>;
+  readonly passed: Map<string, readonly Passage[]>;
 }
 
 const NO_CUT: Cut = { atMs: -Infinity, before: undefined };
 const NO_POSITION: Position = { offset: 0, metadata: "" };
+const NO_PASSAGE: Passage = { passed: NO_CUT, emptied: NO_CUT };
 const ROUNDS_MAX = 32;
+/** A watermark that is this far behind the clock belongs to a backlog. */
+const BACKLOG_AGE_MS = 60_000;
+/** Enough for a watermark to reach the next task and its commit, once the idle writers are known. */
+const CATCH_UP_MS = 5000;
 
-const earliest = (cuts: readonly Cut[]): Cut => cuts.reduce((a, b) => (a.atMs <= b.atMs ? a : b));
+const earlier = (a: Cut, b: Cut): Cut => (a.atMs <= b.atMs ? a : b);
+
+function earliest(all: readonly Passage[]): Passage {
+  return all.reduce((a, b) => ({ passed: earlier(a.passed, b.passed), emptied: earlier(a.emptied, b.emptied) }));
+}
 
 export class UpstreamProgress {
   private rounds: Round[] = [];
@@ -76,7 +94,7 @@ export class UpstreamProgress {
   ) {
     const writersOf = (upstream: Upstream): Writer[] =>
       Array.from({ length: upstream.tasks }, (_, partition) => {
-        return { upstream, partition, timeMs: -1, sinceMs: undefined };
+        return { upstream, partition, timeMs: -1, holdsResults: false, sinceMs: undefined };
       });
     for (const [topic, all] of upstreams) this.writers.set(topic, all.flatMap(writersOf));
   }
@@ -84,7 +102,7 @@ export class UpstreamProgress {
   add(sample: ProgressSample): void {
     const highestMs = new Map<string, number>();
     for (const [topic, writers] of this.writers) {
-      for (const writer of writers) updateSentTime(writer, topic, sample);
+      for (const writer of writers) readMarks(writer, topic, sample);
       highestMs.set(topic, Math.max(...writers.map(({ timeMs }) => timeMs)));
     }
     const last = this.rounds.at(-1);
@@ -99,51 +117,83 @@ export class UpstreamProgress {
   of(topic: string, partition: number, inputs: readonly string[]): WriterProgress[] {
     const { ends, passed } = this.rounds.at(-1)!;
     const fromOffset = ends.get(`${topic}-${partition}`)!;
+    const atInputs = ({ before }: Cut): InputCut | undefined =>
+      before &&
+      new Map(
+        inputs.map((input) => {
+          return [
+            input,
+            { offset: before.ends.get(`${input}-${partition}`) ?? 0, timeMs: before.highestMs.get(input) ?? -1 },
+          ];
+        }),
+      );
     return this.writers.get(topic)!.map((writer, index) => {
-      const progress = { writer: writer.upstream.firstId + writer.partition, fromOffset, timeMs: writer.timeMs };
-      const { atMs, before } = passed.get(topic)![index]!;
-      if (before === undefined || atMs - writer.sinceMs! < this.idleMs) return { ...progress, idle: undefined };
-      const offsets = new Map(inputs.map((input) => [input, before.ends.get(`${input}-${partition}`) ?? 0]));
-      const highestMs = Math.max(...inputs.map((input) => before.highestMs.get(input) ?? -1));
-      return { ...progress, idle: { offsets, timeMs: highestMs } };
+      const cuts = passed.get(topic)![index]!;
+      return {
+        writer: idOf(writer),
+        fromOffset,
+        timeMs: writer.timeMs,
+        passed: atInputs(cuts.passed),
+        emptied: atInputs(cuts.emptied),
+        activity:
+          cuts.passed.atMs - writer.sinceMs! < this.idleMs ? "active" : writer.holdsResults ? "holding" : "idle",
+      };
     });
   }
 
+  /** The id of a writer that holds results while its watermark stands still behind that of another. */
+  stalledWriter(topic: string): number | undefined {
+    const { cut, highestMs } = this.rounds.at(-1)!;
+    const stalled = this.writers.get(topic)?.find(({ holdsResults, timeMs, sinceMs }) => {
+      return (
+        holdsResults &&
+        cut.atMs - sinceMs! > this.idleMs + CATCH_UP_MS &&
+        timeMs + BACKLOG_AGE_MS < highestMs.get(topic)!
+      );
+    });
+    return stalled && idOf(stalled);
+  }
+
   private findPassedCuts(topic: string, sample: ProgressSample): void {
-    const { passed } = this.rounds.at(-1)!;
+    const { passed, cut } = this.rounds.at(-1)!;
     if (passed.has(topic)) return;
     const cuts = this.writers.get(topic)!.map((writer) => {
       const inputs = writer.upstream.inputs.filter((input) => sample.ends.has(`${input.topic}-${writer.partition}`));
-      return earliest([this.rounds.at(-1)!.cut, ...inputs.map((input) => this.passedCutOf(writer, input, sample))]);
+      const own = { passed: cut, emptied: writer.holdsResults ? NO_CUT : cut };
+      return earliest([own, ...inputs.map((input) => this.passageOf(writer, input, sample))]);
     });
     passed.set(topic, cuts);
   }
 
-  private passedCutOf(writer: Writer, { topic, reading, releasesResults }: LaneInput, sample: ProgressSample): Cut {
+  private passageOf(writer: Writer, { topic, reading }: LaneInput, sample: ProgressSample): Passage {
     const name = `${topic}-${writer.partition}`;
     const committed = positionOf(writer, topic, sample);
     const { offsets, timeMs } = readingOf(decodePositionMetadata(committed.metadata), committed.offset, reading);
     const offset = Math.min(...offsets.values());
-    if (!this.writers.has(topic)) return this.rounds.findLast(({ ends }) => ends.get(name)! <= offset)?.cut ?? NO_CUT;
-    this.findPassedCuts(topic, sample);
-    // A task that holds results back has more to write until its time has caught up, even without records.
-    const round = this.rounds.findLast(({ ends, highestMs }) => {
-      return ends.get(name)! <= offset && (!releasesResults || highestMs.get(topic)! <= timeMs);
-    });
-    return round ? earliest(round.passed.get(topic)!) : NO_CUT;
+    // The results that the watermark of a backlog is about to release belong to that backlog.
+    const isReleasing = ({ highestMs, cut }: Round): boolean => {
+      const dueMs = highestMs.get(topic) ?? -1;
+      const isRecent = sample.atMs - cut.atMs < this.idleMs + CATCH_UP_MS;
+      return writer.holdsResults && timeMs < dueMs && dueMs < sample.wallClockMs - BACKLOG_AGE_MS && isRecent;
+    };
+    if (this.writers.has(topic)) this.findPassedCuts(topic, sample);
+    const round = this.rounds.findLast((each) => each.ends.get(name)! <= offset && !isReleasing(each));
+    if (round === undefined) return NO_PASSAGE;
+    return this.writers.has(topic) ? earliest(round.passed.get(topic)!) : { passed: round.cut, emptied: round.cut };
   }
 }
+
+const idOf = ({ upstream, partition }: Writer): number => upstream.firstId + partition;
 
 function positionOf({ upstream, partition }: Writer, topic: string, { committed }: ProgressSample): Position {
   return committed.get(upstream.applicationId)?.get(`${topic}-${partition}`) ?? NO_POSITION;
 }
 
-function updateSentTime(writer: Writer, topic: string, sample: ProgressSample): void {
-  const mark = sentTimeMark(writer.upstream.applicationId, topic);
-  const times = writer.upstream.inputs.map((input) => {
-    return decodePositionMetadata(positionOf(writer, input.topic, sample).metadata).marks.get(mark) ?? -1;
-  });
-  const timeMs = Math.max(...times);
+function readMarks(writer: Writer, topic: string, sample: ProgressSample): void {
+  const { applicationId, inputs } = writer.upstream;
+  const all = inputs.map((input) => decodePositionMetadata(positionOf(writer, input.topic, sample).metadata).marks);
+  const timeMs = Math.max(...all.map((marks) => marks.get(watermarkMark(applicationId, topic)) ?? -1));
+  writer.holdsResults = all.some((marks) => marks.has(holdsResultsMark(applicationId, topic)));
   if (writer.sinceMs === undefined || timeMs !== writer.timeMs) writer.sinceMs = sample.atMs;
   writer.timeMs = timeMs;
 }

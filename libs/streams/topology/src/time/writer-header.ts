@@ -1,7 +1,11 @@
 // The header that tells the reader of a topic which upstream task has written a record. Java's Kafka Streams ignores it.
 //
-//   in a repartition topic   the writer's partition (int16), and 1 if the timestamp must not advance stream time (int8)
+//   in a repartition topic   the writer's partition (int16), and a code for its watermark (int8)
 //   in an output topic       also the number of tasks of the writer's subtopology (int8), and a hash of that subtopology (int16)
+//
+// The code is 1 if the timestamp comes from a wrong clock. Otherwise it says how far the watermark is behind the timestamp at most, on a
+// logarithmic scale. That lets time advance within a backlog; the exact value follows with the writer's commit. Release 0.4 reads all
+// codes but 1 as 0.
 //
 // The id of a writer is its partition. In an output topic, which several topologies may write, it also contains the hash.
 import { partitionOfKey } from "@moldau/base";
@@ -11,6 +15,21 @@ import type { Header } from "../ports";
 const NAME = "__writer";
 const SHORT_BYTES = 3;
 const LONG_BYTES = 6;
+export const AHEAD_CODE = 1;
+const CODE_MAX = 255;
+const CODES_PER_DOUBLING = 7;
+const DISTANCES_MS = Array.from({ length: CODE_MAX + 1 }, (_, code) => {
+  if (code === AHEAD_CODE || code === CODE_MAX) return Infinity;
+  return code === 0 ? 0 : Math.ceil(2 ** ((code - 2) / CODES_PER_DOUBLING));
+});
+
+export function codeOfDistance(distanceMs: number): number {
+  return distanceMs <= 0 ? 0 : Math.min(CODE_MAX, 2 + Math.ceil(Math.log2(distanceMs) * CODES_PER_DOUBLING));
+}
+
+export function distanceMsOf(code: number): number {
+  return DISTANCES_MS[code]!;
+}
 
 /** A reader commits an offset for each writer, and more would not fit Kafka's default `offset.metadata.max.bytes`. */
 export const WRITERS_MAX = 256;
@@ -27,10 +46,10 @@ export function firstWriterIdOf(applicationId: string, subtopology: number): num
   return (1 + partitionOfKey(encodeUtf8(`${applicationId} ${subtopology}`), 0xffff)) * WRITERS_MAX;
 }
 
-export function writerHeader(partition: number, isAhead: boolean, output?: OutputWriters): Header {
+export function writerHeader(partition: number, code: number, output?: OutputWriters): Header {
   const hash = (output?.firstId ?? 0) / WRITERS_MAX;
   const rest = output ? [output.tasks, hash >> 8, hash & 0xff] : [];
-  return { name: NAME, value: Uint8Array.of(partition >> 8, partition & 0xff, Number(isAhead), ...rest) };
+  return { name: NAME, value: Uint8Array.of(partition >> 8, partition & 0xff, code, ...rest) };
 }
 
 function valueIn(headers: readonly Header[], isInternal: boolean): Uint8Array | undefined {
@@ -53,15 +72,24 @@ export function siblingsOf(headers: readonly Header[]): number[] {
   return Array.from({ length: value[3]! }, (_, partition) => firstId + partition);
 }
 
-/** Removes the header. Returns whether the record is ahead of time, or undefined if it had no such header. */
-export function takeWriterHeader(headers: Header[], isInternal: boolean): boolean | undefined {
+/** Removes the header. Returns its code, or undefined if the record had no such header. */
+export function takeWriterHeader(headers: Header[], isInternal: boolean): number | undefined {
   const value = valueIn(headers, isInternal);
   if (value === undefined) return undefined;
   headers.pop();
-  return value[2] === 1;
+  return value[2];
 }
 
-/** The mark under which a task commits the highest timestamp that it has written to a topic. */
-export function sentTimeMark(applicationId: string, topic: string): string {
-  return `moldau.sent ${topic.startsWith(`${applicationId}-`) ? topic.slice(applicationId.length + 1) : `/${topic}`}`;
+function shortName(applicationId: string, topic: string): string {
+  return topic.startsWith(`${applicationId}-`) ? topic.slice(applicationId.length + 1) : `/${topic}`;
+}
+
+/** The mark under which a task commits its watermark for a topic. Release 0.4 commits its highest timestamp there. */
+export function watermarkMark(applicationId: string, topic: string): string {
+  return `moldau.sent ${shortName(applicationId, topic)}`;
+}
+
+/** This mark exists while the task holds results for the topic. */
+export function holdsResultsMark(applicationId: string, topic: string): string {
+  return `moldau.holds ${shortName(applicationId, topic)}`;
 }

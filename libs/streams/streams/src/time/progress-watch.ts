@@ -1,0 +1,260 @@
+// Samples committed offsets and log ends for the local tasks. `UpstreamProgress` and `IdleInputs` interpret them.
+import {
+  IdleInputs,
+  type ProgressSample,
+  type SubtopologyPlan,
+  type Task,
+  type TopologyPlan,
+  UpstreamProgress,
+} from "@moldau/topology";
+import type { TopologyOptions } from "../api/options";
+import type { StreamsWarning } from "../api/status";
+import { asError, isTransient } from "../errors";
+import { nameOf } from "../reading/offset-lookup";
+import { Alarm, Pace } from "../runtime/scheduling";
+import { isOfEarlierTopic } from "../topics/store-manifest";
+import type { SharedSamples } from "./shared-samples";
+import type { TimeOrder } from "./time-order";
+
+const IDLE_MS = 1000;
+/** Records that a producer sends together reach their partitions a few milliseconds apart. */
+export const WRITE_SPREAD_MS = 20;
+/** While a record waits. Each repartition on its way takes two or three samples. */
+const SAMPLE_PACE = { gapMs: WRITE_SPREAD_MS, intervalMs: 60, burst: 12 };
+/** While only watermarks are needed, and during a long wait. */
+const SLOW_SAMPLE_MS = 500;
+const LONG_WAIT_MS = 5000;
+const WARNING_MS = 60_000;
+
+export interface ProgressReader {
+  readonly subtopology: SubtopologyPlan;
+  readonly partition: number;
+  readonly task: Task;
+  /** The task has new work. */
+  readonly wake: () => void;
+}
+
+interface ProgressServices {
+  readonly samples: SharedSamples;
+  readonly plan: TopologyPlan;
+  readonly options: TopologyOptions;
+  warn(code: StreamsWarning["code"], message: string): void;
+}
+
+/** Since when a task has waited without processing a record. */
+interface Wait {
+  processed: number;
+  sinceMs: number | undefined;
+}
+
+export class ProgressWatch {
+  private readonly progress: UpstreamProgress;
+  private readonly idleInputs: IdleInputs;
+  private readonly readers = new Map<ProgressReader, Wait>();
+  private readonly pace = new Pace(SAMPLE_PACE);
+  private readonly alarm = new Alarm();
+  /** By topic, since when a writer that holds results has kept its watermark back. */
+  private readonly stalledSinceMs = new Map<string, number>();
+  private isRunning = false;
+  private isHurrying = false;
+  private sampledMs = -Infinity;
+  private warnedMs = -Infinity;
+
+  constructor(
+    public order: TimeOrder,
+    private readonly services: ProgressServices,
+  ) {
+    const { plan, options, warn } = services;
+    const { upstreamIdleMs = IDLE_MS, closeWindowsAfterIdleMs = Infinity } = options;
+    for (const message of order.warnings) warn("TOPICS", message);
+    this.progress = new UpstreamProgress(order.upstreams, upstreamIdleMs);
+    this.idleInputs = new IdleInputs({
+      applicationId: plan.applicationId,
+      followsTopicAfterMs: upstreamIdleMs,
+      followsClockAfterMs: closeWindowsAfterIdleMs,
+    });
+  }
+
+  /** The order must have the same signature. */
+  reorder(order: TimeOrder): void {
+    this.order = order;
+    this.alarm.wake();
+  }
+
+  /** Reports to a task, and warns if it waits for long, until the returned function is called. */
+  follow(reader: ProgressReader): () => void {
+    this.readers.set(reader, { processed: 0, sinceMs: undefined });
+    if (this.isRunning) this.hurry();
+    else void this.run();
+    return () => {
+      this.readers.delete(reader);
+      if (this.readers.size === 0) this.alarm.wake();
+    };
+  }
+
+  /** A record has begun to wait for an upstream task. */
+  hurry(): void {
+    if (!this.isHurrying) this.alarm.wake();
+  }
+
+  private hasWriters(topic: string): boolean {
+    return Boolean(this.order.writers.get(topic)?.length);
+  }
+
+  /** Whether its watermarks must advance without records. */
+  private needsWatermarks({ id, holdsResults }: SubtopologyPlan): boolean {
+    return holdsResults || this.order.feedingWindows.has(id);
+  }
+
+  /** The inputs whose idle partitions advance: on request, or because their held results would keep back the windows of later tasks. */
+  private advancedInputsOf(subtopology: SubtopologyPlan): readonly string[] {
+    const { id, holdsResults, sourceTopics } = subtopology;
+    const advances =
+      this.services.options.closeWindowsAfterIdleMs === undefined
+        ? holdsResults && this.order.feedingWindows.has(id)
+        : this.needsWatermarks(subtopology);
+    return advances ? sourceTopics.filter((topic) => !this.hasWriters(topic)) : [];
+  }
+
+  private async run(): Promise<void> {
+    this.isRunning = true;
+    while (this.readers.size > 0) {
+      const nowMs = performance.now();
+      const intervalMs = this.intervalMs(nowMs);
+      const dueMs =
+        intervalMs === Infinity ? nowMs + LONG_WAIT_MS : Math.max(this.pace.nextMs, this.sampledMs + intervalMs);
+      this.isHurrying = intervalMs === 0;
+      await (dueMs > nowMs ? this.alarm.sleep(dueMs - nowMs) : this.sampleAndReport());
+    }
+    this.isRunning = false;
+  }
+
+  private async sampleAndReport(): Promise<void> {
+    try {
+      const sample = await this.sample();
+      if (sample !== undefined) this.report(sample);
+    } catch (error) {
+      if (!isTransient(error))
+        this.warn("RETRY", `The progress of upstream tasks is unknown: ${asError(error).message}`);
+    }
+    this.pace.count((this.sampledMs = performance.now()));
+  }
+
+  private intervalMs(nowMs: number): number {
+    let intervalMs = Infinity;
+    for (const [{ subtopology, partition, task }, wait] of this.readers) {
+      const { awaited, counters } = task;
+      const followsWriters =
+        this.needsWatermarks(subtopology) && subtopology.sourceTopics.some((topic) => this.hasWriters(topic));
+      if (followsWriters || this.advancedInputsOf(subtopology).length > 0)
+        intervalMs = Math.min(intervalMs, SLOW_SAMPLE_MS);
+      if (awaited.length === 0 || counters.processed !== wait.processed) wait.sinceMs = undefined;
+      wait.processed = counters.processed;
+      if (awaited.length === 0) continue;
+      const waitedMs = nowMs - (wait.sinceMs ??= nowMs);
+      if (awaited.some(({ writer }) => writer !== undefined))
+        intervalMs = Math.min(intervalMs, waitedMs < LONG_WAIT_MS ? 0 : SLOW_SAMPLE_MS);
+      if (waitedMs < WARNING_MS) continue;
+      const cause = this.describe(awaited.at(-1)!, partition);
+      this.warn(
+        "WAITING",
+        `Task ${subtopology.id}_${partition} has waited ${Math.round(waitedMs / 1000)} s for ${cause}.`,
+      );
+    }
+    return intervalMs;
+  }
+
+  /** What a record waits for, and the usual causes. */
+  describe({ topic, writer = -1 }: Task["awaited"][number], partition: number): string {
+    const task = this.taskOf(topic, writer);
+    return task === undefined
+      ? `records of ${topic}-${partition} that it cannot read yet. Check whether that partition has an open transaction`
+      : `${task}, which may still write earlier records to ${topic}. Check whether that task is paused, restoring, or blocked by an open transaction`;
+  }
+
+  private taskOf(topic: string, writer: number): string | undefined {
+    const upstream = this.order.upstreams
+      .get(topic)
+      ?.findLast(({ firstId, tasks }) => firstId <= writer && writer < firstId + tasks);
+    if (upstream === undefined) return undefined;
+    const { applicationId, subtopology, firstId } = upstream;
+    const owner = applicationId === this.services.plan.applicationId ? "" : ` of ${applicationId}`;
+    return `task ${subtopology}_${writer - firstId}${owner}`;
+  }
+
+  /** Undefined if a topic has a new partition, whose task is unknown. The runtime soon notices that too, and replaces the tasks. */
+  private async sample(): Promise<ProgressSample | undefined> {
+    const { samples, plan } = this.services;
+    const { upstreams, partitionCounts } = this.order;
+    const partitionsOf = (topics: readonly string[]) =>
+      [...new Set(topics)].flatMap((topic) =>
+        Array.from({ length: partitionCounts.get(topic)! }, (_, partition) => ({ topic, partition })),
+      );
+    const all = [...upstreams.values()]
+      .flat()
+      .flatMap(({ applicationId, inputs }) => inputs.map(({ topic }) => ({ applicationId, topic })));
+    for (const topic of plan.subtopologies.flatMap((each) => this.advancedInputsOf(each)))
+      all.push({ applicationId: plan.applicationId, topic });
+    const inputsOf = (some: typeof all) => some.map(({ topic }) => topic);
+    const groups = [...new Set(all.map(({ applicationId }) => applicationId))].map(
+      (id) => [id, partitionsOf(inputsOf(all.filter(({ applicationId }) => applicationId === id)))] as const,
+    );
+    const merging = plan.subtopologies.filter(({ sourceTopics }) =>
+      sourceTopics.some((topic) => this.hasWriters(topic)),
+    );
+    const names = [...inputsOf(all), ...merging.flatMap(({ sourceTopics }) => sourceTopics)];
+    const partitions = partitionsOf(names);
+    const wallClockMs = Date.now();
+    const { offsets, atMs, ends, topics } = await samples.take({ groups, partitions });
+    if (names.some((name) => topics.get(name)?.partitions !== partitionCounts.get(name))) return undefined;
+    const committed = groups.map(([id]) => {
+      const valid = offsets.get(id)!.filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!));
+      return [id, new Map(valid.map((at) => [nameOf(at), at]))] as const;
+    });
+    const ownEnds = new Map(partitions.map(nameOf).map((name) => [name, ends.get(name)!]));
+    return { atMs, wallClockMs, committed: new Map(committed), ends: ownEnds };
+  }
+
+  private report(sample: ProgressSample): void {
+    this.progress.add(sample);
+    const { plan } = this.services;
+    const advanced = plan.subtopologies
+      .flatMap((each) => this.advancedInputsOf(each))
+      .filter((topic) => sample.ends.has(`${topic}-0`));
+    const idle = new Map(
+      advanced.map((topic) => [topic, this.idleInputs.add(sample, topic, this.order.partitionCounts.get(topic)!)]),
+    );
+    for (const { subtopology, partition, task, wake } of this.readers.keys()) {
+      for (const { topic, reading } of subtopology.lanes.flatMap(({ inputs }) => inputs)) {
+        if (!this.hasWriters(topic) || !sample.ends.has(nameOf({ topic, partition }))) continue;
+        task.reportWriters(topic, this.progress.of(topic, partition, subtopology.sourceTopics), reading);
+      }
+      const mayContinue = task.confirm((topic) => sample.ends.get(nameOf({ topic, partition })) ?? 0);
+      const followsTopic = task.holdsResults && this.order.feedingWindows.has(subtopology.id);
+      for (const topic of subtopology.sourceTopics) {
+        const found = idle.get(topic)?.[partition];
+        if (found && (followsTopic || found.followsClock)) task.reportIdle(topic, found);
+      }
+      if ((task.updateWatermarks(Date.now()) && this.needsWatermarks(subtopology)) || mayContinue) wake();
+    }
+    for (const { holdsResults, sourceTopics } of plan.subtopologies)
+      if (holdsResults) for (const topic of sourceTopics) this.checkStalled(topic, sample.atMs);
+  }
+
+  private checkStalled(topic: string, nowMs: number): void {
+    const writer = this.progress.stalledWriter(topic);
+    if (writer === undefined) return void this.stalledSinceMs.delete(topic);
+    if (!this.stalledSinceMs.has(topic)) this.stalledSinceMs.set(topic, nowMs);
+    if (nowMs - this.stalledSinceMs.get(topic)! < WARNING_MS) return;
+    this.warn(
+      "WAITING",
+      `The windows after ${topic} stay open, because ${this.taskOf(topic, writer)} holds results and its watermark stands still. Check the watermarks in that task's status.`,
+    );
+  }
+
+  private warn(code: StreamsWarning["code"], message: string): void {
+    if (this.readers.size === 0 || performance.now() - this.warnedMs < WARNING_MS) return;
+    this.warnedMs = performance.now();
+    this.services.warn(code, message);
+  }
+}

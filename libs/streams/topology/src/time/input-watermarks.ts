@@ -1,0 +1,105 @@
+// The watermarks of a task's input partitions. That of an input topic is its own time, and that of a merged topic is the lowest watermark
+// among the writers that are not idle.
+import type { InputCut } from "../ports";
+import type { InputPartition } from "../task/input-partition";
+import type { InputQueue } from "../task/input-queue";
+import { CLOCK_SKEW_MS } from "./source-time";
+
+export interface InputRules {
+  /** Whether a partition with unread records holds time back. */
+  readonly waits: boolean;
+  /** Whether a timestamp that is ahead of the clock may be wrong. */
+  readonly doubtsClocks: boolean;
+}
+
+export class InputWatermarks {
+  private nowMs = 0;
+  /** For each lane, its partitions and those of the lanes that follow it. An idle input gives way to these. */
+  private readonly others: readonly (readonly InputPartition[])[];
+
+  constructor(
+    private readonly lanes: readonly (readonly InputPartition[])[],
+    private readonly rules: InputRules,
+  ) {
+    this.others = lanes.map((_, lane) => lanes.slice(0, lane + 1).flat());
+  }
+
+  /** Returns the highest watermark. A record that is about to be processed must still be the head of its queue. */
+  update(nowMs: number): number {
+    this.nowMs = nowMs;
+    let highestMs = -1;
+    for (let lane = 0; lane < this.lanes.length; lane++) {
+      const partitions = this.lanes[lane]!;
+      for (let i = 0; i < partitions.length; i++) {
+        const partition = partitions[i]!;
+        if (partition.followsWriters) this.followWriters(partition, this.others[lane]!);
+        highestMs = Math.max(highestMs, partition.timeMs);
+      }
+      for (let i = 0; i < partitions.length; i++) {
+        const partition = partitions[i]!;
+        if (!partition.followsWriters)
+          partition.watermark.set(partition.timeMs, this.limitOfSource(partition, highestMs));
+      }
+    }
+    return highestMs;
+  }
+
+  private limitOfSource(partition: InputPartition, highestMs: number): number {
+    const { queues } = partition;
+    if (queues.length === 1 && queues[0]!.hasHead) return queues[0]!.headWatermarkMs;
+    const isRead = !this.rules.waits || partition.isAtConfirmedEnd;
+    let limitMs = Infinity;
+    for (const queue of queues) {
+      if (queue.hasHead) limitMs = Math.min(limitMs, queue.headWatermarkMs);
+      else if (!queue.isEmpty || partition.hasSkipped(queue)) return -1;
+      else if (queue.hasKnownWriter && queue.progress?.passed === undefined) return -1;
+    }
+    return limitMs < Infinity ? limitMs : isRead ? highestMs : -1;
+  }
+
+  private followWriters(partition: InputPartition, others: readonly InputPartition[]): void {
+    const { queues, watermark, sourceTime } = partition;
+    let reachedMs = sourceTime.timeMs;
+    let lowestMs = Infinity;
+    let limitMs = Infinity;
+    for (let i = 0; i < queues.length; i++) {
+      const queue = queues[i]!;
+      const { progress } = queue;
+      const isDrained = queue.isEmpty && !partition.hasSkipped(queue);
+      if (isDrained && !queue.hasKnownWriter) continue;
+      if (progress !== undefined && queue.position >= progress.fromOffset)
+        queue.watermarkMs = Math.max(queue.watermarkMs, progress.timeMs);
+      const isIdle = isDrained && progress?.activity === "idle";
+      const ownMs = Math.max(
+        queue.watermarkMs,
+        queue.hasHead ? queue.headWatermarkMs : -1,
+        isIdle ? this.timeAt(progress.passed, partition) : -1,
+      );
+      reachedMs = Math.max(reachedMs, queue.watermarkMs);
+      lowestMs = Math.min(lowestMs, ownMs);
+      limitMs = Math.min(
+        limitMs,
+        isIdle && others.length > 1 ? Math.max(ownMs, this.timeOfOthers(queue, others)) : ownMs,
+      );
+    }
+    watermark.set(Math.min(reachedMs, lowestMs), limitMs);
+  }
+
+  private timeOfOthers({ progress }: InputQueue, others: readonly InputPartition[]): number {
+    let highestMs = -1;
+    for (const other of others) highestMs = Math.max(highestMs, this.timeAt(progress!.emptied, other));
+    return highestMs;
+  }
+
+  /** The time that an input had reached before a cut. A writer that has passed the cut can only get later input. */
+  private timeAt(cut: InputCut | undefined, { topic, taken, sourceTime }: InputPartition): number {
+    const at = cut?.get(topic);
+    if (at === undefined) return -1;
+    // A fast clock in one partition says nothing about the next records of the others.
+    const credibleMs = this.rules.doubtsClocks ? Math.max(this.nowMs - CLOCK_SKEW_MS, taken.timestampMs) : Infinity;
+    return Math.max(
+      Math.min(at.timeMs, credibleMs),
+      taken.offset < at.offset ? Math.max(taken.watermarkMs, sourceTime.timeMs) : -1,
+    );
+  }
+}
