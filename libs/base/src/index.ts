@@ -24,6 +24,7 @@ export { PatternError } from "./java-regex/parse-pattern";
 export * from "./java-regex/posix-classes";
 export * from "./java-regex/re2-syntax";
 export * from "./job-queues";
+export { isOutage, OUTAGE_RETRY_MS } from "./outage";
 export * from "./kafka-error";
 export * from "./lost-offsets";
 export * from "./md5";

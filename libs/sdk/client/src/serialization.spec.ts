@@ -33,6 +33,15 @@ it("what cannot be read is a failure that names the record", async () => {
   );
 });
 
+it("a record waits during an outage of its deserializer", async () => {
+  const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const deserialize = jest.fn().mockRejectedValueOnce({ retriable: true, message: "down" }).mockResolvedValue("read");
+  const handle = jest.fn();
+  await typed({ value: { ...text, deserialize } }, handle)(incoming("x"), context);
+  expect([handle.mock.calls, warn.mock.calls.length]).toMatchObject([[[{ value: "read" }, {}]], 1]);
+  warn.mockRestore();
+});
+
 it("a producer writes them", async () => {
   const sent: OutgoingRecord[] = [];
   const producer = { send: (record: OutgoingRecord) => Promise.resolve({ partition: 0, offset: sent.push(record) }) };

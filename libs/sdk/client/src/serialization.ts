@@ -1,4 +1,5 @@
-import { KafkaError } from "@moldau/base";
+import { setTimeout as delay } from "node:timers/promises";
+import { isOutage, KafkaError, OUTAGE_RETRY_MS } from "@moldau/base";
 import type {
   Handler,
   HandlerContext,
@@ -31,19 +32,18 @@ export function json<T>(): Serde<T> {
   };
 }
 
+const RETRIES_PER_WARNING = 60;
+
 const bytes: Serde<Uint8Array | null> = { serialize: (value) => value, deserialize: (value) => value };
 
-/** Wraps a handler for `each`, so that it receives deserialized keys and values. */
+/** Wraps a handler for `each`, so that it receives deserialized keys and values. It waits while a schema registry is unavailable. */
 export function typed<K = Uint8Array | null, V = Uint8Array | null>(
   serdes: Serdes<K, V>,
   handle: (record: TypedRecord<K, V>, context: HandlerContext) => void | Promise<void>,
 ): Handler {
   const { key, value } = complete(serdes);
   return async (record, context) => {
-    const read = await Promise.all([
-      readPart(record, key, record.key, true),
-      readPart(record, value, record.value, false),
-    ]);
+    const read = await Promise.all([readPart(record, key, true, context), readPart(record, value, false, context)]);
     await handle({ ...record, key: read[0], value: read[1] }, context);
   };
 }
@@ -102,13 +102,22 @@ function complete<K, V>({ key, value }: Serdes<K, V>): Required<Serdes<K, V>> {
 async function readPart<T>(
   record: IncomingRecord,
   serde: Serde<T>,
-  given: Uint8Array | null,
   isKey: boolean,
+  context: HandlerContext,
 ): Promise<T> {
-  try {
-    return await serde.deserialize(given, { topic: record.topic, isKey, headers: record.headers });
-  } catch (cause) {
-    throw unreadable(record, isKey, cause);
+  for (let retries = 0; ; retries++) {
+    try {
+      return await serde.deserialize(isKey ? record.key : record.value, {
+        topic: record.topic,
+        isKey,
+        headers: record.headers,
+      });
+    } catch (cause) {
+      if (!isOutage(cause)) throw unreadable(record, isKey, cause);
+      if (retries % RETRIES_PER_WARNING === 0)
+        process.emitWarning(`${partitionName(record)} waits until its records can be deserialized: ${cause.message}`);
+      await delay(OUTAGE_RETRY_MS, undefined, { signal: context.signal });
+    }
   }
 }
 

@@ -102,7 +102,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
       takesJobs: () => this.takesJobs,
       settle: () => member.settle(),
       start: (taken) => this.runner.start(taken, performance.now()),
-      onOpened: () => this.startJobs(),
+      onChanged: () => this.startJobs(),
     });
   }
 
@@ -141,6 +141,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
     const { signal, topics, stopTimeoutMs = DEFAULT_STOP_TIMEOUT_MS } = this.options;
     const record = declareQueue(this.options);
     const stop = (): void => this.stop();
+    const leaveQuarantine = this.quarantine.join();
     signal?.addEventListener("abort", stop);
     if (signal?.aborted) stop();
     else this.member.subscribe(topics).catch((error: Error) => this.stop(error));
@@ -165,6 +166,7 @@ class ShareWorker<K, V> implements Worker<K, V> {
       );
     }
     this.stoppedAtMs = -Infinity;
+    leaveQuarantine();
     await Promise.all([this.member.close(), record.close({ isClean: this.fatalError === undefined })]);
     this.state = "stopped";
   }

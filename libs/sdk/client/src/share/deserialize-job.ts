@@ -1,5 +1,7 @@
+import { isOutage } from "@moldau/base";
 import type { Job, JobContext, JobHandler, Serde, Serdes, ShareRecord } from "../api";
 import { unreadable } from "../serialization";
+import { isRejectedJob, isRetryLater } from "./job-errors";
 
 /** Wraps a handler so that it receives deserialized jobs. A job costs a promise only if a deserializer returns one. */
 export function withDeserializers<K, V>(
@@ -40,13 +42,8 @@ export class DeserializerUnavailableError extends Error {}
 
 /** A deserializer may reject or postpone a job, as a handler does. */
 function failure(record: ShareRecord, isKey: boolean, cause: unknown): Error {
-  const { name, message, retriable, status } = (cause ?? {}) as Partial<Error> & {
-    retriable?: unknown;
-    status?: unknown;
-  };
-  if (name === "RejectedJobError" || name === "RetryLaterError") return cause as Error;
-  const isLockedOut = name === "SchemaRegistryError" && (status === 0 || status === 401 || status === 403);
-  if (retriable === true || isLockedOut) return new DeserializerUnavailableError(message, { cause });
+  if (isRejectedJob(cause) || isRetryLater(cause)) return cause as Error;
+  if (isOutage(cause)) return new DeserializerUnavailableError(cause.message, { cause });
   return unreadable(record, isKey, cause);
 }
 

@@ -1,9 +1,11 @@
-// The worker recognizes these errors by their names, which also works for another copy of this package.
+// The worker recognizes these errors by a registered symbol, which subclasses inherit and other copies of this package share. The
+// errors of earlier releases have only their names.
 import { inspect } from "node:util";
 import { JOB_FAILURE_LENGTH_MAX } from "@moldau/base";
 
 const DELAY_MS_MAX = 0x7fff_ffff;
 const CAUSES_MAX = 3;
+const KIND = Symbol.for("moldau.jobError");
 
 /** Thrown by a handler to reject its job, which then gets no further attempt. */
 export class RejectedJobError extends Error {
@@ -24,10 +26,22 @@ export class RetryLaterError extends Error {
   }
 }
 
+Object.defineProperty(RejectedJobError.prototype, KIND, { value: "RejectedJobError" });
+Object.defineProperty(RetryLaterError.prototype, KIND, { value: "RetryLaterError" });
+
+function kindOf(error: unknown): unknown {
+  const { [KIND]: kind, name } = (error ?? {}) as { [KIND]?: unknown; name?: unknown };
+  return kind ?? name;
+}
+
+export function isRejectedJob(error: unknown): boolean {
+  return kindOf(error) === "RejectedJobError";
+}
+
 /** An application may have an error of its own with this name. */
 export function isRetryLater(error: unknown): error is RetryLaterError {
-  const { name, delayMs = NaN } = (error ?? {}) as Partial<RetryLaterError>;
-  return name === "RetryLaterError" && Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX;
+  const { delayMs = NaN } = (error ?? {}) as Partial<RetryLaterError>;
+  return kindOf(error) === "RetryLaterError" && Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= DELAY_MS_MAX;
 }
 
 /** The failure of an attempt that has exceeded the worker's `jobTimeoutMs`, and the reason of its aborted signal. */

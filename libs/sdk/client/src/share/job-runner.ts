@@ -1,18 +1,17 @@
 // Calls the handler, and turns each way in which a call can end into an acknowledgement.
 import { setMaxListeners } from "node:events";
-import { JOB_DELAY_HEADER, KafkaError, readJobDelayMs, timerMs } from "@moldau/base";
+import { JOB_DELAY_HEADER, KafkaError, OUTAGE_RETRY_MS, readJobDelayMs, timerMs } from "@moldau/base";
 import type { JobContext, JobHandler, Serdes, ShareRecord, WorkerOptions } from "../api";
 import { KafkaClientError } from "../client-error";
 import { inTraceOf } from "../spans";
 import { partitionName } from "../topic-partition";
 import { DeserializerUnavailableError, isThenable, withDeserializers } from "./deserialize-job";
-import { failureText, isRetryLater, JobTimeoutError } from "./job-errors";
+import { failureText, isRejectedJob, isRetryLater, JobTimeoutError } from "./job-errors";
 import { type LoopWatch, TICK_MS } from "./loop-watch";
 import { giveBack } from "./quarantine";
 import { HandlerContext, RunningJob } from "./running-job";
 import type { ShareMember, TakenRecord } from "./share-member";
 
-const OUTAGE_RETRY_MS = 1_000;
 const WARNING_INTERVAL_MS = 60_000;
 /** A job gets back the time of blocks that no other job explains only this often, since it may be the cause itself. */
 const EXTENSIONS_MAX = 3;
@@ -115,9 +114,9 @@ export class JobRunner {
   }
 
   private threw(job: RunningJob, error: unknown): void {
-    const { name, cause } = (error ?? {}) as Partial<Error>;
+    const { cause } = (error ?? {}) as Partial<Error>;
     const { signal } = this.stopping;
-    if (name === "RejectedJobError") return this.fail(job, "reject", error);
+    if (isRejectedJob(error)) return this.fail(job, "reject", error);
     if (signal.aborted && (error === signal.reason || cause === signal.reason)) return this.abandon(job);
     if (error instanceof DeserializerUnavailableError) {
       this.warnRarely(`jobs wait until they can be deserialized: ${error.message}`);

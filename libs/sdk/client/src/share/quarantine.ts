@@ -2,6 +2,7 @@
 // Suspects start gradually, so that a crash hits few of them. States for a suspect that has to run alone:
 //   empty -> draining -> announcing -> alone -> empty          the suspect runs after the other jobs have ended
 //   draining -> empty                                          they take too long, so another worker gets the suspect
+// A crash ends all jobs of a process, so its workers for all queues make room for such a suspect.
 import { JobInterruptions } from "@moldau/base";
 import { UNUSED } from "./acknowledgements";
 import type { TakenRecord } from "./share-member";
@@ -19,8 +20,8 @@ export interface QuarantineHost {
   /** Resolves when the brokers have the acknowledgements so far. */
   settle(): Promise<void>;
   start(taken: TakenRecord): void;
-  /** Other jobs may start again. */
-  onOpened(): void;
+  /** Whether other jobs may start has changed. */
+  onChanged(): void;
 }
 
 type State =
@@ -28,24 +29,45 @@ type State =
   | { name: "draining"; taken: TakenRecord; untilMs: number }
   | { name: "announcing" | "alone"; taken: TakenRecord };
 
+/** The quarantines of all running workers, including those of other copies of this package. Only their public members may be used. */
+function quarantinesOfProcess(): Set<Quarantine> {
+  return ((globalThis as Record<symbol, Set<Quarantine>>)[Symbol.for("moldau.quarantines")] ??= new Set());
+}
+
 export class Quarantine {
   #state: State = { name: "empty" };
+  #all = new Set<Quarantine>();
   #patienceMs = FIRST_PATIENCE_MS;
   #declinesUntilMs = 0;
   /** The suspects that run beside other jobs, and since when there have been any. */
   readonly #beside = new Set<TakenRecord>();
   #besideSinceMs = 0;
 
-  constructor(private readonly host: QuarantineHost) {}
+  constructor(readonly host: QuarantineHost) {}
+
+  /** Takes part in the isolation of suspects, until the returned function is called. */
+  join(): () => void {
+    this.#all = quarantinesOfProcess().add(this);
+    return () => void this.#all.delete(this);
+  }
+
+  get hasSuspect(): boolean {
+    return this.#state.name !== "empty";
+  }
 
   /** No other job may start. */
   get isExclusive(): boolean {
-    return this.#state.name !== "empty";
+    for (const each of this.#all) if (each.hasSuspect) return true;
+    return false;
+  }
+
+  get #isProcessIdle(): boolean {
+    return [...this.#all].every(({ host }) => host.runningCount() === 0);
   }
 
   hasRoom(nowMs: number): boolean {
     if (this.#beside.size >= 2 ** Math.floor(Math.max(0, nowMs - this.#besideSinceMs) / DOUBLING_MS)) return false;
-    return this.#state.name === "empty" && (nowMs >= this.#declinesUntilMs || this.host.runningCount() === 0);
+    return !this.isExclusive && (nowMs >= this.#declinesUntilMs || this.#isProcessIdle);
   }
 
   admit(taken: TakenRecord, nowMs: number): void {
@@ -62,7 +84,7 @@ export class Quarantine {
   check(nowMs: number): void {
     if (this.#state.name !== "draining") return;
     const { taken, untilMs } = this.#state;
-    if (this.host.runningCount() === 0) return void this.#runAlone(taken);
+    if (this.#isProcessIdle) return void this.#runAlone(taken);
     if (nowMs < untilMs && this.host.takesJobs() && taken.lease.lostBy === undefined) return;
     this.#declinesUntilMs = nowMs + DECLINE_FACTOR * this.#patienceMs;
     this.#patienceMs *= 2;
@@ -80,6 +102,8 @@ export class Quarantine {
     this.#state = { name: "announcing", taken };
     this.#patienceMs = FIRST_PATIENCE_MS;
     taken.lease.announceAlone(taken.record.offset);
+    // The other workers give back the jobs that they have not started. Their brokers may be down, so they are not awaited.
+    for (const each of this.#all) if (each !== this) each.host.onChanged();
     await this.host.settle();
     this.#state = { name: "alone", taken };
     if (this.host.takesJobs() && taken.lease.lostBy === undefined) return this.host.start(taken);
@@ -91,7 +115,7 @@ export class Quarantine {
   async #open(): Promise<void> {
     await this.host.settle();
     this.#state = { name: "empty" };
-    this.host.onOpened();
+    for (const { host } of this.#all) host.onChanged();
   }
 }
 

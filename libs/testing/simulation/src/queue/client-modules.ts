@@ -8,6 +8,8 @@ import type { Owner } from "../time/virtual-time";
 import type { World } from "../world";
 
 const FIRST_PROCESS_ID = 2_000;
+/** The workers of one process find each other under this global. */
+const QUARANTINES = Symbol.for("moldau.quarantines");
 
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
@@ -24,6 +26,9 @@ export class ClientProcesses {
       this.#sockets.push(new Socket(world, this.#byOwner.get(world.time.current)!, options));
       return this.#sockets.at(-1);
     };
+    const sets = new Map<Owner, Set<unknown>>();
+    const setOf = (owner: Owner) => sets.get(owner) ?? sets.set(owner, new Set()).get(owner);
+    Object.defineProperty(globalThis, QUARANTINES, { configurable: true, get: () => setOf(world.time.current) });
     Object.assign(net, { connect });
     Object.assign(timers, { setTimeout: sleep, setImmediate: () => new Promise((resolve) => setImmediate(resolve)) });
   }
@@ -47,6 +52,7 @@ export class ClientProcesses {
     const { connect, ...ofTimers } = this.#originals;
     Object.assign(net, { connect });
     Object.assign(timers, ofTimers);
+    Reflect.deleteProperty(globalThis, QUARANTINES);
   }
 }
 
