@@ -101,19 +101,20 @@ test.each(["exactly_once_v2", "at_least_once"] as const)(
   },
 );
 
-test("the retention of a changelog grows with its window, and does not shrink", async () => {
+test("the retention of a changelog grows to what its store needs, and does not shrink", async () => {
   await fixture.createTopics(1, "longer.in", "longer.other");
   const topic = "longer-pairs-this-join-store-changelog";
   const retentions = [];
-  for (const timeDifferenceMs of [1000, 5000, 1000]) {
-    const options = { name: "pairs", window: JoinWindows.of({ timeDifferenceMs }) };
+  for (const retentionMs of ["1000", "5000", "1000", undefined]) {
+    const logging = retentionMs === undefined || { "retention.ms": retentionMs };
+    const options = { name: "pairs", logging, window: JoinWindows.of({ timeDifferenceMs: 100 }) };
     const topology = topologyOf((builder) =>
       builder.stream("longer.in", text).join(builder.stream("longer.other", text), (value) => value, options),
     );
     await (await fixture.start("longer", topology)).close();
     retentions.push((await fixture.admin.topicConfigValues([topic], "retention.ms")).get(topic));
   }
-  expect(retentions).toEqual(["86402000", "86410000", "86410000"]);
+  expect(retentions).toEqual(["1000", "5000", "5000", "-1"]);
 });
 
 test("instances with copies of one state directory do not fence each other", async () => {

@@ -87,6 +87,7 @@ const topologyRules = {
   onLateRecord: callback,
   onSkippedRecord: callback,
   deadLetterTopic: name,
+  waitsDuringOutages: flag,
   onFailure: callback,
   onStateChange: callback,
   onError: callback,
@@ -122,7 +123,7 @@ export type RuntimeSettings = ReturnType<typeof withDefaults>;
 
 export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSettings {
   const options = read(given, { groupId: name, chainsTime: flag, beforeCommit: callback, ...sharedRules });
-  return withDefaults(readName("groupId", options.groupId), options);
+  return withDefaults("runtime", readName("groupId", options.groupId), options);
 }
 
 export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
@@ -141,7 +142,7 @@ export function readStreamsOptions(given: KafkaStreamsOptions): {
 } {
   const options = read(given, { applicationId: name, ...sharedRules, ...topologyRules });
   return {
-    runtime: withDefaults(readName("applicationId", options.applicationId), options),
+    runtime: withDefaults("application", readName("applicationId", options.applicationId), options),
     topology: completeTopologyOptions(options),
   };
 }
@@ -156,11 +157,16 @@ export function readName(option: string, value: unknown): string {
   return value as string;
 }
 
-function withDefaults(groupId: string, options: Omit<StreamsRuntimeOptions, "groupId">) {
+function withDefaults(
+  mode: "application" | "runtime",
+  groupId: string,
+  options: Omit<StreamsRuntimeOptions, "groupId">,
+) {
   const isExactlyOnce = options.processingGuarantee === "exactly_once_v2";
   const { bootstrap, clientId = groupId, timeoutMs, tls, sasl, traceparent, onEvent } = options;
   const client: ClientOptions = { bootstrap, clientId, timeoutMs, tls, sasl, traceparent, onEvent };
   const settings = {
+    mode,
     groupId,
     client,
     isExactlyOnce,

@@ -248,6 +248,8 @@ export class HostedQuery {
       streamTime: query.properties[STREAM_TIME] === "java" ? "java" : "watermarks",
       upstreamIdleMs: numberOf(UPSTREAM_IDLE_MS),
       closeWindowsAfterIdleMs: numberOf(CLOSE_AFTER_IDLE_MS) || undefined,
+      // A query that waited for its serializer would delay the commits of all others. It fails visibly, and is restarted.
+      waitsDuringOutages: false,
       futureMsMax: numberOf(FUTURE_MS_MAX),
       onLateRecord: ({ record, timestampMs, streamTimeMs }) => {
         const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. Lengthen the GRACE PERIOD to include such rows.`;

@@ -29,6 +29,7 @@ export interface StreamsWarning {
    * - LATE_RECORD: a record has come after its grace period.
    * - FUTURE_TIMESTAMP: a timestamp is too far ahead to advance stream time.
    * - WAITING: a task has waited a minute for an upstream task.
+   * - MISPLACED_KEYS: joined topics were written with different partitioners.
    * - LISTENER: a listener, a query or the `close` of a processor has thrown.
    */
   readonly code:
@@ -45,6 +46,7 @@ export interface StreamsWarning {
     | "LATE_RECORD"
     | "FUTURE_TIMESTAMP"
     | "WAITING"
+    | "MISPLACED_KEYS"
     | "LISTENER";
   /** The application id, or the runtime's group id if all topologies are affected. */
   readonly applicationId: string;

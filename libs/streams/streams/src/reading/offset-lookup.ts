@@ -18,8 +18,12 @@ export class OffsetLookup {
   readonly range: (at: TopicPartitionName) => Promise<LogRange>;
   readonly lastStable: (at: TopicPartitionName) => Promise<number>;
   readonly highWatermark: OffsetLookup["lastStable"];
+  /** The first offset with at least this timestamp, or -1. */
+  readonly firstSince: (at: TopicPartitionName, timestampMs: number) => Promise<number>;
 
   constructor(admin: Admin, groupId: string) {
+    this.firstSince = async ({ topic, partition }, timestampMs) =>
+      (await admin.listOffsets([{ topic, partition }], timestampMs)).get(nameOf({ topic, partition })) ?? -1;
     const committed = (requireStable: boolean) =>
       batched(async (partitions) => {
         const offsets = await admin.committedOffsets(groupId, { requireStable, partitions });

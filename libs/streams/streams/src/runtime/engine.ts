@@ -1,7 +1,7 @@
 // Hosts topologies on one producer, one group membership and shared readers.
 //
 // The steps of the processing loop, rebalances, and the removal of topologies all hold one mutex, so none of them sees a commit in
-// progress. Tasks look up their offsets outside it, and only report back.
+// progress. Tasks look up their offsets outside it, and only report back. `LifeCycle` decides what happens to each topology.
 import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import {
@@ -27,7 +27,15 @@ import { Links } from "../time/links";
 import { SharedSamples } from "../time/shared-samples";
 import { signatureOf } from "../time/time-order";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
-import { findChangedTopics, findTasksToRecommit, observeEnds, purgeRepartitionTopics, repeat } from "./housekeeping";
+import {
+  findChangedTopics,
+  findTasksToRecommit,
+  observeEnds,
+  purgeChangelogs,
+  purgeRepartitionTopics,
+  repeat,
+} from "./housekeeping";
+import { type LifeAction, LifeCycle, type LifeEvent } from "./life-cycle";
 import { prepareTasks } from "./prepare-tasks";
 import { Processor } from "./processor";
 import { Alarm, Mutex } from "./scheduling";
@@ -45,6 +53,8 @@ const WATCH_ENDS_MS = 2000;
 const OFFSET_CHECKS_PER_WATCH = 20;
 const LAST_OFFSET_CHECK_MS = 2000;
 const PURGE_MS = 30_000;
+/** Each partition of a changelog costs two requests. The first purge comes early, for instances that run only briefly. */
+const PURGE_CHANGELOGS_MS = 600_000;
 /** Offsets of a group without members expire, so those of idle tasks are committed again. */
 const RECOMMIT_MS = 3_600_000;
 
@@ -64,7 +74,7 @@ export class Engine {
   private readonly alarm = new Alarm();
   private readonly stopping = new AbortController();
   private readonly preparing = new Map<HostedTopology, Promise<void>>();
-  private readonly removals = new Map<HostedTopology, Promise<void>>();
+  private readonly life: LifeCycle<HostedTopology>;
   private member: GroupMember | undefined;
   private readonly membership: Membership;
   private readonly timeouts: Timeouts;
@@ -72,7 +82,6 @@ export class Engine {
   private rejoining: NodeJS.Timeout | undefined;
   private relinking: NodeJS.Immediate | undefined;
   private error: Error | undefined;
-  /** The loop starts with the first topology, so that one that cannot start has not joined the group. */
   private startLoop!: () => void;
 
   /** Locks the group's state directory. */
@@ -95,6 +104,7 @@ export class Engine {
     const readerOptions = { ...client, rack, fetchBytesMax, maxWaitMs: FETCH_WAIT_MS, onReadable };
     const createReaders = () => createPartitionReaders({ ...readerOptions, isolation: "read_committed" });
     this.admin = admin;
+    this.life = new LifeCycle(settings.mode);
     this.createReaders = createReaders;
     this.samples = new SharedSamples(admin);
     this.links = new Links(settings.chainsTime);
@@ -140,34 +150,16 @@ export class Engine {
   /** The outcome is reported through the topology. */
   add(topology: HostedTopology): void {
     this.topologies.set(topology.plan.applicationId, topology);
+    this.dispatch(topology, "add");
     topology.setState("REBALANCING");
     for (const message of topology.plan.unknownOptions) topology.warn("UNKNOWN_OPTION", message);
-    this.prepare(topology, (work) => work());
   }
 
   /** Commits the topology's work, unless it has failed, and releases its tasks and its state directory. Never rejects. */
   remove(topology: HostedTopology, error?: Error): Promise<void> {
     topology.beginToStop(error);
-    // An application stops with its only topology.
-    if (topology.plan.applicationId === this.settings.groupId) this.stop();
-    if (this.isStopping) return this.ended.then(() => undefined);
-    if (!this.removals.has(topology)) {
-      const removal = async (): Promise<void> => {
-        await this.preparing.get(topology);
-        await this.restoreOffsetsBeforeStop([topology]);
-        await this.awaitAssignment();
-        await this.exclusively(async () => {
-          await this.settle();
-          await this.withdraw(topology);
-        });
-        if (this.isStopping) return void (await this.ended);
-        await this.finish(topology);
-        if (topology.error === undefined) this.links.onRemoved(topology.plan.applicationId, performance.now());
-        this.removals.delete(topology);
-      };
-      this.removals.set(topology, removal());
-    }
-    return this.removals.get(topology)!;
+    this.dispatch(topology, "remove");
+    return this.isStopping ? this.ended.then(() => undefined) : topology.finished;
   }
 
   /** The readers of the topology's output no longer wait for it. */
@@ -178,6 +170,7 @@ export class Engine {
   /** Begins to stop all topologies. Without an error, their work is committed. */
   stop(error?: Error): void {
     this.error ??= error;
+    this.life.stop();
     this.stopping.abort();
     for (const topology of this.topologies.values()) topology.beginToStop(this.error);
     this.startLoop();
@@ -188,6 +181,33 @@ export class Engine {
 
   private readonly warn: TaskContext["warn"] = (code, message) =>
     emitWarning(this.settings.onWarning, { code, applicationId: this.settings.groupId, message });
+
+  private dispatch(topology: HostedTopology, event: LifeEvent): void {
+    for (const action of this.life.step(topology, event)) this.perform(action, topology);
+  }
+
+  private perform(action: LifeAction, topology: HostedTopology): void {
+    switch (action) {
+      case "prepare":
+        return this.prepare(topology, (work) => work());
+      case "prepareAgain":
+        return this.prepare(topology, (work) => outlastOutage(work, this.stopping.signal, topology.warn));
+      case "host":
+        topology.tasks?.global?.start();
+        this.rejoinSoon();
+        return this.relinkSoon();
+      case "unload":
+        return void this.unload(topology);
+      case "retire":
+        return void this.retire(topology);
+      case "finish":
+        return void this.finish(topology);
+      case "run":
+        return this.startLoop();
+      case "stop":
+        return this.stop();
+    }
+  }
 
   private prepare(topology: HostedTopology, attempt: <T>(work: () => Promise<T>) => Promise<T>): void {
     const { settings, admin, output, sources, changelogs, wake, createReaders } = this;
@@ -214,22 +234,20 @@ export class Engine {
     const prepare = async (): Promise<void> => {
       topology.directory ??= await this.directoryFor(topology);
       const tasks = await attempt(() => prepareTasks(topology, services));
-      if (!topology.isLive) return;
-      topology.tasks = tasks;
-      tasks.global?.start();
-      this.startLoop();
-      this.rejoinSoon();
-      this.relinkSoon();
+      if (topology.isLive) topology.tasks = tasks;
     };
     const prepared = prepare().catch((error: unknown) => {
       if (topology.isLive) void this.remove(topology, asError(error));
     });
-    this.preparing.set(topology, prepared);
+    this.preparing.set(
+      topology,
+      prepared.then(() => this.dispatch(topology, "prepared")),
+    );
   }
 
   private async directoryFor({ plan, options }: HostedTopology): Promise<StateDirectory | undefined> {
     const { applicationId, globalStores, subtopologies } = plan;
-    if (applicationId === this.settings.groupId) return this.directory;
+    if (this.settings.mode === "application") return this.directory;
     if (globalStores.length === 0 && subtopologies.every(({ stores }) => stores.length === 0)) return undefined;
     // All directories of a process share one budget of mapped pages, and the group's directory has contributed it.
     return openStateDirectory({
@@ -378,8 +396,11 @@ export class Engine {
         this.member!.rejoin();
     });
     every(WATCH_TOPICS_MS, async () => {
-      for (const { topology, topic } of await findChangedTopics(this.admin, this.hosted()))
-        await this.reload(topology, `The topic ${topic} was deleted, recreated or extended, so the tasks restart.`);
+      for (const { topology, topic } of await findChangedTopics(this.admin, this.hosted())) {
+        if (topology.isLive && this.life.phaseOf(topology) === "hosted")
+          topology.warn("TOPICS", `The topic ${topic} was deleted, recreated or extended, so the tasks restart.`);
+        this.dispatch(topology, "changed");
+      }
       if (this.links.expire(performance.now())) this.relinkSoon();
     });
     every(SAMPLE_MS, () => this.timeouts.sample());
@@ -396,6 +417,16 @@ export class Engine {
         await purgeRepartitionTopics(this.admin, topology);
       }
     });
+    let purgedMs = -Infinity;
+    every(WATCH_TOPICS_MS, async () => {
+      if (
+        performance.now() - purgedMs < PURGE_CHANGELOGS_MS ||
+        this.hosted().every(({ counters }) => counters.commits === 0)
+      )
+        return;
+      purgedMs = performance.now();
+      for (const topology of this.hosted()) await purgeChangelogs(this.admin, topology);
+    });
     every(RECOMMIT_MS, () => this.output.renewIdentity());
     every(RECOMMIT_MS, () =>
       this.exclusively(() => this.forEachTopology((tasks) => tasks.active().forEach((task) => task.requestCommit()))),
@@ -405,8 +436,7 @@ export class Engine {
   /** Offsets that are deleted or outdated become part of the next commit. */
   private async restoreOffsets(topologies: readonly HostedTopology[]): Promise<void> {
     const exposed = topologies.filter(
-      ({ plan, error, history }) =>
-        (plan.applicationId !== this.settings.groupId || !history?.isComplete) && error === undefined,
+      ({ error, history }) => (this.settings.mode === "runtime" || !history?.isComplete) && error === undefined,
     );
     const tasks = (await Promise.all(exposed.map((topology) => findTasksToRecommit(this.admin, topology)))).flat();
     if (tasks.length > 0) await this.exclusively(() => Promise.resolve(tasks.forEach((task) => task.requestCommit())));
@@ -432,20 +462,27 @@ export class Engine {
         const order = this.links.orderOf(topology.plan.applicationId);
         const { progress } = topology.tasks!.context;
         if (signatureOf(order) === signatureOf(progress.order)) progress.reorder(order);
-        else void this.reload(topology);
+        else this.dispatch(topology, "changed");
       }
     });
   }
 
-  /** Repeats the startup checks. Uncommitted work is discarded, because its offsets may belong to a deleted topic. */
-  private async reload(topology: HostedTopology, warning?: string): Promise<void> {
-    const { tasks } = topology;
-    await this.exclusively(async () => {
-      if (!topology.isLive || tasks === undefined || topology.tasks !== tasks) return;
-      if (warning !== undefined) topology.warn("TOPICS", warning);
-      await this.processor.rollBack([], () => this.withdraw(topology));
-      this.prepare(topology, (work) => outlastOutage(work, this.stopping.signal, topology.warn));
+  /** Uncommitted work is discarded, because its offsets may belong to a deleted topic. */
+  private unload(topology: HostedTopology): Promise<void> {
+    return this.exclusively(async () => {
+      if (topology.isLive) await this.processor.rollBack([], () => this.withdraw(topology));
+      this.dispatch(topology, "unloaded");
     });
+  }
+
+  private async retire(topology: HostedTopology): Promise<void> {
+    await this.restoreOffsetsBeforeStop([topology]);
+    await this.awaitAssignment();
+    await this.exclusively(async () => {
+      await this.settle();
+      await this.withdraw(topology);
+    });
+    this.dispatch(topology, "retired");
   }
 
   /** Closes the topology's tasks, and lets the group assign them again. */
@@ -478,6 +515,7 @@ export class Engine {
     await topology.directory?.close().catch((error: unknown) => topology.beginToStop(asError(error)));
     this.topologies.delete(topology.plan.applicationId);
     this.preparing.delete(topology);
+    if (topology.error === undefined) this.links.onRemoved(topology.plan.applicationId, performance.now());
     topology.finish();
   }
 

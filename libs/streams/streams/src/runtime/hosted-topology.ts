@@ -42,6 +42,9 @@ export class HostedTopology {
   /** Resolves when the topology first runs, or has been stopped. */
   readonly started: Promise<void>;
   readonly stopped: Promise<void>;
+  /** As `stopped`, but it never rejects. */
+  readonly finished: Promise<void>;
+  private readonly finishing = deferred();
   private readonly starting = deferred();
   private readonly stopping = deferred();
   private hasRun = false;
@@ -53,6 +56,7 @@ export class HostedTopology {
     private readonly onWarning: ((warning: StreamsWarning) => void) | undefined,
   ) {
     this.started = this.starting.promise;
+    this.finished = this.finishing.promise;
     this.stopped = this.stopping.promise;
   }
 
@@ -87,6 +91,7 @@ export class HostedTopology {
     const { error, options } = this;
     if (this.state === "NOT_RUNNING" || this.state === "ERROR") return;
     this.setState(error === undefined ? "NOT_RUNNING" : "ERROR");
+    this.finishing.resolve();
     if (error === undefined) {
       this.starting.resolve();
       return this.stopping.resolve();

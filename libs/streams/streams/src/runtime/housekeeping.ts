@@ -57,6 +57,23 @@ export async function purgeRepartitionTopics(admin: Admin, { plan, tasks, warn }
   if (failed) warn("TOPICS", `The topic ${failed.topic} grows, because it cannot be purged: ${failed.error!.message}`);
 }
 
+/** Deletes the changelog records of expired windows. Event time decides, but never runs ahead of the clock. */
+export async function purgeChangelogs(admin: Admin, { tasks, warn }: HostedTopology): Promise<void> {
+  for (const { stores, storeTimes } of tasks?.active() ?? []) {
+    for (const { store, topic, partition } of stores.changelogs) {
+      const keptFromMs = Math.min(storeTimes.get(store.name) ?? -1, Date.now()) - (store.changelogKeptMs ?? Infinity);
+      if (keptFromMs <= 0) continue;
+      const [beforeOffset = -1] = (
+        await admin.listOffsets([{ topic, partition }], keptFromMs, { isolation: "read_committed" })
+      ).values();
+      if (beforeOffset <= 0) continue;
+      const { error } = (await admin.deleteRecords([{ topic, partition, beforeOffset }]))[0]!;
+      if (error !== null && !error.retriable)
+        warn("TOPICS", `The topic ${topic} grows, because it cannot be purged: ${error.message}`);
+    }
+  }
+}
+
 /** Fetch responses report the ends too, but a task that is slow, paused or restoring fetches nothing. */
 export async function observeEnds(admin: Admin, topologies: readonly HostedTopology[]): Promise<void> {
   const observers = () => topologies.flatMap(({ tasks }) => tasks?.all().flatMap((task) => task.endObservers()) ?? []);

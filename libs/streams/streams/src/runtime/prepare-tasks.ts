@@ -12,6 +12,7 @@ import type { SharedSamples } from "../time/shared-samples";
 import { UntimelyRecords } from "../time/untimely-records";
 import { ProgressWatch } from "../time/progress-watch";
 import { type HistoryNotes, InputHistory } from "../topics/input-history";
+import { KeyPlacement } from "../topics/key-placement";
 import { OutputChecks } from "../topics/output-checks";
 import { partitionCountsOf, prepareTopics } from "../topics/prepare-topics";
 import { readConfigs, tombstoneMsOf, type TopicConfigs } from "../topics/topic-configs";
@@ -63,7 +64,17 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
     untimely: new UntimelyRecords(options, warn),
     mergedBytesMax: settings.bufferBytesMax / 2,
   };
-  const tasks = new TopologyTasks({ ...context, ...shared, ...time, counters, inputs, outputChecks, tombstoneMs });
+  const keyPlacement = new KeyPlacement(plan, partitionCountsOf(topics), (message) => warn("MISPLACED_KEYS", message));
+  const tasks = new TopologyTasks({
+    ...context,
+    ...shared,
+    ...time,
+    counters,
+    inputs,
+    outputChecks,
+    tombstoneMs,
+    keyPlacement,
+  });
   await tasks.refreshOffsetSums();
   return tasks;
 }

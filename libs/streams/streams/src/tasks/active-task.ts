@@ -1,7 +1,7 @@
 // Joins a task of the topology core to its readers, its stores and the producer.
 import { setTimeout as delay } from "node:timers/promises";
-import { assert } from "@moldau/base";
-import { isTracingEnabled, type OffsetToCommit } from "@moldau/client";
+import { assert, isOutage, OUTAGE_RETRY_MS } from "@moldau/base";
+import { type IncomingRecord, isTracingEnabled, type OffsetToCommit } from "@moldau/client";
 import {
   deadLetterRecord,
   type OutputRecord,
@@ -26,6 +26,7 @@ import { traceRecord } from "./trace-record";
 
 /** A step ends after the record with which it has taken this long, however slow the application's functions are. */
 const STEP_MS = 4;
+const OUTAGE_WARNING_MS = 60_000;
 const RECORDS_PER_STEP_MAX = 1024;
 
 export class ActiveTask extends LocalTask {
@@ -36,6 +37,8 @@ export class ActiveTask extends LocalTask {
   isAwaited = false;
   /** The last committed positions. */
   committed: readonly TaskPosition[] = [];
+  /** By store, its time at that commit. */
+  readonly storeTimes = new Map<string, number>();
   /** Set while the task is running. */
   writer: TaskWriter | undefined;
   readonly quota = new CommitQuota();
@@ -43,6 +46,7 @@ export class ActiveTask extends LocalTask {
   private cursors: InputCursor[] = [];
   private unfollowProgress: (() => void) | undefined;
   private namedSources: readonly SourceEntry[] | undefined;
+  private outageWarnedMs = -Infinity;
   private hasWork = false;
   private nextDeadlineMs = Infinity;
   private stepEndsMs = 0;
@@ -141,6 +145,7 @@ export class ActiveTask extends LocalTask {
     this.context.inputs.onCommitted(positions);
     this.stores.commit();
     this.backfill ??= this.stores.missingRecords();
+    for (const { name } of this.stores.plans) this.storeTimes.set(name, this.task!.timeOfStore(name));
     this.committed = positions;
     this.isDirty = this.isAwaited = false;
     this.hasWork ||= this.quota.remaining === 0;
@@ -258,7 +263,10 @@ export class ActiveTask extends LocalTask {
       if (isCause) this.failure = error;
       this.fail(error);
     });
-    const onReceived = (): void => void (this.hasWork = true);
+    const onReceived = (records: readonly IncomingRecord[]): void => {
+      this.hasWork = true;
+      context.keyPlacement.inspect(records);
+    };
     const readingsOf = (topic: string) => Array.from({ length: task.readingsOf(topic) }, (_, reading) => reading);
     this.cursors = this.committed.flatMap(({ topic, offset }) =>
       readingsOf(topic).map(
@@ -295,10 +303,12 @@ export class ActiveTask extends LocalTask {
 
   private createHost(): TaskHost {
     const { context, stores } = this;
+    const { signal } = this.attempt;
     return {
       store: (name) =>
         stores.plans.some((store) => store.name === name) ? stores.store(name) : context.globalStore(name),
       send: (record) => this.send(record),
+      pauseAfter: (error) => this.pauseAfter(error, signal),
       spill: context.output.values.spill,
       objectionTo: context.outputChecks?.objectionTo,
       partitionCount: (topic) => {
@@ -324,8 +334,18 @@ export class ActiveTask extends LocalTask {
     this.send(this.context.outputChecks?.fitted(letter, Date.now()) ?? letter);
   }
 
+  private pauseAfter(error: unknown, signal: AbortSignal): Promise<void> | undefined {
+    if (!isOutage(error) || this.context.options.waitsDuringOutages === false || signal.aborted) return undefined;
+    if (performance.now() - this.outageWarnedMs >= OUTAGE_WARNING_MS) {
+      this.outageWarnedMs = performance.now();
+      this.context.warn("RETRY", `Task ${this.id} waits until its serde works again: ${error.message}`);
+    }
+    return delay(OUTAGE_RETRY_MS, undefined, { ref: false });
+  }
+
   private handle(failure: RecordFailure): "fail" | "continue" {
     const { deadLetterTopic, onFailure } = this.context.options;
+    if (failure.stage !== "processing" && isOutage(failure.error)) return "fail";
     this.context.counters.failed++;
     const verdict =
       onFailure === undefined ? (deadLetterTopic === undefined ? "fail" : "continue") : onFailure(failure);

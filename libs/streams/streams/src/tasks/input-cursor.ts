@@ -14,7 +14,7 @@ export class InputCursor implements Cursor {
   constructor(
     from: { topic: string; partition: number; offset: number; reading: number },
     private readonly task: Task,
-    private readonly onReceived: () => void,
+    private readonly onReceived: (records: readonly IncomingRecord[]) => void,
     readonly fail: (error: Error) => void,
   ) {
     this.topic = from.topic;
@@ -40,6 +40,6 @@ export class InputCursor implements Cursor {
     this.endOffset = endOffset;
     this.task.add(this.topic, records, isShared, this.reading);
     this.task.advance(this.topic, { position, lag: endOffset - position }, this.reading);
-    this.onReceived();
+    this.onReceived(records);
   }
 }

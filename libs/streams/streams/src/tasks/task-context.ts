@@ -9,6 +9,7 @@ import type { OffsetLookup } from "../reading/offset-lookup";
 import type { SharedReader } from "../reading/shared-reader";
 import type { UntimelyRecords } from "../time/untimely-records";
 import type { ProgressWatch } from "../time/progress-watch";
+import type { KeyPlacement } from "../topics/key-placement";
 import type { OutputChecks } from "../topics/output-checks";
 import type { Topics } from "../topics/prepare-topics";
 import type { InputStarts } from "./input-starts";
@@ -27,6 +28,7 @@ export interface TaskContext {
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;
   readonly progress: ProgressWatch;
+  readonly keyPlacement: KeyPlacement;
   readonly untimely: UntimelyRecords;
   /** For each partition of an ordered repartition topic. */
   readonly mergedBytesMax: number;

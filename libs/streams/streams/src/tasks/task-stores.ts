@@ -20,6 +20,8 @@ export type StoreFacts = Omit<CommitFacts, "input" | "sources">;
 export interface ChangelogRange extends LogRange {
   /** The offset up to which the store is restored before it is used. */
   readonly target: number;
+  /** The records that the store lacks were written after this time. */
+  readonly currentAtMs: number;
 }
 
 /** Takes note of what an active task writes to a changelog. */
@@ -114,9 +116,20 @@ export class TaskStores {
         const range = await offsets.range(changelog);
         const target = this.taskId === GLOBAL ? await offsets.lastStable(changelog) : range.end;
         await offsets.confirmTopic(changelog, topics.get(topic)!.topicId);
-        return { ...range, target };
+        return { ...range, target, currentAtMs: await this.currentAtMs(changelog) };
       }),
     );
+  }
+
+  /** Release 0.3 did not save that time. A recent timestamp up to the store's offset shows that all later records are recent too. */
+  private async currentAtMs(changelog: Changelog): Promise<number> {
+    const offset = this.state && this.offsetOf(changelog);
+    if (offset === undefined) return 0;
+    const savedMs = this.saved(changelog.store, currentAtOf(changelog.partition));
+    const sinceMs = Math.ceil(Date.now() - this.context.tombstoneMs.get(changelog.topic)! / 2);
+    if (savedMs !== undefined || sinceMs <= 0) return savedMs ?? 0;
+    const first = await this.context.offsets.firstSince(changelog, sinceMs);
+    return first >= 0 && first <= offset ? sinceMs : 0;
   }
 
   /** Discards the stores that cannot be continued, and starts to apply the changelogs to all. */
@@ -280,7 +293,7 @@ export class TaskStores {
     if (offset === undefined) this.setCurrentAt(log, Date.now());
     this.ends.set(store.name, Math.min(end, committedEnd ?? end));
     const isCurrent = offset === undefined || this.isComplete(log, offset);
-    const currentAtMs = isCurrent ? Infinity : (this.saved(store, currentAtOf(partition)) ?? 0);
+    const currentAtMs = isCurrent ? Infinity : log.currentAtMs;
     const length = offset === undefined ? 0 : TAIL_NUMBERS;
     const tail = new ChangelogTail(Array.from({ length }, (_, index) => this.saved(store, tailOf(partition, index))));
     this.tails.set(nameOf(log), tail);

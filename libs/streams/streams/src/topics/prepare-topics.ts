@@ -121,7 +121,12 @@ function internalTopicsOf(plan: TopologyPlan, counts: ReadonlyMap<string, number
   const changelogs = plan.subtopologies.flatMap((subtopology) =>
     subtopology.stores.flatMap((store) => {
       if (store.changelog === undefined) return [];
-      const { name, configs } = store.changelog;
+      const { name } = store.changelog;
+      // A broker's clock would delete the open windows of idle input, so the tasks purge such a changelog themselves.
+      const configs = {
+        ...store.changelog.configs,
+        ...(store.changelogKeptMs !== undefined && { "retention.ms": "-1" }),
+      };
       return [{ name, configs, store, partitions: taskCount(subtopology, counts) }];
     }),
   );

@@ -47,7 +47,7 @@ export async function fitConfigs(
       () => "The value was raised.",
       (error: unknown) => {
         if (isTransient(error)) throw error;
-        return `Raise it, or a restoration will lose records. The application failed to: ${asError(error).message}`;
+        return `Raise it, or a restoration can lose records. The application failed to: ${asError(error).message}`;
       },
     );
     warn("TOPICS", `The changelog ${name} has ${key}=${has}, but its store needs ${needs}. ${outcome}`);

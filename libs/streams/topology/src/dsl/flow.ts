@@ -96,7 +96,13 @@ export function addSink(graph: Graph, name: string, parents: readonly Node[], de
   const formats = formatsOf(destination, topic ?? { name: "", isInternal: false }, "sink");
   const operator = sink({ formats, topicOf, partitioner: destination.partitioner });
   // A serde cannot be prepared for a topic that is unknown.
-  return graph.add({ name, parents, operator, sink: { topic }, formats: topic && [formats.key, formats.value] });
+  return graph.add({
+    name,
+    parents,
+    operator,
+    sink: { topic, hasPartitioner: destination.partitioner !== undefined },
+    formats: topic && [formats.key, formats.value],
+  });
 }
 
 export interface InternalTopicOptions extends BothSerdes, Pick<SinkOptions, "partitioner"> {

@@ -34,13 +34,13 @@ interface Kinds {
 
 const names: { [Kind in keyof Kinds]: OptionNames<Kinds[Kind]> } = {
   named,
-  async: { ...named, concurrency: 1, timeoutMs: 1 },
+  async: { ...named, concurrency: 1, timeoutMs: 1, retries: 1, backoffMs: 1 },
   grouped,
   consumed,
   produced,
   repartitioned: { ...produced, partitions: 1 },
   materialized,
-  table: { ...materialized, ...consumed },
+  table: { ...materialized, ...consumed, repartition: 1 },
   globalTable: { ...grouped, storage: 1, stepName: 1 },
   toTable: { ...materialized, repartitionName: 1 },
   derived,

@@ -81,7 +81,10 @@ export interface Aggregated<K, A> extends Materialized<K, A> {
 
 /** A table of a topic. Without a name it has no store, which is enough unless it is queried, joined, grouped or suppressed. */
 export interface TableOptions<K, V>
-  extends Omit<Partial<Materialized<K, V>>, "key" | "value">, Omit<Consumed<K, V>, "name"> {}
+  extends Omit<Partial<Materialized<K, V>>, "key" | "value">, Omit<Consumed<K, V>, "name"> {
+  /** Moves the rows to the partitions that Java's partitioner chooses, through the topic `APPLICATION-NAME-repartition`. */
+  readonly repartition?: boolean;
+}
 
 /** A table of a stream. */
 export interface ToTableOptions<K, V> extends Partial<Materialized<K, V>> {

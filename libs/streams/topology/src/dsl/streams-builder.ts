@@ -2,7 +2,7 @@ import { storeView } from "../operators/table-store";
 import { checkedName, keyValueStore } from "../stores/definitions";
 import type { StoreBuilder } from "../stores/stores";
 import type { GlobalKTable, KStream, KTable, Present } from "./api";
-import { addSource, BYTES, requireSerdes } from "./flow";
+import { addSource, BYTES, repartition, requireSerdes } from "./flow";
 import { checkOptions } from "./option-names";
 import type { Bytes, Consumed, TableOptions } from "./options";
 import { Stream, tableOf } from "./stream";
@@ -34,7 +34,10 @@ export class StreamsBuilder {
     if (name === undefined) graph.name("STATE-STORE");
     const sourceName = graph.name("KSTREAM-SOURCE", stepName && `${stepName}-source`);
     const source = addSource(graph, sourceName, topic, options as Consumed<unknown, unknown>);
-    const table = sourceTable(source, graph.name("KTABLE-SOURCE", stepName), options, `The table of topic ${topic}`);
+    const rows = options.repartition
+      ? repartition(source, checkedName(name, "A table with the option repartition"), {})
+      : source;
+    const table = sourceTable(rows, graph.name("KTABLE-SOURCE", stepName), options, `The table of topic ${topic}`);
     return tableOf(table) as unknown as KTable<Present<K>, V | null>;
   }
 

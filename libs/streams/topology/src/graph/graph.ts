@@ -54,7 +54,7 @@ export interface NodeOptions {
   readonly usesCache?: boolean;
   readonly source?: Source;
   /** `topic` is undefined if it is chosen for each record. */
-  readonly sink?: { readonly topic: TopicRef | undefined };
+  readonly sink?: { readonly topic: TopicRef | undefined; readonly hasPartitioner: boolean };
 }
 
 export interface Node extends NodeOptions {

@@ -97,6 +97,7 @@ function storePlan(application: Application, store: StoreDefinition): StorePlan 
     layout,
     storage,
     changelog: configs && { name: checkedTopic(application.topicName(changelogOf(name))), configs },
+    changelogKeptMs: store.changelogKeptMs,
     restore,
     dump,
     load(records) {
@@ -184,6 +185,7 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
       configs: REPARTITION_CONFIGS,
       partitions,
       subtracts: graph.subtractingTopics.has(name),
+      hasPartitioner: [...graph.nodes.values()].some(({ sink }) => sink?.hasPartitioner && sink.topic?.name === name),
       isOrdered: [...time.ordered].some((topic) => topic.name === name),
     })),
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),

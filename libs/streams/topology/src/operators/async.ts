@@ -28,6 +28,10 @@ export interface AsyncOptions {
   readonly concurrency?: number;
   /** A call that takes longer is aborted, and counts as a failure of its record; 10 seconds by default. */
   readonly timeoutMs?: number;
+  /** How often a call that fails or times out is repeated, unless its error has `retriable: false`; 0 by default. */
+  readonly retries?: number;
+  /** The pause before the first retry, which doubles with each further one up to 32 times as much; 100 by default. */
+  readonly backoffMs?: number;
 }
 
 export interface AsyncStep {
@@ -37,7 +41,10 @@ export interface AsyncStep {
 }
 
 class Call implements AsyncCall {
+  /** The end of the current attempt or pause. */
   deadlineMs = Infinity;
+  startedMs = Infinity;
+  failures = 0;
   /** The next call for the same key. */
   successor: Call | undefined;
   private controller: InstanceType<typeof AbortController> | undefined;
@@ -56,6 +63,10 @@ class Call implements AsyncCall {
     return (this.controller ??= new AbortController()).signal;
   }
 
+  renewSignal(): void {
+    this.controller = undefined;
+  }
+
   abort(reason: Error): void {
     (this.controller ??= new AbortController()).abort(reason);
   }
@@ -64,6 +75,7 @@ class Call implements AsyncCall {
 /** How long the waiting calls may take if they all have the same key. A commit waits for them, within its transaction's timeout. */
 const BACKLOG_MS = 2000;
 const WAITING_MIN = 2;
+const DOUBLINGS_MAX = 5;
 
 /** The calls of one step. They finish in any order, and their results leave in the order of the input. */
 class Calls implements Pending {
@@ -71,6 +83,8 @@ class Calls implements Pending {
   private readonly startable = new Fifo<Call>();
   /** In the order of their deadlines. */
   private readonly running = new Set<Call>();
+  /** They keep their places, so that a failing service gets fewer calls. */
+  private readonly pausing = new Set<Call>();
   private readonly lastByKey = new Map<unknown, Call>();
   private waiting = 0;
   /** How long the calls took that finished last. */
@@ -81,13 +95,13 @@ class Calls implements Pending {
   constructor(
     private readonly step: Step,
     private readonly definition: AsyncStep,
-    private readonly limits: { readonly concurrency: number; readonly timeoutMs: number },
+    private readonly limits: Required<Omit<AsyncOptions, "name">>,
   ) {
     this.queue = step.queue();
   }
 
   get isIdle(): boolean {
-    return this.waiting === 0 && this.running.size === 0;
+    return this.waiting === 0 && this.running.size + this.pausing.size === 0;
   }
 
   /** A commit waits for all calls, so few may wait for their turn. */
@@ -97,8 +111,10 @@ class Calls implements Pending {
   }
 
   get deadlineMs(): number {
-    for (const call of this.running) return call.deadlineMs;
-    return Infinity;
+    const [first] = this.running;
+    let deadlineMs = first?.deadlineMs ?? Infinity;
+    for (const call of this.pausing) deadlineMs = Math.min(deadlineMs, call.deadlineMs);
+    return deadlineMs;
   }
 
   readonly add: Receiver = (key, value, timestampMs, headers) => {
@@ -120,6 +136,7 @@ class Calls implements Pending {
       this.fail(call, error);
       call.abort(error);
     }
+    for (const call of this.pausing) this.retryIfDue(call);
     if (this.finishedSinceMs < Infinity) this.durationMs = this.step.task.nowMs - this.finishedSinceMs;
     this.finishedSinceMs = Infinity;
     this.queue.poll();
@@ -129,31 +146,56 @@ class Calls implements Pending {
   close(): void {
     const calls = [...this.running];
     this.running.clear();
+    this.pausing.clear();
     for (const call of calls) call.abort(new Error("The task was closed."));
   }
 
   private startCalls(): void {
-    while (this.running.size < this.limits.concurrency && this.startable.length > 0) {
+    while (this.running.size + this.pausing.size < this.limits.concurrency && this.startable.length > 0) {
       // One call must run in any case, because the results may be waiting for it.
       if (this.running.size > 0 && this.queue.hasEnoughResults) return;
       const call = this.startable.shift()!;
       this.waiting--;
-      call.deadlineMs = this.step.task.nowMs + this.limits.timeoutMs;
-      this.running.add(call);
-      new Promise((resolve) => resolve(this.definition.call(call.key, call.value, call))).then(
-        (result) => this.finish(call, () => this.emit(call, result), result),
-        (error: unknown) => this.fail(call, error),
-      );
+      call.startedMs = this.step.task.nowMs;
+      this.attempt(call);
     }
   }
 
+  /** The outcome of an attempt that has timed out is ignored. */
+  private attempt(call: Call): void {
+    const { failures } = call;
+    call.deadlineMs = this.step.task.nowMs + this.limits.timeoutMs;
+    this.running.add(call);
+    new Promise((resolve) => resolve(this.definition.call(call.key, call.value, call))).then(
+      (result) => call.failures === failures && this.finish(call, () => this.emit(call, result), result),
+      (error: unknown) => call.failures === failures && this.fail(call, error),
+    );
+  }
+
   private fail(call: Call, error: unknown): void {
-    this.finish(call, () => this.step.task.fail("processing", this.step.label, error));
+    const isFinal =
+      call.failures++ === this.limits.retries || (error as { retriable?: unknown } | null)?.retriable === false;
+    if (isFinal) return this.finish(call, () => this.step.task.fail("processing", this.step.label, error));
+    if (!this.running.delete(call)) return;
+    // The task's clock is current only during a poll.
+    call.deadlineMs = Infinity;
+    this.pausing.add(call);
+    this.step.task.wake();
+  }
+
+  private retryIfDue(call: Call): void {
+    const { nowMs } = this.step.task;
+    if (call.deadlineMs === Infinity)
+      call.deadlineMs = nowMs + this.limits.backoffMs * 2 ** Math.min(call.failures - 1, DOUBLINGS_MAX);
+    if (call.deadlineMs > nowMs) return;
+    this.pausing.delete(call);
+    call.renewSignal();
+    this.attempt(call);
   }
 
   private finish(call: Call, action: () => void, result?: unknown): void {
     if (!this.running.delete(call)) return;
-    this.finishedSinceMs = Math.min(this.finishedSinceMs, call.deadlineMs - this.limits.timeoutMs);
+    this.finishedSinceMs = Math.min(this.finishedSinceMs, call.startedMs);
     if (call.successor) this.startable.push(call.successor);
     else this.lastByKey.delete(call.identity);
     call.complete(action, result);
@@ -176,6 +218,8 @@ export function asyncOperator(definition: AsyncStep, options: AsyncOptions): Ope
   const limits = {
     concurrency: integerAtLeast(1, "concurrency", options.concurrency ?? 16),
     timeoutMs: integerAtLeast(1, "timeoutMs", options.timeoutMs ?? 10_000),
+    retries: integerAtLeast(0, "retries", options.retries ?? 0),
+    backoffMs: integerAtLeast(0, "backoffMs", options.backoffMs ?? 100),
   };
   return (step) => {
     const calls = new Calls(step, definition, limits);

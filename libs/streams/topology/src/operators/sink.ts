@@ -93,14 +93,14 @@ class Sink {
       timestampMs > task.trustedMs ? AHEAD_CODE : codeOfDistance(timestampMs - watermarkMs),
     );
     if (isKeyPending || isPromise(valueData) || (this.queue && !this.queue.isIdle)) {
-      this.sendLater(
+      const data = this.despiteOutages(Promise.all([keyData, kept(this.values, valueData)]), {
+        key,
+        value,
         topic,
-        partitions,
-        Promise.all([keyData, kept(this.values, valueData)]),
-        timestampMs,
         headers,
-        writer,
-      );
+        shared,
+      });
+      this.sendLater(topic, partitions, data, timestampMs, headers, writer);
     } else {
       this.send(topic, partitions, keyData as Data, valueData as Data, timestampMs, headers, writer);
     }
@@ -117,6 +117,25 @@ class Sink {
     }
     if (partitions?.length === 0) this.step.task.counters.droppedInvalid++;
     return partitions;
+  }
+
+  private despiteOutages(
+    attempt: Promise<[Data, Data]>,
+    record: { key: unknown; value: unknown; topic: string; headers: Header[]; shared: readonly Header[] },
+  ): Promise<[Data, Data]> {
+    const { key, value, topic, headers, shared } = record;
+    const part = (codec: Codec, data: unknown) =>
+      new Promise<Data>((resolve) =>
+        resolve(kept(codec.serde, serialize(codec.serde, data, contextOf(codec, topic, headers)))),
+      );
+    return attempt.catch((error: unknown) => {
+      const pause = this.step.task.pauseAfter?.(error);
+      if (pause === undefined) throw error;
+      return pause.then(() => {
+        headers.splice(0, headers.length, ...shared);
+        return this.despiteOutages(Promise.all([part(this.keyCodec, key), part(this.valueCodec, value)]), record);
+      });
+    });
   }
 
   private sendLater(

@@ -69,6 +69,8 @@ export interface RepartitionTopic extends InternalTopic {
   readonly partitions?: number | undefined;
   /** Whether its records subtract old values from aggregates, so that a duplicate would remove too much. */
   readonly subtracts?: boolean | undefined;
+  /** Whether the application chooses the partitions of its records. */
+  readonly hasPartitioner?: boolean;
   /** Whether later steps depend on time, so that its readers should merge the records of the upstream tasks by timestamp. */
   readonly isOrdered?: boolean;
 }
@@ -79,6 +81,8 @@ export interface StorePlan {
   readonly kind: StoreView["kind"] | "internal";
   /** The layout and the parameters that stored data depends on, such as `window(size=60000)`. State of another layout does not fit. */
   readonly layout: string;
+  /** Set if the changelog needs its records only for this long before the store's time. */
+  readonly changelogKeptMs?: number | undefined;
   /** Absent: the application's default. */
   readonly storage?: "memory" | "disk" | undefined;
   /** Absent if logging is disabled. */

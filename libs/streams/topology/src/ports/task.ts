@@ -12,6 +12,8 @@ export interface TaskHost {
   readonly objectionTo?: ((record: OutputRecord, nowMs: number) => string | undefined) | undefined;
   /** Keeps a structured clone of the values outside the heap. Without it, all records that wait for asynchronous steps stay in memory. */
   readonly spill?: (<T>(values: readonly T[]) => SpilledValues<T>) | undefined;
+  /** If the error of a serde is an outage, resolves when the serde should be called again. */
+  readonly pauseAfter?: ((error: unknown) => Promise<void> | undefined) | undefined;
   /** For a user's partitioner. */
   partitionCount(topic: string): number;
   /** An asynchronous step or serde has finished, so `process` can continue. */
@@ -195,6 +197,8 @@ export interface Task {
   resizeCache(bytesMax: number): void;
   /** Typed read access to a store, with its cached and uncommitted updates; undefined if the task has no such store to query. */
   view(storeName: string): StoreView | undefined;
+  /** The time by which the entries of a window or session store expire, or -1. */
+  timeOfStore(storeName: string): number;
   readonly counters: TaskCounters;
   /** Closes the processors. Results that are in flight are discarded. */
   close(): void;

@@ -81,6 +81,8 @@ export interface OpenStore {
   readonly api: StoreView | undefined;
   /** Writes and forwards the cached updates. Returns whether there were any. */
   flushCache(): boolean;
+  /** The time by which its entries expire. */
+  readonly timeMs?: number | undefined;
   /** Whether later steps receive its updates only when the cache is flushed. */
   readonly delaysUpdates?: boolean;
   /** From now on, the cache delays no update. */
@@ -99,6 +101,7 @@ export interface StoreDefinition<S extends OpenStore = OpenStore> {
   readonly storage: StorePlan["storage"];
   /** Undefined if logging is disabled. */
   readonly changelogConfigs: Readonly<Record<string, string>> | undefined;
+  readonly changelogKeptMs?: StorePlan["changelogKeptMs"];
   readonly formats: { readonly key: Format; readonly value: Format };
   open(context: StoreContext): S;
   restore(bytes: ByteStore, records: readonly InputRecord[]): void;

@@ -46,7 +46,10 @@ function base(options: TypedStoreOptions, configs: Record<string, string>, topic
   const { logging = true, storage } = options;
   const defaults = { "cleanup.policy": "compact", "message.timestamp.type": "CreateTime", ...configs };
   const { key, value } = formatsOf(options, topic, "store");
+  const choosesRetention = typeof logging === "object" && ("retention.ms" in logging || "cleanup.policy" in logging);
   return {
+    changelogKeptMs:
+      logging && !choosesRetention && "retention.ms" in configs ? Number(configs["retention.ms"]) : undefined,
     name: checkedName(options.name, "A store"),
     storage,
     changelogConfigs: logging === false ? undefined : { ...defaults, ...(logging === true ? {} : logging) },

@@ -11,6 +11,8 @@ export interface Horizon {
 }
 
 export interface Layout {
+  /** The time by which entries expire, if they do. */
+  readonly observedMs?: number;
   get(id: StoreKey): Uint8Array | undefined;
   write(id: StoreKey, stored: Uint8Array | undefined): void;
   /** Advances the time by which entries expire. Returns false if the entry's time is after the horizon. */

@@ -110,6 +110,10 @@ export abstract class RecordStore<L extends Layout = Layout> implements OpenStor
     return timestampMs;
   }
 
+  get timeMs(): number | undefined {
+    return this.layout.observedMs;
+  }
+
   get delaysUpdates(): boolean {
     return this.isCached && this.listener !== undefined && !this.forwardsAtOnce;
   }

@@ -42,7 +42,7 @@ export class SegmentedLayout implements Layout {
   readonly recent = new RecentKeys();
   private readonly segmentMs: number;
   private readonly tailLength: number;
-  private observedMs = -1;
+  observedMs = -1;
   private savedMs = -1;
   private savedLatestMs: number;
   /** Ahead of `observedMs` while a cache has written entries that it has not flushed, and after a record that was ahead of time. */

@@ -98,7 +98,7 @@ export class InputQueue {
   private head: "none" | "decoding" | "decoded" | "ready" = "none";
   private readonly records = new Fifo<InputRecord>();
   private hasSharedRecords = false;
-  private readonly decoded = new Fifo<PromiseSettledResult<[unknown, unknown]>>();
+  private decoded = new Fifo<PromiseSettledResult<[unknown, unknown]>>();
   /** From the writer header of the head. */
   private code: number | undefined;
   /** The timestamps of the first records, as far as they were needed. */
@@ -184,6 +184,8 @@ export class InputQueue {
         if (this.hasKnownWriter) this.partition.hasOwnTimestamps ||= this.timestampMs !== record.timestampMs;
         this.head = "decoded";
       } catch (error) {
+        const pause = this.task.pauseAfter?.(error);
+        if (pause) return this.decodeAgainAfter(pause);
         this.task.record = record;
         if (leader === undefined) this.task.fail("deserialization", this.source.node.label, error);
         this.remove();
@@ -329,6 +331,15 @@ export class InputQueue {
       this.task.wake();
     });
     return false;
+  }
+
+  private decodeAgainAfter(pause: Promise<void>): void {
+    this.head = "decoding";
+    this.decoded = new Fifo();
+    void pause.then(() => {
+      this.head = "none";
+      this.task.wake();
+    });
   }
 
   /** Sets `key` and `value`, or returns a promise of them. */

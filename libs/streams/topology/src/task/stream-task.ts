@@ -271,6 +271,10 @@ export class StreamTask implements Task {
     return this.stores[this.template.stores.findIndex(({ name }) => name === storeName)]?.api;
   }
 
+  timeOfStore(storeName: string): number {
+    return this.stores[this.template.stores.findIndex(({ name }) => name === storeName)]?.timeMs ?? -1;
+  }
+
   close(): void {
     this.steps.close();
   }

@@ -189,6 +189,10 @@ export class TaskScope implements TaskContext {
     return this.options.retractsAsJava === true;
   }
 
+  get pauseAfter(): TaskHost["pauseAfter"] {
+    return this.host.pauseAfter;
+  }
+
   get spill(): TaskHost["spill"] {
     return this.host.spill;
   }

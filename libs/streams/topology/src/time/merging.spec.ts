@@ -150,6 +150,22 @@ describe("a task after a repartition", () => {
     expect(sample(10_200, { offset: 2, end: 3, sentMs: 20 })).toEqual([10, 50]);
   });
 
+  it("lets a record pass the lower timestamps that another writer sends after it", () => {
+    const reader = new Reader(3);
+    reader.start([{ topic: TOPIC, offset: 0, metadata: "" }], { confirmsInputs: true });
+    reader.write(0, 9000);
+    reader.write(1, 1);
+    reader.run();
+    const passed = new Map([[TOPIC, { offset: 2, timeMs: -1 }]]);
+    reader.task.reportWriters(
+      TOPIC,
+      [0, 1, 2].map((writer) => ({ writer, fromOffset: 2, timeMs: -1, passed, emptied: passed, activity: "active" })),
+    );
+    reader.task.confirm(() => 2);
+    reader.write(1, 2);
+    expect(reader.run()).toEqual([1, 9000]);
+  });
+
   it("is not merged if no step depends on time", () => {
     const builder = new StreamsBuilder();
     builder

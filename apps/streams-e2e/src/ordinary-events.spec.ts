@@ -1,0 +1,75 @@
+import { type Serde, TimeWindows } from "@moldau/streams";
+import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
+
+const fixture = new Fixture();
+const DAY_MS = 86_400_000;
+
+test("an outage of a serde and a call that fails twice cause no dead letter", async () => {
+  await fixture.createTopics(1, "outage.in", "outage.out", "outage.dead");
+  const failing = (times: number) => (value: string) =>
+    times-- > 0 ? Promise.reject(Object.assign(new Error("unavailable"), { retriable: true })) : Promise.resolve(value);
+  const read = failing(1);
+  const value: Serde<string> = { deserialize: (bytes) => read(Buffer.from(bytes!).toString()), serialize: failing(1) };
+  const topology = topologyOf((builder) =>
+    builder
+      .stream("outage.in", { ...text, value })
+      .mapValuesAsync(failing(2), { retries: 2, backoffMs: 1 })
+      .to("outage.out", { ...text, value }),
+  );
+  await fixture.send("outage.in", "a", "b");
+  const streams = await fixture.start("outage", topology, { deadLetterTopic: "outage.dead" });
+  const records = await fixture.follow("outage.out");
+  await eventually(async () => (await records()).map((record) => String(record.value)), ["a", "b"]);
+  expect([streams.status().failed, fixture.warningCodes()]).toEqual([0, ["RETRY"]]);
+});
+
+test.each([
+  { repartition: false, name: "unknown", warnings: ["MISPLACED_KEYS"] },
+  { repartition: true, name: "Ada", warnings: [] },
+])("a table of another partitioner, with repartition: $repartition", async ({ repartition, name, warnings }) => {
+  const app = `placed-${repartition}`;
+  await fixture.createTopics(2, `${app}.users`, `${app}.in`, `${app}.out`);
+  const partition = 1 - (await fixture.producer.send({ topic: `${app}.out`, key: "ada", value: "" })).partition;
+  await fixture.producer.send({ topic: `${app}.users`, partition, key: "ada", value: "Ada" });
+  await fixture.send(`${app}.in`, "ada");
+  const topology = topologyOf((builder) => {
+    const users = builder.table(`${app}.users`, { name: "users", repartition, ...text });
+    builder
+      .stream(`${app}.in`, text)
+      .selectKey((_key, user) => user)
+      .leftJoin(users, (_user, found) => found ?? "unknown", { name: "lookup", ...text })
+      .to(`${app}.out`, text);
+  });
+  await fixture.start(app, topology);
+  await eventually(await fixture.table(`${app}.out`), { ada: name });
+  expect(fixture.warningCodes()).toEqual(warnings);
+});
+
+test("an idle window stays in its changelog, and an option closes it", async () => {
+  await fixture.createTopics(1, "idle.in", "idle.out");
+  const topology = topologyOf((builder) =>
+    builder
+      .stream("idle.in", text)
+      .groupByKey()
+      .windowedBy(TimeWindows.of({ sizeMs: 1000 }), { emit: "onWindowClose" })
+      .count({ name: "counts" })
+      .toStream()
+      .map(({ key }, count) => [key, String(count)])
+      .to("idle.out", text),
+  );
+  const send = (key: string, days: number) =>
+    fixture.producer.send({ topic: "idle.in", key, value: "x", timestampMs: Date.now() - days * DAY_MS });
+  await send("closed", 6);
+  await send("open", 3);
+  const first = await fixture.start("idle", topology);
+  const topic = "idle-counts-changelog";
+  await eventually(
+    async () => [...(await fixture.admin.listOffsets([{ topic, partition: 0 }], "earliest")).values()],
+    [1],
+  );
+  expect((await fixture.admin.topicConfigValues([topic], "retention.ms")).get(topic)).toBe("-1");
+  await first.close();
+  const second = await fixture.start("idle", topology, { instance: "b", closeWindowsAfterIdleMs: 1 });
+  await eventually(await fixture.table("idle.out"), { closed: "1", open: "1" });
+  expect(second.metrics().find(({ name }) => name === "watermark-ms")!.value).toBeGreaterThan(Date.now() - DAY_MS);
+});
