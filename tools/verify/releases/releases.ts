@@ -25,6 +25,15 @@ export function checkoutTree(): Tree {
 
 /** Extracts a release into `parent` and builds its programs. */
 export function releaseTree(commit: string, parent: string): Tree {
+  const { directory, packages } = extractRelease(commit, parent);
+  const script = git("ls-tree", "-r", "--name-only", commit, "tools").match(/^.*\/bootstrap\.mjs$/m)![0];
+  const build = `import("./${script}").then((bootstrap) => bootstrap.ensureBuilt())`;
+  execFileSync(process.execPath, ["--eval", build], { cwd: directory, stdio: "inherit" });
+  return { directory, packages };
+}
+
+/** Extracts the sources of a release into `parent`. */
+export function extractRelease(commit: string, parent: string): Tree {
   const directory = join(parent, commit);
   mkdirSync(join(directory, "node_modules/@moldau"), { recursive: true });
   git("archive", "--output", `${directory}.tar`, commit);
@@ -36,9 +45,6 @@ export function releaseTree(commit: string, parent: string): Tree {
   symlinkSync(join(root, "node_modules/@bokuweb"), join(directory, "node_modules/@bokuweb"), "junction");
   const shared = join(parent, "node_modules");
   if (!existsSync(shared)) symlinkSync(join(root, "node_modules"), shared, "junction");
-  const script = git("ls-tree", "-r", "--name-only", commit, "tools").match(/^.*\/bootstrap\.mjs$/m)![0];
-  const build = `import("./${script}").then((bootstrap) => bootstrap.ensureBuilt())`;
-  execFileSync(process.execPath, ["--eval", build], { cwd: directory, stdio: "inherit" });
   return { directory, packages };
 }
 

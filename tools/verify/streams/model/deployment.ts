@@ -5,11 +5,12 @@ import { type Admin, createAdmin, createPartitionReaders, createProducer, type P
 import { createRegistryClient, schemaSerde } from "@moldau/serdes";
 import type { ClientCluster, Owner } from "@moldau/simulation";
 import type { Serde, StreamsState, StreamsWarning, Topology } from "@moldau/streams";
-import { type ApplicationProcess, createProcess } from "./application-process";
+import type { ApplicationProcess } from "./application-process";
 import type { Written } from "./compare";
-import { type Files, mount } from "./memory-directory";
+import type { Library } from "./library";
+import type { Files } from "./memory-directory";
 import { INPUTS, type Plan, type Row } from "./plan";
-import { COPY_BYTES_MAX, GLOBAL_INPUT, HOP, topologyOf, upstreamTopologyOf, type Value } from "./topology";
+import { COPY_BYTES_MAX, GLOBAL_INPUT, HOP, type Value } from "./topology";
 
 export const APPLICATION = "app";
 const UPSTREAM = "upstream";
@@ -69,6 +70,8 @@ export class Deployment {
     readonly plan: Plan,
     readonly cluster: ClientCluster,
     readonly log: (line: string) => void,
+    /** For the instances that start from now on. */
+    public library: Library,
   ) {
     const { bootstrap } = cluster;
     this.admin = createAdmin({ bootstrap });
@@ -147,13 +150,13 @@ export class Deployment {
     };
     const hasDeadLetters = plan.pipelines.some(({ kind }) => kind === "copy");
     const parts = [
-      ...(this.isChained ? [part(UPSTREAM, upstreamTopologyOf(this.inputSerdes()()))] : []),
+      ...(this.isChained ? [part(UPSTREAM, this.library.upstreamTopologyOf(this.inputSerdes()()))] : []),
       part(APPLICATION, this.topology(), hasDeadLetters ? DEAD_LETTERS : undefined),
     ];
-    const process = createProcess(parts, {
+    const process = this.library.createProcess(parts, {
       ...shared,
       bootstrap: cluster.bootstrap,
-      stateDir: mount(files),
+      stateDir: this.library.mount(files),
       onWarning: ({ code, message }) => {
         this.log(`${name} warns ${code}: ${message}`);
         if (!this.warnings.has(code)) this.warnings.set(code, message);
@@ -248,7 +251,7 @@ export class Deployment {
   }
 
   private topology(): Topology {
-    return topologyOf(this.plan, this.topologyVersion, this.inputSerdes());
+    return this.library.topologyOf(this.plan, this.topologyVersion, this.inputSerdes());
   }
 
   private inputSerdes(): () => Serde<Value> {

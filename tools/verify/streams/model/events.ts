@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { SeededRandom } from "@moldau/base";
 import { createTransactionalProducer } from "@moldau/client";
 import { APPLICATION, type Deployment, type Instance } from "./deployment";
+import { library } from "./library";
 import type { EventKind } from "./plan";
 import { GLOBAL_INPUT } from "./topology";
 
@@ -36,6 +37,12 @@ export const events: Readonly<Record<EventKind, Event>> = {
   add: (app) => app.start(),
 
   restart: async (app, _random, victim) => app.start(await app.stop(victim)),
+
+  /** Replaces the oldest instance by one of this checkout. */
+  async upgrade(app) {
+    app.library = library;
+    app.start(await app.stop([...app.instances][0]!));
+  },
 
   async oldFiles(app, random, victim) {
     await app.stop(victim);

@@ -1,12 +1,15 @@
 // The program that `run.ts` bundles and starts.
+import { createRequire } from "node:module";
 import { parseArgs } from "node:util";
-import { drawPlan, type Plan } from "./plan";
+import type { Library } from "./library";
+import { drawPlan, drawUpgrade, type Plan } from "./plan";
 import { runPlan } from "./run-plan";
 
 const HELP = `Compares the runtime of moldau/streams with a batch computation, under random events and in virtual time.
 
   npm run streams-model                              1,000 seeds
   npm run streams-model -- --from 5000 --seeds 50
+  npm run streams-model -- --upgrade --seeds 50      rolling upgrades from the previous release
   npm run streams-model -- --seed 17                 one seed with its log
   npm run streams-model -- --seed 17 --shrink        the smallest part of it that still fails`;
 
@@ -34,15 +37,16 @@ function* simplerThan(plan: Plan): Iterable<Plan> {
 }
 
 async function shrink(plan: Plan): Promise<Plan> {
-  for (const simpler of simplerThan(plan)) if ((await runPlan(simpler)).violations.length > 0) return shrink(simpler);
+  for (const simpler of simplerThan(plan))
+    if ((await runPlan(simpler, undefined, release)).violations.length > 0) return shrink(simpler);
   return plan;
 }
 
 async function explain(seed: number, shrinks: boolean): Promise<boolean> {
-  const plan = shrinks ? await shrink(drawPlan(seed)) : drawPlan(seed);
+  const plan = shrinks ? await shrink(draw(seed)) : draw(seed);
   console.log(summaryOf(plan));
   if (shrinks) console.table(plan.chunks.flat());
-  const outcome = await runPlan(plan, console.log);
+  const outcome = await runPlan(plan, console.log, release);
   console.log(outcome);
   return outcome.violations.length === 0;
 }
@@ -50,16 +54,16 @@ async function explain(seed: number, shrinks: boolean): Promise<boolean> {
 async function runMany(from: number, count: number): Promise<boolean> {
   const outcomes: Record<string, number> = { equal: 0, failed: 0 };
   for (let done = 1; done <= count; done++) {
-    const plan = drawPlan(from + done - 1);
+    const plan = draw(from + done - 1);
     const {
       violations: [violation],
       reported,
-    } = await runPlan(plan);
+    } = await runPlan(plan, undefined, release);
     const outcome = violation ? "failed" : reported ? `reported ${reported}` : "equal";
     outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
     if (violation) {
       console.log(
-        `npm run streams-model -- --seed ${plan.seed} --shrink\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
+        `npm run streams-model -- --seed ${from + done - 1} ${release ? "--upgrade" : "--shrink"}\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
       );
     }
     if (done % 25 !== 0 && done < count) continue;
@@ -72,11 +76,17 @@ async function runMany(from: number, count: number): Promise<boolean> {
 
 const text = { type: "string" } as const;
 const flag = { type: "boolean" } as const;
-const { values } = parseArgs({ options: { from: text, seeds: text, seed: text, shrink: flag, help: flag } });
+const { values } = parseArgs({
+  options: { from: text, seeds: text, seed: text, shrink: flag, upgrade: flag, help: flag },
+});
 const { from = "1", seeds = "1000", seed } = values;
 if (values.help || ![from, seeds, seed ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
   console.log(HELP);
   process.exit(values.help ? 0 : 2);
 }
+const release = values.upgrade
+  ? (createRequire(__filename)(`${__dirname}/release.cjs`) as { library: Library }).library
+  : undefined;
+const draw = release ? drawUpgrade : drawPlan;
 const run = seed === undefined ? runMany(Number(from), Number(seeds)) : explain(Number(seed), values.shrink === true);
 void run.then((hasPassed) => (process.exitCode = hasPassed ? 0 : 1));

@@ -79,7 +79,7 @@ const EVENTS = [
   "newSchema",
   "newTopology",
 ] as const;
-export type EventKind = (typeof EVENTS)[number];
+export type EventKind = (typeof EVENTS)[number] | "upgrade";
 
 /** The events after which at-least-once may process a record again. */
 export const REPLAYING: readonly EventKind[] = [
@@ -218,6 +218,18 @@ export function drawPlan(seed: number, profile?: string): Plan {
     if (profile.split(" ").every((word) => text.includes(`"${word}"`))) return plan;
   }
   throw new Error(`no plan has all of: ${profile}`);
+}
+
+/** A plan whose only events are a rolling upgrade. It has nothing that the previous release is known to compute wrongly. */
+export function drawUpgrade(seed: number): Plan {
+  for (let index = 0; ; index++) {
+    const plan = drawPlan(seed * SERIES_LENGTH + index);
+    if (/"(composed|future|live)"|"(sliding|session)","emit":"suppressed"/.test(JSON.stringify(plan))) continue;
+    return {
+      ...plan,
+      events: Array.from({ length: plan.instances }, (_, at) => ({ kind: "upgrade", chunk: at + 2, seed })),
+    };
+  }
 }
 
 function drawAny(seed: number): Plan {

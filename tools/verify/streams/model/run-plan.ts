@@ -4,7 +4,7 @@ import { ClientCluster } from "@moldau/simulation";
 import { differenceOf } from "./compare";
 import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
 import { events } from "./events";
-import { unmountAll } from "./memory-directory";
+import { type Library, library } from "./library";
 import { type Plan, REPLAYING, type Row } from "./plan";
 
 const RUN_MS_MAX = 600_000;
@@ -105,12 +105,17 @@ async function check(app: Deployment): Promise<void> {
   }
 }
 
-/** Timers, clocks, sockets and random numbers of the whole process belong to the run meanwhile. */
-export async function runPlan(plan: Plan, log: (line: string) => void = () => {}): Promise<Outcome> {
+/** Timers, clocks, sockets and random numbers of the whole process belong to the run meanwhile. The first instances run `release`. */
+export async function runPlan(plan: Plan, log: (line: string) => void = () => {}, release?: Library): Promise<Outcome> {
   const cluster = new ClientCluster(plan.seed, CLUSTER_CONFIG);
   try {
     await cluster.run(async () => {
-      const app = new Deployment(plan, cluster, (line) => log(`${(cluster.time.nowMs / 1000).toFixed(3)} ${line}`));
+      const app = new Deployment(
+        plan,
+        cluster,
+        (line) => log(`${(cluster.time.nowMs / 1000).toFixed(3)} ${line}`),
+        release ?? library,
+      );
       await play(app);
       await check(app);
     }, RUN_MS_MAX);
@@ -121,6 +126,6 @@ export async function runPlan(plan: Plan, log: (line: string) => void = () => {}
     const { kind, message } = error;
     return kind === "reported" ? { violations: [], reported: message } : { violations: [{ invariant: kind, message }] };
   } finally {
-    await unmountAll();
+    await Promise.all([library.unmountAll(), release?.unmountAll()]);
   }
 }
