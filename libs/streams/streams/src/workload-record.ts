@@ -9,6 +9,7 @@ import { resetAdvice } from "./topics/state-fit";
 /** The warnings after which results lack data, with the keys of their incidents. */
 const INCIDENTS: Partial<Record<StreamsWarning["code"], string>> = {
   OFFSET_RESET: "lost-input",
+  MISPLACED_KEYS: "misplaced-keys",
   STATE_LOST: "lost-state",
 };
 

@@ -36,13 +36,13 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   const { plan, options, counters, warn, directory } = topology;
   const { settings, admin, signal, createReaders, links, samples, upstreamPrepared, ...shared } = services;
   const resolveOutput = (topic: string): Promise<number> => shared.output.partitionCount(topic);
-  const topics = await prepareTopics(plan, options, { admin, warn, resolveOutput });
+  const clusterId = encodeURIComponent((await admin.describeCluster()).clusterId);
+  const topics = await prepareTopics(plan, options, { admin, warn, resolveOutput, clusterId });
   const offsets = new OffsetLookup(admin, plan.applicationId);
-  const context = { plan, options, topics, directory, offsets, warn };
+  const context = { plan, options, topics, directory, offsets, warn, clusterId };
 
-  const { clusterId } = await admin.describeCluster();
   const notes = topology.history?.notes ?? ((await directory?.readInputs()) as HistoryNotes | undefined);
-  topology.history = new InputHistory(plan, topics, encodeURIComponent(clusterId), notes);
+  topology.history = new InputHistory(plan, topics, clusterId, notes);
   const inputs = new InputStarts(topology.history, {
     ...context,
     admin,

@@ -15,7 +15,7 @@ import {
 import type { TaskStatus } from "../api/status";
 import { asError } from "../errors";
 import { WRITE_SPREAD_MS } from "../time/progress-watch";
-import { isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
+import { isCopied, isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
@@ -242,7 +242,8 @@ export class ActiveTask extends LocalTask {
       committed: this.committed.map((at) => ({
         ...at,
         metadata: withFacts(at, undefined),
-        isRecreated: isOfEarlierTopic(at, context.topics.get(at.topic)!),
+        isRecreated: isOfEarlierTopic(at, context.topics.get(at.topic)!, context.clusterId),
+        endOfCopy: isCopied(at, context.clusterId) ? this.ends.get(at.topic) : undefined,
       })),
       onFailure: (failure) => this.handle(failure),
       writers: order.writers,

@@ -18,6 +18,8 @@ import type { Output } from "./output";
 export interface TaskContext {
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
+  /** As commits record it. */
+  readonly clusterId: string;
   readonly topics: Topics;
   /** Undefined unless a record that its topic would reject is to fail like any other. */
   readonly outputChecks: OutputChecks | undefined;

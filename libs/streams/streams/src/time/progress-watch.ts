@@ -35,6 +35,7 @@ export interface ProgressReader {
 }
 
 interface ProgressServices {
+  readonly clusterId: string;
   readonly samples: SharedSamples;
   readonly plan: TopologyPlan;
   readonly options: TopologyOptions;
@@ -208,7 +209,9 @@ export class ProgressWatch {
     const { offsets, atMs, ends, topics } = await samples.take({ groups, partitions });
     if (names.some((name) => topics.get(name)?.partitions !== partitionCounts.get(name))) return undefined;
     const committed = groups.map(([id]) => {
-      const valid = offsets.get(id)!.filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!));
+      const valid = offsets
+        .get(id)!
+        .filter((at) => at.offset >= 0 && !isOfEarlierTopic(at, topics.get(at.topic)!, this.services.clusterId));
       return [id, new Map(valid.map((at) => [nameOf(at), at]))] as const;
     });
     const ownEnds = new Map(partitions.map(nameOf).map((name) => [name, ends.get(name)!]));

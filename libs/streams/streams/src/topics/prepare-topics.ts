@@ -9,13 +9,14 @@ import { StreamsRuntimeError } from "../errors";
 import { taskCount, withRepartitionTopics } from "./partition-counts";
 import { checkRestoreHold } from "./restore-hold";
 import { checkStateFit, type ClusterState, type TopicFacts, type WantedTopic } from "./state-fit";
-import { readManifest } from "./store-manifest";
+import { isCopied, readManifest } from "./store-manifest";
 import { fitConfigs } from "./topic-configs";
 
 export type Topics = ReadonlyMap<string, TopicFacts>;
 
 export interface TopicServices {
   readonly admin: Admin;
+  readonly clusterId: string;
   /** Creates an output topic if the cluster creates topics automatically. */
   resolveOutput(topic: string): Promise<unknown>;
   warn(code: StreamsWarning["code"], message: string): void;
@@ -60,7 +61,7 @@ export async function prepareTopics(
     plan,
     withRepartitionTopics(plan, partitionCountsOf(sources), partitionCountsOf(existing)),
   );
-  const state = await readClusterState(admin, applicationId, wanted);
+  const state = await readClusterState(services, applicationId, wanted);
   for (const { code, message } of checkStateFit(applicationId, wanted, state)) services.warn(code, message);
 
   await Promise.all(
@@ -137,7 +138,7 @@ function internalTopicsOf(plan: TopologyPlan, counts: ReadonlyMap<string, number
 }
 
 async function readClusterState(
-  admin: Admin,
+  { admin, clusterId }: TopicServices,
   applicationId: string,
   wanted: readonly WantedTopic[],
 ): Promise<ClusterState> {
@@ -149,14 +150,21 @@ async function readClusterState(
   let names = all
     .map(({ name }) => name)
     .filter((name) => isWanted(name) || (name.startsWith(prefix) && hasStateTopicName(name)));
-  const manifest = committed.flatMap(({ metadata }) => readManifest(metadata));
-  if (manifest.length === 0 && committed.length > 0 && !names.every(isWanted)) {
+  const hasManifest = committed.some(({ metadata }) => readManifest(metadata).length > 0);
+  if (!hasManifest && committed.length > 0 && !names.every(isWanted)) {
     // The topics of the application "orders-v2" also begin with "orders-".
     const others = (await admin.listGroups()).filter(({ groupId }) => groupId.startsWith(prefix));
     names = names.filter((name) => isWanted(name) || !others.some(({ groupId }) => name.startsWith(`${groupId}-`)));
   }
+  const topics = await describeExisting(admin, names);
+  const manifest = committed.flatMap((at) =>
+    readManifest(at.metadata).map((entry) => {
+      const copy = isCopied(at, clusterId) ? topics.get(`${prefix}${entry.store}-changelog`) : undefined;
+      return copy ? { ...entry, topicId: copy.topicId } : entry;
+    }),
+  );
   return {
-    topics: await describeExisting(admin, names),
+    topics,
     manifest,
     committedTopics: new Set(committed.map(({ topic }) => topic)),
   };

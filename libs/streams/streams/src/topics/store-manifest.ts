@@ -87,8 +87,18 @@ export function readFacts({ offset, metadata }: Position): CommitFacts | undefin
 }
 
 /** Whether the offset was committed for a deleted topic with the same name. */
-export function isOfEarlierTopic(position: Position, { topicId }: { readonly topicId: string }): boolean {
-  return (readFacts(position)?.input.topicId ?? topicId) !== topicId;
+export function isOfEarlierTopic(
+  position: Position,
+  { topicId }: { readonly topicId: string },
+  clusterId: string,
+): boolean {
+  const input = readFacts(position)?.input;
+  return input?.clusterId === clusterId && input.topicId !== topicId;
+}
+
+/** Whether the position was committed in another cluster. The topics are then copies with the same offsets, but with other ids. */
+export function isCopied(position: Position, clusterId: string): boolean {
+  return (readFacts(position)?.input.clusterId ?? clusterId) !== clusterId;
 }
 
 /** Replaces or removes the facts in a task's metadata. Entries that exceed the size limit are left out, and are then not checked. */

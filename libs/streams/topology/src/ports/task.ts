@@ -144,6 +144,8 @@ export interface TaskPosition {
   readonly metadata: string;
   /** Whether the metadata were committed for a deleted topic with the same name, so that offsets in them are void. */
   readonly isRecreated?: boolean;
+  /** If the topic is a copy from another cluster, which may lack the last records: offsets in the metadata count only up to this one. */
+  readonly endOfCopy?: number | undefined;
 }
 
 /** Totals since the task was created. */

@@ -56,7 +56,12 @@ export function openInputs(
       const metadata = decodePositionMetadata(committed?.metadata ?? "");
       const offset = committed?.offset ?? 0;
       const saved = readingOf(metadata, offset, reading);
-      const offsets = committed?.isRecreated ? new Map([[-1, offset]]) : saved.offsets;
+      const end = Math.max(offset, committed?.endOfCopy ?? Infinity);
+      const offsets = new Map(
+        committed?.isRecreated
+          ? [[-1, offset]]
+          : [...saved.offsets].map(([writer, next]) => [writer, Math.min(next, end)]),
+      );
       if (leading.length === 0 && !committed?.isRecreated && readingsIn(metadata, offset) > reading + 1) {
         throw new StreamsError(
           `Task ${task.taskId} cannot continue, because the steps of an earlier topology have stopped at different offsets of ${topic}. ` +
