@@ -2,6 +2,7 @@
 //
 // The steps of the processing loop, rebalances, and the removal of topologies all hold one mutex, so none of them sees a commit in
 // progress. Tasks look up their offsets outside it, and only report back. `LifeCycle` decides what happens to each topology.
+import { setMaxListeners } from "node:events";
 import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import {
@@ -123,6 +124,8 @@ export class Engine {
     this.changelogs = new SharedReader(createReaders);
     const { output, sources, changelogs, alarm, warn } = this;
     const { signal } = this.stopping;
+    // Each periodic job and each topology that waits for the cluster listens to it.
+    setMaxListeners(0, signal);
     this.fence = new ResultFence({ groupId: settings.groupId, admin, output, signal, topologies: this.topologies });
     this.processor = new Processor({
       timeouts,
