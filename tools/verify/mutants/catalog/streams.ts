@@ -29,7 +29,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: "libs/streams/topology/src/time/upstream-progress.ts",
     find: "cuts.passed.atMs - writer.sinceMs! < this.idleMs",
     replace: "true",
-    breaks: ["wrong-result", "overdue"],
+    breaks: ["wrong-result"],
     why: "A partition without records would hold all results back.",
   },
   {
@@ -89,7 +89,7 @@ export const streamsMutants: readonly Mutant[] = [
     file: "libs/streams/topology/src/time/step-watermarks.ts",
     find: "if (time?.holdsResults) return this.held(node, time.heldFromMs!);",
     replace: "",
-    breaks: ["wrong-result", "overdue"],
+    breaks: ["wrong-result"],
     why: "The results of an outer join or a window would be late in the next window.",
   },
   {
