@@ -32,7 +32,7 @@ afterAll(async () => {
 });
 
 /** Starts a process's worth of nodes, with metrics of its own. */
-async function start(plans: readonly NodePlan[]) {
+async function start(plans: readonly NodePlan[], notReady = /^$/) {
   const telemetry = createTestTelemetry();
   const nodes = plans.map((plan) => ({
     nodeId: plan.nodeId,
@@ -43,7 +43,7 @@ async function start(plans: readonly NodePlan[]) {
   hosts.add(host);
   await until(
     () => host.notReady().join("; "),
-    () => host.notReady().length === 0,
+    () => notReady.test(host.notReady().join("; ")),
   );
   const connections = async () =>
     Number(/^kafka_server_socket_server_metrics_connection_count\S* (\d+)/m.exec(await telemetry.metrics.render())![1]);
@@ -63,6 +63,15 @@ async function plan(counts: Pick<ClusterShape, "brokers" | "gateways">): Promise
   });
   return planTopology(shape);
 }
+
+it("a standalone gateway that advertises the brokers' own listeners names the setting that it lacks", async () => {
+  const plans = await plan({ brokers: 1, gateways: 1 });
+  const { host } = await start(
+    plans.map((each) => ({ ...each, config: new Map([...each.config, ["moldau.advertise", "self"]]) })),
+    /no live broker has the listener/,
+  );
+  expect(host.notReady().join()).toContain("set moldau.advertise=ports");
+});
 
 it("a broker that stops costs the clients of a gateway no connection", async () => {
   const plans = await plan({ brokers: 2, gateways: 1 });

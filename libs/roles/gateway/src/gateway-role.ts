@@ -330,10 +330,17 @@ function reasonsNotReady(parts: {
   if (!gateway.context.observer.caughtUp) return ["waiting for the cluster's metadata"];
   const unregistered = registration?.notReady() ?? [];
   if (unregistered.length > 0) return unregistered;
-  if (gateway.endpoints.all().length === 0) return ["waiting for a live broker"];
+  if (gateway.endpoints.all().length === 0) return [reasonWithoutBrokers(gateway)];
   if (!gate.isOpen) return ["waiting for its own registration in the metadata"];
   const nodeIds = gateway.endpoints.all().map(({ nodeId }) => nodeId);
   return ports.flatMap((each) => each.missing(nodeIds));
+}
+
+function reasonWithoutBrokers({ policy, context }: Gateway): string {
+  const nodes = [...context.observer.image.brokers.values()];
+  return policy.kind === "self" && nodes.some(({ roles, fenced }) => roles.includes("broker") && !fenced)
+    ? `no live broker has the listener ${policy.listener}; for a standalone gateway, set moldau.advertise=ports`
+    : "waiting for a live broker";
 }
 
 /** The listener with its own limit on connections. Source: ConnectionQuotas.protectedListener. */
