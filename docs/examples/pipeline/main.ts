@@ -1,11 +1,13 @@
 // A pipeline from HTTP to HTTP with generated traffic: REST proxy, SQL, a streams application, a job queue and an HTTP sink.
-// Without arguments it runs everything. Arguments select parts, so that each can have its own process.
+// Without arguments it runs these. Arguments select parts, including those of the shop's back office.
 import { terminationSignal } from "moldau/client";
+import { analytics, clerk, dashboard, mailbox } from "./back-office";
 import { findPlatform } from "./platform";
 import { setup } from "./setup";
 import { billing, cashier, mailer, shop } from "./stages";
 
-const stages = { shop, billing, cashier, mailer };
+const checkout = { shop, billing, cashier, mailer };
+const stages = { ...checkout, analytics, clerk, dashboard, mailbox };
 const parts = ["setup", ...Object.keys(stages)];
 
 async function main(wanted: string[]): Promise<void> {
@@ -22,7 +24,7 @@ async function main(wanted: string[]): Promise<void> {
   );
 }
 
-main(process.argv.length > 2 ? process.argv.slice(2) : parts).catch((error: Error) => {
+main(process.argv.length > 2 ? process.argv.slice(2) : ["setup", ...Object.keys(checkout)]).catch((error: Error) => {
   console.error(error.message);
   process.exit(1);
 });

@@ -4,6 +4,7 @@ import http from "node:http";
 import https from "node:https";
 import { text } from "node:stream/consumers";
 import { type ClientOptions, httpsOptions, optionsFromProperties } from "moldau/client";
+import type { RegistryOptions } from "moldau/serdes";
 
 const services = {
   registry: { variable: "MOLDAU_SCHEMA_REGISTRY", port: 8081 },
@@ -14,6 +15,7 @@ const services = {
 
 export interface Platform {
   readonly client: ClientOptions;
+  readonly registry: RegistryOptions;
   /** `route` is a method and a path. Rejects unless the request succeeds. */
   call<T>(
     this: void,
@@ -28,12 +30,16 @@ export async function findPlatform(): Promise<Platform> {
   const { CLIENT_PROPERTIES: file, MOLDAU_BOOTSTRAP: addresses } = process.env;
   const { bootstrap, tls, sasl } = await optionsFromProperties(file ? await readFile(file, "utf8") : "");
   const secure = typeof tls === "object" ? await httpsOptions(tls)() : {};
-  const auth = sasl && "password" in sasl ? `${sasl.username}:${sasl.password}` : undefined;
+  const user = sasl && "password" in sasl ? { username: sasl.username, password: sasl.password } : undefined;
+  const auth = user && `${user.username}:${user.password}`;
+  const originOf = ({ variable, port }: { variable: string; port: number }) =>
+    process.env[variable] ?? `${tls ? "https" : "http"}://127.0.0.1:${port}`;
   return {
     client: { bootstrap: addresses?.split(",") ?? (bootstrap?.length ? bootstrap : ["127.0.0.1:9092"]), tls, sasl },
+    registry: { url: originOf(services.registry), auth: user, tls },
     async call(service, route, body, headers) {
-      const { variable, port } = services[service];
-      const origin = process.env[variable] ?? `${tls ? "https" : "http"}://127.0.0.1:${port}`;
+      const { variable } = services[service];
+      const origin = originOf(services[service]);
       const [method, path] = route.split(" ");
       const options = { ...secure, method, auth, headers: { "content-type": "application/json", ...headers } };
       const response = await new Promise<http.IncomingMessage>((resolve, reject) =>

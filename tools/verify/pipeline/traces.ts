@@ -7,13 +7,12 @@ import { basicAuthorization } from "@moldau/http-client";
 import { eventually } from "../../support/cluster";
 import { PostgresServer } from "../../support/connect/postgres-server";
 import type { Checks } from "../../support/suites";
-import { attributeOf, type Collector, type Span } from "./collector";
+import type { Collector } from "./collector";
 import { type Platform, SERVICES } from "./platform";
+import { attributeOf, expectUnbroken, REQUEST, type Span, WRITE } from "./spans";
 
-const REQUEST = "moldau-rest: POST /topics/:topic_name";
 const TO_JOB = ["billing: process billable", "cashier: process payments"];
 const TO_SINK = [...TO_JOB, "cashier: send receipts", "moldau-connect: process receipts", "moldau-connect: POST"];
-const WRITE = ["moldau-gateway: kafka.Produce", "moldau-gateway: broker call", "moldau-broker: broker append"];
 
 const soon = <T>(check: () => T | Promise<T>) => eventually(check, { intervalMs: 500 });
 
@@ -33,17 +32,8 @@ function expectSuccess({ status, text }: { status: number; text: string }): void
   if (status >= 300) throw new Error(text);
 }
 
-/** Waits until the trace is one tree with these paths from its root, and returns its spans. */
-function unbroken({ spans: all }: Collector, traceId: string, expected: string[][]): Promise<Span[]> {
-  return soon(() => {
-    const spans = all.filter((span) => span.traceId === traceId);
-    const pathOf = (span: Span | undefined): string[] =>
-      span ? [...pathOf(spans.find(({ spanId }) => spanId === span.parentSpanId)), span.label] : [];
-    const paths = spans.map(pathOf);
-    expect(paths.filter(({ length }) => length === 1)).toEqual([[expected[0]![0]]]);
-    for (const path of expected) expect(paths.map((each) => each.join(" > "))).toContain(path.join(" > "));
-    return spans;
-  });
+function unbroken({ spans }: Collector, traceId: string, expected: string[][]): Promise<Span[]> {
+  return soon(() => expectUnbroken(spans, traceId, expected));
 }
 
 function attemptsOf({ spans }: Collector, traceId: string): string[] {

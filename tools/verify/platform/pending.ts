@@ -1,0 +1,58 @@
+// Behavior that the platform still lacks. Each entry is a `failing` test, so the suite fails when the behavior arrives. Then move
+// the check to checks.ts or to its event, and remove the event's workaround.
+import { topicConfig } from "./disasters";
+import type { EventName } from "./events";
+import type { Life } from "./life";
+import { readLake } from "./outputs";
+import { FILES } from "./shop";
+
+interface Pending {
+  readonly after: EventName | "end";
+  /** An error is an ordinary failure. Only the result false is expected. */
+  holds(life: Life): boolean | Promise<boolean>;
+}
+
+function clicksHaveSpan({ shop, clickTrace }: Life, name: RegExp): boolean {
+  return shop.spans.some((span) => span.traceId === clickTrace && name.test(span.name));
+}
+
+export const PENDING: Readonly<Record<string, Pending>> = {
+  "a sampled record in a compressed batch has a span for its write": {
+    after: "end",
+    holds: (life) => clicksHaveSpan(life, /^(kafka\.Produce|produce)$/),
+  },
+  "a sampled record has a span for its delivery": {
+    after: "end",
+    holds: (life) => clicksHaveSpan(life, /^deliver$/),
+  },
+  "a captured date is a date in Parquet": {
+    after: "end",
+    holds: async ({ shop }) => (await readLake(shop, "typeof(booked_on)"))[0] === "DATE",
+  },
+  "diff names a setting that was added by hand": {
+    after: "end",
+    async holds({ shop: { cluster } }) {
+      await cluster.moldau("config", "set", "topic", "sessions", "retention.bytes=1000000000");
+      return (await cluster.attempt("diff", ...FILES)).output.includes("retention.bytes");
+    },
+  },
+  "a derived stream keeps its records for as long as its source": {
+    after: "files",
+    holds: async ({ shop }) => (await topicConfig(shop.cluster, "pianos"))["retention.ms"] === "-1",
+  },
+  "apply changes a password for all SCRAM mechanisms": {
+    after: "password",
+    holds: async ({ shop: { machine, cluster }, formerUser }) =>
+      /authentication failed/i.test(
+        (await machine.attempt([...cluster.kcat(formerUser!, "SCRAM-SHA-256"), "-L"])).output,
+      ),
+  },
+  "a standby has the connectors by default": {
+    after: "failover",
+    holds: (life) => /^_moldau-connect-configs /m.test(life.defaultMirrorPlan!),
+  },
+  "a tiered topic stays tiered in a failback": {
+    after: "failback",
+    holds: (life) => life.tieringSurvivedFailback!,
+  },
+};
