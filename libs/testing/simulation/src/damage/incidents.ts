@@ -25,6 +25,8 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
   for (const { nodeId, damage } of victims) {
     if (damage?.startsWith("outdated")) older.set(nodeId, await backUp(scene, nodeOf(nodeId)));
   }
+  // Tombstones expire only while all replicas run, so only a copy can miss them.
+  if (outage.isLong && older.size > 0) await outlastTombstones(scene);
   await workload.write(random, 1 + random.below(10));
   // The longer pause lets the brokers write their checkpoints.
   await scene.sleep(random.pick([0, 0, 300, 5_500]));
