@@ -33,6 +33,8 @@ export class Machine {
     public installation: Installation,
   ) {
     mkdirSync(logs, { recursive: true });
+    // After a signal, the folder could not be removed while nodes write to it in their shutdown.
+    process.prependOnceListener("exit", () => void this.killAll());
   }
 
   path(...names: string[]): string {

@@ -82,7 +82,7 @@ export class Traffic {
     return traceId;
   }
 
-  /** Returns the id of their trace. They are large, because after any slow request a gateway inspects small batches anyway. */
+  /** Returns the id of their trace. They are large, because a gateway inspects small batches in the requests that it samples by chance. */
   async tracedClicks(): Promise<string> {
     const traceId = newTraceId();
     await this.click("Mozilla ".repeat(20_000));
