@@ -121,6 +121,19 @@ describe("a producer", () => {
     await producer.send(recordOf("d"));
     expect(await stored(2)).toEqual(["a", "d"]);
   });
+
+  it("completes a failed abort before the next transaction", async () => {
+    const producer = await producerOf({ transactionalId: topic, retry: { retries: 3 } });
+    const first = await producer.transaction();
+    await first.send(recordOf("a"));
+    const fault = await cluster.failRequests({ api: "EndTxn", error: "COORDINATOR_NOT_AVAILABLE", count: Infinity });
+    await expect(first.abort()).rejects.toThrow("outcome unknown");
+    await fault.clear();
+    const second = await producer.transaction();
+    await second.send(recordOf("b"));
+    await second.commit();
+    expect(await stored(1)).toEqual(["b"]);
+  });
 });
 
 describe("a consumer", () => {
@@ -187,6 +200,62 @@ describe("a consumer", () => {
     await other.run();
     await slow.consumer.stop();
     await eventually(() => expect([other.seen.values, slow.seen.restarts]).toEqual([["b"], []]));
+  });
+
+  it.each(["stop", "crash"])("does not skip the rest of a batch that its handler leaves at a %s", async (cause) => {
+    const producer = await producerOf();
+    await producer.send(recordOf("a", "b"));
+    const [first, next] = [consumerOf(), consumerOf()];
+    let isHandling = false;
+    await first.run({
+      partitionsConsumedConcurrently: 2,
+      async eachBatch({ batch, resolveOffset, isRunning }) {
+        resolveOffset("0");
+        if (batch.partition === 1) throw new TypeError("bug");
+        isHandling = true;
+        await until(() => !isRunning());
+      },
+    });
+    await until(() => isHandling);
+    if (cause === "crash") {
+      await producer.send({ topic, messages: [{ partition: 1, value: "fatal" }] });
+      await until(() => first.seen.restarts.length > 0);
+    }
+    await first.consumer.stop();
+    await next.run();
+    await cluster.waitForGroup(topic);
+    expect(next.seen.values).toEqual(["b"]);
+  });
+
+  it.each(["eachMessage", "eachBatch"])("keeps a seek that %s makes just before a stop", async (kind) => {
+    await (await producerOf()).send(recordOf("a", "b"));
+    const [first, next] = [consumerOf(), consumerOf()];
+    let stopped: Promise<void> | undefined;
+    await first.run({
+      [kind]: async () => {
+        first.consumer.seek({ topic, partition: 0, offset: "0" });
+        stopped = first.consumer.stop();
+      },
+    });
+    await until(() => stopped !== undefined);
+    await stopped;
+    await next.run();
+    await cluster.waitForGroup(topic);
+    expect(next.seen.values).toEqual(["a", "b"]);
+  });
+
+  it("delivers the original bytes again after a failed handler has changed them", async () => {
+    await (await producerOf()).send(recordOf("a"));
+    const { seen, run } = consumerOf({ retry: { retries: 8, initialRetryTime: 10 } });
+    await run({
+      async eachMessage({ message: { value } }) {
+        seen.values.push(String(value));
+        value!.fill("x");
+        if (seen.values.length === 1) throw new Error("busy");
+      },
+    });
+    await cluster.waitForGroup(topic);
+    expect(seen.values).toEqual(["a", "a"]);
   });
 
   it("joins again after its session has expired, and reads a new partition from its start", async () => {

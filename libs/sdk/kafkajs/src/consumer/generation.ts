@@ -151,7 +151,9 @@ export class Generation implements HandlerHost {
     owned.release();
     if (owned.resolved > from || !failure) owned.failures = 0;
     try {
-      if (this.context.options.autoCommit) await this.commits.commit();
+      // A stop or a rebalance may follow, so the commit must not pass the messages that a seek is to repeat.
+      const seek = this.host.seeks.get(owned.name);
+      if (this.context.options.autoCommit) await (seek ? this.seek(owned, seek) : this.commits.commit());
     } finally {
       this.freeHandlers++;
     }
@@ -174,6 +176,8 @@ export class Generation implements HandlerHost {
       throw new KafkaJSNonRetriableError(error, { cause: (error.cause as Error | undefined) ?? error });
     }
     if (owned.failures >= session.retry.retries) throw retriesExceeded(error, session.retry);
+    // The handler may have changed the buffers of its messages.
+    owned.fetchAgain();
     this.schedule();
     const delayMs = session.retry.delayMs(owned.failures++, Math.random());
     await delay(timerMs(delayMs), undefined, { signal: this.ended.signal }).catch(() => undefined);

@@ -83,6 +83,7 @@ async function eachBatch(
   const { topic, partition, highWatermark, ...summary } = summaryOf(owned, records);
   const lastMessageOffset = records.at(-1)!.offset;
   const endOffset = owned.reader.position;
+  let wasInterrupted = false;
   await handler({
     batch: {
       topic,
@@ -105,11 +106,15 @@ async function eachBatch(
       if (offsets || commits.isDue(performance.now())) await commits.commit(offsets?.topics && readOffsets(offsets));
     },
     uncommittedOffsets: () => commits.uncommitted(),
-    isRunning: () => host.state !== "stopping",
+    isRunning() {
+      wasInterrupted = host.state === "stopping";
+      return !wasInterrupted;
+    },
     isStale: () => host.isStale(owned),
     ...controlsOf(host, owned),
   });
-  if (context.options.eachBatchAutoResolve ?? true) owned.resolved = endOffset;
+  // A handler that has learned of a stop may have returned before the end of its batch.
+  if (!wasInterrupted && (context.options.eachBatchAutoResolve ?? true)) owned.resolved = endOffset;
 }
 
 function controlsOf(host: HandlerHost, owned: OwnedPartition) {

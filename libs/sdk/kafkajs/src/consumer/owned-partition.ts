@@ -36,7 +36,7 @@ export class OwnedPartition {
   take(recordsMax: number): IncomingRecord[] | undefined {
     const { resolved, reader } = this;
     // A handler that resolves nothing may be waiting for a larger batch.
-    const wasDeclined = resolved === this.takenFrom && this.taken.length > 0 && this.failures === 0;
+    const wasDeclined = resolved === this.takenFrom && this.taken.length > 0;
     if (wasDeclined || resolved < this.takenFrom || resolved > reader.position) this.seek(resolved);
     this.takenFrom = resolved;
     this.taken = resolved === reader.position ? [] : this.taken.filter(({ offset }) => offset >= resolved);
@@ -62,9 +62,15 @@ export class OwnedPartition {
   }
 
   seek(offset: number): void {
-    this.reader.seek(offset);
-    this.resolved = this.takenFrom = offset;
-    this.taken = [];
+    this.resolved = offset;
     this.failures = 0;
+    this.fetchAgain();
+  }
+
+  /** Discards the fetched records, and reads from `resolved` on. */
+  fetchAgain(): void {
+    this.reader.seek(this.resolved);
+    this.takenFrom = this.resolved;
+    this.taken = [];
   }
 }

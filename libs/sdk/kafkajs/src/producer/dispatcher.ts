@@ -25,6 +25,8 @@ import { type LatestResponse, SendResult } from "./send-result";
 
 /** Partitions the messages of a connected producer, and passes them to the client's producers in the order of the calls. */
 export class Dispatcher {
+  /** The coordinator has not confirmed the last abort, so the next transaction repeats it first. */
+  isAbortPending = false;
   private readonly byAcks = new Map<number, Producer & ProducerQueue>();
   private ofTransactions: (TransactionalProducer & ProducerQueue) | undefined;
   private readonly settings = new Map<string, Send["settings"]>();

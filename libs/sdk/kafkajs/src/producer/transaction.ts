@@ -13,6 +13,9 @@ export async function beginTransaction(
   onEnd: () => void,
 ): Promise<Transaction> {
   const producer = dispatcher.transactional(transactionalId);
+  // A commit is not completed in this way: the program would repeat the work of a transaction that it takes to have failed.
+  if (dispatcher.isAbortPending) await producer.abortTransaction();
+  dispatcher.isAbortPending = false;
   await producer.beginTransaction();
   let isActive = true;
   let isEnding = false;
@@ -66,7 +69,9 @@ export async function beginTransaction(
         // Sends that nobody awaits would otherwise end as unhandled rejections, or join the next transaction.
         await Promise.allSettled(sends);
         await producer.abortTransaction().catch((error: unknown) => {
-          if (error instanceof KafkaClientError && error.remedy === "close") end();
+          const remedy = error instanceof KafkaClientError ? error.remedy : undefined;
+          dispatcher.isAbortPending = remedy === "again";
+          if (remedy === "again" || remedy === "close") end();
           throw error;
         });
         end();
