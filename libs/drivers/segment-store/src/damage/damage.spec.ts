@@ -5,6 +5,7 @@ import { segmentFileName, type SegmentFileKind } from "../files/file-names";
 import type { PartitionLog } from "../log/partition-log";
 import { partsOf } from "../log/parts";
 import { appendOne, batch, createLog, openStore, readAll, TOPIC_ID } from "../testing/harness";
+import { judge, partOf, type TransactionalBatch } from "../testing/transactional";
 import type { RepairSource } from "./repair-segment";
 
 /** Eleven batches fill a segment, so the segments begin at 0, 11, 22 and 33. */
@@ -161,4 +162,79 @@ it("trusts the deletions of a program that keeps no inventory, unless it left an
   await remove(disk, 0);
   await disk.unlink(fileOf(22));
   expect(await reopened(disk)).toMatchObject({ logStartOffset: 11, damagedRanges: [{ from: 22, to: 33 }] });
+});
+
+describe.each(["a clean stop", "a kill"])("side files after %s", (stop) => {
+  const INVENTORY = "/data/orders-0/segment-inventory";
+
+  async function stopped({ store, disk }: Pick<Awaited<ReturnType<typeof written>>, "store" | "disk">) {
+    await (stop === "a kill" ? store.writeCheckpoints() : store.close());
+    return disk.crash("process");
+  }
+
+  describe.each<[string, (disk: MemoryDisk, path: string, position: number) => unknown]>([
+    ["missing", (disk, path) => disk.unlink(path)],
+    ["empty", (disk, path) => disk.setContent(path, Buffer.alloc(0))],
+    ["altered", flip],
+  ])("that are %s", (_, damage) => {
+    it.each([
+      [[], []],
+      [[0], [{ from: 0, to: 11 }]],
+      [[11], [{ from: 11, to: 22 }]],
+      [[0, 11, 22], [{ from: 0, to: 33 }]],
+    ])("do not hide the missing segments %j", async (bases, damagedRanges) => {
+      const disk = await stopped(await written());
+      await damage(disk, INVENTORY, 20);
+      await remove(disk, ...bases);
+      await reopened(disk);
+      const log = await reopened(disk.crash("onlySynced"));
+      expect(log).toMatchObject({ logStartOffset: 0, damagedRanges });
+      await log.repair(peer);
+      await log.rebuildTransactions();
+      await expectWhole(log);
+    });
+
+    it("do not move the log start offset", async () => {
+      const first = await written();
+      await first.log.advanceLogStartOffset(15);
+      const disk = await stopped(first);
+      await damage(disk, "/data/log-start-offset-checkpoint", "0\n4\norders 0 ".length);
+      await remove(disk, 22);
+      expect(await reopened(disk)).toMatchObject({ logStartOffset: 15, damagedRanges: [{ from: 22, to: 33 }] });
+    });
+
+    it("raise no alarm for the gaps of compaction", async () => {
+      const first = await written();
+      await first.log.append(partsOf(batch({ baseOffset: 2 ** 32 })));
+      await first.log.flush();
+      const disk = await stopped(first);
+      await damage(disk, INVENTORY, 20);
+      expect((await reopened(disk)).needsRepair).toBe(false);
+    });
+
+    it.each([true, false])("do not hide aborted transactions (inventory intact: %s)", async (isIntact) => {
+      const first = await openStore();
+      const log = await createLog(first.store);
+      const all: TransactionalBatch[] = [];
+      for (const [baseOffset, kind] of (["data", "abort", "data", "abort"] as const).entries()) {
+        if (baseOffset === 2) log.roll();
+        await log.append([partOf({ producerId: 1, kind, baseOffset }, all)]);
+        all.push({ producerId: 1, kind, baseOffset });
+      }
+      await log.flush();
+      const disk = await stopped(first);
+      for (const base of stop === "a kill" ? [0] : [0, 2]) await damage(disk, fileOf(base, "txnIndex"), 9);
+      if (!isIntact) await damage(disk, INVENTORY, 20);
+      expect(await (await reopened(disk)).abortedTransactions({ from: 0, to: 4 })).toEqual(judge(all).aborted);
+    });
+  });
+});
+
+it("raises no alarm if retention has deleted the inventory since the last checkpoint", async () => {
+  const { store, disk, log } = await written();
+  await store.writeCheckpoints();
+  log.config = { ...log.config, retentionBytes: SIZE };
+  await log.retentionStep(0);
+  await store.runDeletions(Infinity);
+  expect(await reopened(disk.crash("process"))).toMatchObject({ logStartOffset: 33, needsRepair: false });
 });

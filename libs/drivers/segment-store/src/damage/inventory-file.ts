@@ -1,5 +1,5 @@
 // A log's `segment-inventory` records what its segment files cannot show. In particular, a missing segment looks like the work of
-// retention or compaction. A log that has a single intact segment needs no such file.
+// retention or compaction. A log that has a single intact segment and no aborted transaction needs no such file.
 import { join } from "node:path";
 import { type Disk, readText, replaceFile } from "@moldau/disk";
 import { crc32c } from "@moldau/record-batch";
@@ -12,6 +12,8 @@ import { type OffsetRange, rangesOf } from "./damaged-part";
 export interface ListedSegment extends OffsetRange {
   sizeBytes: number;
   abortedCount: number;
+  /** The CRC of the transaction index. */
+  abortedCrc?: number | undefined;
 }
 
 export interface InventoryMarks {
@@ -24,6 +26,18 @@ export interface InventoryMarks {
 export interface Inventory extends InventoryMarks {
   segments: readonly ListedSegment[];
   damaged: readonly OffsetRange[];
+  /** The CRC of the active segment's transaction index. It is exact after a clean stop. */
+  activeAbortedCrc?: number | undefined;
+  /** The file was missing or corrupt, so nothing confirms the transaction indexes. */
+  isInferred?: boolean;
+}
+
+/** What the directory's checkpoint records about each log that has an inventory, in case that is lost. */
+export interface InventorySummary {
+  /** The base offset of the first segment. */
+  firstOffset: number;
+  /** Undefined if the log was damaged. */
+  sizeBytes: number | undefined;
 }
 
 export const NO_INVENTORY: Inventory = { segments: [], damaged: [] };
@@ -36,9 +50,17 @@ export function inventoryOf(all: readonly Segment[], recoveryPoint: number, mark
   const segments = all.flatMap(({ baseOffset: from, sizeBytes, transactions }, i) => {
     const to = all[i + 1]?.baseOffset ?? Infinity;
     const abortedCount = transactions.isDurable ? transactions.count : 0;
-    return to > recoveryPoint ? [] : { from, to, sizeBytes, abortedCount };
+    const abortedCrc = transactions.isDurable ? transactions.fileCrc : undefined;
+    return to > recoveryPoint ? [] : { from, to, sizeBytes, abortedCount, abortedCrc };
   });
-  return { segments, damaged: damageOf(all), unindexed: marks.unindexed, purgedOffset: marks.purgedOffset };
+  const { unindexed, purgedOffset } = marks;
+  return {
+    segments,
+    damaged: damageOf(all),
+    unindexed,
+    purgedOffset,
+    activeAbortedCrc: all.at(-1)?.transactions.fileCrc,
+  };
 }
 
 export function damageOf(segments: readonly Segment[], startOffset = 0): OffsetRange[] {
@@ -53,16 +75,17 @@ export function needsRepair(segments: readonly Segment[], { unindexed }: Invento
 }
 
 /** One line of JSON, and one with its CRC. Empty if there is nothing to record. */
-export function formatInventory({ segments, damaged, unindexed, purgedOffset }: Inventory): string {
-  if (segments.length + damaged.length === 0 && !unindexed && !purgedOffset) return "";
-  const json = JSON.stringify({ segments, damaged, unindexed, purgedOffset });
+export function formatInventory({ segments, damaged, unindexed, purgedOffset, activeAbortedCrc }: Inventory): string {
+  if (segments.length + damaged.length === 0 && !unindexed && !purgedOffset && activeAbortedCrc === undefined)
+    return "";
+  const json = JSON.stringify({ segments, damaged, unindexed, purgedOffset, activeAbortedCrc });
   return `${json}\n${checksumOf(json)}\n`;
 }
 
-/** A corrupt file counts as none, so that it raises no false alarm. */
-export async function readInventory(disk: Disk, directory: string): Promise<Inventory> {
+/** Undefined if the file is corrupt. */
+export async function readInventory(disk: Disk, directory: string): Promise<Inventory | undefined> {
   const [json = "", checksum] = (await readText(disk, join(directory, INVENTORY_FILE))).split("\n");
-  return json !== "" && checksum === checksumOf(json) ? (JSON.parse(json) as Inventory) : NO_INVENTORY;
+  return json !== "" && checksum === String(checksumOf(json)) ? (JSON.parse(json) as Inventory) : undefined;
 }
 
 /** Returns false if the disk is full. The old file is then deleted if it `isOutdated`: it lists a segment that is being removed. */
@@ -89,7 +112,7 @@ export async function deleteInventory(disk: Disk, directory: string): Promise<vo
   await disk.syncDirectory(directory);
 }
 
-function checksumOf(json: string): string {
-  const bytes = Buffer.from(json);
-  return String(crc32c(bytes, 0, bytes.length));
+export function checksumOf(text: string): number {
+  const bytes = Buffer.from(text);
+  return crc32c(bytes, 0, bytes.length);
 }

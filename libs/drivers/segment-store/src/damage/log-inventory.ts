@@ -45,6 +45,10 @@ export class LogInventory implements InventoryMarks {
     this.#listedEnd = loaded.segments.at(-1)?.to ?? 0;
   }
 
+  get isStored(): boolean {
+    return Boolean(this.#savedText);
+  }
+
   /** Whether a segment is synced and not listed yet. */
   get isDue(): boolean {
     const { segments, flusher } = this.#log();

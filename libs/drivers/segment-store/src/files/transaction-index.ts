@@ -1,4 +1,4 @@
-import { readInt64, writeInt64 } from "@moldau/record-batch";
+import { crc32c, readInt64, writeInt64 } from "@moldau/record-batch";
 import { assert } from "@moldau/base";
 import { IndexTable } from "./index-table";
 
@@ -22,6 +22,11 @@ export interface AbortedTransaction {
 export class TransactionIndex extends IndexTable {
   constructor(fileBytes?: Uint8Array) {
     super(TRANSACTION_INDEX_ENTRY_BYTES, fileBytes);
+  }
+
+  /** Undefined if there are no entries. */
+  crc(): number | undefined {
+    return this.count === 0 ? undefined : crc32c(this.bytes(), 0, this.sizeBytes);
   }
 
   entry(slot: number): AbortedTransaction {

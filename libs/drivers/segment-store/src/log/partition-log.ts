@@ -314,6 +314,10 @@ export class PartitionLog {
     return needsRepair(this.#log.segments.all, this.#log.inventory);
   }
 
+  get hasInventory(): boolean {
+    return this.#log.inventory.isStored;
+  }
+
   /** The producers' state or the transaction indexes were built without some batches. */
   get hasIncompleteTransactions(): boolean {
     return this.#log.inventory.unindexed !== undefined;

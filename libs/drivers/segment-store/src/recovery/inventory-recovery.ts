@@ -10,29 +10,38 @@ import {
   readInventory,
   writeInventory,
 } from "../damage/inventory-file";
+import type { Environment } from "../environment";
 import { FileSuffix, INVENTORY_FILE, segmentFileName, type SegmentFileName } from "../files/file-names";
 import type { Segment } from "../segment/segment";
+import { type CheckpointedLog, inferInventory } from "./lost-inventory";
 
 export interface FoundFile extends SegmentFileName {
   name: string;
 }
 
-interface FoundLog {
-  path: string;
-  cleanStop: boolean;
+interface FoundLog extends CheckpointedLog {
   hasInventories: boolean;
-  logStartOffset: number;
 }
 
 /** The stored inventory. For a log that Kafka or an earlier release has used last, it lists only the segments that are provably missing. */
 export async function loadInventory(
-  disk: Disk,
-  { path, cleanStop, hasInventories }: FoundLog,
+  environment: Environment,
+  log: FoundLog,
   entries: readonly DirectoryEntry[],
   files: readonly FoundFile[],
 ): Promise<Inventory> {
+  const { disk } = environment;
+  const { path, cleanStop, hasInventories, summary } = log;
   const names = new Set(entries.map(({ name }) => name));
-  if (hasInventories) return names.has(INVENTORY_FILE) ? readInventory(disk, path) : NO_INVENTORY;
+  if (hasInventories) {
+    const exists = names.has(INVENTORY_FILE);
+    if (!exists && !summary) return NO_INVENTORY;
+    const stored = exists ? await readInventory(disk, path) : undefined;
+    if (stored) return stored;
+    // Before a crash, retention may have deleted the file.
+    if (exists || cleanStop) environment.emit({ type: "sideFileDamaged", path: join(path, INVENTORY_FILE) });
+    return inferInventory(environment, log, names, files);
+  }
   if (names.has(INVENTORY_FILE)) await deleteInventory(disk, path);
   if (!cleanStop) return NO_INVENTORY;
   // A clean stop leaves no index without its segment.
@@ -79,7 +88,7 @@ export async function updateInventory(
 ): Promise<Inventory> {
   const inventory = inventoryOf(segments, recoveryPoint, { unindexed, purgedOffset: stored.purgedOffset });
   const text = formatInventory(inventory);
-  if (text !== formatInventory(stored)) {
+  if (stored.isInferred || text !== formatInventory(stored)) {
     const isOutdated = (stored.segments.at(-1)?.to ?? 0) > segments.at(-1)!.baseOffset;
     await writeInventory(disk, segments[0]!.directory, { text, isOutdated });
   }

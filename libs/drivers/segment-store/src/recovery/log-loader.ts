@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { readEpochs, readPartitionMetadata, writeEpochs } from "../files/checkpoint-files";
 import { rangesOf, spanOf } from "../damage/damaged-part";
-import { NO_INVENTORY } from "../damage/inventory-file";
+import { type InventorySummary, NO_INVENTORY } from "../damage/inventory-file";
 import type { Environment, LogHome } from "../environment";
 import {
   FileSuffix,
@@ -37,6 +37,7 @@ export interface LoadRequest {
   cleanStop: boolean;
   /** No program that ignores inventories has used the directory since they were written. */
   hasInventories: boolean;
+  summary?: InventorySummary | undefined;
   /** From the directory's checkpoints; 0 if they have no entry. */
   recoveryPoint: number;
   logStartOffset: number;
@@ -50,7 +51,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   const { disk } = environment;
   const entries = await disk.list(request.path);
   const files = await completeInterrupted(environment, home, request.path, segmentFilesOf(entries));
-  const stored = await loadInventory(disk, request, entries, files);
+  const stored = await loadInventory(environment, request, entries, files);
   files.push(...(await restoreMissingFiles(disk, request, stored, files)));
   const segments = await openSegments(environment, request, files);
   const epochs = await loadEpochs(environment, request.path, entries);
@@ -88,7 +89,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
       if (!mayWait) await segment.writeIndexes(environment, { sync: true });
     }
     const indexed = new Set(basesOf("txnIndex"));
-    const found = { segments, logEndOffset, read: recovered.read, indexed, snapshots, listed };
+    const found = { segments, logEndOffset, read: recovered.read, indexed, snapshots, listed, stored };
     unindexed = spanOf(unindexed, await loadTransactions(environment, found));
     for (const closed of segments.slice(0, -1)) {
       if (closed.indexes) environment.indexes.put(closed, closed.indexes);

@@ -1,5 +1,5 @@
 import { type OffsetRange, rangesOf, spanOf } from "../damage/damaged-part";
-import type { ListedSegment } from "../damage/inventory-file";
+import type { Inventory, ListedSegment } from "../damage/inventory-file";
 import type { Environment } from "../environment";
 import { endOfTransaction, OpenTransactions } from "../segment/open-transactions";
 import { scanBatches, type RecoveredSegment } from "../segment/scan";
@@ -18,6 +18,7 @@ interface LoadedSegments {
   snapshots: SnapshotFiles;
   /** By base offset. */
   listed: ReadonlyMap<number, ListedSegment>;
+  stored: Inventory;
 }
 
 /**
@@ -53,13 +54,23 @@ export async function loadTransactions(
         environment.emit({ type: "indexRebuilt", path: segment.logPath, defect: `${transactions.path}: ${defect}` });
       }
     }
-    if (transactions.count < (loaded.listed.get(baseOffset)?.abortedCount ?? 0)) unknown.add(segment);
+    if (unknown.has(segment) || matchesInventory(loaded, segment)) continue;
+    unknown.add(segment);
+    if (!loaded.stored.isInferred) environment.emit({ type: "sideFileDamaged", path: transactions.path });
   }
   const skipped = unknown.size > 0 ? await readTransactions(environment, loaded, unknown) : undefined;
   const anyWritten =
     unknown.size > 0 || segments.some((segment) => read.has(segment) && indexed.has(segment.baseOffset));
   if (anyWritten) await environment.disk.syncDirectory(segments[0]!.directory);
   return skipped;
+}
+
+function matchesInventory({ segments, read, listed, stored }: LoadedSegments, segment: Segment): boolean {
+  const { count, fileCrc } = segment.transactions;
+  if (stored.isInferred) return false;
+  if (segment === segments.at(-1)) return read.has(segment) || fileCrc === (stored.activeAbortedCrc ?? fileCrc);
+  const entry = listed.get(segment.baseOffset);
+  return count >= (entry?.abortedCount ?? 0) && fileCrc === (entry?.abortedCrc ?? fileCrc);
 }
 
 /** Builds the transaction indexes of these segments from the batches. Returns the offsets that it had to skip. */

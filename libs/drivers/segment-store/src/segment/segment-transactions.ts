@@ -17,6 +17,7 @@ export class SegmentTransactions {
   #written = 0;
   #isDurable = true;
   #hasFile = false;
+  #fileCrc: number | undefined;
 
   constructor(directory: string, baseOffset: number) {
     this.#directory = directory;
@@ -36,6 +37,10 @@ export class SegmentTransactions {
   }
   get hasFile(): boolean {
     return this.#hasFile;
+  }
+  /** The CRC of the file when it was last loaded or written. */
+  get fileCrc(): number | undefined {
+    return this.#fileCrc;
   }
   get sizeBytes(): number {
     return this.#held?.sizeBytes ?? 0;
@@ -86,6 +91,7 @@ export class SegmentTransactions {
     this.#hasFile = true;
     this.#count = index.count;
     this.#written = index.count;
+    this.#fileCrc = index.crc();
   }
 
   /** There is a file that may be wrong: the next write replaces it. */
@@ -100,6 +106,7 @@ export class SegmentTransactions {
     const index = this.#held;
     const sizeBytes = index?.sizeBytes ?? 0;
     const count = index?.count ?? 0;
+    this.#fileCrc = index?.crc();
     if (count === 0) {
       if (this.#hasFile) await disk.unlink(this.path);
       this.#hasFile = false;

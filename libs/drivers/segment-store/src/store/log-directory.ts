@@ -18,7 +18,6 @@ import {
   CLEANER_OFFSET_FILE,
   CLUSTER_METADATA_DIRECTORY,
   HIGH_WATERMARK_FILE,
-  LOG_START_FILE,
   META_PROPERTIES_FILE,
   parsePartitionDirectory,
   RECOVERY_POINT_FILE,
@@ -35,6 +34,7 @@ import {
   writeFile,
 } from "@moldau/disk";
 import type { PartitionLog } from "../log/partition-log";
+import { LogStartCheckpoint, type LogStarts } from "./log-start-checkpoint";
 import { OffsetCheckpoint } from "./offset-checkpoint";
 import { errnoOf, isMissing, StorageError, storageFailure } from "../storage-error";
 
@@ -50,17 +50,10 @@ export interface DirectoryIdentity {
  */
 const DISK_FAULTS = new Set(["EIO", "ENOSPC", "EROFS", "EDQUOT", "ENXIO", "ENODEV", "ESTALE", "EUCLEAN"]);
 
-/**
- * An entry of the log start checkpoint that names no partition. Kafka and earlier releases delete segments without updating the
- * inventories. They also drop this entry, which shows that the inventories are outdated.
- */
-const INVENTORY_MARK: PartitionOffset = { topic: "+segment-inventory", partition: 0, offset: 0 };
-
 /** The contents of the checkpoint files, by `topic-partition`. */
-export interface Checkpoints {
+export interface Checkpoints extends LogStarts {
   recoveryPoints: ReadonlyMap<string, number>;
   highWatermarks: ReadonlyMap<string, number>;
-  logStarts: ReadonlyMap<string, number>;
   cleanOffsets: ReadonlyMap<string, number>;
 }
 
@@ -72,7 +65,8 @@ export class LogDirectory implements LogHome {
   /** Limits the logs that are created at a time, so that the first ones are usable early. */
   readonly creations = new Semaphore(FILES_AT_ONCE);
   /** Whether the logs' inventories were valid at the start. */
-  hasInventories = false;
+  #hasInventories = false;
+  readonly #logStarts: LogStartCheckpoint;
   readonly #checkpoints: readonly OffsetCheckpoint[];
   #directoryId: Uuid | undefined;
   readonly #environment: StoreEnvironment;
@@ -90,6 +84,7 @@ export class LogDirectory implements LogHome {
     this.reserve = environment.disk.reserveOf(path)!;
     this.#environment = environment;
     this.#deletions = deletions;
+    this.#logStarts = new LogStartCheckpoint(path);
     this.#checkpoints = [
       new OffsetCheckpoint(join(path, RECOVERY_POINT_FILE), (log) => log.recoveryPoint),
       new OffsetCheckpoint(join(path, HIGH_WATERMARK_FILE), (log) => log.highWatermark),
@@ -200,10 +195,8 @@ export class LogDirectory implements LogHome {
     await this.#environment.disk.unlink(join(this.path, CLEAN_SHUTDOWN_FILE)).catch((error: unknown) => {
       if (!isMissing(error)) throw error;
     });
-    if (!this.hasInventories && this.reserve.hasSpaceFor("system"))
-      await replaceFile(this.#environment.disk, join(this.path, LOG_START_FILE), this.#logStarts(), {
-        syncDirectory: false,
-      });
+    if (!this.#hasInventories && this.reserve.hasSpaceFor("system"))
+      await this.#logStarts.capture([...this.logs])(this.#environment.disk);
     await this.#environment.disk.syncDirectory(this.path);
     this.#loaded = true;
   }
@@ -221,11 +214,11 @@ export class LogDirectory implements LogHome {
     const [recoveryPoints, highWatermarks, logStarts, cleanOffsets] = await Promise.all([
       read(RECOVERY_POINT_FILE),
       read(HIGH_WATERMARK_FILE),
-      read(LOG_START_FILE),
+      this.#logStarts.read(this.#environment),
       read(CLEANER_OFFSET_FILE),
     ]);
-    this.hasInventories = logStarts.delete(`${INVENTORY_MARK.topic}-${INVENTORY_MARK.partition}`);
-    return { recoveryPoints, highWatermarks, logStarts, cleanOffsets };
+    this.#hasInventories = logStarts.hasInventories;
+    return { recoveryPoints, highWatermarks, cleanOffsets, ...logStarts };
   }
 
   checkpoint(): Promise<void> {
@@ -273,24 +266,18 @@ export class LogDirectory implements LogHome {
   async #writeCheckpoints(): Promise<void> {
     const logs = [...this.logs];
     const writes = this.#checkpoints.map((checkpoint) => checkpoint.capture(logs));
-    const starts = this.#logStarts();
+    const writeStarts = this.#logStarts.capture(logs);
     const { disk } = this.#environment;
     try {
       // One after another: a busy file system may take half a second to create a file, and in parallel three threads of the pool would
       // wait for it.
       for (const write of writes) await write(disk);
-      // This file has few entries and is always written, so that an idle broker notices a failed disk.
-      await replaceFile(disk, join(this.path, LOG_START_FILE), starts);
+      // This file is always written, so that an idle broker notices a failed disk.
+      await writeStarts(disk);
+      await disk.syncDirectory(this.path);
     } catch (error) {
       throw this.fail("Writing checkpoints", this.path, error);
     }
-  }
-
-  #logStarts(): string {
-    const starts = [...this.logs]
-      .filter((log) => log.logStartOffset > log.firstSegmentOffset)
-      .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }));
-    return writeOffsets([...starts, INVENTORY_MARK]);
   }
 
   async #writeCleanOffsets(): Promise<void> {

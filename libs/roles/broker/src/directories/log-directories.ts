@@ -131,6 +131,9 @@ function logEvent({ telemetry: { log } }: RoleContext, event: StoreEvent): void 
         "a log directory is offline, and so are the partitions in it",
       );
       break;
+    case "sideFileDamaged":
+      log.warn(facts, "a file is missing or corrupt; the broker rebuilds it");
+      break;
     case "logsLost":
       log.error(
         { directory: event.directory, count: event.logs.length, first: event.logs.slice(0, 20) },
