@@ -69,6 +69,7 @@ export const damageMutants: readonly Mutant[] = [
     find: "if (part.to === Infinity) break;",
     replace: "break;",
     breaks: ["copy-erased"],
+    direct: "batches after a corrupt one survive a recovery",
     why: "the batches after it may be the last intact copies",
   },
   {
@@ -96,6 +97,7 @@ export const damageMutants: readonly Mutant[] = [
     find: "await hosted.restartAt(leader.logStartOffset, []);",
     replace: "",
     breaks: ["record-wrong", "stays-offline"],
+    direct: "a replica that has missed tombstones is emptied",
     why: "it would serve keys whose tombstones it has missed",
   },
   {

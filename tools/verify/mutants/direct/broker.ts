@@ -1,8 +1,12 @@
+import type { RoleContext } from "@moldau/host";
 import { PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
 import type { BatchHeader } from "@moldau/record-batch";
 import { headerOf } from "../../../../libs/cores/partition/src/testing/batches";
+import { appendOne, createLog, openStore } from "../../../../libs/drivers/segment-store/src/testing/harness";
 import type { HostedPartition } from "../../../../libs/roles/broker/src/partitions/hosted-partition";
 import { loadProducers } from "../../../../libs/roles/broker/src/partitions/producer-snapshots";
+import { rebuildReplica } from "../../../../libs/roles/broker/src/repair/rebuild-replica";
+import type { Following } from "../../../../libs/roles/broker/src/replication/following";
 import { expect, type Scenario } from "./scenario";
 
 /** The batch at `offset`, of a different producer for each offset. */
@@ -45,6 +49,20 @@ async function reopened(): Promise<PartitionReplica> {
 }
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
+  "a replica that has missed tombstones is emptied": async () => {
+    const log = await createLog((await openStore()).store);
+    await appendOne(log);
+    const hosted = { log, restartAt: (offset: number) => log.truncateFullyAndStartAt(offset, []) };
+    const context = {
+      observer: { image: { brokers: new Map([[1, { fenced: false }]]), partition: () => ({ leaderEpoch: 0 }) } },
+      peers: { broker: () => ({ inspectLog: () => Promise.resolve({ isChecked: true, isDamaged: false }) }) },
+      telemetry: { log: { warn: () => undefined } },
+    } as unknown as RoleContext;
+    const following = { hosted, leaderEpoch: 0 } as unknown as Following;
+    await rebuildReplica(context, following, { id: 1, logStartOffset: 0, purgedOffset: 5 });
+    expect(log.logEndOffset === 0, "the replica fetches from the leader's log start offset");
+  },
+
   "producers in the snapshot are restored": async () => {
     const { producers } = await reopened();
     expect(producers.check(batchAt(0)).kind === "duplicate", "a batch in the snapshot is a duplicate");

@@ -12,6 +12,21 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     expect(after.log(TOPIC_ID, 0)?.logEndOffset === log.logEndOffset, "all flushed batches are there");
   },
 
+  "batches after a corrupt one survive a recovery": async () => {
+    const { store, disk } = await openStore();
+    const log = await createLog(store);
+    for (let i = 0; i < 3; i++) await appendOne(log);
+    await log.flush();
+    const path = "/data/orders-0/00000000000000000000.log";
+    const killed = disk.crash("process");
+    const bytes = Buffer.from(killed.contentOf(path));
+    bytes[bytes.length / 3 - 2]! ^= 1;
+    killed.setContent(path, bytes);
+    const recovered = (await openStore({ disk: killed })).store.log(TOPIC_ID, 0)!;
+    expect(recovered.logEndOffset === 3, "the log keeps its end");
+    expect(recovered.damagedRanges[0]?.to === 1, "only the first batch is damaged");
+  },
+
   "a torn batch is dropped": async () => {
     const { store, disk } = await openStore();
     const log = await createLog(store);
