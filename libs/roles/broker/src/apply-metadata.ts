@@ -340,6 +340,7 @@ export class MetadataApplier {
   /** Leads or follows as the newest metadata say. */
   #assign(hosted: HostedPartition): void {
     if (!this.#isRegistered) return;
+    if (!this.#options.acceptsOlderMetadata) this.#options.repairs.checkEpochs(hosted);
     hosted.step(() => {
       const { context, fetchers, directories, isrChanges, moves, tiering } = this.#options;
       const image: PartitionImage | undefined = context.observer.image.partition(hosted.topicId, hosted.partition);

@@ -238,3 +238,56 @@ it("raises no alarm if retention has deleted the inventory since the last checkp
   await store.runDeletions(Infinity);
   expect(await reopened(disk.crash("process"))).toMatchObject({ logStartOffset: 33, needsRepair: false });
 });
+
+describe("leader epochs", () => {
+  const FILE = "/data/orders-0/leader-epoch-checkpoint";
+  const TEXT = "0\n3\n1 0\n3 15\n5 30\n";
+  const epochAt = (offset: number) => 1 + 2 * Math.floor(offset / 15);
+
+  async function changed(from: string, to: string): Promise<MemoryDisk> {
+    const { store, disk } = await openStore();
+    const log = await createLog(store);
+    for (let i = 0; i < COUNT; i++) await appendOne(log, { epoch: epochAt(i) });
+    await store.close();
+    disk.setContent(FILE, Buffer.from(TEXT.replace(from, to)));
+    return disk;
+  }
+
+  it.each([
+    ["5 30", "8 30"],
+    ["5 30", "4 30"],
+    ["5 30", "5 20"],
+    ["5 30", "5 90"],
+    ["3 15", "2 15"],
+    ["1 0", "8 0"],
+    [TEXT, "0\n0\n"],
+  ])("are read from the batches if %j in their file has become %j", async (from, to) => {
+    const disk = await changed(from, to);
+    const log = await reopened(disk);
+    await log.check();
+    expect(log.damagedRanges).toEqual([]);
+    expect(disk.contentOf(FILE).toString()).toBe(TEXT);
+  });
+
+  it.each(["3 14", "3 16"])("are corrected by a repair if only one batch contradicts %j", async (entry) => {
+    const disk = await changed("3 15", entry);
+    const log = await reopened(disk);
+    await log.check();
+    await log.repair(({ from }) =>
+      Promise.resolve({ to: from + 1, records: batch({ baseOffset: from, epoch: epochAt(from) }) }),
+    );
+    expect(disk.contentOf(FILE).toString()).toBe(TEXT);
+  });
+
+  it.each([
+    [1, 0, [{ from: COUNT, to: COUNT + 1 }]],
+    [2, 85, []],
+  ])("above the partition's, in %i batches, leave epoch %i as the latest", async (count, latest, damagedRanges) => {
+    const first = await written();
+    for (let i = 0; i < count; i++) await appendOne(first.log, { epoch: 85 });
+    const log = await reopened(first.disk.crash("process"));
+    await log.rejectEpochsAbove(3);
+    expect(log.leaderEpochs.latest()?.epoch).toBe(latest);
+    expect(log).toMatchObject({ damagedRanges, logEndOffset: COUNT + count });
+  });
+});

@@ -112,7 +112,11 @@ class RepairWriter {
     await this.#write(records);
     const { bounds, epochs } = this.log;
     for (const { header } of batchesOf(records)) {
-      epochs.include(header.partitionLeaderEpoch, Math.max(header.baseOffset, bounds.logStartOffset));
+      epochs.include(
+        header.partitionLeaderEpoch,
+        Math.max(header.baseOffset, bounds.logStartOffset),
+        lastOffset(header) + 1,
+      );
     }
   }
 

@@ -50,12 +50,15 @@ export class LeaderEpochs {
     return true;
   }
 
-  /** A repair has inserted a batch, whose epoch may be unknown or begin earlier than was known. */
-  include(epoch: number, offset: number): void {
-    if (epoch <= (this.epochForOffset(offset) ?? -1)) return;
-    const later = this.#entries.filter(({ startOffset }) => startOffset > offset);
-    this.assign(epoch, offset);
-    for (const entry of later) this.assign(entry.epoch, entry.startOffset);
+  /** A repair has inserted a batch at [from, to). Another replica has confirmed its epoch, so entries that contradict it give way. */
+  include(epoch: number, from: number, to: number): void {
+    const known = this.epochForOffset(from) ?? -1;
+    if (epoch < 0 || epoch === known) return;
+    const later = this.#entries.filter(({ startOffset }) => startOffset > from);
+    this.#entries = this.#entries.filter((entry) => entry.startOffset <= from && entry.epoch <= epoch);
+    this.assign(epoch, from);
+    if (known > epoch) this.assign(known, to);
+    for (const entry of later) if (entry.epoch > epoch) this.assign(entry.epoch, entry.startOffset);
   }
 
   /**

@@ -9,6 +9,7 @@ import { damageOf, needsRepair } from "../damage/inventory-file";
 import { rebuildTransactions, repairLog } from "../damage/log-repair";
 import type { RepairSource } from "../damage/repair-segment";
 import type { Environment, LogHome } from "../environment";
+import { rejectEpochsAbove } from "../damage/impossible-epochs";
 import type { EpochEndOffset, LeaderEpochs } from "../files/leader-epochs";
 import type { ProducerSnapshotEntry } from "../files/producer-snapshot";
 import type { AbortedTransaction } from "../files/transaction-index";
@@ -333,6 +334,14 @@ export class PartitionLog {
       if (!(await this.#log.checks().check(segment, pace)) && !segment.removed) return false;
     }
     return !this.isCheckAborted;
+  }
+
+  /**
+   * Forgets the epochs that no leader can have written; a batch with such an epoch becomes damage. Returns false and changes nothing
+   * if consecutive batches share one, which corruption does not explain. Do not append meanwhile.
+   */
+  rejectEpochsAbove(leaderEpoch: number): Promise<boolean> {
+    return this.#log.io.run("Checking the leader epochs", this.path, () => rejectEpochsAbove(this.#log, leaderEpoch));
   }
 
   get isCheckAborted(): boolean {

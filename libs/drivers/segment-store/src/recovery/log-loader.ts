@@ -23,6 +23,7 @@ import { detachSegment, markDeleted } from "../segment/segment-removal";
 import { SnapshotFiles } from "../files/snapshot-files";
 import { isMissing } from "../storage-error";
 import { TIME_INDEX_ENTRY_BYTES } from "../files/time-index";
+import { endMatchesEpochs, readBatchEpochs } from "./epoch-recovery";
 import { type FoundFile, loadInventory, restoreMissingFiles, updateInventory } from "./inventory-recovery";
 import { type Evidence, knownDamage, readDamage, recoverTail } from "./recover-segments";
 import { loadTransactions } from "./transaction-recovery";
@@ -96,10 +97,20 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
       closed.indexes = undefined;
     }
     await activate(environment, segments.at(-1)!);
-    if (!hasAllEpochs) await epochsFromBatches(environment, segments, epochs.found);
   }
   const logStartOffset = Math.max(request.logStartOffset, segments[0]!.baseOffset);
   epochs.found.truncateFromEnd(logEndOffset);
+  const log = { segments, logStartOffset, logEndOffset, epochs: epochs.found };
+  let wasRebuilt = false;
+  if (!hasAllEpochs || epochs.isDisordered || !(await endMatchesEpochs(environment, log))) {
+    const { found, refutesKnown } = await readBatchEpochs(environment, log);
+    wasRebuilt = refutesKnown || !hasAllEpochs;
+    if (wasRebuilt) epochs.found = found;
+    if (wasRebuilt && epochs.text !== undefined) {
+      const path = join(request.path, LEADER_EPOCH_FILE);
+      environment.emit({ type: "indexRebuilt", path, defect: "the leader epochs differ from those of the batches" });
+    }
+  }
   epochs.found.truncateFromStart(logStartOffset);
   const text = writeEpochs(epochs.found.entries);
   const isUnsaved = text !== epochs.text && (epochs.text !== undefined || epochs.found.entries.length > 0);
@@ -107,7 +118,7 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   // find again. Writing either change for a thousand logs at each start would take too long.
   const onlyLacksEpochs =
     epochs.text === undefined || epochs.text === writeEpochs(epochs.found.entries.slice(0, savedEpochCount));
-  const epochsUnsaved = isUnsaved && (request.cleanStop ? epochs.wasReadable : hasAllEpochs && onlyLacksEpochs);
+  const epochsUnsaved = isUnsaved && !wasRebuilt && (request.cleanStop ? epochs.wasReadable : onlyLacksEpochs);
   if (isUnsaved && !epochsUnsaved) {
     await replaceFile(disk, join(request.path, LEADER_EPOCH_FILE), text);
   }
@@ -267,11 +278,13 @@ async function loadEpochs(
   environment: Environment,
   path: string,
   files: readonly DirectoryEntry[],
-): Promise<{ found: LeaderEpochs; text: string | undefined; wasReadable: boolean }> {
+): Promise<{ found: LeaderEpochs; text: string | undefined; wasReadable: boolean; isDisordered: boolean }> {
   const exists = files.some(({ name }) => name === LEADER_EPOCH_FILE);
   const text = exists ? await readText(environment.disk, join(path, LEADER_EPOCH_FILE)) : undefined;
   const entries = text === undefined ? undefined : readEpochs(text);
-  return { found: new LeaderEpochs(entries), text, wasReadable: entries !== undefined };
+  const found = new LeaderEpochs(entries);
+  const isDisordered = found.entries.length < (entries?.length ?? 0);
+  return { found, text, isDisordered, wasReadable: entries !== undefined };
 }
 
 /** Undefined if the file is missing, since older brokers wrote none, or unreadable. */
@@ -405,18 +418,6 @@ async function activate(environment: Environment, active: Segment): Promise<void
   }
   active.largest ??= active.indexes.time.last();
   await active.firstTimestamp(environment);
-}
-
-/** Reads the epochs from the batches if the epoch file is missing or unreadable. */
-async function epochsFromBatches(environment: Environment, segments: Segment[], epochs: LeaderEpochs): Promise<void> {
-  for (const segment of segments) {
-    const range = { from: 0, to: segment.sizeBytes, verify: false, damage: segment.damage };
-    await scanBatches(environment, segment.logPath, range, ({ header }) => {
-      const { partitionLeaderEpoch, baseOffset } = header;
-      if (partitionLeaderEpoch > (epochs.latest()?.epoch ?? -1)) epochs.assign(partitionLeaderEpoch, baseOffset);
-      return true;
-    });
-  }
 }
 
 async function dropSegments(

@@ -1,6 +1,7 @@
 import { backoffMs, type NodeId } from "@moldau/base";
 import { Semaphore } from "@moldau/disk";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
+import { isReadOnly } from "@moldau/metadata";
 import { CleaningAborted, type PartitionLog, StorageError } from "@moldau/segment-store";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
@@ -49,6 +50,24 @@ export class LogRepairs {
     const isAlone = this.context.observer.image.partition(topicId, partition)?.replicas.length === 1;
     const lost = log.damagedRanges.find(({ from }) => from === log.firstLostWrite);
     if (isAlone && lost) await this.setAside.truncate(hosted, lost.from);
+  }
+
+  /**
+   * Recovery cannot tell a corrupt epoch in the last batch from a new one, but current metadata can. Call this before the replica
+   * leads, follows, or is compared with others. A mirror's batches have the epochs of its source.
+   */
+  checkEpochs(hosted: HostedPartition): void {
+    const { observer, telemetry } = this.context;
+    const leaderEpoch = observer.image.partition(hosted.topicId, hosted.partition)?.leaderEpoch ?? Infinity;
+    const epoch = hosted.log.leaderEpochs.latest()?.epoch ?? -1;
+    if (epoch <= leaderEpoch || isReadOnly(hosted.mirror?.topic)) return;
+    hosted.step(async () => {
+      if (hosted.log.leaderEpochs.latest()?.epoch !== epoch) return;
+      const facts = { partition: hosted.name, epoch, leaderEpoch };
+      if (await hosted.log.rejectEpochsAbove(leaderEpoch))
+        telemetry.log.warn(facts, "a log had a corrupt leader epoch");
+      else telemetry.log.warn(facts, "a log has a later leader epoch than its partition; the metadata may be outdated");
+    });
   }
 
   /** Begins a repair if the log needs one. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Uuid } from "@moldau/base";
 import { eventually } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
-import { batchesOf, buildBatch } from "@moldau/record-batch";
+import { batchesOf, buildBatch, Layout } from "@moldau/record-batch";
 import { segmentFileName } from "@moldau/segment-store";
 import { tiered, TieredCluster, values } from "../testing/tiered-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
@@ -125,6 +125,26 @@ it("restores the outcome of a transaction whose marker was corrupt during a reco
   await cluster.startBroker(1, killed);
   await eventually(async () => expect(await consumed(1, topic)).toEqual([...values(0, 18), "commit=true"]));
 });
+
+it.each([1, 2])(
+  "repairs an impossible epoch in the last batch of a killed broker, while broker %i leads",
+  async (leader) => {
+    await start([1, 2]);
+    const topic = await filled([1, 2]);
+    const killed = cluster.crashImage(2);
+    await cluster.stopBroker(2);
+    const path = join(killed[0]!, "orders-0", segmentFileName(15, "log"));
+    const whole = readFileSync(path);
+    const bytes = Buffer.from(whole);
+    bytes.writeInt32BE(85, [...batchesOf(bytes)].at(-1)!.position + Layout.partitionLeaderEpoch);
+    writeFileSync(path, bytes);
+    cluster.elect(topic, 0, leader);
+    await cluster.startBroker(2, killed);
+    await eventually(() => expect(readFileSync(path)).toEqual(whole));
+    await cluster.produce(leader, topic, 18, 20);
+    expect((await consumed(leader, topic)).slice(0, 20)).toEqual(values(0, 20));
+  },
+);
 
 describe("in a compacted topic", () => {
   const compacted = {

@@ -1,0 +1,73 @@
+// No CRC covers the epoch file or the leader epoch of a batch, so each is checked against the other.
+import { type BatchHeader, lastOffset } from "@moldau/record-batch";
+import { loadIndexes } from "../caches/index-cache";
+import type { Environment } from "../environment";
+import type { EpochEntry } from "../files/checkpoint-files";
+import { LeaderEpochs } from "../files/leader-epochs";
+import { scanBatches } from "../segment/scan";
+import type { Segment } from "../segment/segment";
+import { floorSegment } from "../segment/segment-list";
+
+interface FoundLog {
+  segments: readonly Segment[];
+  logStartOffset: number;
+  logEndOffset: number;
+  epochs: LeaderEpochs;
+}
+
+/** Compares the last batch, and those around the start of the latest epoch. Elections and truncations depend on these. */
+export async function endMatchesEpochs(environment: Environment, log: FoundLog): Promise<boolean> {
+  const { segments, logStartOffset, logEndOffset, epochs } = log;
+  const start = epochs.latest()?.startOffset ?? logStartOffset;
+  let matches = true;
+  for (const offset of new Set([logEndOffset - 1, ...(start > logStartOffset ? [start, start - 1] : [])])) {
+    if (offset < logStartOffset) continue;
+    const { baseOffset, damage, directory, indexes, logPath, sizeBytes } = segments[floorSegment(segments, offset)]!;
+    const index = (indexes ?? (await loadIndexes(environment.disk, directory, baseOffset))).offset;
+    const range = { from: Math.max(0, index.lookup(offset).position), to: sizeBytes, verify: true, damage };
+    await scanBatches(environment, logPath, range, ({ header }) => {
+      if (lastOffset(header) < offset) return true;
+      matches &&= !contradicts(header, epochs);
+      return false;
+    });
+  }
+  return matches;
+}
+
+function contradicts(header: BatchHeader, epochs: LeaderEpochs): boolean {
+  return header.partitionLeaderEpoch >= 0 && header.partitionLeaderEpoch !== epochs.epochForOffset(lastOffset(header));
+}
+
+/**
+ * Reads the epochs of all batches. They refute the known epochs if those begin too late, or if two batches in a row agree with each
+ * other and not with them. A single batch is as likely to be corrupt itself.
+ */
+export async function readBatchEpochs(
+  environment: Environment,
+  { segments, logStartOffset, logEndOffset, epochs }: FoundLog,
+): Promise<{ found: LeaderEpochs; refutesKnown: boolean }> {
+  const runs: (EpochEntry & { batches: number })[] = [];
+  let refutesKnown = false;
+  let didContradict = false;
+  for (const { logPath, sizeBytes, damage } of segments) {
+    await scanBatches(environment, logPath, { from: 0, to: sizeBytes, verify: false, damage }, ({ header }) => {
+      const { partitionLeaderEpoch: epoch, baseOffset } = header;
+      const last = lastOffset(header);
+      if (epoch < 0 || last < logStartOffset || last >= logEndOffset) return true;
+      if (runs.at(-1)?.epoch !== epoch) runs.push({ epoch, startOffset: baseOffset, batches: 0 });
+      const isRepeated = ++runs.at(-1)!.batches > 1;
+      const doesContradict = contradicts(header, epochs);
+      refutesKnown ||= (isRepeated && didContradict && doesContradict) || epochs.epochForOffset(last) === undefined;
+      didContradict = doesContradict;
+      return true;
+    });
+  }
+  const found = new LeaderEpochs();
+  for (const [i, { epoch, startOffset, batches }] of runs.entries()) {
+    const previous = found.latest()?.epoch ?? -1;
+    const next = runs[i + 1]?.epoch ?? Infinity;
+    const likely = batches === 1 && next >= previous ? Math.min(epoch, next) : epoch;
+    if (likely > previous) found.assign(likely, startOffset);
+  }
+  return { found, refutesKnown };
+}
