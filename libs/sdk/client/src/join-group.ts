@@ -27,16 +27,21 @@ export const joinGroup: JoinGroup = (client, protocol) =>
   new Member(new Cluster(readOptions(client)), onlyOffer(protocol));
 
 function onlyOffer(protocol: GroupProtocol): GroupProtocols {
-  const { groupId, groupInstanceId, type, sessionTimeoutMs, heartbeatIntervalMs, otherProtocolWaitMs } = protocol;
+  const { groupId, groupInstanceId, type, heartbeatIntervalMs, otherProtocolWaitMs } = protocol;
   return {
     groupId,
     groupInstanceId,
     type,
-    sessionTimeoutMs,
+    // Streams raises its session timeout between two joins.
+    get sessionTimeoutMs() {
+      return protocol.sessionTimeoutMs;
+    },
     heartbeatIntervalMs,
     otherProtocolWaitMs,
     // Longer than a session: dead members are gone before a generation is formed without their answer.
-    rebalanceTimeoutMs: SESSIONS_PER_REBALANCE * sessionTimeoutMs,
+    get rebalanceTimeoutMs() {
+      return SESSIONS_PER_REBALANCE * protocol.sessionTimeoutMs;
+    },
     offers: () => [{ name: protocol.name, metadata: protocol.metadata() }],
     assign: (members) => Promise.resolve(protocol.assign(members)),
     onAssigned: (assignment) => protocol.onAssigned(assignment),
