@@ -185,6 +185,7 @@ describe.each(["a clean stop", "a kill"])("side files after %s", (stop) => {
     ])("do not hide the missing segments %j", async (bases, damagedRanges) => {
       const disk = await stopped(await written());
       await damage(disk, INVENTORY, 20);
+      await damage(disk, "/data/log-start-offset-checkpoint", 20);
       await remove(disk, ...bases);
       await reopened(disk);
       const log = await reopened(disk.crash("onlySynced"));

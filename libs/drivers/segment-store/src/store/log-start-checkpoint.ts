@@ -25,7 +25,7 @@ export interface LogStarts {
 export class LogStartCheckpoint {
   readonly #path: string;
   readonly #copyPath: string;
-  /** The copy has no summaries, so that it rarely changes. It is created when the checkpoint gets its first entry. */
+  /** The copy is created when the checkpoint gets its first entry. */
   #copyText: string | undefined;
 
   constructor(directory: string) {
@@ -49,12 +49,12 @@ export class LogStartCheckpoint {
       .map(({ topic, partition, logStartOffset }) => ({ topic, partition, offset: logStartOffset }));
     const entries = [...starts, ...logs.filter((log) => log.hasInventory).flatMap(summaryOf)];
     return async (disk) => {
-      const copyText = format(starts);
-      if (this.#copyText === undefined ? entries.length > 0 : this.#copyText !== copyText) {
-        await replaceFile(disk, this.#copyPath, copyText, { syncDirectory: false });
-        this.#copyText = copyText;
+      const text = format(entries);
+      if (this.#copyText === undefined ? entries.length > 0 : this.#copyText !== text) {
+        await replaceFile(disk, this.#copyPath, text, { syncDirectory: false });
+        this.#copyText = text;
       }
-      await replaceFile(disk, this.#path, format(entries), { syncDirectory: false });
+      await replaceFile(disk, this.#path, text, { syncDirectory: false });
     };
   }
 }
