@@ -34,10 +34,37 @@ test("an application with state and without offsets stops on any instance, until
       target: "stopped",
       inputs: ["expired.in"],
       stateTopics: ["expired-state-changelog"],
-      incidents: [{ key: "lost-input" }],
+      incidents: [],
     },
   ]);
 });
+
+test.each(["latest", "earliest"] as const)(
+  "skipping to the %s offset is an incident until a reset to the beginning",
+  async (app) => {
+    const topic = `${app}.in`;
+    const run = async () => {
+      const topology = topologyOf((builder) => builder.stream(topic, text).foreach(() => {}));
+      const streams = await fixture.start(app, topology, { offsetReset: app });
+      await fixture.processed(app, topic);
+      await streams.close();
+    };
+    const incidents = async () =>
+      (await fixture.admin.describeWorkloads())!.workloads.find(({ name }) => name === app)!.incidents;
+    await fixture.createTopics(1, topic);
+    await run();
+    await fixture.admin.deleteGroup(app);
+    await fixture.send(topic, "a", "b");
+    if (app === "earliest") await fixture.admin.deleteRecords([{ topic, partition: 0, beforeOffset: 1 }]);
+    await run();
+    const open = await incidents();
+    expect(open).toMatchObject([{ key: "lost-input" }]);
+    expect(await fixture.reset(app, topic, "--to-latest")).toBe(0);
+    expect(await incidents()).toEqual(open);
+    expect(await fixture.reset(app, topic)).toBe(0);
+    expect(await incidents()).toEqual([]);
+  },
+);
 
 test("a new instance tells deleted offsets from a recreated input by the commits that remain", async () => {
   await fixture.createTopics(1, "partial.lines", "partial.counts");

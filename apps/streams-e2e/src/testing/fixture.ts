@@ -197,7 +197,7 @@ export class Fixture {
   }
 
   /** Returns the exit status of kafka-streams-application-reset. */
-  reset(applicationId: string, inputTopic: string): Promise<number> {
+  reset(applicationId: string, inputTopic: string, ...flags: string[]): Promise<number> {
     const output = { isTerminal: false, gone: new AbortController().signal, write: () => Promise.resolve() };
     const terminal = {
       env: {},
@@ -213,6 +213,7 @@ export class Fixture {
       applicationId,
       "--input-topics",
       inputTopic,
+      ...flags,
     ];
     return runKafkaTool("kafka-streams-application-reset", args, terminal as unknown as Terminal);
   }

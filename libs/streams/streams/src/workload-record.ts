@@ -35,7 +35,7 @@ export function withWorkloadRecord(
 
   const onWarning = (warning: StreamsWarning): void => {
     const key = INCIDENTS[warning.code];
-    if (key) reporter.openIncident({ key, message: warning.message, repair: resetAdvice(name) });
+    if (key && !warning.isLossless) reporter.openIncident({ key, message: warning.message, repair: resetAdvice(name) });
     emitWarning(runtime.onWarning, warning);
   };
   const onStateChange: TopologyOptions["onStateChange"] = (state, previous) => {

@@ -86,8 +86,15 @@ async function reset(tool: ToolRun, admin: Admin): Promise<void> {
   tool.exitCode = (await resetOffsets(tool, admin, groupId, topics)) ? 0 : 1;
   await deleteInternalTopics(tool, admin, groupId, deletable);
   const startsAgain = options.has("input-topics") && !options.has("internal-topics") && !options.has("dry-run");
-  if (startsAgain && tool.exitCode === 0)
+  if (startsAgain && tool.exitCode === 0 && (await isAtBeginning(admin, groupId, topicList(tool, "input-topics"))))
     await admin.changeWorkload({ action: "resolve", workload: { kind: "streams", name: groupId } });
+}
+
+/** Results are computed again only if no record of these topics lies before the group's offsets. */
+async function isAtBeginning(admin: Admin, groupId: string, topics: readonly string[]): Promise<boolean> {
+  const committed = (await admin.committedOffsets(groupId)).filter(({ topic }) => topics.includes(topic));
+  const starts = await offsetsAt(admin, committed, "earliest");
+  return committed.every(({ offset }, index) => offset <= starts[index]!.offset);
 }
 
 /** `--internal-topics` overrides the inference. */

@@ -51,6 +51,8 @@ export interface StreamsWarning {
   /** The application id, or the runtime's group id if all topologies are affected. */
   readonly applicationId: string;
   readonly message: string;
+  /** For OFFSET_RESET: true if the input is known to be complete, so that no record is skipped. */
+  readonly isLossless?: boolean;
 }
 
 /** Totals of this instance since the topology was started. Work that was rolled back and repeated counts twice. */

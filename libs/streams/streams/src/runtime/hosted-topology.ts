@@ -64,8 +64,12 @@ export class HostedTopology {
     return this.state === "CREATED" || this.state === "REBALANCING" || this.state === "RUNNING";
   }
 
-  readonly warn = (code: StreamsWarning["code"], message: string): void => {
-    emitWarning(this.onWarning, { code, applicationId: this.plan.applicationId, message });
+  readonly warn = (
+    code: StreamsWarning["code"],
+    message: string,
+    details?: Pick<StreamsWarning, "isLossless">,
+  ): void => {
+    emitWarning(this.onWarning, { code, applicationId: this.plan.applicationId, message, ...details });
   };
 
   setState(state: StreamsState): void {

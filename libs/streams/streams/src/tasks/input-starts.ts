@@ -1,7 +1,7 @@
 // Finds where the tasks of a topology start to read, so that input is neither skipped nor applied twice.
 import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StateDirectory } from "@moldau/state-store";
-import type { TaskPosition, TopologyPlan } from "@moldau/topology";
+import type { OffsetReset, TaskPosition, TopologyPlan } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";
 import type { StreamsWarning } from "../api/status";
 import { StreamsRuntimeError } from "../errors";
@@ -17,7 +17,7 @@ export interface InputServices {
   readonly topics: Topics;
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;
-  readonly warn: (code: StreamsWarning["code"], message: string) => void;
+  readonly warn: (code: StreamsWarning["code"], message: string, details?: Pick<StreamsWarning, "isLossless">) => void;
   readonly admin: Admin;
   /** The partitions that have a committed record. */
   withRecords(partitions: readonly TopicPartitionName[]): Promise<TopicPartitionName[]>;
@@ -38,7 +38,7 @@ export class InputStarts {
 
   /** `known` is the last position of a task that restarts. It applies if the offset has been deleted, or was never committed. */
   async startOf(input: TopicPartitionName, known: TaskPosition | undefined): Promise<TaskPosition> {
-    const { offsets, options, plan, topics, warn } = this.services;
+    const { offsets, plan, topics, warn } = this.services;
     const { topic, partition } = input;
     const last = (await offsets.committed(input)) ?? known;
     const range = await offsets.range(input);
@@ -47,7 +47,7 @@ export class InputStarts {
     const isRecreated = last !== undefined && this.history.isOfDeletedTopic(last);
     const isNew = isRecreated || (last === undefined && this.history.isNew(input));
     const isInternal = plan.repartitionTopics.some(({ name }) => name === topic);
-    const chosen = plan.offsetResets.get(topic) ?? options.offsetReset ?? "earliest";
+    const chosen = this.offsetResetOf(topic);
     const reset = isInternal || (isNew && chosen === "latest") ? "earliest" : chosen;
     const start = inputStart(isRecreated ? undefined : last?.offset, range, reset);
     const problem = isRecreated ? "the topic was recreated" : start.problem;
@@ -86,10 +86,27 @@ export class InputStarts {
       if (ranges.some(({ start, end }) => start < end)) throw lostOffsets(plan.applicationId, lost);
       suspects = suspects.filter(presenceIn(doubtful));
     }
+    const skipping = await this.topicsThatMaySkip(suspects.filter((at) => history.wasCommitted(at)));
     for (const topic of history.startAfresh(suspects)) {
-      warn("OFFSET_RESET", `The committed offsets of ${topic} have expired or were deleted, so offsetReset applies.`);
+      warn("OFFSET_RESET", `The committed offsets of ${topic} have expired or were deleted, so offsetReset applies.`, {
+        isLossless: !skipping.includes(topic),
+      });
     }
     this.save();
+  }
+
+  private offsetResetOf(topic: string): OffsetReset {
+    const { options, plan } = this.services;
+    return plan.offsetResets.get(topic) ?? options.offsetReset ?? "earliest";
+  }
+
+  /** The lost offsets are unknown, so only a start at offset 0 is certain to skip nothing. */
+  private async topicsThatMaySkip(inputs: readonly TopicPartitionName[]): Promise<string[]> {
+    const ranges = await Promise.all(inputs.map((at) => this.services.offsets.range(at)));
+    return inputs.flatMap(({ topic }, index) => {
+      const { start, end } = ranges[index]!;
+      return (this.offsetResetOf(topic) === "latest" ? end : start) > 0 ? topic : [];
+    });
   }
 
   private async groupOffsets(): Promise<CommittedOffset[]> {
