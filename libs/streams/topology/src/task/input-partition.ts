@@ -50,6 +50,8 @@ export class InputPartition {
   lookedUpEnd = 0;
   /** Records from this offset on wait until the host has confirmed that it knows all upstream tasks. */
   confirmedOffset = Infinity;
+  /** The highest watermark that any writer has had. It is committed, because writers lose theirs when their input is deleted. */
+  reachedMs = -1;
   private readonly byWriter = new Map<number, InputQueue>();
   private endOffset = Infinity;
   /** The highest offset that the reader has reached. */
@@ -82,6 +84,13 @@ export class InputPartition {
 
   get doubtedMs(): number | undefined {
     return this.sourceTime.doubted?.timestampMs;
+  }
+
+  /** The time that was reached before the restart, if no writer knows it any more; otherwise -1. */
+  get forgottenMs(): number {
+    for (const { watermarkMs, progress } of this.queues)
+      if (Math.max(watermarkMs, progress?.timeMs ?? -1) >= this.reachedMs) return -1;
+    return this.reachedMs;
   }
 
   get followsWriters(): boolean {

@@ -83,6 +83,7 @@ export function openInputs(
         doubtsClocks && task.usesWatermarks ? onWrong : undefined,
       );
       const partition = new InputPartition(topic, createQueue, time, merging);
+      partition.reachedMs = saved.reachedMs ?? -1;
       if (!node.source!.timestamp) partition.hasOwnTimestamps = false;
       readings.set(topic, [partition, ...leading]);
       return partition;

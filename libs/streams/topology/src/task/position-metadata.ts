@@ -52,11 +52,14 @@ export interface Reading {
   readonly timeMs: number;
   /** A timestamp that is ahead of the clock, and has not become the watermark yet. */
   readonly doubtedMs?: number | undefined;
+  /** The highest watermark that any writer of a merged topic has had. */
+  readonly reachedMs?: number | undefined;
 }
 
-const READING_MARK = /^moldau\.(?:read|time|doubted)(\d*) /;
+const READING_MARK = /^moldau\.(?:read|time|doubted|reached)(\d*) /;
 
-const prefixOf = (kind: "read" | "time" | "doubted", reading: number): string => `moldau.${kind}${reading || ""} `;
+const prefixOf = (kind: "read" | "time" | "doubted" | "reached", reading: number): string =>
+  `moldau.${kind}${reading || ""} `;
 
 /**
  * The committed offset of a partition is the lowest of all readings and writers. It is the value of a mark whose name lists their
@@ -65,7 +68,8 @@ const prefixOf = (kind: "read" | "time" | "doubted", reading: number): string =>
 export function positionOfReadings(readings: readonly Reading[]): PositionMetadata & { readonly offset: number } {
   const offset = Math.min(...readings.flatMap(({ offsets }) => [...offsets.values()]));
   const marks = new Map<string, number>();
-  readings.forEach(({ offsets, timeMs, doubtedMs }, reading) => {
+  readings.forEach(({ offsets, timeMs, doubtedMs, reachedMs = -1 }, reading) => {
+    if (reachedMs > timeMs) marks.set(prefixOf("reached", reading), reachedMs);
     if (doubtedMs !== undefined) marks.set(prefixOf("doubted", reading), doubtedMs);
     if (reading > 0) marks.set(prefixOf("time", reading), timeMs);
     if ([...offsets.values()].every((each) => each === offset)) return;
@@ -100,6 +104,7 @@ export function readingOf(metadata: PositionMetadata, committedOffset: number, r
   return {
     offsets: new Map(entries),
     timeMs: marks.get(prefixOf("time", reading)) ?? partitionTimeMs,
+    reachedMs: marks.get(prefixOf("reached", reading)),
     doubtedMs: marks.get(prefixOf("doubted", reading)),
   };
 }

@@ -59,7 +59,6 @@ export class InputWatermarks {
 
   private followWriters(partition: InputPartition, others: readonly InputPartition[]): void {
     const { queues, watermark, sourceTime } = partition;
-    let reachedMs = sourceTime.timeMs;
     let lowestMs = Infinity;
     let limitMs = Infinity;
     for (let i = 0; i < queues.length; i++) {
@@ -75,14 +74,14 @@ export class InputWatermarks {
         queue.hasHead ? queue.headWatermarkMs : -1,
         isIdle ? this.timeAt(progress.passed, partition) : -1,
       );
-      reachedMs = Math.max(reachedMs, queue.watermarkMs);
+      partition.reachedMs = Math.max(partition.reachedMs, queue.watermarkMs);
       lowestMs = Math.min(lowestMs, ownMs);
       limitMs = Math.min(
         limitMs,
         isIdle && others.length > 1 ? Math.max(ownMs, this.timeOfOthers(queue, others)) : ownMs,
       );
     }
-    watermark.set(Math.min(reachedMs, lowestMs), limitMs);
+    watermark.set(Math.min(Math.max(partition.reachedMs, sourceTime.timeMs), lowestMs), limitMs);
   }
 
   private timeOfOthers({ progress }: InputQueue, others: readonly InputPartition[]): number {
@@ -92,13 +91,13 @@ export class InputWatermarks {
   }
 
   /** The time that an input had reached before a cut. A writer that has passed the cut can only get later input. */
-  private timeAt(cut: InputCut | undefined, { topic, taken, sourceTime }: InputPartition): number {
+  private timeAt(cut: InputCut | undefined, { topic, taken, sourceTime, forgottenMs }: InputPartition): number {
     const at = cut?.get(topic);
     if (at === undefined) return -1;
     // A fast clock in one partition says nothing about the next records of the others.
     const credibleMs = this.rules.doubtsClocks ? Math.max(this.nowMs - CLOCK_SKEW_MS, taken.timestampMs) : Infinity;
     return Math.max(
-      Math.min(at.timeMs, credibleMs),
+      Math.min(Math.max(at.timeMs, forgottenMs), credibleMs),
       taken.offset < at.offset ? Math.max(taken.watermarkMs, sourceTime.timeMs) : -1,
     );
   }
