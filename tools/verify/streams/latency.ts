@@ -1,4 +1,5 @@
 // npm run streams-latency: what a repartition adds to the delay of a result when there is little traffic.
+// It sends records for 54 s in all.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { createAdmin, createProducer } from "@moldau/client";
 import { KafkaStreams, Serdes, StreamsBuilder, TimeWindows } from "@moldau/streams";
 import { startCluster } from "@moldau/testkit";
+import { until } from "../../support/cluster";
 
 const RECORDS = { warmUp: 3, measured: 15, intervalMs: 500 };
 const PARTITIONS = 4;
@@ -39,8 +41,14 @@ async function measure(
       producer.send({ topic, key: `k${index}`, value: String(performance.now()) }),
       delay(RECORDS.intervalMs),
     ]);
-  while (delays.length + streams.status().droppedLate < count) await delay(RECORDS.intervalMs);
-  await Promise.all([streams.close(), producer.close(), admin.close()]);
+  try {
+    await until(`${topic} has all results`, () => delays.length + streams.status().droppedLate >= count);
+  } catch (error) {
+    console.error(streams.status());
+    throw error;
+  } finally {
+    await Promise.all([streams.close(), producer.close(), admin.close()]);
+  }
   return delays.slice(RECORDS.warmUp).sort((a, b) => a - b);
 }
 
