@@ -24,6 +24,20 @@ test("an outage of a serde and a call that fails twice cause no dead letter", as
 });
 
 test.each([
+  { app: "stops", options: {}, outcome: { state: "ERROR", processed: 0 } },
+  { app: "skips", options: { onFailure: () => "continue" as const }, outcome: { failed: 1, processed: 1 } },
+  { app: "waits", options: { waitsDuringOutages: true }, outcome: { failed: 0, processed: 2 } },
+])("an application with $options $app during an outage", async ({ app, options, outcome }) => {
+  await fixture.createTopics(1, `${app}.in`);
+  const outage = Object.assign(new Error("unavailable"), { retriable: true });
+  const value = { ...text.value, deserialize: jest.fn().mockRejectedValueOnce(outage).mockResolvedValue("read") };
+  const topology = topologyOf((builder) => builder.stream(`${app}.in`, { value }).foreach(() => {}));
+  const streams = await fixture.start(app, topology, { ...options, onError() {} });
+  await fixture.send(`${app}.in`, "a", "b");
+  await eventually(() => streams.status(), expect.objectContaining(outcome));
+});
+
+test.each([
   { repartition: false, name: "unknown", warnings: ["MISPLACED_KEYS"] },
   { repartition: true, name: "Ada", warnings: [] },
 ])("a table of another partitioner, with repartition: $repartition", async ({ repartition, name, warnings }) => {

@@ -65,6 +65,7 @@ export async function analytics({ client, registry }: Platform, signal: AbortSig
   const streams = new KafkaStreams(builder.build(), {
     ...client,
     applicationId: "analytics",
+    waitsDuringOutages: true,
     processingGuarantee: "exactly_once_v2",
   });
   signal.addEventListener("abort", () => void streams.close());

@@ -36,14 +36,22 @@ const RETRIES_PER_WARNING = 60;
 
 const bytes: Serde<Uint8Array | null> = { serialize: (value) => value, deserialize: (value) => value };
 
-/** Wraps a handler for `each`, so that it receives deserialized keys and values. It waits while a schema registry is unavailable. */
+/**
+ * Wraps a handler for `each`, so that it receives deserialized keys and values. With `waitsDuringOutages`, a record waits while a
+ * schema registry is unavailable, instead of failing.
+ */
 export function typed<K = Uint8Array | null, V = Uint8Array | null>(
   serdes: Serdes<K, V>,
   handle: (record: TypedRecord<K, V>, context: HandlerContext) => void | Promise<void>,
+  options: { readonly waitsDuringOutages?: boolean | undefined } = {},
 ): Handler {
   const { key, value } = complete(serdes);
   return async (record, context) => {
-    const read = await Promise.all([readPart(record, key, true, context), readPart(record, value, false, context)]);
+    const waitsUntil = options.waitsDuringOutages ? context.signal : undefined;
+    const read = await Promise.all([
+      readPart(record, key, true, waitsUntil),
+      readPart(record, value, false, waitsUntil),
+    ]);
     await handle({ ...record, key: read[0], value: read[1] }, context);
   };
 }
@@ -103,7 +111,7 @@ async function readPart<T>(
   record: IncomingRecord,
   serde: Serde<T>,
   isKey: boolean,
-  context: HandlerContext,
+  waitsUntil: AbortSignal | undefined,
 ): Promise<T> {
   for (let retries = 0; ; retries++) {
     try {
@@ -113,10 +121,10 @@ async function readPart<T>(
         headers: record.headers,
       });
     } catch (cause) {
-      if (!isOutage(cause)) throw unreadable(record, isKey, cause);
+      if (waitsUntil === undefined || !isOutage(cause)) throw unreadable(record, isKey, cause);
       if (retries % RETRIES_PER_WARNING === 0)
         process.emitWarning(`${partitionName(record)} waits until its records can be deserialized: ${cause.message}`);
-      await delay(OUTAGE_RETRY_MS, undefined, { signal: context.signal });
+      await delay(OUTAGE_RETRY_MS, undefined, { signal: waitsUntil });
     }
   }
 }

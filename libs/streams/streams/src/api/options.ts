@@ -91,7 +91,10 @@ export interface TopologyOptions {
   onSkippedRecord?: ((skipped: SkippedRecord) => void) | undefined;
   /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */
   deadLetterTopic?: string | undefined;
-  /** Whether a task waits while its serde reports an outage, such as that of a schema registry. Otherwise the topology stops. Default: true. */
+  /**
+   * Whether a task waits while its serde reports an outage, such as that of a schema registry. Otherwise the topology stops.
+   * Default: `onFailure` decides as for any failure; without it, true if there is a `deadLetterTopic`.
+   */
   waitsDuringOutages?: boolean | undefined;
   /** Decides for each record that fails. Default: "continue" if there is a `deadLetterTopic`, otherwise "fail". */
   onFailure?: ((failure: RecordFailure) => "fail" | "continue") | undefined;

@@ -145,7 +145,7 @@ export class ActiveTask extends LocalTask {
     this.context.inputs.onCommitted(positions);
     this.stores.commit();
     this.backfill ??= this.stores.missingRecords();
-    for (const { name } of this.stores.plans) this.storeTimes.set(name, this.task!.timeOfStore(name));
+    for (const { name } of this.stores.plans) this.storeTimes.set(name, this.task!.timeOfStore?.(name) ?? -1);
     this.committed = positions;
     this.isDirty = this.isAwaited = false;
     this.hasWork ||= this.quota.remaining === 0;
@@ -336,7 +336,9 @@ export class ActiveTask extends LocalTask {
   }
 
   private pauseAfter(error: unknown, signal: AbortSignal): Promise<void> | undefined {
-    if (!isOutage(error) || this.context.options.waitsDuringOutages === false || signal.aborted) return undefined;
+    const { deadLetterTopic, onFailure, waitsDuringOutages } = this.context.options;
+    const waits = waitsDuringOutages ?? (deadLetterTopic !== undefined && onFailure === undefined);
+    if (!isOutage(error) || !waits || signal.aborted) return undefined;
     if (performance.now() - this.outageWarnedMs >= OUTAGE_WARNING_MS) {
       this.outageWarnedMs = performance.now();
       this.context.warn("RETRY", `Task ${this.id} waits until its serde works again: ${error.message}`);
@@ -345,8 +347,9 @@ export class ActiveTask extends LocalTask {
   }
 
   private handle(failure: RecordFailure): "fail" | "continue" {
-    const { deadLetterTopic, onFailure } = this.context.options;
-    if (failure.stage !== "processing" && isOutage(failure.error)) return "fail";
+    const { deadLetterTopic, onFailure, waitsDuringOutages } = this.context.options;
+    const decidesOutages = onFailure !== undefined && waitsDuringOutages === undefined;
+    if (failure.stage !== "processing" && isOutage(failure.error) && !decidesOutages) return "fail";
     this.context.counters.failed++;
     const verdict =
       onFailure === undefined ? (deadLetterTopic === undefined ? "fail" : "continue") : onFailure(failure);

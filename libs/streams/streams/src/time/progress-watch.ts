@@ -104,7 +104,7 @@ export class ProgressWatch {
 
   /** Whether its watermarks must advance without records. */
   private needsWatermarks({ id, holdsResults }: SubtopologyPlan): boolean {
-    return holdsResults || this.order.feedingWindows.has(id);
+    return holdsResults === true || this.order.feedingWindows.has(id);
   }
 
   /** The inputs whose idle partitions advance: on request, or because their held results would keep back the windows of later tasks. */
@@ -232,13 +232,15 @@ export class ProgressWatch {
         if (!this.hasWriters(topic) || !sample.ends.has(nameOf({ topic, partition }))) continue;
         task.reportWriters(topic, this.progress.of(topic, partition, subtopology.sourceTopics), reading);
       }
-      const mayContinue = task.confirm((topic) => sample.ends.get(nameOf({ topic, partition })) ?? 0);
+      const mayContinue = task.confirm((topic) => sample.ends.get(nameOf({ topic, partition })) ?? 0, {
+        defersWatermarks: task.updateWatermarks !== undefined,
+      });
       const followsTopic = task.holdsResults && this.order.feedingWindows.has(subtopology.id);
       for (const topic of subtopology.sourceTopics) {
         const found = idle.get(topic)?.[partition];
-        if (found && (followsTopic || found.followsClock)) task.reportIdle(topic, found);
+        if (found && (followsTopic || found.followsClock)) task.reportIdle?.(topic, found);
       }
-      if ((task.updateWatermarks(Date.now()) && this.needsWatermarks(subtopology)) || mayContinue) wake();
+      if ((task.updateWatermarks?.(Date.now()) && this.needsWatermarks(subtopology)) || mayContinue) wake();
     }
     for (const { holdsResults, sourceTopics } of plan.subtopologies)
       if (holdsResults) for (const topic of sourceTopics) this.checkStalled(topic, sample.atMs);

@@ -128,7 +128,7 @@ export class Chain {
       );
       if (feedsTime || writesOrdered) {
         awaited.add(subtopology.id);
-        if (this.reaches(part, (reader) => reader.hasWindows)) feedingWindows.add(subtopology.id);
+        if (this.reaches(part, (reader) => reader.hasWindows === true)) feedingWindows.add(subtopology.id);
       }
       for (const topic of subtopology.sourceTopics) {
         const internal = own.plan.repartitionTopics.find(({ name }) => name === topic);

@@ -9,7 +9,7 @@ import { stagesOf } from "../task/stages";
 import { StreamTask } from "../task/stream-task";
 import type { Application } from "../task/task-scope";
 import { descendantsOf, type Feed, lanesOf, leadingTablesOf, leadsOf } from "../time/lanes";
-import { type TimePlan, timePlanOf } from "../time/time-plan";
+import { reachesHeldResults, type TimePlan, timePlanOf } from "../time/time-plan";
 import type { Graph, Node } from "./graph";
 import { connectedGroups, subtopologiesOf, usersOfStores } from "./subtopologies";
 
@@ -141,9 +141,15 @@ function subtopologyPlan(
     ...new Set(topics.map((topic) => checkedTopic(application.topicName(topic)))),
   ];
   const sinksOf = (some: Iterable<Node>) => namesOf([...some].flatMap((node) => node.sink?.topic ?? []));
+  const releasesResults = ({ source, children }: Feed) =>
+    time.ordered.has(source.source!.topics[0]!) && reachesHeldResults(children);
   const laneOf = (feeds: readonly Feed[]): LanePlan => ({
     inputs: feeds.flatMap((feed) =>
-      namesOf([...feed.source.source!.topics]).map((topic) => ({ topic, reading: feed.reading })),
+      namesOf([...feed.source.source!.topics]).map((topic) => ({
+        topic,
+        reading: feed.reading,
+        releasesResults: releasesResults(feed),
+      })),
     ),
     sinkTopics: sinksOf(descendantsOf(feeds.flatMap(({ children }) => children))),
   });

@@ -1,4 +1,5 @@
 // A built topology as a runtime sees it. All topic names are complete: internal ones include the application id.
+// `Topology.plan` makes the ports public, so they keep their members and gain only optional ones.
 import type { ByteStore } from "./byte-store";
 import type { ChangelogEntry, InputRecord } from "./records";
 import type { Task, TaskHost, TaskOptions } from "./task";
@@ -36,9 +37,9 @@ export interface SubtopologyPlan {
   /** Whether results depend on the order in which its tasks take their records. */
   readonly isTimed: boolean;
   /** Whether a step has windows, a grace period or a time limit. */
-  readonly hasWindows: boolean;
+  readonly hasWindows?: boolean;
   /** Whether such a step forwards results only when its watermark has advanced. */
-  readonly holdsResults: boolean;
+  readonly holdsResults?: boolean;
   /** The groups of inputs that a task merges by time. There are several only if a repartition topic leads back to the subtopology. */
   readonly lanes: readonly LanePlan[];
   /** The tables without versions in which a join after such a topic may find rows that are newer than its record. */
@@ -57,6 +58,8 @@ export interface LaneInput {
   readonly topic: string;
   /** Tells apart the lanes that read the same topic. */
   readonly reading: number;
+  /** Whether it is merged, and its watermark releases results that the task holds back, such as those of windows that close. */
+  readonly releasesResults: boolean;
 }
 
 export interface InternalTopic {

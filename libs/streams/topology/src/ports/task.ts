@@ -78,6 +78,15 @@ export interface WriterProgress {
   readonly activity: "active" | "holding" | "idle";
 }
 
+/** A host that does not tell a writer's backlog from its activity reports only `idle`. */
+export interface WriterReport extends Partial<WriterProgress> {
+  readonly writer: number;
+  readonly fromOffset: number;
+  readonly timeMs: number;
+  /** Set if it is idle. It then delays no record before these offsets of the reader's inputs, and no watermark up to this time. */
+  readonly idle?: { readonly offsets: ReadonlyMap<string, number>; readonly timeMs: number } | undefined;
+}
+
 /** The inputs of a task at one moment, by topic: the end of the partition, and the highest watermark among its writers. */
 export type InputCut = ReadonlyMap<string, { readonly offset: number; readonly timeMs: number }>;
 
@@ -122,9 +131,12 @@ export interface TaskOptions {
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
   /**
    * Whether each step follows a watermark, instead of the highest timestamp that it has seen as in Java. The tables before a window, or
-   * before the table of a stream's join, then forward every update instead of caching it.
+   * before the table of a stream's join, then forward every update instead of caching it. Default: true with `writers` or
+   * `forwardsEagerly`.
    */
   readonly usesWatermarks?: boolean | undefined;
+  /** The name of `usesWatermarks` in release 0.4. */
+  readonly forwardsEagerly?: boolean | undefined;
   /** Keeps two faults of Java: `suppress` retracts values that it never forwarded, and a cache does not retract an expired window. */
   readonly retractsAsJava?: boolean | undefined;
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
@@ -174,16 +186,19 @@ export interface Task {
   /** The inputs for which a record waits. `writer` is the id of an upstream task, or undefined for records that cannot be read yet. */
   readonly awaited: readonly { readonly topic: string; readonly writer: number | undefined }[];
   /** Reports the progress of the tasks that write an ordered topic. */
-  reportWriters(topic: string, writers: readonly WriterProgress[], reading?: number): void;
-  reportIdle(topic: string, idle: IdleInput): void;
-  /** The inputs had these ends while no upstream task was unknown. Returns whether this or a report lets a record continue. */
-  confirm(endOf: (topic: string) => number): boolean;
+  reportWriters(topic: string, writers: readonly WriterReport[], reading?: number): void;
+  reportIdle?(topic: string, idle: IdleInput): void;
+  /**
+   * The inputs had these ends while no upstream task was unknown. Returns whether this or a report gives `process` new work. With
+   * `defersWatermarks`, only records count, and the host calls `updateWatermarks` itself.
+   */
+  confirm(endOf: (topic: string) => number, options?: { readonly defersWatermarks: boolean }): boolean;
   /** Applies the reports to the watermarks of the inputs. Returns whether one has moved, so that `process` has new work. */
-  updateWatermarks(nowMs: number): boolean;
+  updateWatermarks?(nowMs: number): boolean;
   /** By step, for those that depend on time; -1 if it is unknown. */
-  readonly watermarks: Readonly<Record<string, number>>;
+  readonly watermarks?: Readonly<Record<string, number>>;
   /** Whether any result waits for a watermark. */
-  readonly holdsResults: boolean;
+  readonly holdsResults?: boolean;
   /**
    * Forwards finished asynchronous results, processes queued records in timestamp order, and runs punctuators. Returns the count.
    * It ends early when `isOverdue`, which is called after each record, returns true.
@@ -200,7 +215,7 @@ export interface Task {
   /** Typed read access to a store, with its cached and uncommitted updates; undefined if the task has no such store to query. */
   view(storeName: string): StoreView | undefined;
   /** The time by which the entries of a window or session store expire, or -1. */
-  timeOfStore(storeName: string): number;
+  timeOfStore?(storeName: string): number;
   readonly counters: TaskCounters;
   /** Closes the processors. Results that are in flight are discarded. */
   close(): void;

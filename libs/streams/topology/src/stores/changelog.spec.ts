@@ -59,3 +59,15 @@ test("every kind of store is restored from its dump", () => {
     expect([name, restored.range({})]).toEqual([name, original.range({})]);
   }
 });
+
+test("a changelog with a retention of the application's choice is left to the brokers", () => {
+  const builder = new StreamsBuilder();
+  const windows = builder
+    .stream("in", strings)
+    .groupByKey()
+    .windowedBy(TimeWindows.of({ sizeMs: 10 }));
+  windows.count({ name: "counts", logging: { "retention.ms": "5000" } });
+  expect(storesOf(builder)).toMatchObject([
+    { changelogKeptMs: undefined, changelog: { configs: { "retention.ms": "5000" } } },
+  ]);
+});

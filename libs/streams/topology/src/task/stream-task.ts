@@ -11,6 +11,7 @@ import type {
   TaskOptions,
   TaskPosition,
   WriterProgress,
+  WriterReport,
 } from "../ports";
 import type { OpenStore, StoreDefinition } from "../stores/definition";
 import { InputWatermarks } from "../time/input-watermarks";
@@ -52,6 +53,11 @@ function needsLanes({ writers, committed = [] }: TaskOptions): boolean {
   );
 }
 
+function progressOf({ idle, ...report }: WriterReport): WriterProgress {
+  const cut = idle && new Map([...idle.offsets].map(([topic, offset]) => [topic, { offset, timeMs: idle.timeMs }]));
+  return { passed: cut, emptied: cut, activity: idle ? "idle" : "active", ...report };
+}
+
 export class StreamTask implements Task {
   private readonly scope: TaskScope;
   private readonly lanes: readonly Inputs[];
@@ -76,7 +82,9 @@ export class StreamTask implements Task {
   ) {
     const layout = needsLanes(options) ? template.lanes : lanesOf(template.nodes);
     const needsTime = template.isTimed || Boolean(options.writers?.size) || options.outputWriters !== undefined;
-    const usesWatermarks = (options.usesWatermarks === true && needsTime) || layout.feeds.length > 1;
+    const wantsWatermarks =
+      options.usesWatermarks ?? (options.forwardsEagerly === true || Boolean(options.writers?.size));
+    const usesWatermarks = (wantsWatermarks && needsTime) || layout.feeds.length > 1;
     const scope = new TaskScope(template.application, template.id, partition, host, options, usesWatermarks);
     for (const { metadata } of options.committed ?? []) {
       for (const [name, value] of decodePositionMetadata(metadata).marks) {
@@ -106,7 +114,8 @@ export class StreamTask implements Task {
     this.flushes = template.stores.map((store, index) =>
       this.steps.within(users.get(store)![0]!, () => this.stores[index]!.flushCache()),
     );
-    if (options.usesWatermarks) for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
+    if (options.usesWatermarks ?? options.forwardsEagerly)
+      for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
   }
 
   get counters(): TaskCounters {
@@ -139,8 +148,8 @@ export class StreamTask implements Task {
     });
   }
 
-  reportWriters(topic: string, writers: readonly WriterProgress[], reading = 0): void {
-    this.input(topic, reading).report(writers);
+  reportWriters(topic: string, writers: readonly WriterReport[], reading = 0): void {
+    this.input(topic, reading).report(writers.map(progressOf));
   }
 
   reportIdle(topic: string, { offset, timeMs }: IdleInput): void {
@@ -149,22 +158,24 @@ export class StreamTask implements Task {
     }
   }
 
-  confirm(endOf: (topic: string) => number): boolean {
+  confirm(endOf: (topic: string) => number, { defersWatermarks = false } = {}): boolean {
     for (const partition of this.partitions) {
       if (partition.confirmedOffset < Infinity) partition.confirmedOffset = endOf(partition.topic);
     }
     for (const lane of this.lanes) lane.onConfirmed();
-    return this.lanes.some(({ mayStopWaiting }) => mayStopWaiting);
+    const hasMoved = !defersWatermarks && this.updateWatermarks(this.scope.nowMs);
+    return hasMoved || this.lanes.some(({ mayStopWaiting }) => mayStopWaiting);
   }
 
   updateWatermarks(nowMs: number): boolean {
-    const values = () => this.partitions.flatMap(({ watermark }) => [watermark.timeMs, watermark.limitMs]);
+    const values = () =>
+      this.partitions.flatMap(({ watermark, reachedMs }) => [watermark.timeMs, watermark.limitMs, reachedMs]);
     const before = values();
     this.inputWatermarks?.update(nowMs);
     return (this.hasNewWatermark ||= values().some((value, index) => value > before[index]!));
   }
 
-  get watermarks(): Task["watermarks"] {
+  get watermarks(): Readonly<Record<string, number>> {
     return this.steps.watermarks?.times ?? {};
   }
 

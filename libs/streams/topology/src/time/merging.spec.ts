@@ -166,6 +166,58 @@ describe("a task after a repartition", () => {
     expect(reader.run()).toEqual([1, 9000]);
   });
 
+  it("reaches the watermark that its writers have lost together with their input, once they are idle", () => {
+    const reader = new Reader(2);
+    const passed = new Map([[TOPIC, { offset: 1, timeMs: -1 }]]);
+    const report = (activity: "active" | "idle", times: number[]) => {
+      reader.run();
+      reader.task.reportWriters(
+        TOPIC,
+        times.map((timeMs, writer) => ({ writer, fromOffset: 1, timeMs, passed, emptied: passed, activity })),
+      );
+      reader.run();
+      reader.task.flush(0);
+      return reader.task.watermarks;
+    };
+    reader.start([{ topic: TOPIC, offset: 0, metadata: "" }]);
+    reader.write(0, 10);
+    expect(report("active", [50, -1])).toEqual({ counts: -1 });
+    reader.start(reader.task.positions());
+    expect(report("active", [-1, -1])).toEqual({ counts: -1 });
+    expect(report("idle", [-1, -1])).toEqual({ counts: 50 });
+  });
+
+  it("follows the options and reports of a host that was written for release 0.4", () => {
+    const reader = new Reader(2);
+    const options = { confirmsInputs: true, usesWatermarks: undefined, forwardsEagerly: true };
+    reader.start([{ topic: TOPIC, offset: 0, metadata: "" }], options);
+    reader.write(0, 10);
+    const report = (idle?: { offsets: Map<string, number>; timeMs: number }) => {
+      reader.task.reportWriters(TOPIC, [
+        { writer: 0, fromOffset: 1, timeMs: 50, idle: undefined },
+        { writer: 1, fromOffset: 1, timeMs: -1, idle },
+      ]);
+      reader.task.confirm(() => 1);
+      return reader.run();
+    };
+    reader.run();
+    expect(report()).toEqual([]);
+    expect(report({ offsets: new Map([[TOPIC, 1]]), timeMs: 50 })).toEqual([10]);
+    reader.task.flush(0);
+    expect(reader.task.watermarks).toEqual({ counts: 50 });
+  });
+
+  it("releases the final results of its reader, according to the plan", () => {
+    const builder = new StreamsBuilder();
+    builder
+      .stream("in", strings)
+      .groupBy((_key, value) => value, strings)
+      .windowedBy(TimeWindows.of({ sizeMs: 10 }), { emit: "onWindowClose" })
+      .count({ name: "counts" });
+    const { subtopologies } = builder.build().plan("app");
+    expect(subtopologies.map(({ lanes }) => lanes[0]!.inputs[0]!.releasesResults)).toEqual([false, true]);
+  });
+
   it("is not merged if no step depends on time", () => {
     const builder = new StreamsBuilder();
     builder

@@ -73,7 +73,7 @@ it("is held back by an outer join for exactly its window", () => {
   harness.pipe("in", "paid", "", 30);
   harness.pipe("b", "paid", "", 31);
   pipe(harness, 60);
-  expect([harness.table(), harness.task.watermarks["counts"]]).toEqual([{ 0: "1" }, 10]);
+  expect([harness.table(), harness.task.watermarks?.["counts"]]).toEqual([{ 0: "1" }, 10]);
   pipe(harness, 70);
   expect(harness.table()).toEqual({ 0: "1", 10: "1" });
 });
@@ -114,6 +114,12 @@ describe("a timestamp that is three minutes ahead", () => {
     expect(harness.table()).toEqual({});
     harness.nowMs = harness.task.nextDeadlineMs();
     pipe(harness);
+    expect(harness.table()).toEqual({ 0: "1" });
+  });
+
+  it("closes windows at once without a limit", () => {
+    const harness = counting((input) => input, { futureMsMax: Infinity, idleMsMax: 0 });
+    pipe(harness, 1, 180_000);
     expect(harness.table()).toEqual({ 0: "1" });
   });
 

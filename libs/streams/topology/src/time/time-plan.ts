@@ -72,6 +72,13 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
   };
 }
 
+/** Whether these steps lead to one that holds results, without a processor between them, which may have a time of its own. */
+export function reachesHeldResults(first: readonly Node[]): boolean {
+  const reached = new Set(first);
+  for (const { children, isProcessor } of reached) if (!isProcessor) for (const child of children) reached.add(child);
+  return [...reached].some(({ time }) => time?.holdsResults);
+}
+
 /** Whether the records that these steps receive only fill stores that other steps read, as on the table side of a join with a stream. */
 export function onlyFillsTables(first: readonly Node[]): boolean {
   return [...descendantsOf(first)].every(({ time }) => time === undefined);

@@ -9,6 +9,8 @@ import type { InputCut, LaneInput, WriterProgress } from "../ports";
 import { decodePositionMetadata, readingOf } from "../task/position-metadata";
 import { holdsResultsMark, watermarkMark } from "./writer-header";
 
+type Input = Pick<LaneInput, "topic" | "reading">;
+
 /** The tasks of one subtopology, as the writers of a topic. */
 export interface Upstream {
   readonly applicationId: string;
@@ -17,7 +19,7 @@ export interface Upstream {
   /** The id of the writer with partition 0. */
   readonly firstId: number;
   /** The inputs whose records can reach the topic. */
-  readonly inputs: readonly LaneInput[];
+  readonly inputs: readonly Input[];
 }
 
 interface Position {
@@ -165,7 +167,7 @@ export class UpstreamProgress {
     passed.set(topic, cuts);
   }
 
-  private passageOf(writer: Writer, { topic, reading }: LaneInput, sample: ProgressSample): Passage {
+  private passageOf(writer: Writer, { topic, reading }: Input, sample: ProgressSample): Passage {
     const name = `${topic}-${writer.partition}`;
     const committed = positionOf(writer, topic, sample);
     const { offsets, timeMs } = readingOf(decodePositionMetadata(committed.metadata), committed.offset, reading);
