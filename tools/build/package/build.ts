@@ -54,6 +54,15 @@ const late = Object.keys(lateFolders) as (keyof typeof lateFolders)[];
 const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
 const embedded = { ...embeddedSources, plugins: [sharedClient, ...embeddedSources.plugins] };
 
+/** Programs import the SQL language only for a restore, so they share one copy and do not parse it at each start. */
+const lateSql: Plugin = {
+  name: "sql-language",
+  setup: (build) =>
+    build.onResolve({ filter: /^@moldau\/sql$/ }, ({ kind }) =>
+      kind === "import-statement" ? undefined : { path: "./sql-language.cjs", external: true },
+    ),
+};
+
 type Sources = Readonly<Record<string, string>>;
 type SourceOptions = { apart?: string[] } & Partial<Embedding>;
 
@@ -93,6 +102,7 @@ async function bundleTogether(
       keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
       keptApart(/^\.\/zstd-binary\.mjs$/, "./zstd-binary.cjs"),
       keptApart(/^\.\/run-server-process$/, "./sql-server.cjs"),
+      lateSql,
       ...plugins,
     ],
   });
@@ -186,6 +196,7 @@ async function main(): Promise<void> {
       ...embedded,
     }),
     bundleTogether(sharedCodecs.packages, ".cjs", { ...embedded, plugins: [...codecsApart, ...embedded.plugins] }),
+    bundleTogether({ "sql-language": "libs/sql/sql/src/index.ts" }, ".cjs", embedded),
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
   ]);

@@ -40,7 +40,7 @@ export const libraries = {
  */
 export const sharedCodecs = {
   packages: { base: "libs/base/src/index.ts", protocol: "libs/wire/protocol/src/index.ts" },
-  usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "testkit"],
+  usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "mirror-agent", "testkit"],
 };
 
 /** Loads the client's optional peer dependency. It is shipped as it is, outside dist: see `files` in package.json. */

@@ -6,8 +6,9 @@ import { basename, join } from "node:path";
 import type { Comparison } from "./comparison";
 import { root, type Tree } from "./releases";
 
-/** Specs also take Kafka's error codes from `base`, and record metrics with `telemetry`. */
-const publicImport = /^(node:.*|kafkajs|\.\/(start-cluster|index)|@moldau\/(client|serdes|testkit|base|telemetry))$/;
+/** Specs also take Kafka's error codes from `base`, record metrics with `telemetry`, and wait with `e2e-support`. */
+const publicImport =
+  /^(node:.*|kafkajs|\.\/(start-cluster|index)|@moldau\/(client|serdes|testkit|base|telemetry|e2e-support))$/;
 
 interface JestReport {
   testResults: {
