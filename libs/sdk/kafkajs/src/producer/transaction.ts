@@ -66,7 +66,7 @@ export async function beginTransaction(
     abort: () =>
       inTurn(async () => {
         isEnding = true;
-        // Sends that nobody awaits would otherwise end as unhandled rejections, or join the next transaction.
+        // Unawaited sends would otherwise end as unhandled rejections, or join the next transaction.
         await Promise.allSettled(sends);
         await producer.abortTransaction().catch((error: unknown) => {
           const remedy = error instanceof KafkaClientError ? error.remedy : undefined;
