@@ -19,7 +19,7 @@ import {
   startDeployment,
 } from "./deployments";
 
-const usage = `Measures three brokers with TLS, SCRAM and ACLs under stock clients, beside Apache Kafka. Takes about 15 minutes.
+const usage = `Measures three brokers with TLS, SCRAM and ACLs under stock clients, beside Apache Kafka. Takes about 20 minutes.
 Four producers write keyed records of 1 KB to 100 partitions with three replicas, and a group of three reads them.
 
   --parts LIST       default: java,librdkafka,lz4,transactions,groups
@@ -30,7 +30,7 @@ Four producers write keyed records of 1 KB to 100 partitions with three replicas
                        groups        ten groups on the topic
   --systems LIST     default: kafka,gateways,direct; the first one is the reference
   --against COMMIT | DIRECTORY
-                     also measures that version of Moldau in the parts java and groups
+                     also measures that version of Moldau in the part java
   --rates LIST       records per second for all parts; 0 is the highest rate
   --rounds N         default 3
   --seconds N        the length of a round (default 5)
@@ -58,6 +58,8 @@ const { values } = parseArgs({
 const HIGHEST_RATE_GUESS = 20_000;
 /** Compilers count calls, and this rate causes the most requests before the clients begin to combine records. */
 const WARM_UP_LOAD: Load = { rate: 1_000, count: 5_000 };
+/** A round in which the reference compiled is further warm-up, and is repeated up to this many times. */
+const REPEATS_MAX = 6;
 const BEFORE = "-before";
 const placeOf = placesFrom(values.port);
 const profiles = values["cpu-prof"] === undefined ? undefined : new Profiles(values["cpu-prof"], say);
@@ -116,9 +118,15 @@ async function inTurn(
   for (let round = 1; round <= wholeNumber("--rounds", values.rounds, 1); round++) {
     for (const [i, deployment] of deployments.entries()) {
       const work = () => run(`round ${round}`, applications, deployment, load);
-      series[i]!.push(
-        await (profiles?.around(deployment.system, { workload: "production", point: title }, work) ?? work()),
-      );
+      let figures = await (profiles?.around(deployment.system, { workload: "production", point: title }, work) ??
+        work());
+      for (
+        let repeats = 0;
+        i === 0 && figures.compilerShare! >= COMPILING_SHARE_MAX && repeats < REPEATS_MAX;
+        repeats++
+      )
+        figures = await work();
+      series[i]!.push(figures);
     }
   }
   const share = median(series[0]!.map(({ compilerShare }) => compilerShare!));
@@ -149,10 +157,11 @@ function part(name: string, workload: Workload, { rates = [200], hasBefore = fal
       const applications = libraries.get(workload.library) ?? new Applications(workload.library);
       libraries.set(workload.library, applications);
       const deployments: Deployment[] = [];
-      for (const each of names) {
+      // The reference is last, so that it is measured directly after its warm-up.
+      for (const each of names.toReversed()) {
         const isNew = !started.has(each);
         const deployment = await deploymentOf(each);
-        deployments.push(deployment);
+        deployments.unshift(deployment);
         await applications.open(deployment, await createTopic(deployment, name), workload);
         const seconds = Number(values["warm-up-seconds"]) / (each === "kafka" ? 1 : 10) / (isNew ? 1 : 10);
         const first = [WARM_UP_LOAD, WARM_UP_LOAD, ...loads.filter(({ rate }) => rate === 0), WARM_UP_LOAD];
@@ -186,7 +195,7 @@ runParts(
     librdkafka: part("librdkafka", { library: "librdkafka" }),
     lz4: part("lz4", { library: "java", compression: "lz4" }),
     transactions: part("transactions", { library: "java", isTransactional: true }),
-    groups: part("groups", { library: "java", groups: 10 }, { hasBefore: true }),
+    groups: part("groups", { library: "java", groups: 10 }),
   },
   { usage, values, trials: { verdicts } },
 );
