@@ -109,8 +109,25 @@ export class Scene {
   /** Runs a fault that takes no time, and excuses exactly the records whose last copy it destroys. */
   async inflict(fault: (before: Copies) => Promise<void> | void): Promise<void> {
     const before = await this.checkCopies();
+    const spanned = await this.#spannedOffsets();
     await fault(before);
     this.#excuse(difference(before, await this.copies()));
+    // No broker can know that compaction had emptied an offset which no log spans any more. This excuses no record.
+    for (const [topic] of difference(spanned, await this.#spannedOffsets())) this.withLosses.add(topic);
+  }
+
+  /** The offsets between the first and the last intact record of any assigned replica. */
+  async #spannedOffsets(): Promise<Copies> {
+    const spanned = new Map(TOPICS.map((topic) => [topic, new Set<string>()]));
+    for (const { nodeId, disk } of this.world.brokers) {
+      const snapshot = snapshotOf(disk);
+      for (const [topic, all] of spanned) {
+        if (topic === "events" || !this.partitionOf(topic).replicas.includes(nodeId)) continue;
+        const offsets = [...(await intactRecords(snapshot, topic, this.wrongHeaders)).values()];
+        for (let at = Math.min(...offsets), last = Math.max(...offsets); at <= last; at++) all.add(String(at));
+      }
+    }
+    return spanned;
   }
 
   /** Without fsync, a power failure may lose recent records. Those that it has left behind a gap must be in the reported file. */
