@@ -46,7 +46,7 @@ async function play(scene: Scene): Promise<void> {
     await runIncident(scene, incident);
     await scene.expectReady(world.brokers);
     if (scene.withLosses.has("events")) await scene.expectReads("events");
-    await acceptLosses(scene, "0:0-1000000");
+    await acceptLosses(scene, true);
     await scene.expectReady();
     if (incident.leaving !== undefined) await decommission(scene, incident.leaving);
     for (const topic of TOPICS) await scene.expectReads(topic);
@@ -55,8 +55,9 @@ async function play(scene: Scene): Promise<void> {
     await scene.readFromEachReplica();
     for (const nodeId of scene.alarms.damagedVoters) await expectVote(scene, nodeId);
     await scene.expectNoRepairs();
-    await acceptLosses(scene, "");
+    await acceptLosses(scene, false);
     scene.withLosses.clear();
+    scene.unspanned.clear();
     scene.alarms.reset();
   }
 }
@@ -75,9 +76,12 @@ async function createTopics({ world, plan, random }: Scene): Promise<void> {
 }
 
 /** The operator's only task: readers and new replicas do not pass records without any copy until their loss is accepted. */
-async function acceptLosses({ world, withLosses }: Scene, value: string): Promise<void> {
-  for (const topic of withLosses)
+async function acceptLosses({ world, withLosses, unspanned }: Scene, isAccepted: boolean): Promise<void> {
+  for (const topic of new Set([...withLosses, ...unspanned.keys()])) {
+    const ranges = withLosses.has(topic) ? ["0:0-1000000"] : unspanned.get(topic)!.map((at) => `0:${at}-${at}`);
+    const value = isAccepted ? ranges.join() : "";
     await world.admin.configureTopic(topic, { name: "moldau.accept.lost.offsets", value });
+  }
 }
 
 /** Drains a broker, and then puts it back into service for the next incident. */

@@ -22,6 +22,8 @@ export class Scene {
   readonly alarms = new Alarms();
   /** The topics in which the present incident has destroyed the last copy of a record. */
   readonly withLosses = new Set<Topic>();
+  /** The offsets that no log spans any more. Unless records were destroyed too, the operator accepts only these. */
+  readonly unspanned = new Map<Topic, string[]>();
   /** The headers of the batches whose leader epoch has been altered. */
   readonly wrongHeaders = new Set<string>();
   /** Each incident has its own, so that it stays the same when others are left out. */
@@ -113,7 +115,8 @@ export class Scene {
     await fault(before);
     this.#excuse(difference(before, await this.copies()));
     // No broker can know that compaction had emptied an offset which no log spans any more. This excuses no record.
-    for (const [topic] of difference(spanned, await this.#spannedOffsets())) this.withLosses.add(topic);
+    for (const [topic, offsets] of difference(spanned, await this.#spannedOffsets()))
+      this.unspanned.set(topic, [...(this.unspanned.get(topic) ?? []), ...offsets]);
   }
 
   /** The offsets between the first and the last intact record of any assigned replica. */
