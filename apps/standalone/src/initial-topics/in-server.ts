@@ -48,8 +48,8 @@ export function withInitialTopics(role: Role): Role {
       })();
       return {
         ...running,
-        notReady: () => [
-          ...running.notReady(),
+        notReady: (query) => [
+          ...running.notReady(query),
           ...(wasAttempted || pending.length === 0 ? [] : [`creating the topics of ${VARIABLE}`]),
         ],
         stop() {

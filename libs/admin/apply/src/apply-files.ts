@@ -27,13 +27,8 @@ export function loadFiles(
 ): (cluster: LocalCluster) => Promise<number> {
   const warn = withoutRepeats(options.warn);
   const declarations = readDeclarations(findFiles(paths), { ...options, warn });
-  return async ({ client, urls, remedy }) => {
-    const { tls, sasl } = client;
-    const auth = sasl && "username" in sasl ? { username: sasl.username, password: sasl.password } : undefined;
-    const services = Object.fromEntries(
-      Object.entries(urls).flatMap(([name, url]) => (url ? [[name, { url, auth, tls }]] : [])),
-    );
-    const connection = new Connection({ client, services, remedy }, warn);
+  return async (cluster) => {
+    const connection = connectTo(cluster, warn);
     try {
       const resources = await resolveResources(declarations, connection, { dev: true, warn });
       const plan = await planChanges(resources, connection, { owner: "default", warn });
@@ -44,6 +39,15 @@ export function loadFiles(
       await connection.close();
     }
   };
+}
+
+export function connectTo({ client, urls, remedy }: LocalCluster, warn: Warn): Connection {
+  const { tls, sasl } = client;
+  const auth = sasl && "username" in sasl ? { username: sasl.username, password: sasl.password } : undefined;
+  const services = Object.fromEntries(
+    Object.entries(urls).flatMap(([name, url]) => (url ? [[name, { url, auth, tls }]] : [])),
+  );
+  return new Connection({ client, services, remedy }, warn);
 }
 
 /** Creates the topics that do not exist, without an owner. A failure is only a warning. */

@@ -27,13 +27,17 @@ export function about(subject: ResourceName & { declared?: Resource | undefined 
   return `${placeText({ ...declared.at, line })}: ${keyOf(subject)}: ${text}`;
 }
 
+function linesOf(error: unknown, subject?: Parameters<typeof about>[0]): readonly string[] {
+  if (error instanceof ApplyError) return error.problems;
+  return [subject ? about(subject, describeError(error)) : describeError(error)];
+}
+
 /** Collects failures, so that one run reports all of them. */
 export class Problems {
   private readonly lines = new Set<string>();
 
   add(error: unknown, subject?: Parameters<typeof about>[0]): void {
-    if (error instanceof ApplyError) for (const line of error.problems) this.lines.add(line);
-    else this.lines.add(subject ? about(subject, describeError(error)) : describeError(error));
+    for (const line of linesOf(error, subject)) this.lines.add(line);
   }
 
   attempt(work: () => void): void {
@@ -63,11 +67,16 @@ export function withoutRepeats(warn: Warn): Warn {
 
 /** With one of these, the steps of a run collect their problems in it, and continue with the resources that have none. */
 export class Failures extends Problems {
-  private readonly subjects = new Map<string, ResourceName>();
+  private readonly subjects = new Map<string, ResourceName & { lines: readonly string[] }>();
 
   override add(error: unknown, subject?: Parameters<Problems["add"]>[1]): void {
     super.add(error, subject);
-    if (subject) this.subjects.set(keyOf(subject), subject);
+    if (subject)
+      this.subjects.set(keyOf(subject), { ...subject, lines: [...this.linesOf(subject), ...linesOf(error, subject)] });
+  }
+
+  linesOf(subject: ResourceName): readonly string[] {
+    return this.subjects.get(keyOf(subject))?.lines ?? [];
   }
 
   /** Whether the change has failed, or depends on a resource that has. It then counts as failed too. */

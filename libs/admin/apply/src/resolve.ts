@@ -15,6 +15,8 @@ export interface ResolveOptions {
   readonly clusterId?: string | undefined;
   /** Adapts files for production to a small cluster without security. */
   readonly dev?: boolean | undefined;
+  /** Spares a process that applies repeatedly the hashing of unchanged secrets. It keeps the entries of the last run. */
+  readonly fingerprints?: Map<string, { secret: string; fingerprint: string }>;
   readonly warn: Warn;
 }
 
@@ -50,14 +52,22 @@ export async function resolveResources(
     all.flatMap(({ passwordFile }) => (passwordFile ? [[passwordFile, randomBytes(24).toString("hex")] as const] : [])),
   );
   const users = new Set(passwords.size > 0 ? await drivers.user.list() : []);
+  const known = new Map(options.fingerprints);
+  options.fingerprints?.clear();
   const complete = await Promise.all(
     all.map(async (resource) => {
       const secret =
         resource.passwordFile && !users.has(resource.name) ? passwords.get(resource.passwordFile) : resource.secret;
       if (secret === undefined) return resource;
+      const salt = `${clusterId} ${keyOf(resource)}`;
+      const former = known.get(salt);
       // The hash is slow and salted, because everybody who may run diff can read it.
-      const hash = (await promisify(scrypt)(secret, `${clusterId} ${keyOf(resource)}`, 16)) as Buffer;
-      return { ...resource, secret, fingerprint: hash.toString("base64url") };
+      const fingerprint =
+        former?.secret === secret
+          ? former.fingerprint
+          : ((await promisify(scrypt)(secret, salt, 16)) as Buffer).toString("base64url");
+      options.fingerprints?.set(salt, { secret, fingerprint });
+      return { ...resource, secret, fingerprint };
     }),
   );
   connection.declare(complete);

@@ -6,7 +6,7 @@ import { type Driver, ignoring, newValues } from "./driver";
 
 /** ConfigSource.DYNAMIC_GROUP_CONFIG. */
 const GROUP_SOURCE = 8;
-const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
+export const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
 const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
 export const QUEUE_KEYS = {
   attempts: "share.delivery.count.limit",

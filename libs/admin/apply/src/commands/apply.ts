@@ -100,13 +100,13 @@ async function withPlan(session: Session, flags: ApplyFlags, use: (run: Run) => 
   const empty = flags.prune && files.find(({ text }) => text.trim() === "");
   if (empty)
     throw new ApplyError([`${empty.path} is empty, as after a failed command; to prune what it declared, remove it`]);
-  const declarations = readDeclarations(files, { env, secretsDir: flags.secrets, warn });
+  const failures = flags.keepGoing ? new Failures() : undefined;
+  const declarations = readDeclarations(files, { env, secretsDir: flags.secrets, warn, failures });
   const connection = new Connection(await addressesOf(session, flags), warn);
   try {
     const resources = await resolveResources(declarations, connection, { ...flags, warn });
     if (flags.prune && resources.length === 0)
       throw new ApplyError(["the input declares no resources, so --prune would delete everything"]);
-    const failures = flags.keepGoing ? new Failures() : undefined;
     const planAgain = () =>
       planChanges(resources, connection, { ...flags, paused: declarations.paused, warn, failures });
     const plan = await planAgain();

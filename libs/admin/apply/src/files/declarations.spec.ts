@@ -1,5 +1,6 @@
 import { aclName, aclOf } from "../planner/names";
 import { keyOf } from "../planner/resource";
+import { Failures } from "../problems";
 import { readDeclarations } from "./declarations";
 import { decodeFile } from "./find-files";
 
@@ -69,4 +70,15 @@ test.each([
 ])("mistake %# is reported with its place, and without secrets", (text, message) => {
   expect(() => read(text)).toThrow(message);
   expect(() => read(text)).not.toThrow("hunter2");
+});
+
+test("with failures, an invalid document stops only what may depend on it, and every deletion", () => {
+  const failures = new Failures();
+  const text = document("KafkaTopic", "partitons: 1") + document("KafkaTopic", "partitions: 1", "b");
+  const [b] = readDeclarations([{ path: "f.yaml", text }], { env: {}, warn: () => undefined, failures }).resources;
+  const change = { ...b!, declared: b, action: "create", differences: [], risks: [] } as const;
+  expect(failures.excludes(change)).toBe(false);
+  expect(failures.excludes({ ...change, type: "sql" })).toBe(true);
+  expect(failures.excludes({ ...change, declared: undefined })).toBe(true);
+  expect(() => failures.throwIfAny()).toThrow("did you mean partitions");
 });

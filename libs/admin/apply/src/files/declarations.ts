@@ -1,8 +1,8 @@
 // Everything that can be read and checked without a cluster.
 import { isDeepStrictEqual } from "node:util";
 import { editDistance } from "@moldau/base";
-import { keyOf, placeText, type Resource } from "../planner/resource";
-import { ApplyError, errorAt, Problems, type Warn } from "../problems";
+import { keyOf, placeText, type Resource, type ResourceName, type ResourceType } from "../planner/resource";
+import { ApplyError, errorAt, type Failures, Problems, type Warn } from "../problems";
 import { type Document, isMapping, parseDocuments, validated } from "./documents";
 import { expand, isInternalTopic, type Script } from "./expand";
 import { isSqlFile, type SourceFile } from "./find-files";
@@ -16,9 +16,12 @@ export interface Declarations {
   readonly paused: readonly string[];
 }
 
-/** @throws ApplyError with the first problem of each document */
-export function readDeclarations(files: readonly SourceFile[], options: SecretSources & { warn: Warn }): Declarations {
-  const { warn } = options;
+/** @throws ApplyError with the first problem of each document. With `failures`, only a file that cannot be parsed is thrown. */
+export function readDeclarations(
+  files: readonly SourceFile[],
+  options: SecretSources & { warn: Warn; failures?: Failures | undefined },
+): Declarations {
+  const { warn, failures } = options;
   const problems = new Problems();
   const resources: Resource[] = [];
   const scripts: Script[] = [];
@@ -39,27 +42,31 @@ export function readDeclarations(files: readonly SourceFile[], options: SecretSo
   const clusters = new Set<unknown>();
   let count = scripts.length;
   for (const raw of documents) {
-    problems.attempt(() => {
+    try {
       const kind = kindOf(raw, warn);
-      if (kind === undefined) return;
+      if (kind === undefined) continue;
       count++;
       const document = validated(kind, raw);
       const { labels = {}, annotations = {} } = document.value.metadata;
       // A connector's label names its Connect cluster.
       if (kind !== "KafkaConnector" && labels["strimzi.io/cluster"]) clusters.add(labels["strimzi.io/cluster"]);
-      const isPaused =
-        String(annotations["strimzi.io/managed"]) === "false" ||
-        String(annotations["strimzi.io/pause-reconciliation"]) === "true";
+      const isExcluded = isPaused(annotations);
       const name = `${kind} ${document.value.metadata.name}`;
-      if (isPaused) paused.push(name);
+      if (isExcluded) paused.push(name);
       for (const each of expand(kind, document, { secrets, warn })) {
-        const isUnmanaged = isPaused || ("type" in each && each.type === "topic" && isInternalTopic(each.name));
+        const isUnmanaged = isExcluded || ("type" in each && each.type === "topic" && isInternalTopic(each.name));
         if (isUnmanaged)
-          warn(`${placeText(raw.at())}: skipped, because ${isPaused ? "of its annotation" : "the topic is internal"}`);
+          warn(
+            `${placeText(raw.at())}: skipped, because ${isExcluded ? "of its annotation" : "the topic is internal"}`,
+          );
         if ("type" in each) resources.push({ ...each, isUnmanaged, document: name });
         else scripts.push({ ...each, isUnmanaged, document: name });
       }
-    });
+    } catch (error) {
+      const subject = failures && subjectOf(raw.value);
+      if (subject) failures.add(error, subject);
+      else problems.add(error);
+    }
   }
   if (clusters.size > 1)
     warn(`the labels name several clusters (${[...clusters].join(", ")}), but all files apply to this one`);
@@ -72,8 +79,28 @@ export function readDeclarations(files: readonly SourceFile[], options: SecretSo
   return { resources: withoutDuplicates(resources), scripts, paused };
 }
 
-/** Equal declarations count once. */
-export function withoutDuplicates(resources: readonly Resource[]): Resource[] {
+/** What an invalid document probably declares, so that the resources which may depend on it can be skipped. */
+function subjectOf(value: unknown): ResourceName | undefined {
+  const { kind, metadata, spec } = isMapping(value) ? value : ({} as Record<string, unknown>);
+  const name = (isMapping(spec) && (spec.topicName ?? spec.subject)) || (isMapping(metadata) && metadata.name);
+  if (typeof name !== "string" || typeof kind !== "string" || !Object.hasOwn(KINDS, kind)) return undefined;
+  // A denial in it may limit the permissions that other documents grant.
+  if (/"deny"/i.test(JSON.stringify(spec ?? {}))) return { type: "acl", name: `deny in ${name}` };
+  return { type: kind === "KafkaQueue" ? "topic" : (kind.slice("Kafka".length).toLowerCase() as ResourceType), name };
+}
+
+export function isPaused(annotations: Readonly<Record<string, unknown>> = {}): boolean {
+  return (
+    String(annotations["strimzi.io/managed"]) === "false" ||
+    String(annotations["strimzi.io/pause-reconciliation"]) === "true"
+  );
+}
+
+/** Equal declarations count once. @throws ApplyError for different ones, unless there is `onConflict` */
+export function withoutDuplicates(
+  resources: readonly Resource[],
+  onConflict?: (later: Resource, first: Resource) => void,
+): Resource[] {
   const problems = new Problems();
   const unique = new Map<string, Resource>();
   const content = ({ fields, secret, initial, implied, isUnmanaged }: Resource) => [
@@ -89,12 +116,14 @@ export function withoutDuplicates(resources: readonly Resource[]): Resource[] {
     const first = unique.get(key);
     if (first === undefined) unique.set(key, resource);
     else if (first.name !== resource.name || !isDeepStrictEqual(content(first), content(resource))) {
-      problems.add(
-        errorAt(
-          resource.at,
-          `${keyOf(resource)} conflicts with ${keyOf(first)} at ${placeText(first.at)}; keep one of them`,
-        ),
-      );
+      if (onConflict) onConflict(resource, first);
+      else
+        problems.add(
+          errorAt(
+            resource.at,
+            `${keyOf(resource)} conflicts with ${keyOf(first)} at ${placeText(first.at)}; keep one of them`,
+          ),
+        );
     }
   }
   problems.throwIfAny();

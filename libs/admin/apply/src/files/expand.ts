@@ -17,7 +17,8 @@ export interface Script {
 }
 
 interface Context {
-  readonly secrets: Secrets;
+  readonly secrets: Pick<Secrets, "passwordOf">;
+  readonly issuesCertificates?: boolean;
   readonly warn: Warn;
 }
 
@@ -53,7 +54,7 @@ const expanders: Expanders = {
       : [{ type: "group", name: metadata.name, fields, at: at(), lines: linesOf(fields, at) }];
   },
 
-  KafkaUser({ value: { metadata, spec }, at }, { secrets, warn }) {
+  KafkaUser({ value: { metadata, spec }, at }, { secrets, warn, issuesCertificates }) {
     const { type = "", password } = spec.authentication ?? {};
     const user = type.startsWith("tls") ? `CN=${metadata.name}` : metadata.name;
     const resources = [
@@ -61,7 +62,7 @@ const expanders: Expanders = {
       ...aclsOf(`User:${user}`, spec.authorization?.acls ?? [], at.bind(null, "spec", "authorization", "acls")),
     ];
     const place = at("spec", "authentication", "password");
-    if (type === "tls")
+    if (type === "tls" && !issuesCertificates)
       warn(`${placeText(place)}: no certificate is issued; the client needs one with the subject ${user}`);
     if (!type.startsWith("scram")) {
       if (password) throw errorAt(place, `a user of the type ${type} has no password`);

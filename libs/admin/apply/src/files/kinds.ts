@@ -201,6 +201,7 @@ export const KINDS = {
   }),
 };
 
+export const RESOURCE_KINDS: readonly string[] = Object.keys(KINDS);
 export type Kind = keyof typeof KINDS;
 export type Manifest<K extends Kind> = Static<(typeof KINDS)[K]>;
 

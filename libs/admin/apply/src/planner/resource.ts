@@ -80,6 +80,8 @@ export interface Ownership extends ResourceName {
   readonly fingerprint?: string | undefined;
   /** The creation has begun, but is not confirmed, so a resource of this name may be somebody else's. */
   readonly isPending?: boolean | undefined;
+  /** The operator deletes the resource when its document is deleted. */
+  readonly allowsDeletion?: boolean | undefined;
 }
 
 export interface Difference {

@@ -1,0 +1,65 @@
+// Expands a document whose author is not trusted with the files and variables of this process, or with every name.
+import { type Document, validated } from "../files/documents";
+import { expand, isInternalTopic, type Script } from "../files/expand";
+import { type Kind, type Manifest, MOLDAU_API } from "../files/kinds";
+import type { Resource } from "../planner/resource";
+import type { Warn } from "../problems";
+import { namesUsedBy, type UsedName } from "./used-names";
+
+const CONSENTS = ["data-loss", "key-remap", "take-over", "deletion"];
+
+export interface Authentication {
+  readonly type: string;
+  readonly secretKeyRef?: { readonly name: string; readonly key: string } | undefined;
+}
+
+export interface LiveDocument {
+  readonly manifest: {
+    readonly kind: string;
+    readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
+    readonly spec: unknown;
+  };
+  /** It is meant for another cluster. What it has declared here earlier is left as it is. */
+  readonly isForeign?: boolean;
+  readonly consents: readonly string[];
+  /** Called for an admitted user before it is written. It stores the credentials, and resolves with the password. */
+  readonly provideCredentials: (authentication: Authentication) => Promise<string | undefined>;
+}
+
+export type Objection = (name: UsedName) => string | undefined;
+
+export const titleOf = ({ manifest }: LiveDocument): string => `${manifest.kind} ${manifest.metadata.name}`;
+
+export async function admit(
+  live: LiveDocument,
+  { objectionTo, warn }: { objectionTo: Objection; warn: Warn },
+): Promise<{ resources: Resource[]; scripts: Script[] }> {
+  const title = titleOf(live);
+  const kind = live.manifest.kind as Kind;
+  const unknown = live.consents.find((each) => !CONSENTS.includes(each));
+  if (unknown) throw new Error(`${unknown} cannot be allowed; use ${CONSENTS.join(", ")}`);
+  const value = { ...live.manifest, spec: live.manifest.spec ?? {}, apiVersion: MOLDAU_API };
+  const document = validated(kind, { value, at: () => ({ file: title, line: 1 }) });
+  const { name } = document.value.metadata;
+  const { authentication } = (document as Document<Manifest<"KafkaUser">>).value.spec;
+  const reference = authentication?.password?.valueFrom;
+  if ("file" in document.value.spec) throw new Error("spec.file is only for moldau apply; use spec.schema");
+  if (reference && !reference.secretKeyRef) throw new Error("the password must come from a secretKeyRef");
+
+  const parts = expand(kind, document, { secrets: { passwordOf: () => ({}) }, warn, issuesCertificates: true });
+  const resources = parts.flatMap((each) => ("type" in each ? { ...each, document: title } : []));
+  const scripts = parts.flatMap((each) => ("type" in each ? [] : { ...each, document: title }));
+  const names = resources.flatMap(namesUsedBy);
+  if (kind === "KafkaSql") names.push({ type: "sql", name });
+  if (kind === "KafkaUser")
+    names.push({ type: "user", name: authentication?.type.startsWith("tls") ? `CN=${name}` : name });
+  const objection = names.map(objectionTo).find(Boolean);
+  if (objection) throw new Error(objection);
+  if (resources.some((each) => each.type === "topic" && isInternalTopic(each.name)))
+    throw new Error("the topic is internal, and the cluster manages it");
+
+  const secret =
+    authentication &&
+    (await live.provideCredentials({ type: authentication.type, secretKeyRef: reference?.secretKeyRef }));
+  return { resources: resources.map((each) => (each.type === "user" ? { ...each, secret } : each)), scripts };
+}

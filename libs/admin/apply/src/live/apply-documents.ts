@@ -1,0 +1,179 @@
+// Applies all documents of one owner for a controller that repeats this. Each document succeeds or fails by itself.
+import { describeError } from "@moldau/admin-kit";
+import { connectTo, type LocalCluster } from "../apply-files";
+import type { Connection } from "../cluster/connection";
+import { concurrently } from "../cluster/driver";
+import { isPaused, withoutDuplicates } from "../files/declarations";
+import type { Script } from "../files/expand";
+import type { Plan } from "../planner/plan";
+import { type Change, isDrift, keyOf, type Ownership, type Resource, RESOURCE_TYPES } from "../planner/resource";
+import { ApplyError, Failures, type Warn } from "../problems";
+import { checkChanges, executeChanges, planChanges } from "../reconcile";
+import { resolveResources, type ResolveOptions } from "../resolve";
+import { admit, type LiveDocument, type Objection, titleOf } from "./admit";
+
+export interface LiveOptions extends Pick<ResolveOptions, "fingerprints"> {
+  readonly owner: string;
+  readonly objectionTo: Objection;
+  readonly consentRemedy: (consent: string) => string;
+  readonly onChange: (text: string) => void;
+}
+
+export interface DocumentOutcome {
+  readonly isPaused: boolean;
+  readonly allowsDeletion: boolean;
+  readonly problems: string[];
+  readonly warnings: string[];
+}
+
+interface Entry extends DocumentOutcome {
+  readonly document: LiveDocument;
+  resources: Resource[];
+  scripts: Script[];
+}
+
+interface Run extends LiveOptions {
+  /** By `titleOf`. */
+  readonly entries: ReadonlyMap<string, Entry>;
+  readonly connection: Connection;
+  readonly warn: Warn;
+}
+
+/** These end with their document. The others hold records or are needed to read them, and stay without the consent `deletion`. */
+const REVOKED_TYPES = ["user", "quota", "acl", "connector"];
+/** Messages about a declaration begin with its place, whose file is the document's title here. */
+const PLACE = /^(Kafka\w+ \S+):\d+: /;
+
+/** Of two conflicting documents, the earlier one wins. `problems` are those that belong to no document. */
+export async function applyDocuments(
+  documents: readonly LiveDocument[],
+  cluster: LocalCluster,
+  options: LiveOptions,
+): Promise<{ outcomes: DocumentOutcome[]; problems: string[] }> {
+  const outcomes = documents.map((document): Entry => ({
+    document,
+    allowsDeletion: document.consents.includes("deletion"),
+    isPaused: document.isForeign === true || isPaused(document.manifest.metadata.annotations),
+    ...{ problems: [], warnings: [], resources: [], scripts: [] },
+  }));
+  const entries = new Map(outcomes.map((entry) => [titleOf(entry.document), entry]));
+  const problems: string[] = [];
+  const warn: Warn = (text) => {
+    const lines = entries.get(PLACE.exec(text)?.[1] ?? "")?.warnings ?? problems;
+    if (!lines.includes(text.replace(PLACE, ""))) lines.push(text.replace(PLACE, ""));
+  };
+  const connection = connectTo(cluster, warn);
+  const run: Run = { ...options, entries, connection, warn };
+  try {
+    const ownerships = await connection.ownerships.read();
+    const declared = await declare(run);
+    const paused = [...entries].flatMap(([title, entry]) => (isActive(entry) ? [] : title));
+    const failures = new Failures();
+    const plan = await planChanges(declared, connection, { ...run, paused, failures, prune: true, takeOver: true });
+
+    const writes = plan.changes.filter((change) => change.declared);
+    for (const change of writes) requireConsents(run, change, ownerships.get(keyOf(change)), failures);
+    await execute(run, { ...plan, changes: writes }, failures);
+    for (const entry of outcomes.filter(isActive))
+      for (const resource of entry.resources) for (const line of failures.linesOf(resource)) fail(entry, line);
+    for (const record of ownerships.values())
+      if (!entries.has(record.document ?? "")) problems.push(...failures.linesOf(record));
+
+    // Each type is removed separately, so that no other failure delays the revocation of a permission.
+    for (const type of RESOURCE_TYPES.toReversed()) {
+      const changes = plan.changes.filter(
+        (change) => change.type === type && mayRemove(run, change, ownerships.get(keyOf(change))),
+      );
+      const failed = new Failures();
+      await execute(run, { ...plan, changes }, failed);
+      problems.push(...changes.flatMap((change) => failed.linesOf(change)));
+    }
+    await recordConsents(run, declared);
+    return { outcomes, problems };
+  } finally {
+    await connection.close();
+  }
+}
+
+const isActive = ({ isPaused, problems }: Entry) => !isPaused && problems.length === 0;
+const fail = (entry: Entry, error: unknown) => void entry.problems.push(describeError(error).replace(PLACE, ""));
+
+async function declare(run: Run): Promise<Resource[]> {
+  const { connection, entries } = run;
+  const active = () => [...entries.values()].filter(isActive);
+  await concurrently(active(), async (entry) => {
+    try {
+      const { resources, scripts } = await admit(entry.document, run);
+      entry.scripts = scripts;
+      entry.resources = [...resources, ...(await connection.drivers.sql.parse(scripts))];
+    } catch (error) {
+      fail(entry, error);
+    }
+  });
+  const unique = () =>
+    withoutDuplicates(
+      active().flatMap(({ resources }) => resources),
+      (later, first) => fail(entries.get(later.document!)!, `${keyOf(later)} conflicts with ${first.document}`),
+    );
+  unique();
+  const resolve = () =>
+    resolveResources(
+      {
+        resources: unique().filter(({ type }) => type !== "sql"),
+        scripts: active().flatMap(({ scripts }) => scripts),
+        paused: [],
+      },
+      connection,
+      run,
+    );
+  return resolve().catch((error: unknown) => {
+    // The SQL server examines all statements together.
+    for (const entry of active()) if (entry.scripts.length > 0) fail(entry, error);
+    return resolve();
+  });
+}
+
+function requireConsents(run: Run, change: Change, record: Ownership | undefined, failures: Failures): void {
+  const { consents } = run.entries.get(change.declared!.document!)!.document;
+  const needed: { consent: string; reason: string }[] = [...change.risks];
+  if (record && change.observed && record.owner !== run.owner)
+    needed.push({ consent: "take-over", reason: `it belongs to the owner ${record.owner}` });
+  for (const { consent, reason } of needed)
+    if (!consents.includes(consent)) failures.add(`${reason}; ${run.consentRemedy(consent)}`, change);
+}
+
+function mayRemove({ entries }: Run, change: Change, record: Ownership | undefined): boolean {
+  if (change.declared || !record) return false;
+  if (change.action === "forget") return true;
+  const entry = entries.get(record.document ?? "");
+  // The part of the document that has failed may be the replacement of this one.
+  if (entry && !isActive(entry)) return change.type === "acl" && change.name.startsWith("allow");
+  if (REVOKED_TYPES.includes(change.type)) return true;
+  if (!entry) return record.allowsDeletion === true;
+  if (entry.allowsDeletion) return true;
+  entry.warnings.push(`${keyOf(change)} is no longer declared, and is kept`);
+  return false;
+}
+
+async function execute({ connection, warn, onChange }: Run, plan: Plan, failures: Failures): Promise<void> {
+  await checkChanges(plan, connection, ["data-loss", "key-remap"], failures);
+  const onDone = (change: Change) => isDrift(change) && onChange(`${change.action}d ${keyOf(change)}`);
+  await executeChanges(plan, connection, { warn, failures, onDone }).catch((error: unknown) => {
+    if (!(error instanceof ApplyError)) throw error;
+  });
+}
+
+/** The consent has to outlive its document. A document that is paused or has failed gives none. */
+async function recordConsents(
+  { connection: { ownerships }, entries, owner }: Run,
+  declared: readonly Resource[],
+): Promise<void> {
+  const keys = new Set(declared.map(keyOf));
+  await concurrently([...(await ownerships.read())], async ([key, record]) => {
+    const entry = record.owner === owner && entries.get(record.document ?? "");
+    if (!entry) return;
+    const isAllowed = keys.has(key) && isActive(entry) && entry.allowsDeletion;
+    if (isAllowed !== (record.allowsDeletion ?? false))
+      await ownerships.write(key, { ...record, allowsDeletion: isAllowed });
+  });
+}
