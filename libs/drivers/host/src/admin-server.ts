@@ -10,11 +10,12 @@ import { type FinishedSpan, type SpanQuery, spanQueryOf } from "@moldau/telemetr
 import { type ConsoleMount, isForConsole } from "./console/mount-console";
 import { adminAccess } from "./protection/admin-access";
 import { isLoopback } from "./protection/decide";
+import type { ReadinessQuery } from "./role";
 
 /** What the admin port serves: the state of a process, or of all processes of a local cluster. */
 export interface AdminSource {
   /** Empty when clients can be served; otherwise one line per reason. */
-  notReady(): Promise<string[]> | string[];
+  notReady(query?: ReadinessQuery): Promise<string[]> | string[];
   /** Prometheus exposition text. */
   metrics(): Promise<string>;
   /** The last spans, for `moldau trace`. */
@@ -83,7 +84,7 @@ export async function startAdminServer(options: {
         case "/livez":
           return answer(200, "ok\n");
         case "/readyz": {
-          const reasons = await options.source.notReady();
+          const reasons = await options.source.notReady({ inSync: new URLSearchParams(query).has("in-sync") });
           return reasons.length === 0 ? answer(200, "ok\n") : answer(503, `${reasons.join("\n")}\n`);
         }
         case "/metrics":

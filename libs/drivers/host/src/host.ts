@@ -30,7 +30,7 @@ import { findHostName } from "./registration/host-name";
 import { lostNodes } from "./registration/lost-nodes";
 import { nodeService } from "./node-service";
 import { controllersOf, isEveryAddress, parseListeners } from "./parse-listeners";
-import type { Environment, Role, RoleContext, RunningRole } from "./role";
+import type { ReadinessQuery, Environment, Role, RoleContext, RunningRole } from "./role";
 import { type ClusterSecurity, openClusterSecurity } from "./protection/cluster-security";
 import { SharedPort } from "./shared-port";
 import { StoredSettingsReport } from "./stored-settings-report";
@@ -59,7 +59,7 @@ export interface HostOptions {
 /** The running roles of a process. */
 export interface RunningHost {
   /** Empty when every role can serve; otherwise one line per reason. */
-  notReady(): string[];
+  notReady(query?: ReadinessQuery): string[];
   /** How the connections of the first node to other processes are protected. */
   readonly security: ClusterSecurity;
   /** `host:port` of each address for Kafka clients, ordered by node. */
@@ -199,11 +199,11 @@ class Host implements RunningHost {
     this.view.facts.startDepositing();
   }
 
-  notReady(): string[] {
+  notReady(query?: ReadinessQuery): string[] {
     // A load balancer that asks must not send new clients while the old ones leave.
     if (this.stopping !== undefined) return ["stopping"];
     return this.started.flatMap(({ role, name, nodeId }) =>
-      role.notReady().map((reason) => `${name} ${nodeId}: ${reason}`),
+      role.notReady(query).map((reason) => `${name} ${nodeId}: ${reason}`),
     );
   }
 

@@ -58,9 +58,14 @@ export interface Role {
   start(context: RoleContext): Promise<RunningRole>;
 }
 
+export interface ReadinessQuery {
+  /** `/readyz?in-sync`: a broker is also unready while it has fallen behind. */
+  readonly inSync?: boolean;
+}
+
 export interface RunningRole {
   /** Empty when the role can serve; otherwise what it waits for, in words ("no active controller yet"). */
-  notReady(): string[];
+  notReady(query?: ReadinessQuery): string[];
   /** `host:port` of the addresses for Kafka clients, bootstrap first. Only gateways have them. */
   kafkaAddresses?(): string[];
   /** First part of a clean stop: moves leaders away and accepts nothing new. */

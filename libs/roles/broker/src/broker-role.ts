@@ -150,13 +150,13 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
 
   const gate = isrGate(context, parts);
   return {
-    notReady() {
+    notReady(query) {
       const reasons = [
         ...(observer.caughtUp ? [] : ["waiting for the cluster's metadata"]),
         ...registration.notReady(),
         ...(partitions.openingCount > 0 ? [`opening ${partitions.openingCount} partitions`] : []),
       ];
-      return reasons.length > 0 ? reasons : gate.notReady();
+      return reasons.length > 0 ? reasons : gate.notReady(query);
     },
     async drain() {
       tiering.noteShutdown();

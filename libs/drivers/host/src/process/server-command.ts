@@ -145,7 +145,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
               },
             }),
           source: {
-            notReady: () => host.notReady(),
+            notReady: (query) => host.notReady(query),
             metrics: () => telemetry.metrics.render(),
             traces: (query) => host.traces(query),
           },

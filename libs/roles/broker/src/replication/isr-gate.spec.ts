@@ -50,3 +50,15 @@ it("gives up after its limit with one warning, and does not wait at all with 0",
   expect(world.warnings).toEqual([expect.stringContaining("orders-0")]);
   expect(setUp(0, [{}]).gate.notReady()).toEqual([]);
 });
+
+it.each([
+  ["another follower keeps up", [{ replicas: [1, 2, 3], isr: [2, 3] }, { isr: [1, 2] }], 1],
+  ["it is behind two leaders", [{}, { replicas: [1, 3], leader: 3, isr: [3] }], 1],
+  ["one leader has lost all followers", [{ replicas: [1, 2, 3] }, {}], 0],
+])("with inSync, judges a later lag when %s", (_name, later, reasons) => {
+  const { world, gate } = setUp(-1, [{ isr: [1, 2] }, { isr: [1, 2] }]);
+  expect(gate.notReady({ inSync: true })).toEqual([]);
+  world.partitions = later;
+  expect(gate.notReady()).toEqual([]);
+  expect(gate.notReady({ inSync: true })).toHaveLength(reasons);
+});

@@ -16,42 +16,49 @@ export interface IsrGateOptions {
 
 /**
  * Keeps a broker unready after its start until its own replicas are in sync, so that a rolling restart can stop the next broker
- * without knowing the cluster. Once open it stays open: the trouble of one broker must not make the others unready.
+ * without knowing the cluster. With `inSync`, it closes again while the broker has fallen behind by its own fault,
+ * so that a disruption budget counts it. The trouble of one broker must not make the others unready.
  */
 export class IsrGate {
-  #isOpen: boolean;
-  #sinceMs: number | undefined;
+  #hasOpened = false;
+  #lag: { readonly sinceMs: number; isReported: boolean } | undefined;
 
-  constructor(private readonly options: IsrGateOptions) {
-    this.#isOpen = options.timeoutMs === 0;
-  }
+  constructor(private readonly options: IsrGateOptions) {}
 
   /** To be asked when the broker is otherwise ready; the time limit begins with the first question. */
-  notReady(): string[] {
-    if (this.#isOpen) return [];
+  notReady({ inSync = false } = {}): string[] {
     const { clock, timeoutMs, warn } = this.options;
+    if (timeoutMs === 0 || (this.#hasOpened && !inSync)) return [];
     const image = this.options.image();
     if (image === undefined) return ["waiting for its own registration in the metadata"];
-    this.#sinceMs ??= clock.monotonicMs();
     const behind = this.#behind(image);
-    if (behind.length > 0) {
+    if (behind.length === 0) this.#lag = undefined;
+    else {
+      const lag = (this.#lag ??= { sinceMs: clock.monotonicMs(), isReported: false });
       const reason = `${behind.length} of its replicas are not in sync yet, the first is ${behind[0]}`;
-      if (timeoutMs < 0 || clock.monotonicMs() - this.#sinceMs < timeoutMs) return [reason];
-      warn(`ready after moldau.ready.isr.timeout.ms although ${reason}`);
+      if (timeoutMs < 0 || clock.monotonicMs() - lag.sinceMs < timeoutMs) return [reason];
+      if (!lag.isReported) warn(`ready after moldau.ready.isr.timeout.ms although ${reason}`);
+      lag.isReported = true;
     }
-    this.#isOpen = true;
+    this.#hasOpened = true;
     return [];
   }
 
   #behind(image: Pick<MetadataImage, "partition">): string[] {
     const { nodeId } = this.options;
     const names: string[] = [];
+    const leaders = new Set<NodeId>();
+    let othersKeepUp = false;
     for (const replica of this.options.replicas()) {
       const state = image.partition(replica.topicId, replica.partition);
       // Without a leader there is nothing to catch up with, and no partition depends on a replica that a reassignment still copies.
       if (state === undefined || state.leader < 0 || state.adding.includes(nodeId)) continue;
-      if (state.replicas.includes(nodeId) && !state.isr.includes(nodeId)) names.push(replica.name);
+      if (!state.replicas.includes(nodeId) || state.isr.includes(nodeId)) continue;
+      names.push(replica.name);
+      leaders.add(state.leader);
+      othersKeepUp ||= state.isr.length > 1;
     }
-    return names;
+    // A single leader that has lost all its followers is more likely to be at fault than they are.
+    return !this.#hasOpened || othersKeepUp || leaders.size > 1 ? names : [];
   }
 }
