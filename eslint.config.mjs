@@ -124,7 +124,7 @@ export default tseslint.config(
   },
   {
     // Cores decide: no I/O, clock, randomness or waiting. The compiler (no node types) and these rules say so.
-    files: pure.map((path) => `${path}/src/**/*.ts`),
+    files: [...pure.map((path) => `${path}/src/**/*.ts`), "apps/operator/src/core/*.ts"],
     ignores: ["**/*.spec.ts", "**/testing/**"],
     rules: {
       "no-restricted-imports": ["error", { patterns: ["node:*", "@grpc/*", "pino", "@opentelemetry/*"] }],

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: moldau
-description: A Kafka-compatible event streaming cluster, with a StatefulSet for each role and no operator
+description: A Kafka-compatible event streaming cluster, with a StatefulSet for each role and an optional operator
 type: application
 version: 0.5.0
 appVersion: 0.5.0

@@ -24,12 +24,42 @@ config: {}
 security:
   # Enables TLS, authentication and ACLs for clients, and mutual TLS between nodes. Cannot change after installation.
   enabled: true
-  # Either cert-manager, or secrets to use existing Secrets, for example from `moldau cert kubernetes`.
+  # Who issues the certificates: cert-manager, operator, or secrets for existing Secrets, as from `moldau cert kubernetes`.
   certificates: cert-manager
   # An issuer that signs only for this cluster, as {name, kind}. Default: the chart creates a certificate authority (CA).
   issuerRef: {}
   # A Secret with the `password` and `client.properties` of the user admin. Default: the chart creates one.
   adminSecret: ""
+  # Adds a listener at port 10092 for the KafkaUsers of the type tls. It needs the operator, which issues their certificates.
+  clientCertificates: false
+
+# A Job validates the configuration and decommissions surplus brokers before each upgrade and rollback.
+upgradeCheck:
+  enabled: true
+
+# See docs/operator.md.
+operator:
+  enabled: false
+  cpu: 100m
+  memory: 512Mi
+  # The namespaces whose KafkaTopics, KafkaUsers and other resources are applied, and the names that each may use. For example:
+  #   namespaces:
+  #     shop: { prefixes: [shop-] }
+  #     platform: { prefixes: [""], connectors: true, sql: true }
+  namespaces: {}
+  # Whether the chart installs the CustomResourceDefinitions that are missing.
+  installCrds: true
+  # How long an outdated pod that runs, but is not ready, gets to recover before it is restarted.
+  patienceSeconds: 300
+  # The interval at which certificates and unchanged resources are checked.
+  resyncSeconds: 60
+  # NetworkPolicy egress rules with which the operator reaches the Kubernetes API.
+  egress:
+    - ports: [{ port: 443 }, { port: 6443 }, { port: 8443 }]
+
+tracing:
+  # An OTLP/HTTP collector for all roles and services, such as http://collector.monitoring:4318. The network policy allows its port.
+  endpoint: ""
 
 # Access for clients outside Kubernetes.
 external:
@@ -128,7 +158,7 @@ broker:
     # An upgrade with a larger size expands the volumes.
     size: 100Gi
     className: ""
-    # With `helm template` or Argo CD, set this to the size at installation when you raise `size`.
+    # With `helm template` or Argo CD but no operator, set this to the size at installation when you raise `size`.
     initialSize: ""
   config: {}
 
@@ -199,6 +229,8 @@ sql:
   preStopSeconds: 5
   # A Secret with the `client.properties` of the user that runs the queries. Default: the user admin.
   clientSecret: ""
+  # With a size, such as {size: 20Gi}, the state of queries is on a volume, and a restart need not read whole changelogs.
+  storage: {}
   # Keys of docs/sql/server.md.
   config: {}
 

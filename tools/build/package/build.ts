@@ -190,6 +190,7 @@ async function main(): Promise<void> {
     ...bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs", {
       plugins: [sharedClient],
     }),
+    bundleTogether({ operator: "apps/operator/src/main.ts" }, ".cjs", { plugins: [sharedClient] }),
     ...bundleSources(libraries, ".js", embedded),
     ...bundleSources(Object.fromEntries(lateOnly.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
       apart: [],
@@ -200,6 +201,9 @@ async function main(): Promise<void> {
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
   ]);
+  // The operator is not part of the package. The image puts it back beside the bundles that it loads.
+  copyFileSync(join(draft, "operator.cjs"), join(root, "deploy/image/operator.cjs"));
+  rmSync(join(draft, "operator.cjs"));
   writeFileSync(join(draft, "serdes.cjs"), 'module.exports = require("./serdes.js");\n');
   for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
   for (const [name, source] of Object.entries(libraries)) {

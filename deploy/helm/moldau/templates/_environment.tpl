@@ -16,6 +16,9 @@
 {{- if has $role (list "broker" "gateway") }}
 - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
 {{- end }}
+{{- with ($.Values.tracing).endpoint }}
+- { name: OTEL_EXPORTER_OTLP_ENDPOINT, value: {{ quote . }} }
+{{- end }}
 {{- if include "moldau.usesBucket" . }}
 {{- include "moldau.bucketVariables" . }}
 {{- end }}

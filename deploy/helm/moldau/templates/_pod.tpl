@@ -19,6 +19,9 @@ internal-tls: { secret: { secretName: {{ $name }}-internal-tls, items: [{ key: c
 users: { secret: { secretName: {{ include "moldau.adminSecret" $ }}, items: [{ key: password, path: admin }] } }
 {{- else if eq $role "gateway" }}
 internal-tls: { secret: { secretName: {{ $name }}-internal-tls } }
+{{- if $.Values.security.clientCertificates }}
+clients-ca: { secret: { secretName: {{ $name }}-clients-ca, items: [{ key: tls.crt, path: ca.crt }] } }
+{{- end }}
 {{- if include "moldau.isExternal" $ }}
 external-tls: { secret: { secretName: {{ $.Values.external.tlsSecret | default (print $name "-external-tls") }} } }
 {{- end }}
@@ -90,7 +93,7 @@ terminationMessagePolicy: FallbackToLogsOnError
 {{- end }}
 {{- $_ := set $own "securityContext" $context }}
 {{- end -}}
-automountServiceAccountToken: false
+automountServiceAccountToken: {{ $own.usesApi | default false }}
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ $own.gracePeriodSeconds }}
 {{- range $key := list "securityContext" "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName" }}
@@ -191,7 +194,7 @@ spec:
         timeoutSeconds: 10
         failureThreshold: 6
       readinessProbe:
-        httpGet: { path: /readyz, {{ $probe }} }
+        httpGet: { path: "/readyz{{ if eq $role "broker" }}?in-sync{{ end }}", {{ $probe }} }
         periodSeconds: 2
         timeoutSeconds: 5
         failureThreshold: 5

@@ -46,6 +46,13 @@ moldau.advertise: ports
 {{- if $secure }}
 listener.name.internal.ssl.keystore.location: /etc/moldau/internal-tls
 {{- end }}
+{{- if $.Values.security.clientCertificates }}
+{{- $listeners = append $listeners (print "MUTUAL://:" (include "moldau.port" "mutual")) }}
+{{- $advertised = append $advertised (print "MUTUAL://" (include "moldau.mutualTlsBootstrap" $)) }}
+listener.name.mutual.ssl.keystore.location: /etc/moldau/internal-tls
+listener.name.mutual.ssl.truststore.location: /etc/moldau/clients-ca/ca.crt
+listener.name.mutual.ssl.client.auth: required
+{{- end }}
 {{- if include "moldau.isExternal" $ }}
 {{- $listeners = append $listeners (print "EXTERNAL://:" (include "moldau.port" "external")) }}
 {{- $advertised = append $advertised (print "EXTERNAL://" $.Values.external.host ":" (include "moldau.externalPort" $)) }}
@@ -88,7 +95,7 @@ moldau.ready.isr.timeout.ms: {{ max -1 (mul 1000 $.Values.broker.inSyncTimeoutSe
 {{- end }}
 {{- if eq $role "gateway" }}
 {{- $protocol := ternary "SASL_SSL" "PLAINTEXT" $.Values.security.enabled }}
-listener.security.protocol.map: INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }}
+listener.security.protocol.map: INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }}{{ if $.Values.security.clientCertificates }},MUTUAL:SSL{{ end }}
 broker.rack: ${env:ZONE}
 {{- with and (include "moldau.isExternal" $) $.Values.external.proxyProtocolFrom }}
 moldau.proxy.protocol.addresses: {{ join "," . | quote }}
@@ -123,6 +130,12 @@ ssl.allow.san.changes: true
 {{- end }}
 {{- if and $isSql $.Values.registry.enabled }}
 ksql.schema.registry.url: {{ include "moldau.url" (list $ "registry") }}
+{{- end }}
+{{- if and $isSql $.Values.connect.enabled }}
+ksql.connect.url: {{ include "moldau.url" (list $ "connect") }}
+{{- end }}
+{{- if and $isSql $.Values.sql.storage }}
+ksql.streams.state.dir: /var/lib/moldau/sql
 {{- end }}
 {{- if not $isSql }}
 group.id: moldau-connect

@@ -24,6 +24,9 @@ metadata: {{- include "moldau.metadata" (list $ "apply") | nindent 2 }}
   annotations:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation
+    {{- if (.Values.operator).enabled }}
+    argocd.argoproj.io/hook: PostSync
+    {{- end }}
 spec:
   {{- /* Without --wait, the hook starts before the cluster is ready. */}}
   backoffLimit: 6

@@ -10,6 +10,23 @@
 {{- if and $security.enabled (eq $security.certificates "cert-manager") (not (.Capabilities.APIVersions.Has "cert-manager.io/v1")) }}
 {{- fail (printf "cert-manager is not installed. Install it, or run `moldau cert kubernetes %s -n %s | kubectl apply -f -` and set security.certificates=secrets. With helm template, add --api-versions cert-manager.io/v1" .Release.Name .Release.Namespace) }}
 {{- end }}
+{{- if and $security.enabled (eq $security.certificates "operator") (not (.Values.operator).enabled) }}
+{{- fail "security.certificates=operator needs operator.enabled; to keep the certificates without it, set security.certificates=secrets" }}
+{{- end }}
+{{- if and $security.clientCertificates (not (and $security.enabled (.Values.operator).enabled)) }}
+{{- fail "security.clientCertificates needs security.enabled and operator.enabled" }}
+{{- end }}
+{{- $granted := dict "dlq." "dead letters" }}
+{{- range $namespace, $grant := (.Values.operator).namespaces }}
+{{- range $prefix := compact $grant.prefixes }}
+{{- range $other, $owner := $granted }}
+{{- if and (ne $owner $namespace) (or (hasPrefix $other $prefix) (hasPrefix $prefix $other)) }}
+{{- fail (printf "operator.namespaces: the prefix %s of %s overlaps the prefix %s of %s" $prefix $namespace $other $owner) }}
+{{- end }}
+{{- end }}
+{{- $_ := set $granted $prefix $namespace }}
+{{- end }}
+{{- end }}
 {{- if and (ne $external.type "None") (not $external.host) }}
 {{- fail "external.host is not set: give the name or address that clients outside connect to" }}
 {{- end }}

@@ -13,31 +13,46 @@ resources:
 {{- mulf (regexFind "^[0-9.]+" . | float64) (get $units (regexFind "[a-zA-Z]*$" .)) | int64 }}
 {{- end }}
 
-{{- /* The chart makes the claims that the StatefulSets look for, so that an upgrade can enlarge them. */}}
-{{- range $role := list "controller" "broker" }}
+{{/* Kubernetes rejects changes of a StatefulSet's claim template, so it keeps its first size. */}}
+{{- define "moldau.templateSize" -}}
+{{- $ := first . }}
+{{- $storage := (get $.Values (last .)).storage }}
+{{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $.Release.Name "-" (include "moldau.setSuffix" .)) }}
+{{- (first .spec.volumeClaimTemplates).spec.resources.requests.storage }}
+{{- else }}
+{{- $storage.initialSize | default $storage.size | required (print (last .) ".storage needs a size") }}
+{{- end }}
+{{- end }}
+
+{{- /* Without the operator, the chart creates the claims that the StatefulSets look for, so that an upgrade can enlarge them. */}}
+{{- $rendersClaims := not (.Values.operator).enabled }}
+{{- range $role := include "moldau.roles" . | fromJsonArray }}
 {{- $own := get $.Values $role }}
-{{- range until (int $own.replicas) }}
+{{- range until (empty $own.storage | ternary 0 (int $own.replicas)) }}
+{{- $name := printf "data-%s-%s-%d" $.Release.Name (include "moldau.setSuffix" (list $ $role)) . }}
 {{- /* Kubernetes rejects these changes of a claim, but Helm would roll the pods all the same. */}}
-{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%s-%d" $.Release.Name $role .) }}
+{{- with lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $name }}
 {{- $requested := toString .spec.resources.requests.storage }}
 {{- $wanted := include "moldau.bytes" $own.storage.size | int64 }}
 {{- $capacity := dig "status" "capacity" "storage" $requested . | toString | include "moldau.bytes" | int64 }}
 {{- /* A request may be lowered as long as it stays above the volume's capacity, to recover from a failed expansion. */}}
-{{- if and (lt $wanted (include "moldau.bytes" $requested | int64)) (le $wanted $capacity) }}
+{{- if and $rendersClaims (lt $wanted (include "moldau.bytes" $requested | int64)) (le $wanted $capacity) }}
 {{- fail (printf "%s.storage.size must be at least %s: the claim %s cannot shrink" $role $requested .metadata.name) }}
 {{- end }}
 {{- if and $own.storage.className .spec.storageClassName (ne $own.storage.className .spec.storageClassName) }}
 {{- fail (printf "%s.storage.className must stay %s: the class of the claim %s cannot change" $role .spec.storageClassName .metadata.name) }}
 {{- end }}
 {{- end }}
+{{- if $rendersClaims }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
-  name: data-{{ $.Release.Name }}-{{ $role }}-{{ . }}
+  name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "moldau.roleLabels" (list $ $role) | nindent 4 }}
   annotations: {{- include "moldau.keep" $ | nindent 4 }}
 spec: {{- include "moldau.claim" $own.storage | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -29,6 +29,9 @@ spec:
         - namespaceSelector:
             matchLabels: { kubernetes.io/metadata.name: openshift-dns }
     {{- end }}
+    {{- with (.Values.tracing).endpoint }}
+    - ports: [{ port: {{ regexFind ":[0-9]+$" (urlParse .).host | trimPrefix ":" | default (hasPrefix "https" . | ternary 443 80) }} }]
+    {{- end }}
     {{- with .Values.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -62,6 +65,10 @@ spec:
   ingress:
     - ports: [{ port: {{ $layout.ports.internal }}, endPort: {{ add $layout.ports.internal $layout.span }} }]
       {{- include "moldau.clients" . }}
+    {{- if .Values.security.clientCertificates }}
+    - ports: [{ port: {{ $layout.ports.mutual }}, endPort: {{ add $layout.ports.mutual $layout.span }} }]
+      {{- include "moldau.clients" . }}
+    {{- end }}
     {{- if include "moldau.isExternal" $ }}
     - ports: [{ port: {{ $layout.ports.external }}, endPort: {{ add $layout.ports.external $layout.span }} }]
     {{- end }}

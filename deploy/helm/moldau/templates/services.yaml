@@ -7,7 +7,7 @@
 {{- end }}
 {{- end }}
 {{- range $ids }}
-- { name: {{ if . }}node-{{ . }}{{ else }}bootstrap{{ end }}, port: {{ add $.port . }}, targetPort: {{ add $.target . }}{{ if $.isNodePort }}, nodePort: {{ add $.port . }}{{ end }} }
+- { name: {{ $.prefix | default "" }}{{ if . }}node-{{ . }}{{ else }}bootstrap{{ end }}, port: {{ add $.port . }}, targetPort: {{ add $.target . }}{{ if $.isNodePort }}, nodePort: {{ add $.port . }}{{ end }} }
 {{- end }}
 {{- end }}
 
@@ -30,6 +30,10 @@ spec:
   selector: {{- include "moldau.roleLabels" (list $ "gateway") | nindent 4 }}
   {{- include "moldau.trafficDistribution" . }}
   ports: {{- include "moldau.portPerNode" (dict "Values" .Values "port" $internal "target" $internal) | trim | nindent 4 }}
+    {{- if .Values.security.clientCertificates }}
+    {{- $mutual := include "moldau.port" "mutual" }}
+    {{- include "moldau.portPerNode" (dict "Values" .Values "port" $mutual "target" $mutual "prefix" "mutual-") | trim | nindent 4 }}
+    {{- end }}
 {{- end }}
 
 {{- /* Each voter has an address that outlives its pod. With the pods' own names, a quick roll could outrun the caches of DNS. */}}

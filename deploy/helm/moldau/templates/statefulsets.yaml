@@ -4,27 +4,27 @@
 {{- $role := last . }}
 {{- $component := include "moldau.component" . }}
 {{- $own := get $.Values $role }}
+{{- $suffix := include "moldau.setSuffix" . }}
+{{- /* Without this field, Kubernetes would reset the count to one, so it repeats the autoscaler's count. */}}
+{{- $replicas := $own.replicas }}
+{{- with and ($own.autoscaling).enabled (lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $.Release.Name "-" $suffix)) }}
+{{- $replicas = .spec.replicas | default $replicas }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "moldau.metadata" (list $ $component) | nindent 2 }}
+metadata: {{- include "moldau.metadata" (list $ $suffix) | nindent 2 }}
 spec:
-  {{- if not ($own.autoscaling).enabled }}
-  replicas: {{ $own.replicas }}
-  {{- end }}
+  replicas: {{ $replicas }}
   serviceName: {{ $.Release.Name }}-{{ $component }}-pods
   {{- /* Pods start together, since none is ready without a quorum. They still roll one at a time. */}}
   podManagementPolicy: Parallel
-  updateStrategy: { type: RollingUpdate }
+  updateStrategy: { type: {{ if and ($.Values.operator).enabled (has $role (list "controller" "broker")) }}OnDelete{{ else }}RollingUpdate{{ end }} }
   selector:
     matchLabels: {{- include "moldau.roleLabels" (list $ $role) | nindent 6 }}
   template: {{- include "moldau.pod" (list $ $role) | nindent 4 }}
   {{- with $own.storage }}
-  {{- /* Kubernetes refuses changes here, so this keeps its first size, and claims.yaml has the current one. */}}
-  {{- $size := .initialSize | default .size }}
-  {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $.Release.Name "-" $role) }}
-  {{- $size = (first .spec.volumeClaimTemplates).spec.resources.requests.storage }}
-  {{- end }}
+  {{- $size := include "moldau.templateSize" (list $ $role) }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
@@ -44,6 +44,7 @@ kind: PodDisruptionBudget
 metadata: {{- include "moldau.metadata" (list $ $component) | nindent 2 }}
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "moldau.roleLabels" (list $ $role) | nindent 6 }}
 {{- end }}

@@ -11,7 +11,7 @@ import {
 import { isIP } from "node:net";
 import { promisify } from "node:util";
 import { der, derOid, TAG } from "./der";
-import { certificateFields, derName } from "./distinguished-name";
+import { certificateFields, derName, distinguishedName } from "./distinguished-name";
 import { addressBytes } from "./address-bytes";
 import { TlsError } from "./tls-error";
 
@@ -44,6 +44,18 @@ export async function createAuthority(name: string, days = 3650): Promise<Certif
   const { publicKey, key } = await newKey();
   const request = { subject: name, days, isAuthority: true };
   return { certificate: signed(request, publicKey, { key, certificate: undefined }), key: pemOf(key) };
+}
+
+/** Signs a root CA again with the same name and key, so that the certificates which it has issued stay valid. */
+export function renewAuthority({ certificate, key }: CertificateAndKey, days = 3650): CertificateAndKey {
+  const former = new X509Certificate(certificate);
+  if (!former.verify(former.publicKey))
+    throw new TlsError(`${former.subject} is not a root CA; renew it with its issuer`);
+  const request = { subject: distinguishedName(former.raw), days, isAuthority: true };
+  return {
+    certificate: signed(request, former.publicKey, { key: createPrivateKey(key), certificate: undefined }),
+    key,
+  };
 }
 
 /** Makes a key, and a certificate for it that serves for servers and clients. Rejects with a TlsError. */

@@ -4,6 +4,7 @@ export {
   certifyKey,
   createAuthority,
   issueCertificate,
+  renewAuthority,
 } from "./authority";
 export { Credentials, type CredentialsOptions } from "./credentials";
 export { type PemCredentials, pemOf } from "./secure-context";

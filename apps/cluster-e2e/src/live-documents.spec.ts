@@ -1,0 +1,78 @@
+import { applyDocuments, type LiveDocument } from "@moldau/apply";
+import { type Admin, createAdmin } from "@moldau/client";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+let cluster: TestCluster;
+let admin: Admin;
+beforeAll(async () => {
+  cluster = await startCluster({ direct: true });
+  admin = createAdmin({ bootstrap: cluster.bootstrap });
+});
+afterAll(async () => {
+  await admin.close();
+  await cluster.stop();
+});
+
+function document(title: string, spec: object = {}, ...consents: string[]): LiveDocument {
+  const [kind, name] = title.split(" ") as [string, string];
+  return { manifest: { kind, metadata: { name }, spec }, consents, provideCredentials: async () => "secret" };
+}
+
+async function apply(owner: string, ...documents: LiveDocument[]) {
+  const changes: string[] = [];
+  const { outcomes, problems } = await applyDocuments(
+    documents,
+    { client: { bootstrap: cluster.bootstrap }, urls: {}, remedy: () => "" },
+    {
+      owner,
+      objectionTo: ({ name }) => (name.includes("foreign") ? "not granted" : undefined),
+      consentRemedy: (consent) => `allow ${consent}`,
+      onChange: (text) => changes.push(text),
+    },
+  );
+  expect(problems).toEqual([]);
+  return { changes: changes.sort(), results: outcomes.map((outcome) => outcome.problems.join()) };
+}
+
+test("each document fails by itself, and no failure delays a revocation", async () => {
+  const failing: [LiveDocument, string][] = [
+    [document("KafkaTopic twin", { topicName: "a", partitions: 2 }), "conflicts with KafkaTopic a"],
+    [document("KafkaTopic typo", { partitons: 1 }), "did you mean"],
+    [document("KafkaTopic wide", { replicas: 9 }), "9"],
+    [document("KafkaGroup g", { config: { "errors.deadletterqueue.topic.name": "dlq.foreign" } }), "not granted"],
+    [document("KafkaUser foreign", { authentication: { type: "tls" } }), "not granted"],
+    [document("KafkaSchema s", { file: __filename }), "only for moldau apply"],
+    [document("KafkaSql q", { sql: "" }), "needs a SQL server"],
+  ];
+  const documents = [document("KafkaTopic a"), ...failing.map(([each]) => each)];
+  const user = document("KafkaUser u", { authentication: { type: "scram-sha-512" } });
+  expect(await apply("a", user, ...documents)).toEqual({
+    changes: ["created topic a", "created user u (SCRAM-SHA-512)"],
+    results: ["", "", ...failing.map(([, text]) => expect.stringContaining(text))],
+  });
+  expect((await apply("a", user, ...documents)).changes).toEqual([]);
+  expect((await apply("a", ...documents)).changes).toEqual(["deleted user u (SCRAM-SHA-512)"]);
+});
+
+test("a topic is deleted only with a consent that its document had until the end", async () => {
+  const [gone, invalid, moved] = ["gone", "invalid", "moved"].map((name) =>
+    document(`KafkaTopic ${name}`, {}, "deletion"),
+  );
+  await apply("b", document("KafkaTopic kept", {}, "data-loss"), gone!, invalid!, moved!);
+  const { changes } = await apply("b", document("KafkaTopic invalid", { partitions: 0 }), {
+    ...moved!,
+    isForeign: true,
+  });
+  expect(changes).toEqual(["deleted topic gone"]);
+  await apply("b");
+  expect(await admin.describeTopics(["kept", "invalid", "moved"])).toHaveLength(3);
+});
+
+test("a risk and another owner's resource need consent", async () => {
+  await apply("c", document("KafkaTopic c"));
+  const spec = { config: { "retention.ms": 1000 } };
+  expect((await apply("d", document("KafkaTopic c", spec))).results[0]).toMatch(/allow data-loss.*allow take-over/);
+  expect((await apply("d", document("KafkaTopic c", spec, "data-loss", "take-over"))).changes).toEqual([
+    "updated topic c",
+  ]);
+});

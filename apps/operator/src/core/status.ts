@@ -1,0 +1,40 @@
+import type { DocumentOutcome } from "@moldau/apply";
+import { type Condition, conditionOf, type CustomResource } from "./objects";
+
+const MESSAGE_LENGTH_MAX = 2_000;
+
+/** The status to write, or undefined if the resource has it. Argo CD's health checks for Strimzi read these conditions. */
+export function changedStatus(
+  resource: CustomResource,
+  outcome: DocumentOutcome,
+  now: string,
+): CustomResource["status"] {
+  const conditions = conditionsOf(outcome).map((condition) => {
+    const former = conditionOf(resource, condition.type);
+    const since = former?.status === condition.status ? former.lastTransitionTime : undefined;
+    return { ...condition, lastTransitionTime: since ?? now };
+  });
+  const status = { observedGeneration: resource.metadata.generation, conditions };
+  return textOf(status) === textOf(resource.status) ? undefined : status;
+}
+
+function conditionsOf({ problems, warnings, isPaused, allowsDeletion }: DocumentOutcome): Condition[] {
+  const join = (lines: readonly string[]) => lines.toSorted().join("\n").slice(0, MESSAGE_LENGTH_MAX);
+  if (isPaused) return [{ type: "ReconciliationPaused", status: "True" }];
+  if (problems.length > 0) {
+    const cause = { reason: "NotApplied", message: join(problems) };
+    return [
+      { type: "Ready", status: "False", ...cause },
+      { type: "NotReady", status: "True", ...cause },
+    ];
+  }
+  return [
+    { type: "Ready", status: "True" },
+    ...(allowsDeletion ? [{ type: "DeletionAllowed", status: "True" }] : []),
+    ...(warnings.length > 0 ? [{ type: "Warning", status: "True", message: join(warnings) }] : []),
+  ];
+}
+
+function textOf({ observedGeneration, conditions = [] }: CustomResource["status"] = {}): string {
+  return JSON.stringify([observedGeneration, conditions.map(({ type, status, message }) => [type, status, message])]);
+}

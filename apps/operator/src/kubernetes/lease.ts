@@ -1,0 +1,58 @@
+// Lets one operator act at a time. As in client-go's leader election, expiry is measured on the observer's own clock.
+import { setTimeout as delay } from "node:timers/promises";
+import type { KubeObject, Reference } from "../core/objects";
+import { type KubernetesApi, unlessStatus } from "./api";
+
+const DURATION_MS = 60_000;
+/** The holder gives up early enough for its last requests to end within the duration. */
+const GIVE_UP_MS = 40_000;
+const RENEW_MS = 10_000;
+const RETRY_MS = 1_000;
+
+interface LeaseObject extends KubeObject {
+  readonly spec: { readonly holderIdentity?: string };
+}
+
+export class Lease {
+  private readonly reference: Reference;
+  private seen = { version: "", atMs: 0 };
+  private isReleased = false;
+
+  /** `holder` is the name of the pod, so a restarted container continues at once. */
+  constructor(
+    private readonly api: KubernetesApi,
+    metadata: Reference["metadata"],
+    private readonly holder: string,
+  ) {
+    this.reference = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata };
+  }
+
+  /** Resolves when the lease is held, and renews it from then on. `onLost` must end the process. */
+  async acquire(onLost: () => void): Promise<void> {
+    while (!(await this.write(this.holder))) await delay(RETRY_MS);
+    const deadline = setTimeout(onLost, GIVE_UP_MS);
+    setInterval(() => {
+      if (this.isReleased) return;
+      this.write(this.holder).then(
+        (isHeld) => isHeld && deadline.refresh(),
+        () => undefined,
+      );
+    }, RENEW_MS);
+  }
+
+  async release(): Promise<void> {
+    this.isReleased = true;
+    await this.write("");
+  }
+
+  private async write(holderIdentity: string): Promise<boolean> {
+    const lease = await this.api.get<LeaseObject>(this.reference);
+    const version = lease?.metadata.resourceVersion ?? "";
+    if (version !== this.seen.version) this.seen = { version, atMs: performance.now() };
+    const isOfAnother = (lease?.spec.holderIdentity || this.holder) !== this.holder;
+    if (isOfAnother && performance.now() - this.seen.atMs < DURATION_MS) return false;
+    const renewTime = new Date().toISOString().replace("Z", "000Z");
+    const spec = { holderIdentity, leaseDurationSeconds: DURATION_MS / 1000, renewTime };
+    return (await this.api.save({ ...(lease ?? this.reference), spec }).catch(unlessStatus(409))) !== undefined;
+  }
+}

@@ -1,0 +1,99 @@
+{{/* With --reuse-values, an upgrade from an earlier chart lacks the defaults in values.yaml. */}}
+{{- define "moldau.operatorValues" -}}
+{{- $ports := list (dict "port" 443) (dict "port" 6443) (dict "port" 8443) }}
+{{- $own := dict "cpu" "100m" "memory" "512Mi" "namespaces" dict "installCrds" true "patienceSeconds" 300 "resyncSeconds" 60 "egress" (list (dict "ports" $ports)) }}
+{{- range $key, $value := .Values.operator }}{{ $_ := set $own $key $value }}{{ end }}
+{{- toYaml $own }}
+{{- end }}
+
+{{/* The kinds that the operator applies, by their group. */}}
+{{- define "moldau.kinds" -}}
+kafka.strimzi.io: [KafkaTopic, KafkaUser, KafkaConnector]
+moldau.dev: [KafkaQueue, KafkaGroup, KafkaQuota, KafkaAcl, KafkaSchema, KafkaSql]
+{{- end }}
+
+{{/* A service account with its permissions and its route to the API, from (list $ COMPONENT RULES ANNOTATIONS). */}}
+{{- define "moldau.apiAccess" -}}
+{{- $ := first . }}
+{{- $component := index . 1 }}
+{{- $metadata := include "moldau.metadata" (list $ $component) | fromYaml }}
+{{- with last . }}{{ $_ := set $metadata "annotations" . }}{{ end }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- toYaml $metadata | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- toYaml $metadata | nindent 2 }}
+rules: {{- index . 2 | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- toYaml $metadata | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $metadata.name }} }
+subjects: [{ kind: ServiceAccount, name: {{ $metadata.name }}, namespace: {{ quote $.Release.Namespace }} }]
+{{- if $.Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- toYaml $metadata | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "moldau.roleLabels" (list $ $component) | nindent 6 }}
+  policyTypes: [Egress]
+  egress: {{- (include "moldau.operatorValues" $ | fromYaml).egress | toYaml | nindent 4 }}
+{{- end }}
+{{- end }}
+
+{{/* The pod template of the operator or of a hook, from (list $ COMPONENT COMMAND SETTINGS). */}}
+{{- define "moldau.operatorPod" -}}
+{{- $ := first . }}
+{{- $component := index . 1 }}
+{{- $command := index . 2 }}
+{{- $operator := include "moldau.operatorValues" $ | fromYaml }}
+{{- $own := set (deepCopy $.Values.pods) "gracePeriodSeconds" 30 }}
+{{- if $operator.enabled }}{{ $own = mergeOverwrite $own (dict "usesApi" true "serviceAccountName" (print $.Release.Name "-" $component)) }}{{ end }}
+{{- /* Argo CD runs the hook before an installation too, and the operator may have to create the certificates. */}}
+{{- $volumes := dict "installed" (dict "configMap" (dict "name" (print $.Release.Name "-topology") "optional" true)) }}
+{{- if $.Values.security.enabled }}
+{{- $_ := set $volumes "client" (dict "secret" (dict "secretName" (include "moldau.adminSecret" $) "optional" true)) }}
+{{- $_ := set $volumes "internal-tls" (dict "secret" (dict "secretName" (print $.Release.Name "-internal-tls") "optional" true "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) }}
+{{- end }}
+{{- $program := "/opt/moldau/node_modules/moldau/dist/operator.cjs" -}}
+metadata:
+  labels: {{- merge (include "moldau.roleLabels" (list $ $component) | fromYaml) $own.labels | toYaml | nindent 4 }}
+  {{- with $own.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  restartPolicy: {{ eq $command "run" | ternary "Always" "Never" }}
+  {{- include "moldau.podBasics" (list $ $own) | nindent 2 }}
+  {{- with $own.nodeAffinity }}
+  affinity: {{- dict "nodeAffinity" . | toYaml | nindent 4 }}
+  {{- end }}
+  containers:
+    - name: {{ $component }}
+      {{- include "moldau.container" (list $ $operator) | nindent 6 }}
+      {{- if $operator.enabled }}
+      command: [node]
+      {{- else }}
+      {{- /* Values that name the image of an earlier release keep working. */}}
+      command: [node, --eval, "fs.existsSync(process.argv[1]) ? require(process.argv[1]) : console.warn('This image cannot check upgrades.')"]
+      {{- end }}
+      args: [{{ $program }}, {{ $command }}]
+      env:
+        - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+        - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
+        {{- /* Kubernetes would expand $(NAME). */}}
+        - { name: RELEASE, value: {{ last . | replace "$" "\\u0024" | quote }} }
+      volumeMounts:
+        {{- range $folder, $_ := $volumes }}
+        - { name: {{ $folder }}, mountPath: /etc/moldau/{{ $folder }}, readOnly: true }
+        {{- end }}
+  volumes:
+    {{- range $folder, $source := $volumes }}
+    - name: {{ $folder }}
+      {{- toYaml $source | nindent 6 }}
+    {{- end }}
+{{- end }}
