@@ -9,13 +9,17 @@ import { missing } from "./check";
 import { buildImage, type Image } from "./containers/build-image";
 import { inSandbox, type Task } from "./sandbox/sandbox";
 
+const controlPlane = ["helm", "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+
 /** The parts that start containers, with the programs that they need besides buildah. */
 const running: Record<Task["part"], string[]> = {
   image: [],
   terminal: ["script"],
   compose: ["docker-compose"],
   systemd: ["systemd-analyze"],
-  kubernetes: ["helm", "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"],
+  kubernetes: controlPlane,
+  upgrades: controlPlane,
+  operator: controlPlane,
 };
 
 const command = new Command("npm run deploy-test --")

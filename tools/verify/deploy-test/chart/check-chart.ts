@@ -26,6 +26,11 @@ const refused: Record<string, RegExp> = {
   "tieredStorage.restore=true": /bucket in tieredStorage.url/,
   "external.pool=batch": /not one of gatewayPools/,
   "gatewayPools.batch.preStopSeconds=60": /gatewayPools.batch.gracePeriodSeconds must be/,
+  "security.certificates=operator": /needs operator.enabled/,
+  "security.clientCertificates=true": /needs security.enabled and operator.enabled/,
+  "operator.namespaces.a.prefixes={shop},operator.namespaces.b.prefixes={shop-eu}": /overlaps the prefix shop of a/,
+  "operator.namespaces.a.prefixes={d}": /overlaps the prefix dlq/,
+  "sql.enabled=true,sql.storage.className=fast": /needs a size/,
   "gateway.preStopSeconds=60": /at least 5 more/,
   "pods.env[0].name=UV_THREADPOOL_SIZE,pods.env[0].value=8": /UV_THREADPOOL_SIZE in quotes/,
 };
@@ -66,6 +71,13 @@ export function checkChart(work: string, { update }: { update: boolean }): void 
         2,
       );
     }
+  });
+  check("the operator changes no pod template, and has its defaults with the values of an earlier chart", async () => {
+    const adopted = await render("default", "--set", "operator.enabled=true");
+    const templates = (objects: Objects) => objects.all("StatefulSet").map(({ spec }) => spec.template);
+    assert.deepEqual(templates(adopted), templates(renders.get("default")!));
+    const unset = ["cpu", "memory", "patienceSeconds", "resyncSeconds", "egress"].map((key) => `operator.${key}=null`);
+    assert.equal(goldenOf(await render("default", "--set", ["operator.enabled=true", ...unset].join()), adopted), "");
   });
   check("wrong values are refused", async () => {
     for (const [values, message] of Object.entries(refused)) {

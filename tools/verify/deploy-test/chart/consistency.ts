@@ -29,7 +29,9 @@ export function checkConsistency(objects: Objects): void {
     assert(found.length > 0, `${JSON.stringify(selector)} selects no pod`);
     return found;
   };
-  for (const { spec } of objects.all("NetworkPolicy")) selected(spec.podSelector);
+  const others = [...objects.all("Job"), ...objects.all("Deployment")].map(({ spec }) => spec.template.metadata.labels);
+  for (const { spec } of objects.all("NetworkPolicy"))
+    if (!others.some((labels) => selects(spec.podSelector, labels))) selected(spec.podSelector);
   for (const { spec } of objects.all("HorizontalPodAutoscaler"))
     assert(objects.named("StatefulSet", spec.scaleTargetRef.name));
   for (const { spec } of objects.all("StatefulSet")) assert(objects.named("Service", spec.serviceName));

@@ -19,11 +19,22 @@ export function goldenOf(objects: Objects, base: Objects | undefined): string {
 
 function linesByObject(manifests: readonly Manifest[]): Map<string, string[]> {
   return new Map(
-    manifests.map(({ kind, ...fields }) => {
+    manifests.map(withoutHookDetails).map(({ kind, ...fields }) => {
       const shown = kind === "Secret" ? { ...fields, data: "random" } : fields;
       return [`${kind} ${fields.metadata.name}`, linesOf(shown, "")];
     }),
   );
+}
+
+/** The input of a hook repeats the configuration files, and its name has a hash of them. */
+function withoutHookDetails(manifest: Manifest): Manifest {
+  if (manifest.kind !== "Job") return manifest;
+  return JSON.parse(JSON.stringify(manifest), (key, value: unknown) => {
+    if (typeof value !== "string") return value;
+    return key === "name"
+      ? value.replace(/-[0-9a-f]{6}$/, "")
+      : value.replace(/"configurations":\[.*\],"controllers"/, '"controllers"');
+  }) as Manifest;
 }
 
 function linesOf(value: unknown, path: string): string[] {

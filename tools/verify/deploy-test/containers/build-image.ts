@@ -37,6 +37,9 @@ export async function buildImage(directory: string): Promise<Image> {
     await check("image: built in chroot isolation", async () => {
       const image = await build(directory);
       assert(!existsSync(join(image.root, "bin/sh")), "the image has a shell");
+      const operator = "node_modules/moldau/dist/operator.cjs";
+      assert.match(await sh(process.execPath, join(image.root, "opt/moldau", operator), "--help"), /^Usage/);
+      assert(!existsSync(join(directory, "installed", operator)), "the package has the operator");
       writeFileSync(built, JSON.stringify(image));
       const size = async (path: string) => parseInt(await sh("du", "-sm", join(image.root, path)));
       return `${await size(".")} MB, of which Moldau is ${await size("opt")}`;
@@ -50,8 +53,9 @@ async function build(directory: string): Promise<Image> {
   const storage = ["--root", at("storage"), "--runroot", at("run"), "--storage-driver", "vfs"];
   const buildah: Buildah = async (...args) => (await sh("buildah", ...storage, ...args)).trim();
   rmSync(directory, { recursive: true, force: true });
-  cpSync(join(root, "deploy/image"), at("context"), { recursive: true, filter: (path) => !path.endsWith(".tgz") });
+  mkdirSync(at("context"), { recursive: true });
   await sh("npm", "pack", root, "--pack-destination", at("context"));
+  cpSync(join(root, "deploy/image"), at("context"), { recursive: true, filter: (path) => !path.endsWith(".tgz") });
   const tarball = join(
     at("context"),
     readdirSync(at("context")).find((name) => name.endsWith(".tgz"))!,
@@ -98,7 +102,7 @@ async function makeBases(buildah: Buildah): Promise<void> {
   writeFileSync(join(files, "etc/nsswitch.conf"), "hosts: files\n");
   await buildah("commit", container, "localhost/base");
 
-  for (const program of ["/bin/sh", "/bin/chmod", "/bin/mkdir", "/usr/bin/env"]) {
+  for (const program of ["/bin/sh", "/bin/chmod", "/bin/cp", "/bin/mkdir", "/usr/bin/env"]) {
     for (const path of [program, ...(await librariesOf(program))]) copy(path);
   }
   copy(process.execPath, "usr/local/bin/node");

@@ -158,20 +158,15 @@ async function httpServices(release: Release): Promise<void> {
 }
 
 async function replaceDisk(release: Release): Promise<void> {
-  const { plane, routing } = release;
-  const evict = (name: string, query = "") =>
-    plane.call(`${CORE}/pods/${name}/eviction${query}`, {
-      body: { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } },
-    });
-  // The new pod reaches the controllers, but cannot copy from the other brokers.
-  routing.cut((...ends) => ends.every((labels) => labels["app.kubernetes.io/component"] === "broker"));
+  const { plane } = release;
+  release.isolate("broker-2");
   await plane.call(`${CORE}/persistentvolumeclaims/data-${RELEASE}-broker-2`, { method: "DELETE" });
-  await evict(`${RELEASE}-broker-2`);
+  await plane.evict(`${RELEASE}-broker-2`);
   await eventually(() => assert.match(release.pod("broker-2").notReady, /replicas are not in sync/));
-  await assert.rejects(evict(`${RELEASE}-broker-1`, "?dryRun=All"), /disruption budget/);
-  routing.cut(() => false);
+  await assert.rejects(plane.evict(`${RELEASE}-broker-1`, "?dryRun=All"), /disruption budget/);
+  release.isolate();
   await release.settled();
-  await eventually(() => evict(`${RELEASE}-broker-1`, "?dryRun=All"));
+  await eventually(() => plane.evict(`${RELEASE}-broker-1`, "?dryRun=All"));
 }
 
 async function grow(release: Release): Promise<void> {
@@ -207,20 +202,15 @@ async function addGateway(release: Release): Promise<string> {
   return figures;
 }
 
-async function uninstall({ plane }: Release): Promise<void> {
-  await sh("helm", "uninstall", RELEASE);
-  await eventually(() => assert.equal(plane.objects.all("Pod").length, 0));
-}
-
 async function reinstall(release: Release): Promise<void> {
-  await uninstall(release);
+  await release.uninstall();
   const grown = "broker.replicas=4,broker.storage.size=150Gi,controller.storage.size=150Gi";
   await release.upgrade("--values", join(__dirname, "values.yaml"), "--set", grown);
   assert.match(await release.moldau("consume", "orders", "--offset=beginning", "-e"), /tea/);
 }
 
 async function laptop(release: Release): Promise<void> {
-  await uninstall(release);
+  await release.uninstall();
   await release.plane.call(`${CORE}/persistentvolumeclaims`, { method: "DELETE" });
   await eventually(() => assert.equal(release.plane.objects.all("PersistentVolumeClaim").length, 0));
   await release.upgrade("--values", valuesOf("laptop"));

@@ -13,16 +13,38 @@ import { ask, type HttpOptions, open } from "../sandbox/http";
 import { ROUTER } from "../sandbox/network";
 import { type Manifest, Objects } from "./objects";
 
-const SERVER = "https://127.0.0.1:6443";
+export const API_PORT = 6443;
+const SERVER = `https://${ROUTER}:${API_PORT}`;
 export const CORE = `/api/v1/namespaces/${NAMESPACE}`;
 const ROUTES = "gateway.networking.k8s.io";
 const watched = [
-  ...["pods", "services", "secrets", "configmaps", "persistentvolumeclaims"].map((plural) => `${CORE}/${plural}`),
+  ...["pods", "services", "secrets", "configmaps", "persistentvolumeclaims", "events"].map(
+    (plural) => `${CORE}/${plural}`,
+  ),
   "/apis/apps/v1/statefulsets",
   "/apis/discovery.k8s.io/v1/endpointslices",
   "/apis/networking.k8s.io/v1/networkpolicies",
   `/apis/${ROUTES}/v1/tlsroutes`,
 ];
+
+/** Records the requests of the chart's pods. */
+const AUDIT_POLICY = {
+  apiVersion: "audit.k8s.io/v1",
+  kind: "Policy",
+  omitStages: ["RequestReceived"],
+  rules: [{ level: "Metadata", userGroups: [`system:serviceaccounts:${NAMESPACE}`] }],
+};
+
+export interface Addressable {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string };
+}
+
+export function pathOf({ apiVersion, kind, metadata: { name, namespace } }: Addressable): string {
+  const plural = `${kind.toLowerCase()}s`.replace(/ys$/, "ies");
+  return `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}${namespace ? `/namespaces/${namespace}` : ""}/${plural}/${name}`;
+}
 
 /** Emits `change` when `objects` has changed. */
 export class ControlPlane extends EventEmitter {
@@ -40,7 +62,8 @@ export class ControlPlane extends EventEmitter {
     await plane.furnish();
     const client = [`--kubeconfig=${join(home, ".kube/config")}`, "--leader-elect=false", "--secure-port=0"];
     const controllers =
-      "statefulset,disruption,endpointslice,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector";
+      "statefulset,disruption,endpointslice,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector," +
+      "deployment,replicaset,job,namespace,root-ca-cert-publisher";
     startDaemon(home, "kube-controller-manager", [...client, `--controllers=${controllers}`]);
     startDaemon(home, "kube-scheduler", client);
     for (const path of watched) await eventually(() => plane.watch(path));
@@ -52,12 +75,41 @@ export class ControlPlane extends EventEmitter {
     return ask(SERVER + path, { ...this.access, ...options });
   }
 
+  async read<T = Manifest>(path: string): Promise<T> {
+    return JSON.parse(await this.call(path)) as T;
+  }
+
+  patch(path: string, body: object): Promise<string> {
+    return this.call(path, { method: "PATCH", type: "application/merge-patch+json", body });
+  }
+
+  /** `kubectl apply --server-side --force-conflicts` */
+  async apply<T extends Addressable>(body: T, manager = "test"): Promise<Manifest> {
+    const options = { method: "PATCH", type: "application/apply-patch+yaml", body };
+    return JSON.parse(await this.call(`${pathOf(body)}?force=true&fieldManager=${manager}`, options)) as Manifest;
+  }
+
+  delete(object: Addressable): Promise<string> {
+    return this.call(`${pathOf(object)}?propagationPolicy=Background`, { method: "DELETE" });
+  }
+
+  evict(name: string, query = ""): Promise<string> {
+    const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } };
+    return this.call(`${CORE}/pods/${name}/eviction${query}`, { body });
+  }
+
+  async tokenOf(serviceAccount: string): Promise<string> {
+    const body = { spec: { expirationSeconds: 86_400 } };
+    const issued = await this.call(`${CORE}/serviceaccounts/${serviceAccount}/token`, { body });
+    return (JSON.parse(issued) as { status: { token: string } }).status.token;
+  }
+
   private async watch(path: string): Promise<void> {
     createInterface(await open(`${SERVER}${path}?watch=1&resourceVersion=0`, this.access)).on("line", (line) => {
       const { type, object } = JSON.parse(line) as { type: string; object: Manifest };
       if (type === "DELETED") this.known.delete(object.metadata.uid);
       else this.known.set(object.metadata.uid, object);
-      this.emit("change");
+      this.emit("change", object);
     });
   }
 
@@ -81,7 +133,7 @@ export class ControlPlane extends EventEmitter {
       { name: "disks", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
       { provisioner: "disks.example", allowVolumeExpansion: true },
     );
-    for (let disk = 0; disk < 12; disk++) {
+    for (let disk = 0; disk < 24; disk++) {
       const csi = { driver: "disks.example", volumeHandle: String(disk) };
       const spec = { storageClassName: "disks", capacity: { storage: "100Gi" }, accessModes: ["ReadWriteOnce"], csi };
       await create("/api/v1/persistentvolumes", { name: `disk-${disk}` }, { spec });
@@ -104,7 +156,7 @@ async function startApiServer(home: string): Promise<HttpOptions> {
     return join(home, ".kube", name);
   };
   const authority = await createAuthority("Kubernetes");
-  const issued = await issueCertificate(authority, { subject: "CN=api", addresses: ["127.0.0.1"] });
+  const issued = await issueCertificate(authority, { subject: "CN=api", addresses: [ROUTER] });
   const key = file("tls.key", issued.key);
   const certificate = file("tls.crt", issued.certificate);
   const token = randomUUID();
@@ -120,7 +172,11 @@ async function startApiServer(home: string): Promise<HttpOptions> {
   startDaemon(home, "etcd", [`--data-dir=${join(home, "etcd")}`, "--unsafe-no-fsync"]);
   startDaemon(home, "kube-apiserver", [
     "--etcd-servers=http://127.0.0.1:2379",
-    "--bind-address=127.0.0.1",
+    `--bind-address=${ROUTER}`,
+    "--authorization-mode=RBAC",
+    "--min-request-timeout=86400",
+    `--audit-policy-file=${file("audit.json", JSON.stringify(AUDIT_POLICY))}`,
+    `--audit-log-path=${join(home, "logs/audit.log")}`,
     `--advertise-address=${ROUTER}`,
     `--tls-cert-file=${certificate}`,
     `--tls-private-key-file=${key}`,

@@ -17,6 +17,14 @@ import {
 const PAUSE_MS = 100;
 const BATCH = 20;
 let runs = 0;
+/** The number of keys in each topic of the finished runs. */
+const written = new Map<string, number>();
+
+export async function earlierRecordsRemain(access: Access): Promise<string> {
+  let total = 0;
+  for (const [topic, keyCount] of written) total += await countStored(access, topic, keyCount);
+  return `${total} earlier records are readable`;
+}
 
 /**
  * Runs `work` while clients write and read: this project's inside of Kubernetes, the others outside. No client may see an error, each
@@ -63,10 +71,11 @@ async function startStream(name: string, open: (task: ClientTask) => Promise<Cli
     await client.closeProducer();
     await eventually(() => assert.equal(delaysMs.size, sentMs.length, `the group of ${name} lacks records`));
     await client.closeConsumer();
+    written.set(topic, sentMs.length);
     const stored = await countStored(access, topic, sentMs.length);
     // kafkajs's producer is not idempotent: it may write a record again after a lost answer.
     if (open !== kafkajs) assert.equal(stored, sentMs.length, `${name} has duplicates`);
-    const slowestMs = Math.max(...[...delaysMs].map(([key, ms]) => (key < first ? 0 : ms)));
+    const slowestMs = [...delaysMs].reduce((most, [key, ms]) => (key < first ? most : Math.max(most, ms)), 0);
     return `${name} ${sentMs.length} records (slowest ${(slowestMs / 1000).toFixed(1)} s)`;
   };
 }

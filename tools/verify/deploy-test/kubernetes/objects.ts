@@ -11,7 +11,9 @@ export interface Metadata {
   namespace: string;
   uid: string;
   generation: number;
+  resourceVersion: string;
   labels: Labels;
+  annotations?: Labels;
   deletionTimestamp?: string;
 }
 
@@ -23,6 +25,8 @@ export interface Probe {
 
 export interface ContainerSpec {
   name: string;
+  image: string;
+  command?: string[];
   args: string[];
   env: { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
   ports: { name: string; containerPort: number }[];
@@ -35,18 +39,21 @@ export interface ContainerSpec {
 
 export interface Volume {
   name: string;
-  configMap?: { name: string };
+  configMap?: { name: string; optional?: boolean };
+  projected?: { sources: { configMap?: { name: string }; serviceAccountToken?: object }[] };
   emptyDir?: object;
-  secret?: { secretName: string; items?: { key: string; path: string }[] };
+  secret?: { secretName: string; optional?: boolean; items?: { key: string; path: string }[] };
   persistentVolumeClaim?: { claimName: string };
 }
 
 export interface PodSpec {
   nodeName?: string;
-  subdomain: string;
+  subdomain?: string;
+  serviceAccountName: string;
+  restartPolicy: string;
   terminationGracePeriodSeconds: number;
   securityContext: { runAsUser: number };
-  initContainers?: Pick<ContainerSpec, "args" | "volumeMounts">[];
+  initContainers?: ContainerSpec[];
   containers: [ContainerSpec];
   volumes?: Volume[];
 }
@@ -64,6 +71,9 @@ export interface PolicyRule {
 
 interface Kinds {
   Pod: { spec: PodSpec };
+  Job: { spec: { template: Of<"Pod"> } };
+  Deployment: { spec: { template: Of<"Pod"> } };
+  Event: { reason: string; message: string; involvedObject: { name: string } };
   StatefulSet: {
     spec: { replicas: number; serviceName: string; selector: Selector; template: Of<"Pod"> };
     status: { observedGeneration?: number; replicas: number; updatedReplicas?: number; readyReplicas?: number };

@@ -8,11 +8,12 @@ import type { Objects, Of, Volume } from "./objects";
 export function environmentOf({ metadata, spec }: Of<"Pod">, address: string): Record<string, string> {
   const fields = new Map([
     ["metadata.name", metadata.name],
+    ["metadata.uid", metadata.uid],
     ["status.podIP", address],
     ...Object.entries(metadata.labels).map(([key, value]) => [`metadata.labels['${key}']`, value] as const),
   ]);
   return Object.fromEntries(
-    spec.containers[0].env.map(({ name, value, valueFrom }) => [
+    (spec.containers[0].env ?? []).map(({ name, value, valueFrom }) => [
       name,
       value?.replaceAll("$(POD_NAME)", metadata.name) ?? fields.get(valueFrom!.fieldRef.fieldPath) ?? "",
     ]),
@@ -20,7 +21,12 @@ export function environmentOf({ metadata, spec }: Of<"Pod">, address: string): R
 }
 
 /** Writes a Secret or ConfigMap as a kubelet does: files are links into `..data`, a link that changes in one step. */
-export function projectVolume(folder: string, { name, secret, configMap }: Volume, objects: Objects): void {
+export function projectVolume(
+  folder: string,
+  { name, secret, projected, configMap = projected?.sources.find((each) => each.configMap)?.configMap }: Volume,
+  objects: Objects,
+): void {
+  if ((secret ?? configMap)?.optional) mkdirSync(folder, { recursive: true });
   const source = secret ? objects.named("Secret", secret.secretName) : objects.named("ConfigMap", configMap!.name);
   if (source === undefined) return assert(existsSync(folder), `nothing is there for the volume ${name}`);
   const version = `..${createHash("sha256").update(JSON.stringify(source)).digest("hex")}`;

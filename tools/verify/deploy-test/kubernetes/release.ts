@@ -1,14 +1,16 @@
 // A release of the chart, and what its operator does with it.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Admin, createAdmin } from "@moldau/client";
 import { eventually } from "../../../support/cluster";
 import { sh } from "../../chaos/cluster/machine";
 import { chart, NAMESPACE, RELEASE } from "../chart/render";
 import { moldauOf } from "../containers/build-image";
 import type { Network } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";
-import type { Access } from "./clients";
-import { type ControlPlane, CORE } from "./control-plane";
+import { type Access, clientOptions } from "./clients";
+import type { ControlPlane } from "./control-plane";
 import { Kubelet, type RunningPod } from "./kubelet";
 import type { Manifest, Of } from "./objects";
 import { Routing, ZONE } from "./routing";
@@ -20,6 +22,7 @@ export class Release {
   readonly routing: Routing;
   readonly kubelet: Kubelet;
   readonly certs: string;
+  adminSecret = "admin";
 
   constructor(
     readonly task: Task,
@@ -37,16 +40,47 @@ export class Release {
     const { items } = JSON.parse(await moldauOf(this.task.image)("cert", "kubernetes", RELEASE, ...options)) as {
       items: Manifest[];
     };
-    for (const body of items) {
-      const path = `${CORE}/secrets/${body.metadata.name}?fieldManager=test`;
-      await this.plane.call(path, { method: "PATCH", type: "application/apply-patch+yaml", body });
-    }
+    for (const item of items) await this.plane.apply(item);
   }
 
-  /** `helm upgrade --install`; resolves when all pods are of this revision and ready. */
+  /** `helm upgrade --install` */
+  async helm(...options: string[]): Promise<void> {
+    await sh("helm", "upgrade", "--install", "--reuse-values", "--timeout=15m", RELEASE, chart, ...options);
+  }
+
+  /** Resolves when all pods are of the new revision and ready. */
   async upgrade(...options: string[]): Promise<void> {
-    await sh("helm", "upgrade", "--install", "--reuse-values", RELEASE, chart, ...options);
+    await this.helm(...options);
     await this.settled();
+  }
+
+  /** The hook rejects these values, and no pod or configuration changes. */
+  async rejects(values: string, reason: RegExp): Promise<void> {
+    const { objects } = this.plane;
+    const state = () => [...objects.all("StatefulSet").map(({ spec }) => spec), ...objects.all("ConfigMap")];
+    const before = state();
+    await assert.rejects(this.helm("--set", values));
+    assert.match(this.kubelet.lastJobLog, reason);
+    assert.deepEqual(state(), before);
+  }
+
+  async uninstall(): Promise<void> {
+    await sh("helm", "uninstall", RELEASE);
+    await eventually(() => assert(this.plane.objects.all("Pod").every(({ spec }) => spec.restartPolicy === "Never")));
+  }
+
+  /** Keeps a broker from copying from the others, while it still reaches the controllers. Without a name, it ends that. */
+  isolate(broker?: string): void {
+    this.routing.cut(
+      (from, to) =>
+        from["statefulset.kubernetes.io/pod-name"] === `${RELEASE}-${broker}` &&
+        to["app.kubernetes.io/component"] === "broker",
+    );
+  }
+
+  withAdmin<T>(work: (admin: Admin) => Promise<T>): Promise<T> {
+    const admin = createAdmin(clientOptions(this.access.inside));
+    return work(admin).finally(() => admin.close());
   }
 
   async settled(): Promise<void> {
@@ -82,7 +116,8 @@ export class Release {
   }
 
   get access(): { inside: Access; outside: Access } {
-    const login = { caFile: join(this.certs, "ca.crt"), password: this.secret("admin", "password") };
+    const login = { caFile: join(this.task.directory, "ca.crt"), password: this.secret(this.adminSecret, "password") };
+    writeFileSync(login.caFile, this.secret("internal-tls", "ca.crt"));
     const { port } = this.plane.objects.named("Service", `${RELEASE}-external`)!.spec.ports![0]!;
     return {
       inside: { bootstrap: `${RELEASE}.${ZONE}:9092`, ...login },

@@ -32,7 +32,7 @@ export class Routing {
     this.sync();
   }
 
-  /** A fault on top of the policies: pods for which it holds cannot connect. */
+  /** A fault on top of the policies: pods for which it holds cannot connect, and lose their connections. */
   cut(isCut: Routing["isCut"]): void {
     this.isCut = isCut;
     this.sync();
@@ -87,14 +87,17 @@ export class Routing {
 
   private policyRules(): string[] {
     const rules = ["-A FORWARD -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT"];
+    const reject = "-j REJECT --reject-with tcp-reset";
     for (const [source, from] of this.pods) {
       for (const [target, to] of this.pods) {
-        for (const range of this.isCut(from, to) ? [] : allowedPorts(this.objects, { from, to })) {
+        if (this.isCut(from, to))
+          rules.unshift(`-A FORWARD -p tcp -m conntrack --ctorigsrc ${source} --ctreplsrc ${target} ${reject}`);
+        for (const range of allowedPorts(this.objects, { from, to })) {
           rules.push(`-A FORWARD -p tcp -s ${source} -d ${target} --dport ${range.join(":")} -j ACCEPT`);
         }
       }
     }
-    return [...rules, "-A FORWARD -p tcp -j REJECT --reject-with tcp-reset"];
+    return [...rules, `-A FORWARD -p tcp ${reject}`];
   }
 
   private routeByName(serverName: string): Backend[] {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, chownSync, closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { appendFileSync, chownSync, closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { sh } from "../../chaos/cluster/machine";
 import type { Place } from "./network";
@@ -11,13 +11,15 @@ import type { Task } from "./sandbox";
 export interface ContainerOptions {
   readonly hostname: string;
   readonly place: Place;
+  /** Default: the image's entrypoint. */
+  readonly command?: readonly string[] | undefined;
   /** For the image's entrypoint. Default: the image's own. */
   readonly args?: readonly string[] | undefined;
   readonly env?: Readonly<Record<string, string>>;
   readonly mounts: readonly { source: string; target: string; readOnly?: boolean | undefined }[];
   /** Default: the image's. */
   readonly user?: number;
-  /** Called with its last line if it ends by itself; returns whether that is expected. */
+  /** Called with its last line if it ends by itself or fails to stop; returns whether that is expected. */
   mayEnd?(lastLine: string): boolean;
 }
 
@@ -63,7 +65,7 @@ export async function startContainer({ image, directory }: Task, options: Contai
       `--root=${root}`,
       `--wd=${config.WorkingDir}`,
       ...asUser,
-      ...config.Entrypoint,
+      ...(options.command ?? config.Entrypoint),
       ...args,
     ],
   ];
@@ -82,7 +84,7 @@ export async function startContainer({ image, directory }: Task, options: Contai
   let isStopping = false;
   const ended = once(child, "exit").then(([status, signal]) => {
     const lastLines = readFileSync(logFile, "utf8").slice(-2_000);
-    if (!isStopping && options.mayEnd?.(lastLines.trim().split("\n").pop()!)) return status;
+    if (options.mayEnd?.(lastLines.trim().split("\n").pop()!)) return status;
     assert(isStopping && status === 0, `${hostname} has ended with ${status ?? signal}:\n${lastLines}`);
     return status;
   });
@@ -94,6 +96,7 @@ export async function startContainer({ image, directory }: Task, options: Contai
       sh("env", ...env, "nsenter", `--target=${pid}`, "-m", "-u", "-n", "-p", "-r", "-w", ...asUser, ...command),
     async stop(graceSeconds) {
       isStopping = true;
+      if (!existsSync(`/proc/${pid}`)) return;
       process.kill(pid, "SIGTERM");
       const timer = setTimeout(() => process.kill(pid, "SIGKILL"), 1000 * graceSeconds);
       await ended.finally(() => clearTimeout(timer));

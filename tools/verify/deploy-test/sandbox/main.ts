@@ -5,6 +5,8 @@ import { checkImage } from "../containers/check-image";
 import { checkTerminal } from "../containers/check-terminal";
 import { checkUnits } from "../containers/check-units";
 import { checkKubernetes } from "../kubernetes/check-kubernetes";
+import { checkUpgrades } from "../kubernetes/check-upgrades";
+import { checkOperator } from "../operator/check-operator";
 import { Network } from "./network";
 import type { Task } from "./sandbox";
 
@@ -16,6 +18,8 @@ const parts = {
   compose: checkCompose,
   systemd: checkUnits,
   kubernetes: checkKubernetes,
+  upgrades: checkUpgrades,
+  operator: checkOperator,
 };
 
 void Network.create(task.directory)

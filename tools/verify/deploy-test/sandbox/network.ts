@@ -37,7 +37,7 @@ export class Network {
   /** A namespace with an address that none has had before, as a new pod gets it. */
   async add(): Promise<Place> {
     const name = `place${++this.places}`;
-    const address = `10.244.1.${this.places}`;
+    const address = `10.244.${1 + Math.floor(this.places / 250)}.${1 + (this.places % 250)}`;
     const script = `
       ip netns add ${name}
       ip link add ${name} up type veth peer name eth0 netns ${name}

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Image } from "../containers/build-image";
 
 export interface Task {
-  readonly part: "image" | "terminal" | "compose" | "systemd" | "kubernetes";
+  readonly part: "image" | "terminal" | "compose" | "systemd" | "kubernetes" | "upgrades" | "operator";
   readonly image: Image;
   readonly brief: boolean;
   /** For its files and logs. */

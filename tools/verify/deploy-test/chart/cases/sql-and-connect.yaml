@@ -1,6 +1,7 @@
 image: { repository: registry.example/moldau }
 registry: { enabled: true }
-sql: { enabled: true, config: { ksql.service.id: billing } }
+sql: { enabled: true, config: { ksql.service.id: billing }, storage: { size: 20Gi } }
+tracing: { endpoint: "http://collector.monitoring:4318" }
 connect:
   enabled: true
   metricsSecret: prometheus-user
