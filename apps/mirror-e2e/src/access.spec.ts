@@ -1,5 +1,6 @@
 // Two secured clusters, of which the target has a process for each role. The tests continue from each other.
-import { KafkaError, type MirrorRequest, type MirrorSource, type NewMirror } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorRequest, MirrorSource, NewMirror } from "@moldau/extensions";
 import {
   type Acl,
   type AclOperation,

@@ -1,4 +1,5 @@
-import { KafkaError, type MirroredGroupState } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirroredGroupState } from "@moldau/extensions";
 import { type ConsumerOptions, createAdmin, createConsumer, createProducer, createShareConsumer } from "@moldau/client";
 import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";

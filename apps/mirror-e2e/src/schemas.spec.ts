@@ -1,5 +1,5 @@
 // The target has a leader and a follower of the registry, with authentication. They run before the mirror exists.
-import type { NewMirror } from "@moldau/base";
+import type { NewMirror } from "@moldau/extensions";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
 import { type Ask, callerOf, eventually, until } from "@moldau/e2e-support";
 import { type RunningRegistry, startRegistry } from "@moldau/schema-registry";

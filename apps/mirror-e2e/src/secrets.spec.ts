@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { MirrorRequest, MirrorSource } from "@moldau/base";
+import type { MirrorRequest, MirrorSource } from "@moldau/extensions";
 import { createAdmin } from "@moldau/client";
 import { loadConfig } from "@moldau/config";
 import { until } from "@moldau/e2e-support";

@@ -1,4 +1,4 @@
-import type { MirrorOptions, MirrorStatus } from "@moldau/base";
+import type { MirrorOptions, MirrorStatus } from "@moldau/extensions";
 import { type Admin, createProtocolClient, type ProtocolCall, type ProtocolClient } from "@moldau/client";
 import { until } from "@moldau/e2e-support";
 import {

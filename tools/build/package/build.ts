@@ -15,10 +15,11 @@ import {
   peerLoader,
   programs,
   root,
-  sharedCodecs,
+  shared,
+  type SharedPackages,
 } from "./contents";
 import { bundleDeclarations } from "./declarations";
-import { embeddedModules, embeddedSources, type Embedding } from "./embedding";
+import { embeddedModules, embeddedSources as embedded, type Embedding } from "./embedding";
 import { billOfMaterials, bundledFolders, licences } from "./third-party";
 
 const installed = join(root, "node_modules");
@@ -48,11 +49,12 @@ function keptApart(filter: RegExp, path: string): Plugin {
   return { name: path, setup: (build) => build.onResolve({ filter }, () => ({ path, external: true })) };
 }
 
-const late = Object.keys(lateFolders) as (keyof typeof lateFolders)[];
+/** The serializers are loaded late too, but their bundle is that of the library. */
+const late = (Object.keys(lateFolders) as (keyof typeof lateFolders)[]).filter((name) => name !== "serdes");
 
-/** The libraries, the services and the threads use one copy of the client, which would otherwise be a third of the package. */
+/** All bundles use one copy of the client, which would otherwise be a third of the package. */
 const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
-const embedded = { ...embeddedSources, plugins: [sharedClient, ...embeddedSources.plugins] };
+const sharedSerdes = keptApart(/^@moldau\/serdes$/, "./serdes.js");
 
 /** Programs import the SQL language only for a restore, so they share one copy and do not parse it at each start. */
 const lateSql: Plugin = {
@@ -64,27 +66,37 @@ const lateSql: Plugin = {
 };
 
 type Sources = Readonly<Record<string, string>>;
-type SourceOptions = { apart?: string[] } & Partial<Embedding>;
+type SourceOptions = { apart?: string[]; footer?: string } & Partial<Embedding>;
 
-const codecsApart = Object.keys(sharedCodecs.packages).map((name) =>
-  keptApart(new RegExp(`^@moldau/${name}$`), `./${name}.cjs`),
-);
+function pluginsOf(group: SharedPackages | undefined): Plugin[] {
+  const names = group?.folders.map((folder) => basename(folder)) ?? [];
+  return names.map((name) => keptApart(new RegExp(`^@moldau/${name}$`), `./${name}.cjs`));
+}
+
+function bundleShared(group: SharedPackages): Promise<Metafile> {
+  const sources = Object.fromEntries(group.folders.map((folder) => [basename(folder), `${folder}/src/index.ts`]));
+  // Each use of an export would otherwise call two getters.
+  const footer = "module.exports = { __esModule: true, ...module.exports };";
+  return bundleTogether(sources, ".cjs", { ...embedded, footer, plugins: [...pluginsOf(group), ...embedded.plugins] });
+}
 
 /** Bundles sources of this repository, by the name of the bundle; third-party modules and the packages in `apart` stay outside. */
 function bundleSources(sources: Sources, extension: ".js" | ".cjs", options: SourceOptions = {}): Promise<Metafile>[] {
-  const select = (shares: boolean) =>
-    Object.fromEntries(Object.entries(sources).filter(([name]) => sharedCodecs.usedBy.includes(name) === shares));
-  return [
-    bundleTogether(select(false), extension, options),
-    bundleTogether(select(true), extension, { ...options, plugins: [...codecsApart, ...(options.plugins ?? [])] }),
-  ];
+  const groupOf = (name: string) => shared.find(({ usedBy }) => usedBy.includes(name));
+  return [undefined, ...shared].map((group) => {
+    const selected = Object.fromEntries(Object.entries(sources).filter(([name]) => groupOf(name) === group));
+    return bundleTogether(selected, extension, {
+      ...options,
+      plugins: [...pluginsOf(group), ...(options.plugins ?? [])],
+    });
+  });
 }
 
 /** The bundles of one call share the parsing of their sources. */
 async function bundleTogether(
   sources: Sources,
   extension: ".js" | ".cjs",
-  { apart = late, inject = [], plugins = [] }: SourceOptions,
+  { apart = late, inject = [], plugins = [], footer = "" }: SourceOptions,
 ): Promise<Metafile> {
   const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
   const { metafile } = await build({
@@ -98,11 +110,14 @@ async function bundleTogether(
     alias: Object.fromEntries(apart.map((name) => [`@moldau/${name}`, `./${name}.cjs`])),
     external: [...external, ...apart.map((name) => `*/${name}.cjs`)],
     inject,
+    footer: { js: footer },
     plugins: [
       keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
       keptApart(/^\.\/zstd-binary\.mjs$/, "./zstd-binary.cjs"),
       keptApart(/^\.\/run-server-process$/, "./sql-server.cjs"),
       lateSql,
+      sharedClient,
+      sharedSerdes,
       ...plugins,
     ],
   });
@@ -177,8 +192,6 @@ function refuseUnknown(folders: Iterable<string>): void {
 async function main(): Promise<void> {
   const folders = workspaceFolders();
   refuseUnknown(folders.values());
-  // The serializers are both a library and loaded late, and one bundle serves both purposes.
-  const lateOnly = late.filter((name) => name !== "serdes");
   const metafiles = await Promise.all([
     ...bundleSources(
       {
@@ -187,16 +200,14 @@ async function main(): Promise<void> {
       },
       ".cjs",
     ),
-    ...bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs", {
-      plugins: [sharedClient],
-    }),
-    bundleTogether({ operator: "apps/operator/src/main.ts" }, ".cjs", { plugins: [sharedClient] }),
+    ...bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs"),
+    bundleTogether({ operator: "apps/operator/src/main.ts" }, ".cjs", {}),
     ...bundleSources(libraries, ".js", embedded),
-    ...bundleSources(Object.fromEntries(lateOnly.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
+    ...bundleSources(Object.fromEntries(late.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
       apart: [],
       ...embedded,
     }),
-    bundleTogether(sharedCodecs.packages, ".cjs", { ...embedded, plugins: [...codecsApart, ...embedded.plugins] }),
+    ...shared.map(bundleShared),
     bundleTogether({ "sql-language": "libs/sql/sql/src/index.ts" }, ".cjs", embedded),
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
@@ -204,7 +215,6 @@ async function main(): Promise<void> {
   // The operator is not part of the package. The image puts it back beside the bundles that it loads.
   copyFileSync(join(draft, "operator.cjs"), join(root, "deploy/image/operator.cjs"));
   rmSync(join(draft, "operator.cjs"));
-  writeFileSync(join(draft, "serdes.cjs"), 'module.exports = require("./serdes.js");\n');
   for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
   for (const [name, source] of Object.entries(libraries)) {
     writeFileSync(

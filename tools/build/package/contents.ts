@@ -33,19 +33,34 @@ export const libraries = {
   testkit: "libs/testing/testkit/src/index.ts",
 };
 
-/**
- * The codecs of the Kafka protocol and of gRPC add 1 MB to a bundle, so the bundles in `usedBy` load them from dist/NAME.cjs. They must
- * share `base` too, because the codecs recognize its `FileRange` by class. The client, the broker, the gateway and the standalone
- * program keep their own copies, because a call into another bundle goes through a getter.
- */
-export const sharedCodecs = {
-  packages: {
-    base: "libs/base/src/index.ts",
-    protocol: "libs/wire/protocol/src/index.ts",
-    contracts: "libs/wire/contracts/src/index.ts",
+/** Packages that the bundles in `usedBy` load from dist/NAME.cjs. Those of one group recognize each other's objects by class. */
+export interface SharedPackages {
+  readonly folders: readonly string[];
+  readonly usedBy: readonly string[];
+}
+
+export const shared: readonly SharedPackages[] = [
+  {
+    // They add 1 MB to a bundle. The client, the broker, the gateway and the standalone program have them on their hot paths.
+    folders: ["libs/base", "libs/wire/protocol", "libs/wire/contracts"],
+    usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "mirror-agent", "testkit"],
   },
-  usedBy: ["cli", "cluster-bucket", "controller", "coordinator", "mirror-agent", "testkit"],
-};
+  {
+    folders: ["schema-language", "avro", "json-schema", "protobuf", "schema-codecs"].map(
+      (name) => `libs/formats/${name}`,
+    ),
+    usedBy: [
+      "serdes",
+      "console",
+      "connect-thread",
+      "query",
+      "schema-registry",
+      "schema-validator",
+      "sql-cli",
+      "sql-server",
+    ],
+  },
+];
 
 /** Loads the client's optional peer dependency. It is shipped as it is, outside dist: see `files` in package.json. */
 export const peerLoader = "libs/sdk/client/opentelemetry-peer.cjs";

@@ -10,14 +10,15 @@ const constantGlobals = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, 
 
 const usedStorages = new Set();
 const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
+function runTracked(...args) {
   usedStorages.add(this);
   return run.apply(this, args);
-};
+}
 
-module.exports = class extends TestEnvironment {
+class FastEnvironment extends TestEnvironment {
   constructor(config, context) {
     super(config, context);
+    AsyncLocalStorage.prototype.run = runTracked;
     // V8 reports coverage by positions in the unwrapped source.
     if (!config.globalConfig.collectCoverage) require("./jest-compile-once.cjs");
   }
@@ -45,4 +46,7 @@ module.exports = class extends TestEnvironment {
     usedStorages.clear();
     await super.teardown();
   }
-};
+}
+
+// .ci/full shows with this variable that no result depends on the changes above.
+module.exports = process.env.JEST_UNPATCHED ? TestEnvironment : FastEnvironment;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { MirrorStatus } from "@moldau/base";
+import type { MirrorStatus } from "@moldau/extensions";
 import {
   type Acl,
   type AclOperation,

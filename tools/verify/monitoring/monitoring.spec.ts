@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { HEALTH_CHECKS } from "@moldau/base";
+import { HEALTH_CHECKS } from "@moldau/extensions";
 import { createMetrics, createTestTelemetry } from "@moldau/telemetry";
 import { startCluster } from "@moldau/testkit";
 import { parse } from "yaml";

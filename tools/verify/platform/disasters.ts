@@ -1,5 +1,5 @@
 // The events after which the shop runs on another cluster.
-import type { MirrorReview, MirrorStatus } from "@moldau/base";
+import type { MirrorReview, MirrorStatus } from "@moldau/extensions";
 import { eventually, quietPeriod } from "@moldau/e2e-support";
 import { SERVICES } from "../pipeline/platform";
 import { commandsIn } from "./checks";

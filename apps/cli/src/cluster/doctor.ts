@@ -1,5 +1,6 @@
 import { placementProblem } from "@moldau/admin-kit";
-import type { BrokerLocation, HealthCheckName, HealthFinding } from "@moldau/base";
+import type { BrokerLocation } from "@moldau/base";
+import type { HealthCheckName, HealthFinding } from "@moldau/extensions";
 import type { BrokerLogDirs, TopicDescription } from "@moldau/client";
 import { fixOf, type Health } from "@moldau/inspect";
 import { storageLine } from "./storage-text";

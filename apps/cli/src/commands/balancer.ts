@@ -1,5 +1,5 @@
 import { CliError, examples, fields, plural, type Session, table } from "@moldau/admin-kit";
-import { type BalancerMode, type BalancerMove, type BalancerStatus, obstacleText } from "@moldau/base";
+import { type BalancerMode, type BalancerMove, type BalancerStatus, obstacleText } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import { Argument, type Command } from "commander";

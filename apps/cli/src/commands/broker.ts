@@ -1,5 +1,5 @@
 import { CliError, examples, plural, type Session, wholeNumber } from "@moldau/admin-kit";
-import { type BalancerStatus, obstacleText } from "@moldau/base";
+import { type BalancerStatus, obstacleText } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { type Command, Option } from "commander";
 import { bytes } from "../terminal/progress";

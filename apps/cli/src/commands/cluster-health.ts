@@ -1,4 +1,5 @@
-import { SERVICE_KINDS, type ServiceKind, usesFormerDefault } from "@moldau/base";
+import { usesFormerDefault } from "@moldau/base";
+import { SERVICE_KINDS, type ServiceKind } from "@moldau/extensions";
 import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
 import { type Command, Option } from "commander";
 import {

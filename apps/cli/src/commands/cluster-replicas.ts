@@ -1,12 +1,6 @@
 import { CliError, describeError, examples, type Session, table } from "@moldau/admin-kit";
-import {
-  type ComparedPartition,
-  type ComparedReplica,
-  countText,
-  KafkaError,
-  type ReplicaComparison,
-  type ReplicaSilence,
-} from "@moldau/base";
+import { countText, KafkaError } from "@moldau/base";
+import type { ComparedPartition, ComparedReplica, ReplicaComparison, ReplicaSilence } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
 import type { Command } from "commander";

@@ -1,5 +1,5 @@
 import { formatAddress, usesFormerDefault } from "@moldau/base";
-import { type Admin, withoutAddingReplicas } from "@moldau/client";
+import type { Admin } from "@moldau/client";
 import { assessHealth, readHealthFacts } from "@moldau/inspect";
 import type { Command } from "commander";
 import { brokerLocations, CliError, collect, examples, type Session } from "@moldau/admin-kit";
@@ -75,6 +75,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
   const cluster = await admin.describeCluster();
   const { bootstrap: addresses } = await session.clientOptions();
   const facts = await readHealthFacts(admin);
+  const { withoutAddingReplicas } = await import("@moldau/client");
   const topics = facts.reassigning?.length ? await withoutAddingReplicas(admin, facts.topics) : facts.topics;
   const logDirs = facts.gaps?.some(({ level }) => level === "denied") ? undefined : facts.logDirs;
   const [bootstrap, nodes, quorum, locations, processes] = await Promise.all([

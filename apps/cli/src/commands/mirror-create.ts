@@ -1,5 +1,5 @@
 import { CliError, examples, fields, plural, printable, type Session, usageError } from "@moldau/admin-kit";
-import type { MirrorPreview, NewMirror } from "@moldau/base";
+import type { MirrorPreview, NewMirror } from "@moldau/extensions";
 import type { Command } from "commander";
 import { type MirrorFlags, optionsOf, sourceOf, withMirrorOptions } from "../mirrors/mirror-options";
 import { describeMirror, requestMirror, withMirrorAdmin } from "../mirrors/requests";

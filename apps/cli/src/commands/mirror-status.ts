@@ -1,5 +1,5 @@
 import { CliError, examples, plural, type Session, showTime } from "@moldau/admin-kit";
-import type { MirrorStatus } from "@moldau/base";
+import type { MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import {
   hasEnded,

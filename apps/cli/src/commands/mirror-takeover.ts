@@ -9,7 +9,7 @@ import {
   type Session,
   showSeconds,
 } from "@moldau/admin-kit";
-import type { MirroredTopicStatus, MirrorStatus } from "@moldau/base";
+import type { MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { hasEnded, isMirrored } from "@moldau/inspect";
 import type { Command } from "commander";

@@ -1,15 +1,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  KafkaError,
-  type MirroredPartitionStatus,
-  type MirroredTopicStatus,
-  type MirrorNote,
-  type MirrorPreview,
-  type MirrorRequest,
-  type MirrorStatus,
-} from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type {
+  MirroredPartitionStatus,
+  MirroredTopicStatus,
+  MirrorNote,
+  MirrorPreview,
+  MirrorRequest,
+  MirrorStatus,
+} from "@moldau/extensions";
 import { createProgram } from "../program";
 import { run } from "../run";
 import { FakeClientError, FakeCluster } from "../testing/fake-cluster";

@@ -1,5 +1,5 @@
 import { CliError, examples, plural, type Session } from "@moldau/admin-kit";
-import type { MirrorRequest, MirrorStatus } from "@moldau/base";
+import type { MirrorRequest, MirrorStatus } from "@moldau/extensions";
 import { isMirrored } from "@moldau/inspect";
 import type { Command } from "commander";
 import { confirm, describeMirror, requestMirror, withMirrorAdmin } from "../mirrors/requests";

@@ -1,4 +1,5 @@
-import { isServiceTopic, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { isServiceTopic } from "@moldau/extensions";
 import type { Command } from "commander";
 import { examples, hasCode, type Session } from "@moldau/admin-kit";
 import { addPatternOptions, chooseNames, type PatternOptions } from "../by-pattern";

@@ -1,4 +1,4 @@
-import { type Admin, withoutAddingReplicas } from "@moldau/client";
+import type { Admin } from "@moldau/client";
 import {
   endOffsetsWhereKnown,
   firstOffsetsWhereKnown,
@@ -53,6 +53,7 @@ async function describe(admin: Admin, name: string, allConfigs: boolean) {
   ]);
   const isTiered = configs.some(({ name, value }) => name === "remote.storage.enable" && value === "true");
   const storage = await storageByPartition(admin, name, isTiered ? topic.partitions.map(({ leader }) => leader) : []);
+  const { withoutAddingReplicas } = await import("@moldau/client");
   const [settled] = await withoutAddingReplicas(admin, [topic]);
   return {
     name,

@@ -1,5 +1,5 @@
 import { getEventListeners } from "node:events";
-import type { BalancerStatus } from "@moldau/base";
+import type { BalancerStatus } from "@moldau/extensions";
 import { run } from "../run";
 import { FakeCluster } from "../testing/fake-cluster";
 import { fakeTerminal } from "../testing/fake-terminal";

@@ -1,5 +1,11 @@
 import { CliError, examples, fields, plural, printable, type Session, tableText, usageError } from "@moldau/admin-kit";
-import { openIncidentsOf, repairOf, WORKLOAD_TITLES, type WorkloadChange, type WorkloadRecord } from "@moldau/base";
+import {
+  openIncidentsOf,
+  repairOf,
+  WORKLOAD_TITLES,
+  type WorkloadChange,
+  type WorkloadRecord,
+} from "@moldau/extensions";
 import { type Command, Option } from "commander";
 
 interface Choice {

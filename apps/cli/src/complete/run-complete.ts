@@ -2,6 +2,7 @@
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { plural, profileNames, registryOptions, type TargetFlags, targetOf, type Terminal } from "@moldau/admin-kit";
+import { within } from "@moldau/timers";
 import { complete, type Candidate, type Completion } from "./candidates";
 
 /** Enough for a nearby cluster, short enough for a Tab. */
@@ -84,14 +85,10 @@ function ask(
 
 /** Sorts the candidates. There are none if the lookup fails or takes too long. */
 async function inTime(lookUp: () => Promise<Candidate[]>): Promise<Candidate[]> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<Candidate[]>((resolve) => {
-    timer = setTimeout(() => resolve([]), completionTimeoutMs);
-  });
-  try {
-    const candidates = await Promise.race([lookUp().catch(() => []), late]);
-    return candidates.sort((a, b) => (a.word < b.word ? -1 : 1));
-  } finally {
-    clearTimeout(timer);
-  }
+  const candidates = await within<Candidate[], Candidate[]>(
+    completionTimeoutMs,
+    lookUp().catch(() => []),
+    [],
+  );
+  return candidates.sort((a, b) => (a.word < b.word ? -1 : 1));
 }

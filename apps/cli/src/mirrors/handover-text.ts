@@ -1,6 +1,6 @@
 // What a failover has left at the source, by partition.
 import { plural } from "@moldau/admin-kit";
-import type { MirrorHandover, MirroredTopicStatus } from "@moldau/base";
+import type { MirrorHandover, MirroredTopicStatus } from "@moldau/extensions";
 import { namesText, paragraphs, safeTable, secondsCell } from "./words";
 
 export async function handoverText(topics: readonly MirroredTopicStatus[]): Promise<string> {

@@ -1,6 +1,6 @@
 // The options that `mirror create` and `mirror update` share.
 import { collect, parseBootstrap, readMirrorSource, type Session, usageError } from "@moldau/admin-kit";
-import type { MirrorOptions, MirrorSource } from "@moldau/base";
+import type { MirrorOptions, MirrorSource } from "@moldau/extensions";
 import { parseQuantity, printQuantity } from "@moldau/console-api";
 import { type Command, Option } from "commander";
 

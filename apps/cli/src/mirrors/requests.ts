@@ -1,5 +1,5 @@
 import { CliError, printable, type Session, usageError } from "@moldau/admin-kit";
-import type { MirrorRequest, MirrorStatus } from "@moldau/base";
+import type { MirrorRequest, MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { confirms } from "../by-pattern";
 

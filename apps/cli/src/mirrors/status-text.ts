@@ -1,5 +1,5 @@
 import { fields, plural, printable, showSeconds, showTime } from "@moldau/admin-kit";
-import type { MirroredGroupState, MirrorPhase, MirrorStatus } from "@moldau/base";
+import type { MirroredGroupState, MirrorPhase, MirrorStatus } from "@moldau/extensions";
 import {
   type CopiedShares,
   hasEnded,

@@ -1,6 +1,6 @@
 // Words that several mirror commands print. A source chooses names and messages, so all text passes through `printable`.
 import { type Cell, plural, printable, showSeconds, table } from "@moldau/admin-kit";
-import type { MirrorNote, MirrorStatus } from "@moldau/base";
+import type { MirrorNote, MirrorStatus } from "@moldau/extensions";
 import { hasEnded, isBehind, stoppedPartitionsOf } from "@moldau/inspect";
 
 const NAMES_MAX = 10;

@@ -1,12 +1,6 @@
 // A cluster in memory behind the client's interface: enough behaviour for the commands' specs, without network and timers.
-import {
-  type HealthFinding,
-  KafkaError,
-  kafkaErrorName,
-  type KafkaErrorCode,
-  type MirrorRequest,
-  type MirrorResponse,
-} from "@moldau/base";
+import { KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
+import type { HealthFinding, MirrorRequest, MirrorResponse } from "@moldau/extensions";
 import type {
   ActiveProducer,
   Admin,

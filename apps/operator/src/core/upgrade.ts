@@ -1,5 +1,5 @@
 // What has to be true before Helm changes a release.
-import type { BalancerStatus } from "@moldau/base";
+import type { BalancerStatus } from "@moldau/extensions";
 import type { Topology } from "./release";
 
 /** The pods of brokers have the ids from 1 to this one. */

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { type BalancerStatus, countText, hasCode, KafkaError, obstacleText } from "@moldau/base";
+import { countText, hasCode, KafkaError } from "@moldau/base";
+import { type BalancerStatus, obstacleText } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { ClusterAccess } from "../cluster-access";
 import type { Release } from "../core/release";

@@ -1,8 +1,7 @@
-import { formatProperties, timerMs } from "@moldau/base";
+import { formatProperties } from "@moldau/base";
 import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { withoutSettings } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
 import {
@@ -189,12 +188,8 @@ export class Supervisor {
       }),
     );
     child.process.send({ type: "status", id, metrics } satisfies FromParent, () => undefined);
-    const late = delay(
-      metrics ? metricsTimeoutMs : statusTimeoutMs,
-      { notReady: [`${child.name}: no response`], addresses: [], metrics: "" },
-      { ref: false },
-    );
-    const status = await Promise.race([answered, late]);
+    const silent = { notReady: [`${child.name}: no response`], addresses: [], metrics: "" };
+    const status = await within(metrics ? metricsTimeoutMs : statusTimeoutMs, answered, silent);
     child.waiting.delete(id);
     return status;
   }
@@ -260,7 +255,7 @@ export class Supervisor {
     if (child.state !== "started" || !child.process?.connected) return undefined;
     const answered = new Promise<FromChild>((resolve) => child.asked.set(question.id, resolve));
     child.process.send(question, () => undefined);
-    const answer = await Promise.race([answered, delay(timerMs(workMs + statusTimeoutMs), undefined, { ref: false })]);
+    const answer = await within(workMs + statusTimeoutMs, answered, undefined);
     child.asked.delete(question.id);
     return answer as Extract<FromChild, { type: Type }> | undefined;
   }

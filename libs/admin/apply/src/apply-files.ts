@@ -1,8 +1,9 @@
 // For `moldau up --apply` and the testkit, which apply files to a cluster that they have started.
 import { KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createAdmin } from "@moldau/client";
+import { forEachLimited } from "@moldau/timers";
 import { type Addresses, Connection, type Service } from "./cluster/connection";
-import { concurrently, ignoring } from "./cluster/driver";
+import { REQUESTS_AT_ONCE, ignoring } from "./cluster/driver";
 import { readDeclarations } from "./files/declarations";
 import { findFiles } from "./files/find-files";
 import type { SecretSources } from "./files/secrets";
@@ -57,7 +58,7 @@ export async function createMissingTopics(
   warn: Warn,
 ): Promise<void> {
   const admin = createAdmin(client);
-  await concurrently(topics, (topic) =>
+  await forEachLimited(topics, REQUESTS_AT_ONCE, (topic) =>
     admin
       .createTopic(topic)
       .catch(ignoring(KafkaError.TOPIC_ALREADY_EXISTS))

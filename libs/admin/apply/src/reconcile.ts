@@ -1,7 +1,8 @@
 // The three steps of a run: observe and plan, check, execute. Only the last one writes.
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, countText, KafkaError, timerMs } from "@moldau/base";
-import { concurrently, ignoring, type Target } from "./cluster/driver";
+import { forEachLimited } from "@moldau/timers";
+import { REQUESTS_AT_ONCE, ignoring, type Target } from "./cluster/driver";
 import { ACCESS_TYPES, attachedTo } from "./planner/extras";
 import { type Plan, plan, type PlanInput, stageOf, undeclaredOf } from "./planner/plan";
 import {
@@ -31,7 +32,7 @@ export async function planChanges(declared: readonly Resource[], target: Target,
   ];
   const observed = new Map<string, Observed>();
   const unread = new Set<string>();
-  await concurrently(subjects, async (subject) => {
+  await forEachLimited(subjects, REQUESTS_AT_ONCE, async (subject) => {
     const found = await target.drivers[subject.type].read(subject.name, subject.declared).catch((error: unknown) => {
       unread.add(keyOf(subject));
       const problems = options.failures ?? new Problems();
@@ -76,7 +77,7 @@ export async function checkChanges(
   failures?: Failures,
 ): Promise<void> {
   const problems = failures ?? new Problems();
-  await concurrently(changes, async (change) => {
+  await forEachLimited(changes, REQUESTS_AT_ONCE, async (change) => {
     if (change.obstacle) return problems.add(change.obstacle, change);
     if (!isDrift(change)) return;
     try {
@@ -122,7 +123,9 @@ export async function executeChanges(
     onDone?.(change);
   };
   for (const stage of stagesOf(changes)) {
-    await concurrently(stage, (change) => execute(change).catch((error: unknown) => problems.add(error, change)));
+    await forEachLimited(stage, REQUESTS_AT_ONCE, (change) =>
+      execute(change).catch((error: unknown) => problems.add(error, change)),
+    );
   }
   if (done === changes.length) return problems.throwIfAny();
   problems.add(

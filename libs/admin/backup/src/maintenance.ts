@@ -5,7 +5,7 @@ import { readCheckpoint, readSnapshot, snapshotNumbers, snapshotPath } from "./f
 import { readRecordFile, snapshotOfPath } from "./format/record-files";
 import { filesOf, recordsIn, type SnapshotSummary, summaryOf } from "./format/snapshot";
 import { DamagedFileError, StoredFiles } from "./format/stored-files";
-import { inLanes, progressOf, sum, type Watcher } from "./work";
+import { forEachAbortable, progressOf, sum, type Watcher } from "./work";
 
 /** `unfinished`: the number of a backup that runs, or was interrupted. */
 export async function listSnapshots(
@@ -28,7 +28,7 @@ export async function verifySnapshot(
   const files = filesOf(snapshot.topics);
   const advance = progressOf(options, recordsIn(files));
   const damaged: { path: string; problem: string }[] = [];
-  await inLanes(files, options, async (file, signal) => {
+  await forEachAbortable(files, options, async (file, signal) => {
     try {
       let count = 0;
       for await (const records of readRecordFile(stored, file, { signal })) count += records.length;
@@ -62,8 +62,8 @@ export async function pruneSnapshots(
   const old = numbers.slice(0, -options.keep);
   if (!options.dryRun) {
     // Snapshots first, so that an interruption leaves none without its files.
-    await inLanes(old, options, (number, signal) => store.delete(snapshotPath(number), { signal }));
-    await inLanes(files, options, ({ key }, signal) => store.delete(key, { signal }));
+    await forEachAbortable(old, options, (number, signal) => store.delete(snapshotPath(number), { signal }));
+    await forEachAbortable(files, options, ({ key }, signal) => store.delete(key, { signal }));
   }
   return { snapshots: old.length, files: files.length, bytes: sum(files, ({ sizeBytes }) => sizeBytes) };
 }

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { forEachLimited } from "@moldau/timers";
 
 /** How a caller follows and stops long work. */
 export interface Watcher {
@@ -11,21 +12,19 @@ export interface Watcher {
 }
 
 /** Partitions, files or requests at a time. With the size of a file, it bounds memory. */
-const LANES = 4;
+const ITEMS_AT_ONCE = 4;
 
 /** Handles a few items at a time. The first failure stops the others, and is thrown when all have ended. */
-export async function inLanes<T>(
+export async function forEachAbortable<T>(
   items: readonly T[],
   { signal: outer }: Watcher,
   handle: (item: T, signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const failure = new AbortController();
   const signal = outer ? AbortSignal.any([outer, failure.signal]) : failure.signal;
-  let next = 0;
-  const lane = async (): Promise<void> => {
-    while (next < items.length && !signal.aborted) await handle(items[next++]!, signal);
-  };
-  await Promise.all(Array.from({ length: LANES }, () => lane().catch((error: unknown) => failure.abort(error))));
+  await forEachLimited(items, ITEMS_AT_ONCE, async (item) => {
+    if (!signal.aborted) await handle(item, signal).catch((error: unknown) => failure.abort(error));
+  });
   signal.throwIfAborted();
 }
 

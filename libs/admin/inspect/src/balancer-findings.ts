@@ -1,4 +1,5 @@
-import { type BalancerGoal, type BalancerStatus, countText, type HealthFinding, obstacleText } from "@moldau/base";
+import { countText } from "@moldau/base";
+import { type BalancerGoal, type BalancerStatus, type HealthFinding, obstacleText } from "@moldau/extensions";
 
 const CHECKS: Partial<Record<BalancerGoal, HealthFinding["check"]>> = { drain: "brokers", disk: "disks" };
 

@@ -1,5 +1,6 @@
 // The checks that need only Kafka's protocol, and therefore also work with Apache Kafka.
-import { countText as count, type HealthFinding, restoreFindings } from "@moldau/base";
+import { countText as count } from "@moldau/base";
+import { type HealthFinding, restoreFindings } from "@moldau/extensions";
 import type { ClusterFigures } from "./cluster-figures";
 import type { HealthFacts } from "./health-facts";
 import { storageProblemsOf } from "./tiered-storage";

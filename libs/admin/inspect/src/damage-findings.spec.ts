@@ -1,4 +1,4 @@
-import { readLostOffsets } from "@moldau/base";
+import { readLostOffsets } from "@moldau/extensions";
 import { damageFindings } from "./damage-findings";
 
 function findingsOf(...states: string[]) {

@@ -1,4 +1,4 @@
-import type { HealthFinding } from "@moldau/base";
+import type { HealthFinding } from "@moldau/extensions";
 import type { BrokerLogDirs } from "@moldau/client";
 import { findingsFor, worstFirst } from "./health-checks";
 

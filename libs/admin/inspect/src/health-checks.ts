@@ -1,13 +1,13 @@
 // Sorts findings into the shared list of checks.
+import { countText } from "@moldau/base";
 import {
-  countText,
   HEALTH_CHECKS,
   type HealthCheck,
   type HealthCheckName,
   type HealthFinding,
   SERVICE_TITLES,
   type ServiceKind,
-} from "@moldau/base";
+} from "@moldau/extensions";
 
 export type CheckCounts = Partial<Record<HealthCheckName, number>>;
 

@@ -1,15 +1,14 @@
 // The requests behind the health checks. A request that fails becomes a finding, so that it never looks like a passed check.
+import { hasCode, KafkaError } from "@moldau/base";
 import {
   type BalancerStatus,
-  hasCode,
   HEALTH_CHECKS,
   type HealthCheckName,
   type HealthFinding,
-  KafkaError,
   type MirrorStatus,
   type PipelineDescription,
   type ReplicaComparison,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
 import { withinOrThrow } from "@moldau/timers";
 import { findingsFor } from "./health-checks";

@@ -1,4 +1,10 @@
-import { HEALTH_CHECKS, type HealthCheck, type HealthFinding, SERVICE_TITLES, type ServiceKind } from "@moldau/base";
+import {
+  HEALTH_CHECKS,
+  type HealthCheck,
+  type HealthFinding,
+  SERVICE_TITLES,
+  type ServiceKind,
+} from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { balancerFindings } from "./balancer-findings";
 import { type ClusterFigures, figuresOf } from "./cluster-figures";

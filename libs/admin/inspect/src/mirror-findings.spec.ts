@@ -1,4 +1,4 @@
-import type { MirroredPartitionStatus, MirrorNote, MirrorStatus } from "@moldau/base";
+import type { MirroredPartitionStatus, MirrorNote, MirrorStatus } from "@moldau/extensions";
 import { assessHealth, type HealthOptions } from "./health";
 
 const note = (level: MirrorNote["level"], kind: MirrorNote["kind"]) => ({

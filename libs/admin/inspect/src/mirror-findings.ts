@@ -1,4 +1,5 @@
-import { countText, durationText, type HealthFinding, type MirrorNote, type MirrorStatus } from "@moldau/base";
+import { countText, durationText } from "@moldau/base";
+import type { HealthFinding, MirrorNote, MirrorStatus } from "@moldau/extensions";
 import { listed } from "./cluster-findings";
 import { hasEnded, isBehind, retriedFailuresOf, stoppedPartitionsOf } from "./mirror-progress";
 import { partitionName } from "./offsets";

@@ -1,5 +1,5 @@
 // How far a mirror is from its source. The cluster reports only the present lag, so an estimate needs two samples.
-import type { MirroredTopicStatus, MirrorStatus, MirrorStop } from "@moldau/base";
+import type { MirroredTopicStatus, MirrorStatus, MirrorStop } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
 

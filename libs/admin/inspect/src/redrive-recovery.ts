@@ -1,7 +1,8 @@
 // Finds out which records an interrupted redrive has sent, by looking for them in their topics. A transaction would not do:
 // consumers and share groups read aborted records by default, and would get those twice.
 import { createHash } from "node:crypto";
-import { hasCode, JOB_DELAY_HEADER, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
+import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import type { Admin, IncomingRecord } from "@moldau/client";
 import { deadLetterOrigin, REDRIVE_HEADER } from "./dead-letter";
 import { partitionName } from "./offsets";

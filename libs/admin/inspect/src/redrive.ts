@@ -3,7 +3,8 @@
 // Nothing is lost: letters stay in their topic, and the position moves only after the records are acknowledged. Nothing is
 // sent twice: a run stores what it is about to send, and the run after an interrupted one looks for those records. Nothing
 // loops: a run ends at the offsets that it found at its start, and a record that was sent back `redrivesMax` times is skipped.
-import { hasCode, JOB_DELAY_HEADER, KafkaError, partitionOfKey } from "@moldau/base";
+import { hasCode, KafkaError, partitionOfKey } from "@moldau/base";
+import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import type { Admin, IncomingRecord, OutgoingRecord, RecordSink, TopicDescription } from "@moldau/client";
 import { deadLetterOrigin, needsConnector, REDRIVE_HEADER, redrivesOf } from "./dead-letter";
 import { partitionName } from "./offsets";

@@ -1,4 +1,5 @@
-import { countText, type HealthFinding } from "@moldau/base";
+import { countText } from "@moldau/base";
+import type { HealthFinding } from "@moldau/extensions";
 import { listed } from "./cluster-findings";
 import type { HealthFacts } from "./health-facts";
 

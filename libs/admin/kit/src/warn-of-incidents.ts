@@ -1,4 +1,4 @@
-import { affectedTopicWarning } from "@moldau/base";
+import { affectedTopicWarning } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import type { Session } from "./session";
 

@@ -4,7 +4,9 @@ const SECRET_FIELD =
   /(?:pass(?:word|wd|phrase)?|pwd|secrets?|tokens?|key|signature|sig|credentials?|auth|authorization)$/i;
 const SECRET_KEY =
   /pass(?:word|wd|phrase)|secret|(?:pwd|token|credentials?|authorization|jaas\.config|user\.info|keystore\.key|key\.pem|(?:api|private)[._]?key)$/i;
-const SUSPECT_KEY = /passw|pwd|token|credential|jaas|auth|user\.info|(?:^|\.)key\.id$/i;
+const PLUGIN_KEY =
+  /passw|pwd|[._]pass$|credentials?\.json$|jaas|user\.info|authorization|(?:api|access|private|account|keystore|consumer|ssl|customer|license)[._-]?key$|keyfile/i;
+const SUSPECT_KEY = /token|credential|auth|(?:^|\.)key\.id$/i;
 
 /** For a parameter of a URL, or a field of a request body. */
 export function isSecretField(name: string): boolean {
@@ -16,7 +18,12 @@ export function isSecretKey(key: string): boolean {
   return SECRET_KEY.test(key);
 }
 
+/** For a key of any vendor's connector, whose value is left out of an export. */
+export function isSecretPluginKey(key: string): boolean {
+  return isSecretKey(key) || PLUGIN_KEY.test(key);
+}
+
 /** For a configuration key whose value is only removed from an error message. */
 export function mayBeSecretKey(key: string): boolean {
-  return isSecretKey(key) || isSecretField(key) || SUSPECT_KEY.test(key);
+  return isSecretPluginKey(key) || isSecretField(key) || SUSPECT_KEY.test(key);
 }

@@ -1,5 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { asUtf8, CliError, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import { connectorPath } from "@moldau/http-client";
 import { type ConnectorFile, parseConnectorFile } from "./connector-file";
 import { optional, problemsOf, runVerification } from "./requests";
 import {
@@ -15,7 +16,7 @@ import {
   type Status,
   verificationText,
 } from "./views";
-import { pathOf, type WorkerApi } from "./worker-api";
+import { type WorkerApi } from "./worker-api";
 
 export interface Options {
   readonly url?: string;
@@ -50,7 +51,7 @@ export async function create(call: Invocation): Promise<void> {
   const [name, state] = [config.name!, (options.state ?? stateInFile)?.toUpperCase()];
   await checkBeforeStoring(call, config);
   const exists = options.replace && (await api.call<string[]>("GET", "/connectors")).includes(name);
-  if (exists) await api.call("PUT", `${pathOf(name)}/config`, config);
+  if (exists) await api.call("PUT", `${connectorPath(name)}/config`, config);
   else {
     await api.call("POST", "/connectors", { name, config, initial_state: state }).catch((error: Error) => {
       throw /already exists/.test(error.message)
@@ -79,7 +80,7 @@ async function settledStatus({ session, api }: Invocation, name: string): Promis
   const deadlineMs = terminal.nowMs() + session.settings().timeoutMs;
   for (let noticeMs = terminal.nowMs() + NOTICE_MS; ;) {
     // Kafka responds with 404 until the connector has started.
-    const status = await optional(api.call<Status>("GET", `${pathOf(name)}/status`));
+    const status = await optional(api.call<Status>("GET", `${connectorPath(name)}/status`));
     const entries = status ? [status.connector, ...status.tasks] : [];
     const isStarting = entries.some(({ state }) => state === "UNASSIGNED" || state === "RESTARTING");
     const awaitsTasks = status?.connector.state === "RUNNING" && status.tasks.length === 0;
@@ -101,7 +102,7 @@ export async function list({ session, api }: Invocation): Promise<void> {
 }
 
 export async function show({ session, api, argument }: Invocation): Promise<void> {
-  const path = pathOf(argument);
+  const path = connectorPath(argument);
   const info = await api.call<Overview["info"]>("GET", path);
   const status = await api.call<Status>("GET", `${path}/status`);
   const data = {
@@ -126,7 +127,7 @@ export function restart(call: Invocation): Promise<void> {
 
 async function act({ session, api, argument: name }: Invocation, request: string, verb: string): Promise<void> {
   const [method, suffix] = request.split(" ") as [string, string];
-  await api.call(method, pathOf(name) + suffix);
+  await api.call(method, connectorPath(name) + suffix);
   await session.print({ data: { name }, text: () => `${verb} connector ${name}.` });
 }
 
@@ -148,7 +149,7 @@ export async function validate(call: Invocation): Promise<void> {
 export async function dryRun(call: Invocation): Promise<void> {
   const { session, api, argument, options } = call;
   const { config } = await configOf(call);
-  const path = pathOf(config.name!);
+  const path = connectorPath(config.name!);
   const stored = argument === "" && !config["connector.class"] ? await api.call<object>("GET", `${path}/config`) : {};
   type Result = { records: { topic: string; key: string; value: string }[]; errors: RecordError[] };
   const data = await api.call<Result>(
@@ -165,7 +166,7 @@ export async function dryRun(call: Invocation): Promise<void> {
 }
 
 export async function offsets({ session, api, argument, options }: Invocation): Promise<void> {
-  const path = `${pathOf(argument)}/offsets`;
+  const path = `${connectorPath(argument)}/offsets`;
   if (options.set === undefined && !options.reset)
     return session.terminal.output.write(`${await api.send("GET", path)}\n`);
   const body = options.set === undefined ? undefined : await readInput(session, options.set);
@@ -198,7 +199,7 @@ export async function plugins({ session, api, argument }: Invocation): Promise<v
 export async function replay({ session, api, argument }: Invocation): Promise<void> {
   const data = await api
     .withoutTimeout()
-    .call<{ replayed: number; failed: number }>("POST", `${pathOf(argument)}/replay`);
+    .call<{ replayed: number; failed: number }>("POST", `${connectorPath(argument)}/replay`);
   if (data.failed > 0) session.exitCode = 1;
   const causes =
     data.failed > 0 ? " Each dead letter has its cause in the header __connect.errors.exception.message." : "";
@@ -209,7 +210,7 @@ export async function replay({ session, api, argument }: Invocation): Promise<vo
 }
 
 export async function snapshot({ session, api, argument, tables, options }: Invocation): Promise<void> {
-  const data = await api.call<object>("POST", `${pathOf(argument)}/snapshot`, { tables, stop: options.stop });
+  const data = await api.call<object>("POST", `${connectorPath(argument)}/snapshot`, { tables, stop: options.stop });
   const text = options.stop
     ? `Stopping the snapshot of ${tables.join(", ")}.`
     : `Requested a snapshot of ${tables.join(", ")}. It runs while ${argument} streams, and moldau connect show ${argument} has its progress.`;

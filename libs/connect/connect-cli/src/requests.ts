@@ -1,8 +1,9 @@
 // Requests that several commands send.
 import { type Session, usageError } from "@moldau/admin-kit";
+import { connectorPath } from "@moldau/http-client";
 import type { ConnectorFile } from "./connector-file";
 import type { Verification } from "./views";
-import { pathOf, ResponseError, type WorkerApi } from "./worker-api";
+import { ResponseError, type WorkerApi } from "./worker-api";
 
 type Outcome = { state: "FAILED"; message: string } | ({ state: "COMPLETE" } & Verification);
 
@@ -28,8 +29,8 @@ export async function runVerification(
   onProgress: (text: string) => Promise<void>,
 ): Promise<Outcome> {
   type View = { id: string } & (Outcome | { state: "RUNNING"; progress: string });
-  const path = `${pathOf(connector)}/verifications`;
-  let view = await api.call<View>("POST", isCopy ? `${pathOf(connector)}/copies` : path, body);
+  const path = `${connectorPath(connector)}/verifications`;
+  let view = await api.call<View>("POST", isCopy ? `${connectorPath(connector)}/copies` : path, body);
   for (let polls = 1; view.state === "RUNNING"; view = await api.call<View>("GET", `${path}/${view.id}`)) {
     if (polls++ % POLLS_PER_PROGRESS === 0) await onProgress(view.progress);
     await session.terminal.sleep(POLL_MS, new AbortController().signal);

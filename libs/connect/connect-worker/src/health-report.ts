@@ -1,4 +1,4 @@
-import type { WorkloadReport } from "@moldau/base";
+import type { WorkloadReport } from "@moldau/extensions";
 import type { TaskStatistics } from "@moldau/connect-tasks";
 import { reportToCluster } from "@moldau/services-kit";
 import type { Herder } from "./herder/herder";

@@ -1,7 +1,7 @@
 export * from "./cascades";
 export * from "./comparable-text";
 export * from "./database-tls";
-export * from "./for-each-limited";
+export { forEachLimited } from "@moldau/timers";
 export * from "./connector-http";
 export * from "./logical-values";
 export * from "./sockets";

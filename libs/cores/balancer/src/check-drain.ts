@@ -1,4 +1,5 @@
-import { countText, obstacleText, type DecommissionResult, type NodeId, type Steps } from "@moldau/base";
+import { countText, type NodeId, type Steps } from "@moldau/base";
+import { obstacleText, type DecommissionResult } from "@moldau/extensions";
 import type { ClusterState } from "./cluster";
 import { replaceReplicas } from "./goals/replace";
 import { isRunning, Layout, nameOf } from "./layout";

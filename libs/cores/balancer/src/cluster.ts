@@ -1,14 +1,6 @@
 // The planner's input and output.
-import type {
-  BalancerBroker,
-  BalancerGoal,
-  BalancerMode,
-  BalancerMove,
-  BalancerObstacle,
-  BrokerLocation,
-  NodeId,
-  Uuid,
-} from "@moldau/base";
+import type { BrokerLocation, NodeId, Uuid } from "@moldau/base";
+import type { BalancerBroker, BalancerGoal, BalancerMode, BalancerMove, BalancerObstacle } from "@moldau/extensions";
 
 export interface DirectoryState {
   readonly id: Uuid;

@@ -1,4 +1,5 @@
-import { type BalancerGoal, type BalancerObstacle, FailureDomains, type NodeId, type Steps } from "@moldau/base";
+import { FailureDomains, type NodeId, type Steps } from "@moldau/base";
+import type { BalancerGoal, BalancerObstacle } from "@moldau/extensions";
 import type {
   BrokerState,
   ClusterState,

@@ -1,4 +1,5 @@
-import { type BalancerBroker, durationText, type NodeId, type Steps } from "@moldau/base";
+import { durationText, type NodeId, type Steps } from "@moldau/base";
+import type { BalancerBroker } from "@moldau/extensions";
 import type { ClusterState, Plan, PlanSettings } from "./cluster";
 import { usageOf } from "./disks";
 import { evenLoad } from "./goals/even-load";

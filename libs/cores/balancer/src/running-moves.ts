@@ -1,4 +1,5 @@
-import type { BalancerGoal, BalancerMode, NodeId, Steps } from "@moldau/base";
+import type { NodeId, Steps } from "@moldau/base";
+import type { BalancerGoal, BalancerMode } from "@moldau/extensions";
 import type { Cancellation } from "./cluster";
 import { isLost } from "./goals/replace";
 import { isRunning, type Layout, type Slot } from "./layout";

@@ -1,5 +1,6 @@
 // What the balancer has to remember across controllers: the brokers that are being decommissioned, and which moves are its own.
-import type { BalancerMove, NodeId, Uuid } from "@moldau/base";
+import type { NodeId, Uuid } from "@moldau/base";
+import type { BalancerMove } from "@moldau/extensions";
 import type { MetadataImage, NodeRegistration } from "./image";
 import { type MetadataRecord, record } from "./records";
 

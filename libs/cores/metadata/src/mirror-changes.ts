@@ -1,4 +1,5 @@
 // The changes of mirrors that gateways request from the controller. They are sent as JSON, so they may only gain optional fields.
+import type { Uuid } from "@moldau/base";
 import type {
   MirroredGroupState,
   MirrorHandover,
@@ -7,8 +8,7 @@ import type {
   MirrorReview,
   MirrorSource,
   MirrorStop,
-  Uuid,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import type { Mirror, MirrorAcl, MirrorTask } from "./mirrors";
 
 /** A topic as the source has it. */

@@ -3,6 +3,7 @@
  * configurations can read or change it. Each topic, group and ACL is a resource of its own, because a change copies all
  * values of its resource.
  */
+import type { Uuid } from "@moldau/base";
 import type {
   MirroredGroupState,
   MirroredTopicState,
@@ -14,8 +15,7 @@ import type {
   MirrorSource,
   MirrorStatus,
   MirrorStop,
-  Uuid,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import type { AclEntry } from "./accounts";
 import type { ConfigResource, MetadataImage, TopicImage } from "./image";
 import { longValue, longValueRecords } from "./long-values";

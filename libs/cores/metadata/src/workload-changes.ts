@@ -7,7 +7,7 @@ import {
   type WorkloadDeclaration,
   workloadIdOf,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 
 export interface WorkloadAuthor {
   readonly principal: string;

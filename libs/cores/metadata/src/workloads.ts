@@ -2,7 +2,7 @@
  * The records of workloads. Each is the configuration of a resource whose type Kafka does not have. Every release keeps
  * such resources in its snapshots without interpreting them, so they need no feature level, and survive a rollback.
  */
-import { openIncidentsOf, type WorkloadId, workloadKeyOf, type WorkloadRecord } from "@moldau/base";
+import { openIncidentsOf, type WorkloadId, workloadKeyOf, type WorkloadRecord } from "@moldau/extensions";
 import type { MetadataImage } from "./image";
 import { longValue, longValueRecords } from "./long-values";
 import type { MetadataRecord } from "./records";

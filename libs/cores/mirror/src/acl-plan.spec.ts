@@ -1,4 +1,4 @@
-import type { MirrorOptions } from "@moldau/base";
+import type { MirrorOptions } from "@moldau/extensions";
 import type { MirrorAcl } from "@moldau/metadata";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType } from "@moldau/security";
 import { aclVerdict, type LocalAcl, planAcls } from "./acl-plan";

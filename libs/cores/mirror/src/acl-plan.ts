@@ -1,4 +1,5 @@
-import type { MirrorOptions, Uuid } from "@moldau/base";
+import type { Uuid } from "@moldau/base";
+import type { MirrorOptions } from "@moldau/extensions";
 import { type AclEntry, matchesPattern, type MirrorAcl } from "@moldau/metadata";
 import { AclOperation, AclPatternType, AclPermission, aclProblem, AclResourceType, WILDCARD } from "@moldau/security";
 import { selectsGroup, selectsTopic } from "./selection";

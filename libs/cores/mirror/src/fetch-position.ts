@@ -2,7 +2,7 @@
  * Where the copy of a partition continues, and what a fetch response means for it. The local log is the only checkpoint,
  * so a position begins with its end, and first verifies that the source still has its last batch.
  */
-import type { MirrorStop } from "@moldau/base";
+import type { MirrorStop } from "@moldau/extensions";
 import {
   type BatchHeader,
   buildControlBatch,

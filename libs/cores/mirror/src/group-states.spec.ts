@@ -1,4 +1,4 @@
-import type { MirroredGroupState } from "@moldau/base";
+import type { MirroredGroupState } from "@moldau/extensions";
 import { type GroupFacts, nextGroupState } from "./group-states";
 
 type State = MirroredGroupState | undefined;

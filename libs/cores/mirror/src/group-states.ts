@@ -11,7 +11,7 @@
  * - moved -> following: it runs at the source again, or has no members and no offsets here.
  * - following, local, moved -> unknown: nothing is left to copy or to protect.
  */
-import type { MirroredGroupState } from "@moldau/base";
+import type { MirroredGroupState } from "@moldau/extensions";
 
 export interface GroupFacts {
   readonly state: MirroredGroupState | undefined;

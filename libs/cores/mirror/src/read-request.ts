@@ -1,4 +1,5 @@
-import { type MirrorRequest, topicNameProblem } from "@moldau/base";
+import { topicNameProblem } from "@moldau/base";
+import type { MirrorRequest } from "@moldau/extensions";
 
 /** What is wrong with a value; undefined if nothing is. */
 type Check = (value: unknown) => string | undefined;

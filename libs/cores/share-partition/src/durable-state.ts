@@ -1,4 +1,4 @@
-import { JobInterruptions } from "@moldau/base";
+import { JobInterruptions } from "@moldau/extensions";
 import type { Now, ShareSettings } from "./settings";
 import { ABSENT, type Range } from "./range";
 import type { Window } from "./window";

@@ -1,4 +1,4 @@
-import { JOB_FAILURE_LENGTH_MAX, JobInterruptions } from "@moldau/base";
+import { JOB_FAILURE_LENGTH_MAX, JobInterruptions } from "@moldau/extensions";
 import { type Acknowledgement, AcknowledgeType } from "./acknowledgements";
 import { DeliveryState, type StateChanges } from "./durable-state";
 import { type KeyedRecord, KeyOrder } from "./key-order";

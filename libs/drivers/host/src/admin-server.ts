@@ -7,6 +7,7 @@ import { isForeignHost } from "@moldau/net";
 import type { ClusterTls } from "@moldau/rpc";
 import { PROLONG_EVENT } from "@moldau/console-api";
 import { type FinishedSpan, type SpanQuery, spanQueryOf } from "@moldau/telemetry";
+import { within } from "@moldau/timers";
 import { type ConsoleMount, isForConsole } from "./console/mount-console";
 import { adminAccess } from "./protection/admin-access";
 import { isLoopback } from "./protection/decide";
@@ -125,7 +126,7 @@ export async function startAdminServer(options: {
       const closed = new Promise<void>((resolve) => listener.close(() => resolve()));
       await options.console?.close();
       server.closeIdleConnections();
-      await Promise.race([closed, delay(500, undefined, { ref: false })]);
+      await within(500, closed, undefined);
       for (const socket of connections) socket.destroy();
       await closed;
     },

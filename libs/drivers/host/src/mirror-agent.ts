@@ -1,6 +1,7 @@
 // The contract between a gateway and the agent that runs its part of the mirrors. The agent is a Kafka client, which a
 // role must not import, so the app supplies it.
-import type { KafkaErrorCode, MirrorResponse, Uuid } from "@moldau/base";
+import type { KafkaErrorCode, Uuid } from "@moldau/base";
+import type { MirrorResponse } from "@moldau/extensions";
 import type { AppendResult } from "@moldau/contracts";
 import type { RoleContext } from "./role";
 

@@ -1,4 +1,5 @@
-import { KafkaError, type WorkloadChange } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { WorkloadChange } from "@moldau/extensions";
 import { RemoteError } from "@moldau/rpc";
 import type { RoleContext } from "./role";
 

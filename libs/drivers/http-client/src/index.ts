@@ -3,3 +3,4 @@ export * from "./headers";
 export * from "./http-client";
 export { type Environment, hostOf, isLoopback, proxyOf, standardProxyOf } from "./proxies";
 export { intoOneBuffer } from "./response-memory";
+export * from "./service-api";

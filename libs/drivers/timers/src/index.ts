@@ -1,1 +1,2 @@
+export { forEachLimited } from "./for-each-limited";
 export { within, withinOrThrow } from "./within";

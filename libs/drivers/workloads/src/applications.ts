@@ -1,12 +1,12 @@
 // Streams applications, and the check that they share with SQL queries.
+import { shellWord } from "@moldau/base";
 import {
   hasStateTopicName,
   isRepartitionTopic,
   isStreamsMetadata,
-  shellWord,
   stateTopicsByApplication,
   STOPPED_BY_RESTORE,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { type Findings, listed } from "./findings";
 import { overlapOf, type RestoredCluster, type RestoredGroup, type RestoredTopic } from "./restored-cluster";
 

@@ -1,12 +1,12 @@
 // A restore stops all connectors, because they change systems outside the cluster. A failover stops the damaged ones.
+import { shellWord } from "@moldau/base";
 import {
   ConnectConfigKey,
   isRunBy,
-  shellWord,
   targetStateRecord,
   taskCommitRecord,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { type Findings, listed, type Workload } from "./findings";
 import { fieldsOf, type RestoredCluster, type RestoredTopic, type TextRecord } from "./restored-cluster";
 import type { ServiceTopics } from "./service-topics";

@@ -1,6 +1,7 @@
 // Pauses the persistent queries that may disagree with their topics. The restored command topic decides which queries
 // exist, because their workload records may be of another moment.
-import { shellWord, stateTopicsByApplication } from "@moldau/base";
+import { shellWord } from "@moldau/base";
+import { stateTopicsByApplication } from "@moldau/extensions";
 import { disagreementOf } from "./applications";
 import type { Findings } from "./findings";
 import type { RestoredCluster, TextRecord } from "./restored-cluster";

@@ -1,4 +1,4 @@
-import type { WorkloadRecord } from "@moldau/base";
+import type { WorkloadRecord } from "@moldau/extensions";
 
 /** It includes both ends, and is empty if it ends before it begins. */
 export interface Period {

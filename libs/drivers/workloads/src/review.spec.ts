@@ -1,4 +1,4 @@
-import type { WorkloadRecord } from "@moldau/base";
+import type { WorkloadRecord } from "@moldau/extensions";
 import { noteOf } from "./findings";
 import { ALWAYS, type RestoredGroup, type RestoredTopic, type TextRecord } from "./restored-cluster";
 import { reviewWorkloads } from "./review";

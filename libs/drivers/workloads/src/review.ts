@@ -1,4 +1,4 @@
-import { hasStateTopicName, STOPPED_BY_RESTORE } from "@moldau/base";
+import { hasStateTopicName, STOPPED_BY_RESTORE } from "@moldau/extensions";
 import { reviewApplications } from "./applications";
 import { reviewConnectors } from "./connectors";
 import type { Findings } from "./findings";

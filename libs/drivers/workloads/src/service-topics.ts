@@ -1,4 +1,4 @@
-import { ConnectConfigKey, hasStateTopicName } from "@moldau/base";
+import { ConnectConfigKey, hasStateTopicName } from "@moldau/extensions";
 import { fieldsOf, type RestoredCluster, type RestoredTopic, type TextRecord } from "./restored-cluster";
 
 export type ServiceTopics = Record<"schemas" | "commands" | "configs" | "offsets" | "statuses", string[]>;

@@ -1,4 +1,5 @@
-import { KafkaError, type WorkloadChange } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { WorkloadChange } from "@moldau/extensions";
 import type { ChangeWorkloadsReply, ChangeWorkloadsRequest } from "@moldau/contracts";
 import { changeWorkloads } from "@moldau/control";
 import type { ControllerContext } from "./handle/controller-api";

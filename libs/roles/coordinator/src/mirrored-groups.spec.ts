@@ -1,5 +1,6 @@
 // A group that belongs to a mirror's source cannot run here, and only current copies change its offsets.
-import { KafkaError, type MirroredGroupState, type MirrorPhase } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirroredGroupState, MirrorPhase } from "@moldau/extensions";
 import { until } from "@moldau/e2e-support";
 import { groupCopyClientId, type Mirror, mirroredGroupRecord, mirrorRecord, record } from "@moldau/metadata";
 import { ApiKey, apis } from "@moldau/protocol";

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { isOutage, KafkaError, OUTAGE_RETRY_MS } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { isOutage, OUTAGE_RETRY_MS } from "@moldau/extensions";
 import type {
   Handler,
   HandlerContext,

@@ -1,4 +1,4 @@
-import { WORKLOAD_LIMITS, type WorkloadChange, type WorkloadDeclaration } from "@moldau/base";
+import { WORKLOAD_LIMITS, type WorkloadChange, type WorkloadDeclaration } from "@moldau/extensions";
 import { within } from "@moldau/timers";
 import { changeWorkload } from "./admin/pipeline";
 import type { ClientOptions, WorkloadReporter, WorkloadReporterOptions } from "./api";

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { type ClientOptions, httpsOptions } from "@moldau/client";
-import { HttpClient, type TransportError } from "@moldau/http-client";
+import { ServiceApi, type ServiceFailure, type TransportError } from "@moldau/http-client";
 import { HttpError, type Method } from "@moldau/services-kit";
 
 const TIMEOUT_MS = 20_000;
@@ -40,41 +40,22 @@ export class ServiceError extends HttpError {
  * connection, so there is nothing to close. Every failure is an `HttpError`.
  */
 export class ServiceClient {
-  private readonly http: HttpClient;
+  private opened: ServiceApi | undefined;
 
-  constructor(private readonly options: ServiceOptions) {
-    const tls = typeof options.tls === "object" ? httpsOptions(options.tls) : undefined;
-    this.http = new HttpClient({ tls, agent: { keepAlive: false } });
-  }
+  constructor(private readonly options: ServiceOptions) {}
 
   /** Resolves with undefined for an empty response. */
-  async json<T>(
-    path: string,
-    { signal = AbortSignal.timeout(TIMEOUT_MS), ...request }: ServiceRequest = {},
-  ): Promise<T> {
-    const text = await this.textOf(await this.open(path, { ...request, signal }), signal);
-    try {
-      return (text === "" ? undefined : JSON.parse(text)) as T;
-    } catch {
-      throw new HttpError(502, `the response of the ${this.options.title} is not JSON; check ${this.options.key}`);
-    }
+  json<T>(path: string, { signal = AbortSignal.timeout(TIMEOUT_MS), ...request }: ServiceRequest = {}): Promise<T> {
+    return this.attempt(signal, (api) => api.json<T>(this.complete(path, { ...request, signal })));
   }
 
-  /** Resolves when a successful response begins. Redirects are not followed, because the request has credentials. */
-  async open(path: string, request: ServiceRequest & { signal: AbortSignal }): Promise<IncomingMessage> {
-    const { title, key, url } = this.options;
-    if (url === "") throw new HttpError(404, `this console has no ${title}: set ${key}`);
-    const response = await this.send(path, request).catch((error: Error) => {
-      throw this.failureOf(error, request.signal);
+  /** Resolves when a successful response begins. */
+  open(path: string, request: ServiceRequest & { signal: AbortSignal }): Promise<IncomingMessage> {
+    return this.attempt(request.signal, async (api) => {
+      const response = await api.open(this.complete(path, request));
+      if (response.statusCode! < 300) return response;
+      throw api.errorOf(response.statusCode!, await this.textOf(response, request.signal));
     });
-    const status = response.statusCode!;
-    if (status < 300) return response;
-    const body = objectOf(await this.textOf(response, request.signal));
-    // The browser would take 401 for the end of its own session.
-    if (status === 401) throw new HttpError(403, `the ${title} has rejected the credentials of this console's user`);
-    if (status < 400 || typeof body.message !== "string")
-      throw new HttpError(502, `the ${title} responded with status ${status}; check ${key}`);
-    throw new ServiceError(status, body.message, body);
   }
 
   /** The complete lines of each chunk. */
@@ -89,23 +70,33 @@ export class ServiceClient {
     if (rest !== "") yield [rest];
   }
 
-  private async send(path: string, request: ServiceRequest): Promise<IncomingMessage> {
+  private async attempt<T>(signal: AbortSignal, work: (api: ServiceApi) => Promise<T>): Promise<T> {
+    const { title, key, url, tls } = this.options;
+    if (url === "") throw new HttpError(404, `this console has no ${title}: set ${key}`);
+    try {
+      this.opened ??= new ServiceApi({
+        url,
+        tls: typeof tls === "object" ? httpsOptions(tls) : undefined,
+        agent: { keepAlive: false },
+        responseBytesMax: RESPONSE_BYTES_MAX,
+        explain: (failure) => failure.cause ?? rejectionOf(this.options, failure),
+      });
+      return await work(this.opened);
+    } catch (error) {
+      throw error instanceof HttpError ? error : this.failureOf(error as Error, signal);
+    }
+  }
+
+  private complete(path: string, request: ServiceRequest) {
     const { body, method = body === undefined ? "GET" : "POST", accept = "application/json", signal } = request;
     const { authorization } = this.options;
-    const { origin, pathname } = new URL(this.options.url);
-    return this.http.open({
-      url: new URL(origin),
+    return {
       method,
-      path: pathname.replace(/\/$/, "") + path,
-      headers: {
-        ...request.headers,
-        accept,
-        "content-type": "application/json",
-        ...(authorization && { authorization }),
-      },
-      body: body && JSON.stringify(body),
+      path,
+      body,
       signal,
-    });
+      headers: { ...request.headers, accept, ...(authorization && { authorization }) },
+    };
   }
 
   private async textOf(response: IncomingMessage, signal: AbortSignal): Promise<string> {
@@ -138,10 +129,11 @@ export class ServiceClient {
   }
 }
 
-function objectOf(text: string): { message?: unknown } {
-  try {
-    return Object(JSON.parse(text)) as object;
-  } catch {
-    return {};
-  }
+function rejectionOf({ title, key }: ServiceOptions, { status, message, body }: ServiceFailure): HttpError {
+  if (status < 300) return new HttpError(502, `the response of the ${title} is not JSON; check ${key}`);
+  // The browser would take 401 for the end of its own session.
+  if (status === 401) return new HttpError(403, `the ${title} has rejected the credentials of this console's user`);
+  if (status < 400 || message === undefined)
+    return new HttpError(502, `the ${title} responded with status ${status}; check ${key}`);
+  return new ServiceError(status, message, body!);
 }

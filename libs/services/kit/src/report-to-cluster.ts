@@ -1,8 +1,9 @@
 // Lets the cluster's health checks cover a service. Because the service reports itself, a check needs neither its
 // address nor its credentials, and does not load a service that starts on first use.
-import { setTimeout as delay } from "node:timers/promises";
-import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport, timerMs, type WorkloadReport } from "@moldau/base";
+import { timerMs } from "@moldau/base";
+import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport, type WorkloadReport } from "@moldau/extensions";
 import { type ClientOptions, createAdmin, KafkaClientError } from "@moldau/client";
+import { within } from "@moldau/timers";
 import type { Log, StandaloneHost } from "./log";
 
 type ServiceState = Partial<Pick<ServiceReport, "problem" | "workloads" | "isLeader">>;
@@ -86,7 +87,11 @@ export function reportToCluster({
     clearTimeout(timer);
     const isClean = !hasFailed && !standalone?.hasFailed;
     const last = sending.then(() => wasAccepted && isClean && admin.reportService({ ...report, isStopped: true }));
-    await Promise.race([last.catch(() => false), delay(LAST_REPORT_MS, false, { ref: false })]);
+    await within(
+      LAST_REPORT_MS,
+      last.catch(() => false),
+      false,
+    );
     await admin.close();
   }
 

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { type ClientOptions, createAdmin, KafkaClientError } from "@moldau/client";
+import { within } from "@moldau/timers";
 import type { Log } from "./log";
 import { type OpenService, unavailable } from "./start-service";
 
@@ -47,7 +48,12 @@ export async function openUnlessStandby(
     // A failback may freeze the topic between two checks.
     opened.failed?.catch(async (error: unknown) => {
       const isHeld =
-        isSupported && (await Promise.race([mustWait().catch(() => false), delay(WAITING_CHECK_MS, false)]));
+        isSupported &&
+        (await within(
+          WAITING_CHECK_MS,
+          mustWait().catch(() => false),
+          false,
+        ));
       if (!isHeld && service === opened) fail(error);
     });
   }

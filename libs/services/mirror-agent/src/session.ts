@@ -1,4 +1,4 @@
-import type { MirrorNote } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import type { Mirror } from "@moldau/metadata";
 import type { LocalCluster } from "./local-cluster";
 import type { Source } from "./source/source";

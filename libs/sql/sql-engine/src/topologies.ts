@@ -1,5 +1,5 @@
 // The topologies of queries, and what happens to their failed records.
-import { isOutage } from "@moldau/base";
+import { isOutage } from "@moldau/extensions";
 import { SchemaRegistryError } from "@moldau/serdes";
 import {
   type LogEntry,

@@ -1,4 +1,4 @@
-import type { WorkloadReport } from "@moldau/base";
+import type { WorkloadReport } from "@moldau/extensions";
 import { reportToCluster } from "@moldau/services-kit";
 import type { HostedQuery } from "./persistent/hosted-query";
 import { topicsOfQuery } from "./security/authorizer";

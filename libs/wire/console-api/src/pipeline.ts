@@ -1,6 +1,6 @@
 // The page with the pipeline's graph.
 
-/** A stage as a gateway describes it; libs/base/src/pipeline.ts explains the fields. */
+/** A stage as a gateway describes it; libs/wire/extensions/src/pipeline.ts explains the fields. */
 export interface PipelineStage
   extends
     Record<"id" | "name" | "detail", string>,

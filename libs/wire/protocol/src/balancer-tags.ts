@@ -1,5 +1,5 @@
 // Moldau's tagged fields for the balancer. Their requests name no partitions, so Apache Kafka does nothing. Their data are JSON.
-import type { DecommissionRequest } from "@moldau/base";
+import type { DecommissionRequest } from "@moldau/extensions";
 import { readJsonTag } from "./pipeline-tags";
 import type { TaggedField } from "./reader";
 

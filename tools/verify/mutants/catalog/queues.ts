@@ -28,7 +28,7 @@ export const queueMutants: readonly Mutant[] = [
   {
     name: "queue-fails-jobs-in-registry-outage",
     ...inModelTest,
-    file: "libs/base/src/outage.ts",
+    file: "libs/wire/extensions/src/outage.ts",
     find: "retriable === true || ",
     replace: "",
     breaks: ["queue-attempt-without-failure", "queue-idle-worker"],

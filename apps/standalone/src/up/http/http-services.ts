@@ -1,6 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
 import type { Log } from "@moldau/services-kit";
@@ -12,6 +11,7 @@ import {
   type Tracing,
   writeStandard,
 } from "@moldau/telemetry";
+import { within } from "@moldau/timers";
 import type { TlsSettings } from "@moldau/tls";
 import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
@@ -131,7 +131,7 @@ export class HttpServices {
   async stop(): Promise<void> {
     clearInterval(this.workChecks);
     this.removeFiles();
-    await Promise.race([Promise.all(this.ports.map((port) => port.close())), delay(STOP_MS, 0, { ref: false })]);
+    await within(STOP_MS, Promise.all(this.ports.map((port) => port.close())), 0);
   }
 
   private async unlessStandby(name: ServiceName, open: () => Promise<Service>): Promise<Service> {

@@ -6,7 +6,7 @@ import { aclDriver, quotaDriver, userDriver } from "./access";
 import { connectorDriver } from "./connectors";
 import { once, type Target } from "./driver";
 import { groupDriver, queueDriver } from "./groups";
-import { JsonApi, type ServiceAddress } from "./json-api";
+import { openJsonApi, type ServiceAddress } from "./json-api";
 import { OwnershipTopic } from "./ownership-topic";
 import { SchemaDriver } from "./schemas";
 import { SqlDriver } from "./sql";
@@ -40,7 +40,7 @@ export class Connection implements Target {
         this.opened.push(api);
         return api;
       });
-    const apiOf = (service: Service) => lazily(service, (address) => new JsonApi(SERVICE_TITLES[service], address));
+    const apiOf = (service: Service) => lazily(service, (address) => openJsonApi(SERVICE_TITLES[service], address));
     const { declared } = this;
     const admin = (this.admin = createAdmin(client));
     const timeoutMs = (this.timeoutMs = client.timeoutMs ?? 30_000);

@@ -1,3 +1,4 @@
+import { connectorPath } from "@moldau/http-client";
 import { withoutSecrets } from "../planner/redact";
 import { type Change, type Fields, fieldsFrom, HIDDEN, STATE } from "../planner/resource";
 import { isSame } from "../planner/values";
@@ -15,7 +16,6 @@ interface Validation {
 }
 
 const VERBS: Fields = { running: "resume", paused: "pause", stopped: "stop" };
-const pathOf = (name: string): string => `/connectors/${encodeURIComponent(name)}`;
 
 /** A worker replaces the whole configuration, so the keys that others have set are sent again. */
 function configOf(change: Change): Fields {
@@ -46,11 +46,11 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
 
     async read(name, declared) {
       const config = await api()
-        .call<Fields>("GET", `${pathOf(name)}/config`)
+        .call<Fields>("GET", `${connectorPath(name)}/config`)
         .catch(unlessNotFound);
       if (config === undefined) return undefined;
       const status = await api()
-        .call<Status>("GET", `${pathOf(name)}/status`)
+        .call<Status>("GET", `${connectorPath(name)}/status`)
         .catch(unlessNotFound);
       const state = status?.connector.state.toLowerCase() ?? "";
       const hasFailed = status && [status.connector, ...status.tasks].some((each) => each.state === "FAILED");
@@ -81,14 +81,14 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
 
     async write(change) {
       const { name, action } = change;
-      if (action === "delete") return api().call<undefined>("DELETE", pathOf(name)).catch(unlessNotFound);
+      if (action === "delete") return api().call<undefined>("DELETE", connectorPath(name)).catch(unlessNotFound);
       const [config, state] = [configOf(change), newValues(change)[STATE]];
       if (action === "create")
         return send("POST", "/connectors", config, { name, config, initial_state: state?.toUpperCase() });
       // The connector never runs with a configuration that is not meant to run.
-      if (state && state !== "running") await api().call("PUT", `${pathOf(name)}/${VERBS[state]}`);
-      if (changesConfig(change)) await send("PUT", `${pathOf(name)}/config`, config);
-      if (state === "running") await api().call("PUT", `${pathOf(name)}/resume`);
+      if (state && state !== "running") await api().call("PUT", `${connectorPath(name)}/${VERBS[state]}`);
+      if (changesConfig(change)) await send("PUT", `${connectorPath(name)}/config`, config);
+      if (state === "running") await api().call("PUT", `${connectorPath(name)}/resume`);
     },
   };
 }

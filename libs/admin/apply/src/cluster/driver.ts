@@ -45,18 +45,4 @@ export function once<T>(load: () => T): () => T {
   return () => (value ??= load());
 }
 
-/** Handles several items at a time. After a failure it starts no more, and throws when the others have ended. */
-export async function concurrently<T>(
-  items: readonly T[],
-  handle: (item: T) => Promise<unknown>,
-  lanes = 16,
-): Promise<void> {
-  const failures: unknown[] = [];
-  let next = 0;
-  const lane = async () => {
-    while (next < items.length && failures.length === 0)
-      await handle(items[next++]!).catch((error) => failures.push(error));
-  };
-  await Promise.all(Array.from({ length: lanes }, lane));
-  if (failures.length > 0) throw failures[0];
-}
+export const REQUESTS_AT_ONCE = 16;

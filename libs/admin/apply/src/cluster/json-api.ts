@@ -1,5 +1,5 @@
 import { httpsOptions } from "@moldau/client";
-import { authorizationHeader, HttpClient, TransportError } from "@moldau/http-client";
+import { authorizationHeader, ServiceApi, type ServiceFailure } from "@moldau/http-client";
 import type { RegistryOptions } from "@moldau/serdes";
 
 export type ServiceAddress = Pick<RegistryOptions, "url" | "auth" | "tls">;
@@ -24,43 +24,34 @@ export function unlessNotFound(error: unknown): undefined {
   if (statusOf(error) !== 404) throw error;
 }
 
-/** The API of a Connect worker or a SQL server. */
-export class JsonApi {
-  private readonly http: HttpClient;
+export interface JsonApi {
+  call<T>(method: string, path: string, body?: object): Promise<T>;
+  close(): void;
+}
 
-  constructor(
-    private readonly title: string,
-    private readonly address: ServiceAddress,
-  ) {
-    const tls = typeof address.tls === "object" ? httpsOptions(address.tls) : undefined;
-    this.http = new HttpClient({ tls, responseBytesMax: 256 * 1024 * 1024 });
-  }
+export function openJsonApi(title: string, { url, auth, tls }: ServiceAddress): JsonApi {
+  const api = new ServiceApi({
+    url: [url].flat()[0]!,
+    tls: typeof tls === "object" ? httpsOptions(tls) : undefined,
+    responseBytesMax: 256 * 1024 * 1024,
+    stallMs: STALL_MS,
+    explain: (failure) => errorOf(title, failure),
+  });
+  return {
+    call: async (method, path, body) => api.json({ method, path, body, headers: await authorizationHeader(auth) }),
+    close: () => api.close(),
+  };
+}
 
-  async call<T>(method: string, path: string, body?: object): Promise<T> {
-    const url = new URL([this.address.url].flat()[0]!.replace(/\/$/, "") + path);
-    const headers = { "content-type": "application/json", ...(await authorizationHeader(this.address.auth)) };
-    const response = await this.http
-      .send({ method, url, headers, body: body && JSON.stringify(body), stallMs: STALL_MS })
-      .catch((error: unknown) => {
-        if (!(error instanceof TransportError)) throw error;
-        throw new ServiceError(0, `cannot reach the ${this.title} at ${url.origin} (${error.reason})`);
-      });
-    const { status } = response;
-    let content: { message?: string } | null;
-    try {
-      content = JSON.parse(response.body.toString() || "null") as typeof content;
-    } catch {
-      throw new Error(`${url.origin} responded with status ${status} and no JSON; check that it is a ${this.title}`);
-    }
-    if (status < 300) return content as T;
-    const remedy =
-      status === 401
-        ? `; put the ${this.title}'s URL and credentials in the --command-config file or in a profile`
-        : "";
-    throw new ServiceError(status, (content?.message ?? `${url.origin} responded with status ${status}`) + remedy);
-  }
-
-  close(): void {
-    this.http.close();
-  }
+function errorOf(title: string, { origin, status, cause, message }: ServiceFailure): Error {
+  if (cause) return new ServiceError(0, `cannot reach the ${title} at ${origin} (${cause.reason})`);
+  const text = message ?? `${origin} responded with status ${status}`;
+  if (status === 401)
+    return new ServiceError(
+      status,
+      `${text}; put the ${title}'s URL and credentials in the --command-config file or in a profile`,
+    );
+  return message === undefined
+    ? new Error(`${text} and no JSON; check that it is a ${title}`)
+    : new ServiceError(status, message);
 }

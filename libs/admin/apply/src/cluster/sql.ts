@@ -1,9 +1,10 @@
 // Streams, tables, types and INSERT queries. The SQL server parses and checks them, under its /definitions routes.
+import { forEachLimited } from "@moldau/timers";
 import type { Script } from "../files/expand";
 import { neededFirst } from "../planner/dependencies";
 import { type Change, type Fields, fieldsFrom, isDrift, keyOf, type Resource } from "../planner/resource";
 import { about, ApplyError, errorAt, type Warn } from "../problems";
-import { concurrently, type Driver } from "./driver";
+import { REQUESTS_AT_ONCE, type Driver } from "./driver";
 import { type JsonApi, statusOf, unlessNotFound } from "./json-api";
 import type { SchemaDriver } from "./schemas";
 
@@ -149,7 +150,7 @@ export class SqlDriver implements Driver {
     const all = (type: string) => resources.filter((each) => each.type === type);
     const number = (text: string | undefined) => (text === undefined ? undefined : Number(text));
     const schemas: object[] = [];
-    await concurrently(all("schema"), async (each) => {
+    await forEachLimited(all("schema"), REQUESTS_AT_ONCE, async (each) => {
       const source = await this.around.schemas.sourceOf(each).catch(() => undefined);
       if (source) schemas.push({ subject: each.name, ...source });
     });

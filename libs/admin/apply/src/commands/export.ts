@@ -1,7 +1,8 @@
 import { CliError, describeError, type Session, usageError } from "@moldau/admin-kit";
 import { stringify } from "yaml";
+import { forEachLimited } from "@moldau/timers";
 import { Connection, type Service, SERVICE_TITLES } from "../cluster/connection";
-import { concurrently } from "../cluster/driver";
+import { REQUESTS_AT_ONCE } from "../cluster/driver";
 import { statusOf } from "../cluster/json-api";
 import { type Found, manifestsOf } from "../files/manifests";
 import { HIDDEN, keyOf, RESOURCE_TYPES, type ResourceType } from "../planner/resource";
@@ -29,7 +30,7 @@ export async function runExport(session: Session, words: readonly string[], flag
     const ownerships = flags.owner === undefined ? undefined : await connection.ownerships.read();
     const read = async (type: ResourceType, all: readonly string[]) => {
       const names = all.filter((name) => ownerships?.get(keyOf({ type, name }))?.owner === flags.owner);
-      await concurrently(names, async (name) => {
+      await forEachLimited(names, REQUESTS_AT_ONCE, async (name) => {
         const observed = await connection.drivers[type].read(name);
         if (observed) found.push({ type, name, ...observed });
       });

@@ -1,5 +1,6 @@
 // The resources that a document of each kind declares.
-import { isServiceTopic, QUEUE_TOPIC_CONFIGS, topicNameProblem } from "@moldau/base";
+import { topicNameProblem } from "@moldau/base";
+import { isServiceTopic, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
 import type { Acl, QuotaEntity } from "@moldau/client";
 import { aclName, entityName } from "../planner/names";
 import { type Fields, fieldsFrom, type Place, placeText, type Resource, STATE } from "../planner/resource";

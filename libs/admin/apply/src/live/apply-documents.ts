@@ -1,8 +1,9 @@
 // Applies all documents of one owner for a controller that repeats this. Each document succeeds or fails by itself.
 import { describeError } from "@moldau/admin-kit";
+import { forEachLimited } from "@moldau/timers";
 import { connectTo, type LocalCluster } from "../apply-files";
 import type { Connection } from "../cluster/connection";
-import { concurrently } from "../cluster/driver";
+import { REQUESTS_AT_ONCE } from "../cluster/driver";
 import { isPaused, withoutDuplicates } from "../files/declarations";
 import type { Script } from "../files/expand";
 import type { Plan } from "../planner/plan";
@@ -101,7 +102,7 @@ const fail = (entry: Entry, error: unknown) => void entry.problems.push(describe
 async function declare(run: Run): Promise<Resource[]> {
   const { connection, entries } = run;
   const active = () => [...entries.values()].filter(isActive);
-  await concurrently(active(), async (entry) => {
+  await forEachLimited(active(), REQUESTS_AT_ONCE, async (entry) => {
     try {
       const { resources, scripts } = await admit(entry.document, run);
       entry.scripts = scripts;
@@ -169,7 +170,7 @@ async function recordConsents(
   declared: readonly Resource[],
 ): Promise<void> {
   const keys = new Set(declared.map(keyOf));
-  await concurrently([...(await ownerships.read())], async ([key, record]) => {
+  await forEachLimited([...(await ownerships.read())], REQUESTS_AT_ONCE, async ([key, record]) => {
     const entry = record.owner === owner && entries.get(record.document ?? "");
     if (!entry) return;
     const isAllowed = keys.has(key) && isActive(entry) && entry.allowsDeletion;

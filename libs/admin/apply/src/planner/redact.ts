@@ -1,8 +1,7 @@
 // Secrets that are written into a connector's configuration. Kafka's workers return them as they are.
+import { isSecretPluginKey } from "@moldau/base";
 import { type Fields, HIDDEN } from "./resource";
 
-const SECRET_KEY =
-  /passw|passphrase|pwd|[._]pass$|secret|token$|credentials?(\.json)?$|jaas|user\.info|authorization|(api|access|private|account|keystore|consumer|ssl|customer|license)[._-]?key$|keyfile/i;
 const SECRET_PART =
   /(?<=:\/\/[^\s/:@]*:)[^\s/]+(?=@)|(?<=(?:password|pwd|secret|token|api[_-]?key)"?[=:] ?"?)[^\s&;"]+|(?<=\b(?:Bearer|Basic) )[^\s,"]+/gi;
 const isReference = (text: string): boolean => /^\$\{[^}]*\}$/.test(text);
@@ -12,7 +11,7 @@ const PUBLIC_KEY =
 
 export function redacted(key: string, value: string): string {
   if (value === "" || isReference(value)) return value;
-  if (SECRET_KEY.test(key) && !value.includes("${") && !value.includes(HIDDEN)) return HIDDEN;
+  if (isSecretPluginKey(key) && !value.includes("${") && !value.includes(HIDDEN)) return HIDDEN;
   return value.replace(SECRET_PART, (part) => (isReference(part) ? part : HIDDEN));
 }
 

@@ -5,7 +5,7 @@ import { BackupError, some } from "../backup-error";
 import { readRecordFile } from "../format/record-files";
 import { filesOf } from "../format/snapshot";
 import { offsetOf, type PartitionReader } from "../partition-reader";
-import { inLanes } from "../work";
+import { forEachAbortable } from "../work";
 import type { RestoreOptions } from "./plan";
 import { type PlannedRestore, textRecordsOf } from "./review-snapshot";
 
@@ -81,7 +81,7 @@ async function usesOf(
   options: RestoreOptions,
 ): Promise<string[]> {
   const uses: string[] = [];
-  await inLanes(plan.topics, options, async (topic, signal) => {
+  await forEachAbortable(plan.topics, options, async (topic, signal) => {
     for (const file of filesOf([topic])) {
       for await (const records of readRecordFile(stored, file, { signal })) {
         const used = records.flatMap(({ key, value }) => [idOf(key), idOf(value)]).find((id) => ids.has(id));

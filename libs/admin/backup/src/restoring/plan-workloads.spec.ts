@@ -1,4 +1,4 @@
-import { damagedTopicsOf } from "@moldau/base";
+import { damagedTopicsOf } from "@moldau/extensions";
 import type { Snapshot } from "../format/snapshot";
 import { planRestore, type RestoreOptions } from "./plan";
 

@@ -1,5 +1,5 @@
 // Decides which workload records a restore writes. An incident follows the data that it affects, under any name.
-import { type Incident, isRepartitionTopic, withDerivedTopics, type WorkloadRecord } from "@moldau/base";
+import { type Incident, isRepartitionTopic, withDerivedTopics, type WorkloadRecord } from "@moldau/extensions";
 import { some } from "../backup-error";
 import type { Snapshot } from "../format/snapshot";
 

@@ -6,7 +6,7 @@ import { BackupError, some, unless } from "../backup-error";
 import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";
-import { inLanes, type Watcher } from "../work";
+import { forEachAbortable, type Watcher } from "../work";
 import { isMarker, markerOf } from "./marker";
 import { planWorkloads } from "./plan-workloads";
 
@@ -106,13 +106,13 @@ export async function checkRestore(
   }
 
   const missing = plan.topics.filter(({ name }) => !existing.has(name));
-  await inLanes(missing, watcher, ({ name, partitions, replicationFactor, configs }) =>
+  await forEachAbortable(missing, watcher, ({ name, partitions, replicationFactor, configs }) =>
     admin
       .createTopic({ name, partitions: partitions.length, replicationFactor, configs, validateOnly: true })
       .catch(advise(KafkaError.INVALID_REPLICATION_FACTOR, "start more brokers, or pass --replication-factor"))
       .catch(advise(KafkaError.INVALID_CONFIG, "--config KEY=VALUE changes a key, --config KEY= drops it")),
   );
-  await inLanes(plan.configs, watcher, ({ resource, values }) =>
+  await forEachAbortable(plan.configs, watcher, ({ resource, values }) =>
     admin
       .alterConfigs(resource, values, { validateOnly: true })
       .catch(advise(KafkaError.INVALID_CONFIG, "--without configs leaves it out")),

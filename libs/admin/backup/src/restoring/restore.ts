@@ -15,7 +15,7 @@ import {
 } from "../format/snapshot";
 import { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, PartitionReader } from "../partition-reader";
-import { inLanes, pollUntil, progressOf } from "../work";
+import { forEachAbortable, pollUntil, progressOf } from "../work";
 import { checkSchemaIds } from "./check-schema-ids";
 import { markerOf } from "./marker";
 import { checkRestore, planRestore, type RestoreOptions } from "./plan";
@@ -98,8 +98,8 @@ export async function restore(
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
     if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED });
     if (!isVerified) {
-      await inLanes(markers, options, (name) => admin.createTopic({ name, partitions: 1 }));
-      await inLanes(missing, options, (topic) => createTopic(admin, topic, temporary, options));
+      await forEachAbortable(markers, options, (name) => admin.createTopic({ name, partitions: 1 }));
+      await forEachAbortable(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
       await writeRecordsAndOffsets({ admin, writer, reader, stored, advance }, plan, options);
       await writer.producer().send({ ...marker, value: "all records are verified" });
@@ -162,9 +162,9 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
     byName.get(nameOf(position))!.positions.push(position);
   const translations = new Map(groups.flatMap(({ offsets }) => offsets.map((each) => [each, translationOf(each)])));
   for (const [commit, { positions }] of translations) byName.get(nameOf(commit))!.positions.push(...positions);
-  await inLanes(partitions, options, (partition, signal) => restorePartition(restoring, partition, signal));
+  await forEachAbortable(partitions, options, (partition, signal) => restorePartition(restoring, partition, signal));
 
-  await inLanes(groups, options, async ({ groupId, offsets }) => {
+  await forEachAbortable(groups, options, async ({ groupId, offsets }) => {
     await restoring.admin.commitOffsets(
       groupId,
       offsets.map((each) => ({ ...each, metadata: translations.get(each)!.metadata() })),
@@ -174,7 +174,7 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
       return offsets.every((at) => found.get(nameOf(at)) === at.offset);
     });
   });
-  await inLanes(shareGroups, options, async ({ groupId, offsets }) => {
+  await forEachAbortable(shareGroups, options, async ({ groupId, offsets }) => {
     for (const { error } of await restoring.admin.alterShareGroupOffsets(groupId, offsets)) if (error) throw error;
     await shown(`the offsets of share group ${groupId}`, options, async () => {
       const found = await restoring.admin.describeShareGroupOffsets(groupId, { partitions: offsets });
@@ -209,7 +209,7 @@ async function configureTopics(
   const cleared = Object.fromEntries(Object.keys({ ...temporary, ...FOR_OVERSIZED_RECORDS }).map((key) => [key, null]));
   const expiring: SavedTopic[] = [];
   const protectedTopics: string[] = [];
-  await inLanes(topics, options, async (topic) => {
+  await forEachAbortable(topics, options, async (topic) => {
     const resource = { type: "topic", name: topic.name } as const;
     const isGiven = (key: string) => key in topic.configs || options.configs?.[key] !== undefined;
     const protecting = protectingConfigs(await admin.describeConfigs(resource), isGiven);

@@ -1,5 +1,5 @@
 // Describes a snapshot for the review of its workloads.
-import { STOPPED_BY_RESTORE } from "@moldau/base";
+import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import {
   ALWAYS,
   type Findings,

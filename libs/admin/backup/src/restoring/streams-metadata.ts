@@ -1,6 +1,6 @@
 // `moldau/streams` stores topic ids and offsets in the metadata of its commits, and a restore changes both. The layout is that of
 // Kafka Streams' TopicPartitionMetadata: a version, a time, a count, and entries of a key and 8 bytes.
-import { isStreamsMetadata } from "@moldau/base";
+import { isStreamsMetadata } from "@moldau/extensions";
 
 const HEAD_BYTES = 9;
 const OUTDATED = /^moldau\.(store |input |read\d* |writer$)/;

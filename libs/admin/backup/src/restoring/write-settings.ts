@@ -3,7 +3,7 @@ import type { Admin } from "@moldau/client";
 import { unless } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
 import type { Settings } from "../format/snapshot";
-import { inLanes, type Watcher } from "../work";
+import { forEachAbortable, type Watcher } from "../work";
 
 const ACLS_PER_REQUEST = 1000;
 
@@ -18,12 +18,12 @@ export async function writeSettings(admin: Admin, settings: Settings, watcher: W
     return entries.length > 0 ? Object.fromEntries(entries) : undefined;
   }
 
-  await inLanes(settings.configs, watcher, async ({ resource, values }) => {
+  await forEachAbortable(settings.configs, watcher, async ({ resource, values }) => {
     const present = valuesOf(ownEntries(resource.type, await admin.describeConfigs(resource)));
     const changes = unset(resource.name ? `${resource.type} ${resource.name}` : "all brokers", values, present);
     if (changes) await admin.alterConfigs(resource, changes);
   });
-  await inLanes(settings.quotas, watcher, async ({ entity, quotas }) => {
+  await forEachAbortable(settings.quotas, watcher, async ({ entity, quotas }) => {
     const [present] = await admin.describeClientQuotas(entity, { strict: true });
     const changes = unset(JSON.stringify(entity), quotas, present?.quotas);
     if (changes) await admin.alterClientQuotas(entity, changes);

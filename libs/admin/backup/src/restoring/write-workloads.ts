@@ -1,7 +1,8 @@
-import { KafkaError, openIncidentsOf, WORKLOAD_TITLES, type WorkloadRecord } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { openIncidentsOf, WORKLOAD_TITLES, type WorkloadRecord } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { unless } from "../backup-error";
-import { inLanes, type Watcher } from "../work";
+import { forEachAbortable, type Watcher } from "../work";
 
 /** A workload declares itself again when it starts, so only its incidents are missed if the cluster rejects its record. */
 export async function writeWorkloads(
@@ -9,7 +10,7 @@ export async function writeWorkloads(
   records: readonly WorkloadRecord[],
   watcher: Watcher,
 ): Promise<void> {
-  await inLanes(records, watcher, async (workload) => {
+  await forEachAbortable(records, watcher, async (workload) => {
     const copying = admin.changeWorkload({ action: "copy", workload, record: workload });
     const isStored = await unless(copying, KafkaError.CLUSTER_AUTHORIZATION_FAILED, KafkaError.POLICY_VIOLATION);
     for (const incident of openIncidentsOf(workload)) {

@@ -30,7 +30,7 @@ import { StoredFiles } from "../format/stored-files";
 import { nameOf, PartitionReader } from "../partition-reader";
 import { isMarker } from "../restoring/marker";
 import { type Selection, selectTopics } from "../selection";
-import { inLanes, progressOf, sum, type Watcher } from "../work";
+import { forEachAbortable, progressOf, sum, type Watcher } from "../work";
 import { findActivity } from "./find-activity";
 import { readSettings } from "./read-settings";
 import { nextOffset, type PartitionToSave, savePartition, type Saving } from "./save-partition";
@@ -148,7 +148,7 @@ async function planTopics(
   const before = new Map(earlier.map((topic) => [identityOf(topic), topic]));
   const nowMs = Date.now();
   const topics: SavedTopic[] = [];
-  await inLanes(await withoutAddingReplicas(admin, selected), options, async (topic) => {
+  await forEachAbortable(await withoutAddingReplicas(admin, selected), options, async (topic) => {
     const { name, topicId, partitions } = topic;
     const entries = await admin.describeConfigs({ type: "topic", name });
     const config = valuesOf(entries);
@@ -235,7 +235,7 @@ async function copyRecords(
   };
   const deleted = new Set<SavedTopic>();
   try {
-    await inLanes(partitions, options, async (partition, signal) => {
+    await forEachAbortable(partitions, options, async (partition, signal) => {
       if (deleted.has(partition.topic)) return;
       await savePartition(saving, partition, signal).catch(async (error: unknown) => {
         if (signal.aborted || (await stillThere(admin, [partition.topic])).size > 0) throw error;

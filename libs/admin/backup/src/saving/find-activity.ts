@@ -1,8 +1,8 @@
-import { isStreamsMetadata } from "@moldau/base";
+import { isStreamsMetadata } from "@moldau/extensions";
 import { type Admin, KafkaClientError, type TopicPartitionName } from "@moldau/client";
 import type { Activity, SavedGroup } from "../format/snapshot";
 import { nameOf } from "../partition-reader";
-import { inLanes, type Watcher } from "../work";
+import { forEachAbortable, type Watcher } from "../work";
 
 interface Fixed {
   readonly groups: readonly SavedGroup[];
@@ -19,7 +19,7 @@ export async function findActivity(admin: Admin, { groups, partitions }: Fixed, 
       topics.some((topic) => topic.startsWith(`${groupId}-`)),
   );
   const moved: string[] = [];
-  await inLanes(applications, watcher, async (group) => {
+  await forEachAbortable(applications, watcher, async (group) => {
     if (!(await isUnchanged(admin, group))) moved.push(group.groupId);
   });
   // Unlike `listOffsets`, this call tolerates a topic that was deleted just now.

@@ -5,7 +5,7 @@ import { BackupError, some, unless } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
 import type { SavedGroup, Settings } from "../format/snapshot";
 import type { Part, Selection } from "../selection";
-import { inLanes, type Watcher } from "../work";
+import { forEachAbortable, type Watcher } from "../work";
 
 const { CLUSTER_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, SECURITY_DISABLED, UNSUPPORTED_VERSION } = KafkaError;
 const { UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID } = KafkaError;
@@ -45,7 +45,7 @@ async function readConfigs(admin: Admin, watcher: Watcher): Promise<Settings["co
       resources.push(each);
   }
   const configs: Settings["configs"] = [];
-  await inLanes(resources, watcher, async (resource) => {
+  await forEachAbortable(resources, watcher, async (resource) => {
     const entries = ownEntries(resource.type, await admin.describeConfigs(resource));
     const hidden = entries.filter(({ value }) => value === null).map(({ name }) => name);
     if (hidden.length > 0) watcher.onWarning?.(`left out, because the cluster hides their values: ${some(hidden)}`);
@@ -56,7 +56,7 @@ async function readConfigs(admin: Admin, watcher: Watcher): Promise<Settings["co
 
 async function readGroups(admin: Admin, ids: readonly string[], watcher: Watcher): Promise<SavedGroup[]> {
   const groups: SavedGroup[] = [];
-  await inLanes(ids, watcher, async (groupId) => {
+  await forEachAbortable(ids, watcher, async (groupId) => {
     const committed = (await unless(admin.committedOffsets(groupId), KafkaError.GROUP_ID_NOT_FOUND)) ?? [];
     const offsets = committed.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata }));
     groups.push({ groupId, offsets: offsets.filter(({ offset }) => offset >= 0) });
@@ -67,7 +67,7 @@ async function readGroups(admin: Admin, ids: readonly string[], watcher: Watcher
 /** No API reports which records above a start offset are finished, so a restored group delivers those again. */
 async function readShareGroups(admin: Admin, ids: readonly string[], watcher: Watcher): Promise<SavedGroup[]> {
   const groups: SavedGroup[] = [];
-  await inLanes(ids, watcher, async (groupId) => {
+  await forEachAbortable(ids, watcher, async (groupId) => {
     const found = (await unless(admin.describeShareGroupOffsets(groupId), KafkaError.GROUP_ID_NOT_FOUND)) ?? [];
     // A topic may have been deleted since the group has read it.
     const failure = found.find(({ error }) => error && !hasCode(error, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID));

@@ -1,4 +1,5 @@
-import { ConnectConfigKey, hasCode, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
+import { ConnectConfigKey } from "@moldau/extensions";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
 import { isConnectorConfig, textRecordOf } from "@moldau/workloads";

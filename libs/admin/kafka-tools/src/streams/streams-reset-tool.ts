@@ -1,5 +1,5 @@
 // kafka-streams-application-reset. Source: org.apache.kafka.tools.StreamsResetter of Kafka 4.1.
-import { hasStateTopicName, STOPPED_BY_RESTORE } from "@moldau/base";
+import { hasStateTopicName, STOPPED_BY_RESTORE } from "@moldau/extensions";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { parseDatetime, parseDuration } from "@moldau/admin-kit";
 import { parseResetPlan } from "../consumer-groups/reset-file";

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { isMirrorConnectionKey, MIRROR_FILE_KEYS, type MirrorSource, parseClientFile } from "@moldau/base";
+import { parseClientFile } from "@moldau/base";
+import { isMirrorConnectionKey, MIRROR_FILE_KEYS, type MirrorSource } from "@moldau/extensions";
 import { usageError } from "../errors";
 import { parseBootstrap } from "../parse-options";
 import type { Terminal } from "../terminal/terminal";

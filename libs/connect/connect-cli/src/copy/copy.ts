@@ -1,6 +1,7 @@
 // `moldau connect copy`. Running it again continues to watch and verify the same connectors.
 import { join } from "node:path";
 import { CliError, parseConfigs, plural, type Session, table } from "@moldau/admin-kit";
+import { connectorPath } from "@moldau/http-client";
 import { optional, problemsOf, runVerification } from "../requests";
 import {
   causeOf,
@@ -13,7 +14,7 @@ import {
   type TableStatus,
   type Verification,
 } from "../views";
-import { pathOf, ResponseError, WorkerApi } from "../worker-api";
+import { ResponseError, WorkerApi } from "../worker-api";
 import { parseDatabaseUrl } from "./database-url";
 import { type Config, planCopy, resourceOf } from "./plan";
 
@@ -109,7 +110,7 @@ async function create({ session, api, source, sink }: Copy): Promise<void> {
   const missing: Config[] = [];
   const problems: string[] = [];
   for (const [side, config] of Object.entries({ source, target: sink })) {
-    const stored = await optional(api.call<Config>("GET", `${pathOf(config.name)}/config`));
+    const stored = await optional(api.call<Config>("GET", `${connectorPath(config.name)}/config`));
     const other =
       stored &&
       Object.keys({ ...stored, ...config }).find(
@@ -137,7 +138,7 @@ async function create({ session, api, source, sink }: Copy): Promise<void> {
 
 /** @throws CliError if the connector will make no progress */
 async function runningStatus(api: WorkerApi, { name }: Config): Promise<Status> {
-  const status = await optional(api.call<Status>("GET", `${pathOf(name)}/status`));
+  const status = await optional(api.call<Status>("GET", `${connectorPath(name)}/status`));
   const failure = status && failureOf(status);
   if (failure)
     throw new CliError(`the connector ${name} has failed: ${causeOf(failure)} Fix that, and run this command again.`);
@@ -187,7 +188,7 @@ async function verify(
         const written =
           progress.includes(sink.name) &&
           progress.startsWith("Waiting") &&
-          (await api.call<Overview["statistics"]>("GET", `${pathOf(sink.name)}/statistics`))?.records;
+          (await api.call<Overview["statistics"]>("GET", `${connectorPath(sink.name)}/statistics`))?.records;
         const text = `${name}: ${progress}${written ? `; it has written ${plural(written, "record")}` : ""}`;
         if (text !== shown) await note(session, (shown = text));
       },

@@ -1,4 +1,5 @@
-import { isOutage, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { isOutage } from "@moldau/extensions";
 import { type IncomingRecord, KafkaClientError } from "@moldau/client";
 import {
   type ConfigError,

@@ -1,5 +1,4 @@
 // The path of a sink's records: converters, transforms, `put`. After an error the writer keeps what is left, so `drain` can be repeated.
-import { timerMs } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import {
   errorKindOf,
@@ -11,6 +10,7 @@ import {
   type TopicPartition,
 } from "@moldau/connect";
 import type { Span } from "@moldau/telemetry";
+import { withinOrThrow } from "@moldau/timers";
 import type { Connector } from "../connector/connector";
 import { BadRecord, placeOfIncoming, type Step, unlessForbidden } from "../connector/failures";
 import { isPromise } from "../connector/record-codec";
@@ -111,16 +111,8 @@ export class SinkWriter {
   async call<T>(method: string, work: () => T | Promise<T>): Promise<T> {
     const { scope } = this.task.connector;
     const limitMs = scope.worker.config["task.hang.timeout.ms"];
-    let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<never>((_, reject) => {
-      const message = `The sink's ${method} did not return within ${limitMs} ms (task.hang.timeout.ms).`;
-      timer = setTimeout(() => reject(new Error(message)), timerMs(limitMs));
-    });
-    try {
-      return await Promise.race([work(), timeout]);
-    } finally {
-      clearTimeout(timer);
-    }
+    const late = () => new Error(`The sink's ${method} did not return within ${limitMs} ms (task.hang.timeout.ms).`);
+    return withinOrThrow(limitMs, Promise.resolve(work()), late);
   }
 
   add(records: readonly IncomingRecord[]): void {

@@ -1,5 +1,5 @@
 // The records of the config topic. Source: KafkaConfigBackingStore.
-import { ConnectConfigKey as ConfigKey, targetStateRecord, taskCommitRecord } from "@moldau/base";
+import { ConnectConfigKey as ConfigKey, targetStateRecord, taskCommitRecord } from "@moldau/extensions";
 import type { Properties } from "@moldau/connect";
 import type { StoredRecord } from "@moldau/services-kit";
 import { taskIdOf } from "./task-id";

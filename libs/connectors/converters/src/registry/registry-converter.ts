@@ -1,5 +1,6 @@
 // Finds the schema of each record in the registry. Known schemas need no promise.
-import { BoundedMap, isOutage } from "@moldau/base";
+import { BoundedMap } from "@moldau/base";
+import { isOutage } from "@moldau/extensions";
 import { ConfigError, DataError, errorKindOf, RetriableError, type Schema, Schemas, type Value } from "@moldau/connect";
 import { type Codec, type CompiledSchema, compileSchema, readFrame, type SchemaId } from "@moldau/schema-codecs";
 import { type SchemaSource, subjectName, writeSchemaId } from "@moldau/schema-codecs";

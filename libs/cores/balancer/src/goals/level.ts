@@ -1,5 +1,6 @@
 // The search that all balancing goals share.
-import type { BalancerGoal, Steps } from "@moldau/base";
+import type { Steps } from "@moldau/base";
+import type { BalancerGoal } from "@moldau/extensions";
 import { stepsFor } from "../choose";
 import type { Broker, Layout, Route, Slot } from "../layout";
 

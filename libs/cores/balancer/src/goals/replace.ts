@@ -1,5 +1,6 @@
 // Repairs and drains: both replace the replicas that cannot stay where they are.
-import type { BalancerGoal, NodeId, Steps } from "@moldau/base";
+import type { NodeId, Steps } from "@moldau/base";
+import type { BalancerGoal } from "@moldau/extensions";
 import { best, DEFERRED_MAX } from "../choose";
 import { percent, USAGE_MAX, USAGE_TARGET } from "../disks";
 import { type Broker, isReassigning, isRunning, isUrgent, type Layout, type Slot } from "../layout";

@@ -1,5 +1,6 @@
 import { planNextMoves } from "@moldau/balancer";
-import { atOnce, type DecommissionRequest, KafkaError } from "@moldau/base";
+import { atOnce, KafkaError } from "@moldau/base";
+import type { DecommissionRequest } from "@moldau/extensions";
 import { cordonedBrokers, isCordoned, ownMovesOf } from "@moldau/metadata";
 import { on, World } from "../testing/world";
 import { alterPartitionReassignments } from "../topics/reassign-partitions";

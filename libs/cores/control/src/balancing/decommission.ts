@@ -7,7 +7,8 @@
  * The first node of `moldau server --processes` cannot stop without the others, so its decommission includes them.
  */
 import { checkDrain, type ClusterState } from "@moldau/balancer";
-import { type DecommissionRequest, type DecommissionResult, KafkaError, type NodeId, type Steps } from "@moldau/base";
+import { KafkaError, type NodeId, type Steps } from "@moldau/base";
+import type { DecommissionRequest, DecommissionResult } from "@moldau/extensions";
 import {
   cordonRecord,
   decommissionedRecord,

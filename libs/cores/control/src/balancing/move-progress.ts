@@ -1,4 +1,4 @@
-import type { BalancerObstacle, BalancerStatus } from "@moldau/base";
+import type { BalancerObstacle, BalancerStatus } from "@moldau/extensions";
 import { type MetadataImage, type OwnMove, ownMovesOf } from "@moldau/metadata";
 import type { ClusterLoad } from "./cluster-load";
 import { isOwnReassignment } from "./execute-plan";

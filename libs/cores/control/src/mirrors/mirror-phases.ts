@@ -10,7 +10,8 @@
  *
  * A takeover seals all its topics in the same entry, so no node sees only some of them writable.
  */
-import { KafkaError, type MirrorReview, type Uuid } from "@moldau/base";
+import { KafkaError, type Uuid } from "@moldau/base";
+import type { MirrorReview } from "@moldau/extensions";
 import {
   groupsOfMirror,
   isFollowing,

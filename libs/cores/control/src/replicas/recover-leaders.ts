@@ -2,7 +2,8 @@
  * Elections for partitions that have no running replica in their ISR or ELR. The controller asks the replicas for their logs,
  * and elects the most complete one as soon as no other replica can have a committed record that it lacks. Source: KIP-966.
  */
-import { NO_NODE, type NodeId, type ReplicaSilence, type Steps } from "@moldau/base";
+import { NO_NODE, type NodeId, type Steps } from "@moldau/base";
+import type { ReplicaSilence } from "@moldau/extensions";
 import {
   absenceOf,
   hasOnlineDirectory,

@@ -1,4 +1,5 @@
-import { KafkaError, openIncidentsOf, type WorkloadChange, type WorkloadId } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { openIncidentsOf, type WorkloadChange, type WorkloadId } from "@moldau/extensions";
 import { applyRecords, emptyImage, workloadOf, workloadsOf } from "@moldau/metadata";
 import { changeWorkloads } from "./change-workloads";
 

@@ -1,14 +1,14 @@
 // Stores changes of workloads. Every process keeps the records in memory, and any user with a group can add some, so
 // their size is limited for the cluster and for each owner.
+import { KafkaError } from "@moldau/base";
 import {
   isRunBy,
-  KafkaError,
   openIncidentsOf,
   type WorkloadChange,
   type WorkloadId,
   workloadKeyOf,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import {
   isDeletedQueue,
   type MetadataImage,

@@ -1,7 +1,7 @@
 // `moldau bucket verify` and `moldau bucket repair`.
 import { ConfigResourceType, imageOf, isInternalTopic, type MetadataImage, retainedTopicsOf } from "@moldau/metadata";
 import { bucketPartitionOf, remoteSizeOf } from "@moldau/tiering";
-import { forEachAtOnce } from "../at-once";
+import { forEachLimited } from "@moldau/timers";
 import { BucketError } from "../bucket-error";
 import { type Owner, OWNER_KEY, swapOwner } from "../owner";
 import { readProgress } from "../read-progress";
@@ -61,7 +61,7 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
   );
   const lostEndOf = lostEndFinder(await readProgress(check.store, { generation, signal: check.signal }));
   let [done, partitions, sizeBytes] = [0, 0, 0];
-  await forEachAtOnce(places, PARTITIONS_AT_ONCE, async (place) => {
+  await forEachLimited(places, PARTITIONS_AT_ONCE, async (place) => {
     const checked = await checkPartition({ ...check, ...place, generation, lostEndOf });
     for (const finding of checked.findings) findings.push(finding);
     const isUnreadable = !checked.manifest && checked.findings.length > 0;

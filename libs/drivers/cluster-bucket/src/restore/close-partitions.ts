@@ -20,7 +20,7 @@ import {
   remoteSizeOf,
   type SegmentIndex,
 } from "@moldau/tiering";
-import { forEachAtOnce } from "../at-once";
+import { forEachLimited } from "@moldau/timers";
 import { nameOf } from "../owner";
 import { isCopied } from "../repair/check-bucket";
 import type { LostEndFinder } from "../repair/lost-ends";
@@ -155,13 +155,13 @@ export async function closePartitions(
           }))
         : [],
     );
-  await forEachAtOnce(placesOf(false), PARTITIONS_AT_ONCE, close);
-  await forEachAtOnce(placesOf(true), SHARDS_AT_ONCE, close);
+  await forEachLimited(placesOf(false), PARTITIONS_AT_ONCE, close);
+  await forEachLimited(placesOf(true), SHARDS_AT_ONCE, close);
   // Brokers delete only the topics of their own generation when a grace period ends.
   const deleted = retainedTopicsOf(image).flatMap((topic) =>
     topic.leaders.map((_, partition) => ({ store, topic, partition, signal })),
   );
-  await forEachAtOnce(options.generation === undefined ? [] : deleted, PARTITIONS_AT_ONCE, async (place) => {
+  await forEachLimited(options.generation === undefined ? [] : deleted, PARTITIONS_AT_ONCE, async (place) => {
     await open(place, options).catch((error: unknown) => {
       if (!(error instanceof DamagedPartition)) throw error;
     });

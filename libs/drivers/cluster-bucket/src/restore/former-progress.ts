@@ -1,5 +1,5 @@
 // Compares the restored partitions with the last progress reports of the former brokers.
-import { isRepartitionTopic } from "@moldau/base";
+import { isRepartitionTopic } from "@moldau/extensions";
 import { ConfigResourceType, GROUP_METADATA_TOPIC, type MetadataImage, type TopicImage } from "@moldau/metadata";
 import type { PartitionProgress, ProgressReport } from "@moldau/tiering";
 import {

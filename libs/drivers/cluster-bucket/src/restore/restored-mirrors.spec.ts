@@ -1,4 +1,4 @@
-import type { MirrorOptions } from "@moldau/base";
+import type { MirrorOptions } from "@moldau/extensions";
 import {
   emptyImage,
   firstOwnProducerIdRecord,

@@ -1,4 +1,4 @@
-import { readLostOffsets } from "@moldau/base";
+import { readLostOffsets } from "@moldau/extensions";
 import { type ConfigDefinition, define } from "./definition";
 
 export const repairTopicRows: readonly ConfigDefinition[] = [

@@ -24,16 +24,3 @@ export class Semaphore {
     }
   }
 }
-
-/** Runs `work` for each item, at most `atOnce` at a time. Unlike with a semaphore, waiting items take no memory. */
-export async function eachInParallel<T>(
-  items: readonly T[],
-  atOnce: number,
-  work: (item: T) => Promise<unknown>,
-): Promise<void> {
-  let next = 0;
-  const worker = async (): Promise<void> => {
-    while (next < items.length) await work(items[next++]!);
-  };
-  await Promise.all(Array.from({ length: Math.min(atOnce, items.length) }, worker));
-}

@@ -1,4 +1,4 @@
-import type { ServiceReport } from "@moldau/base";
+import type { ServiceReport } from "@moldau/extensions";
 import type { KnownNode } from "@moldau/console-api";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";

@@ -1,7 +1,8 @@
 // Collects the facts of all processes. Gateways also deposit theirs with two other nodes, for two reasons: a gateway
 // needs no RPC listener at which it could be asked, and a lost service must still be missed after a gateway's restart.
 import { randomUUID } from "node:crypto";
-import { BoundedMap, type Clock, type NodeId, SERVICE_REPORT_INTERVAL_MS, timerMs } from "@moldau/base";
+import { BoundedMap, type Clock, type NodeId, timerMs } from "@moldau/base";
+import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import type { KnownNode, ProcessReport } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import { noContext, type Peers } from "@moldau/rpc";

@@ -1,6 +1,7 @@
 // The static settings on which nodes must agree, because a client would otherwise be treated differently by each of them.
 import { createHash } from "node:crypto";
-import type { HealthFinding, NodeId } from "@moldau/base";
+import type { NodeId } from "@moldau/base";
+import type { HealthFinding } from "@moldau/extensions";
 import { type Config, listenerSecurity } from "@moldau/config";
 import { type MetadataImage, storedAclPolicy } from "@moldau/metadata";
 import { aclSettingsOf, configuredAclPolicy } from "../access";

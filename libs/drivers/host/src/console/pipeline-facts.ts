@@ -1,6 +1,7 @@
 // What each process contributes to the health checks and to the pipeline's graph. Releases exchange these types as
 // JSON, so they may only gain optional fields.
-import type { HealthFinding, NodeId, ServiceReport } from "@moldau/base";
+import type { NodeId } from "@moldau/base";
+import type { HealthFinding, ServiceReport } from "@moldau/extensions";
 import type { SettingDigest } from "./common-settings";
 
 /** The traffic of one client id of one principal in one topic. */

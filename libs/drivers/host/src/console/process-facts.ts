@@ -1,5 +1,6 @@
 // The health checks that only a process itself can run. They read the metrics of the matching alerts, with the same thresholds.
-import { certificateFindings, type HealthFinding, type NodeId } from "@moldau/base";
+import type { NodeId } from "@moldau/base";
+import { certificateFindings, type HealthFinding } from "@moldau/extensions";
 import type { Metrics } from "@moldau/telemetry";
 import { type LoadHistory, STEP_MS } from "./load-history";
 import type { PipelineFacts } from "./pipeline-facts";

@@ -1,6 +1,6 @@
 import { lookup, lookupService } from "node:dns/promises";
 import { hostname } from "node:os";
-import { timerMs } from "@moldau/base";
+import { within } from "@moldau/timers";
 
 const LOOKUP_MS = 2_000;
 let canonical: string | undefined;
@@ -12,10 +12,11 @@ export function ownHostName(): string {
 
 /** Looks up the canonical host name, which Kafka advertises by default. Source: InetAddress.getCanonicalHostName. */
 export async function findHostName(): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => (timer = setTimeout(() => resolve(undefined), timerMs(LOOKUP_MS))));
-  const name = await Promise.race([lookUp().catch(() => undefined), late]);
-  clearTimeout(timer);
+  const name = await within(
+    LOOKUP_MS,
+    lookUp().catch(() => undefined),
+    undefined,
+  );
   // A machine that calls itself localhost is reached by its own name at least within its network.
   if (name !== undefined && !/^(localhost(\..*)?|127\..*|::1)$/.test(name)) canonical = name;
 }

@@ -10,6 +10,7 @@ import {
   writeCleanShutdown,
   writeMetaProperties,
 } from "@moldau/segment-store";
+import { forEachLimited } from "@moldau/timers";
 import { OfflineError } from "../errors";
 import { CHECKPOINT_FILES, mergedCheckpoint } from "./checkpoints";
 import type { ImportPlan, NodePlan, ReplicaPlan } from "./plan";
@@ -131,26 +132,22 @@ export async function writeDataDirectory(
   for (const node of plan.nodes) await fs.mkdir(join(building, brokerDirectory(node.nodeId)));
   // In parallel, because each file waits for its own sync.
   const oneAtATime = new Semaphore(1);
-  const waiting = fileList.replicas.values();
-  const take = async (): Promise<void> => {
-    for (const { replica, files } of waiting) {
-      const directory = join(building, brokerDirectory(replica.nodeId));
-      const target = await oneAtATime.run(() => createLogDirectory(nodeDisk, directory, replica));
-      for (const file of files) {
-        progress.copiedBytes += await copyFile(
-          file,
-          target,
-          methodFrom.get(replica.directory.path) ?? "copy",
-          operations,
-        );
-        tell();
-      }
-      await nodeDisk.syncDirectory(target);
-      progress.partitions++;
+  await forEachLimited(fileList.replicas, PARTITIONS_AT_ONCE, async ({ replica, files }) => {
+    const directory = join(building, brokerDirectory(replica.nodeId));
+    const target = await oneAtATime.run(() => createLogDirectory(nodeDisk, directory, replica));
+    for (const file of files) {
+      progress.copiedBytes += await copyFile(
+        file,
+        target,
+        methodFrom.get(replica.directory.path) ?? "copy",
+        operations,
+      );
       tell();
     }
-  };
-  await Promise.all(Array.from({ length: PARTITIONS_AT_ONCE }, take));
+    await nodeDisk.syncDirectory(target);
+    progress.partitions++;
+    tell();
+  });
   for (const node of plan.nodes) {
     await finishBroker(join(building, brokerDirectory(node.nodeId)), node, plan, directoryIds.get(node.nodeId)!);
   }

@@ -1,6 +1,7 @@
 import { lookup as systemLookup, type LookupAddress, type LookupOptions } from "node:dns";
 import type { LookupFunction } from "node:net";
 import { BoundedMap } from "@moldau/base";
+import { within } from "@moldau/timers";
 
 /** How long a name server may take before an earlier answer is used. Unit: ms. */
 const LOOKUP_TIMEOUT_MS = 1000;
@@ -46,16 +47,12 @@ export function createLookup(ask: SystemLookup = systemLookup): LookupFunction {
   async function addressesOf(host: string): Promise<LookupAddress[]> {
     const question = askOnce(host);
     if (!known.has(host)) return question;
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<undefined>((resolve) => (timer = setTimeout(resolve, LOOKUP_TIMEOUT_MS, undefined)));
     try {
-      return (await Promise.race([question, late])) ?? known.get(host) ?? (await question);
+      return (await within(LOOKUP_TIMEOUT_MS, question, undefined)) ?? known.get(host) ?? (await question);
     } catch (error) {
       const addresses = known.get(host);
       if (addresses === undefined) throw error;
       return addresses;
-    } finally {
-      clearTimeout(timer);
     }
   }
 

@@ -1,5 +1,6 @@
 import { assert, KafkaError, type Uuid } from "@moldau/base";
 import { basename, join, resolve } from "node:path";
+import { forEachLimited } from "@moldau/timers";
 import { writePartitionMetadata } from "../files/checkpoint-files";
 import { DeletionQueue } from "./deletion-queue";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
@@ -14,7 +15,7 @@ import {
   type PartitionDirectoryName,
 } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
-import { eachInParallel, FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "@moldau/disk";
+import { FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "@moldau/disk";
 import { NoSpaceForInventory } from "../damage/inventory-file";
 import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogDirectory, type Checkpoints } from "./log-directory";
@@ -216,7 +217,7 @@ export class LogStore {
   async runFlushes(nowMs: number): Promise<void> {
     const due: PartitionLog[] = [];
     for (const log of this.#byName.values()) if (log.isFlushDue(nowMs)) due.push(log);
-    await eachInParallel(due, FILES_AT_ONCE, (log) => this.#ignoringFailures(() => log.flush()));
+    await forEachLimited(due, FILES_AT_ONCE, (log) => this.#ignoringFailures(() => log.flush()));
   }
 
   /** Writes the recovery points, high watermarks and log start offsets of all directories. */
@@ -269,7 +270,7 @@ export class LogStore {
     await Promise.all([...this.#pending.values()].map((pending) => pending.catch(() => undefined)));
     const logs = [...this.#byName.values(), ...this.#futures.all()];
     const failures = new Map<LogDirectory, unknown>();
-    await eachInParallel(logs, FILES_AT_ONCE, async (log) => {
+    await forEachLimited(logs, FILES_AT_ONCE, async (log) => {
       const directory = this.#directoryOf(log);
       if (directory.offline) return;
       await log.close().catch((error: unknown) => failures.set(directory, error));
@@ -334,7 +335,7 @@ export class LogStore {
     }
     this.#environment.emit({ type: "logsFound", total: jobs.length });
     const atOnce = Math.max(options.parallelLoads ?? 0, PARALLEL_LOADS);
-    await eachInParallel(jobs, atOnce, async ({ directory, load, path }) => {
+    await forEachLimited(jobs, atOnce, async ({ directory, load, path }) => {
       await directory.guard("Loading a log", path, load);
       loaded += 1;
       const elapsedMs = this.#environment.clock.monotonicMs() - startedMs;

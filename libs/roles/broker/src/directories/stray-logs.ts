@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { countText, type HealthFinding, KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
+import { countText, KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
+import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { isDemoted, type MetadataImage } from "@moldau/metadata";
 import { type LogStore, parsePartitionDirectory } from "@moldau/segment-store";

@@ -1,7 +1,8 @@
-import { eachInParallel, FILES_AT_ONCE } from "@moldau/disk";
+import { FILES_AT_ONCE } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import type { LogStore } from "@moldau/segment-store";
 import { hasDemotions, hasFullDirectory } from "@moldau/metadata";
+import { forEachLimited } from "@moldau/timers";
 import type { StrayLogs } from "../directories/stray-logs";
 import type { HostedPartition } from "./hosted-partition";
 import type { IsrChanges } from "../replication/isr-changes";
@@ -90,7 +91,7 @@ export class Housekeeping {
 
   /** For a stop: writes the producer snapshots of all partitions with appends since the last one. */
   async writeSnapshots(): Promise<void> {
-    await eachInParallel([...this.#partitions.all()], FILES_AT_ONCE, async (hosted) => {
+    await forEachLimited([...this.#partitions.all()], FILES_AT_ONCE, async (hosted) => {
       if (!hosted.isBusy) await hosted.snapshots.write();
       this.#context.onStopProgress?.();
     });

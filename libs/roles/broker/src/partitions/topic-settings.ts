@@ -1,4 +1,4 @@
-import { type LostOffsets, readLostOffsets } from "@moldau/base";
+import { type LostOffsets, readLostOffsets } from "@moldau/extensions";
 import { compressionId, compressionNames } from "@moldau/compression";
 import { readThrottledReplicas, type PartitionSettings, type ThrottledReplicas } from "@moldau/partition";
 import { readSchemaRules, type SchemaRules } from "@moldau/schema-validation";

@@ -1,4 +1,5 @@
-import { JOB_DELAY_HEADER, KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import { type ShareGroupConfig, shareGroupConfigOf } from "@moldau/config";
 import type { SharePartitionId } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";

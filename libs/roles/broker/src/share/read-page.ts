@@ -1,5 +1,6 @@
 import { CompressionError, unpack } from "@moldau/compression";
-import { JOB_DELAY_HEADER, murmur2, readJobDelayMs } from "@moldau/base";
+import { murmur2 } from "@moldau/base";
+import { JOB_DELAY_HEADER, readJobDelayMs } from "@moldau/extensions";
 import {
   type BatchHeader,
   batchesOf,

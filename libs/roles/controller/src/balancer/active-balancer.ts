@@ -1,4 +1,5 @@
 import { type Move, type Plan, planNextMoves } from "@moldau/balancer";
+import { timerMs } from "@moldau/base";
 import {
   type BalancerMove,
   type BalancerObstacle,
@@ -6,8 +7,7 @@ import {
   type DecommissionRequest,
   type DecommissionResult,
   obstacleText,
-  timerMs,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { DynamicConfig } from "@moldau/config";
 import {
   type ApiError,

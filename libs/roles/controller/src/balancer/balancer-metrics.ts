@@ -1,5 +1,5 @@
 import { BALANCER_GOALS } from "@moldau/balancer";
-import type { BalancerGoal, BalancerStatus } from "@moldau/base";
+import type { BalancerGoal, BalancerStatus } from "@moldau/extensions";
 import type { MoveEvent } from "@moldau/control";
 import type { GaugeReading, Metrics } from "@moldau/telemetry";
 

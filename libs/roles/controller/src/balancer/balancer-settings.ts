@@ -1,4 +1,4 @@
-import type { BalancerMode } from "@moldau/base";
+import type { BalancerMode } from "@moldau/extensions";
 import type { Config } from "@moldau/config";
 import type { BalancerSettings } from "@moldau/control";
 

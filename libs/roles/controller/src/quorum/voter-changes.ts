@@ -1,5 +1,6 @@
-import { KafkaError, type KafkaErrorCode, type NodeId, type Uuid, timerMs } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, type NodeId, type Uuid } from "@moldau/base";
 import type { Voter, VoterEndpoint } from "@moldau/raft";
+import { within } from "@moldau/timers";
 import { QUORUM_LISTENER } from "./addresses";
 import { NotLeaderError, ProposalRefusedError, type Quorum, type VoterState } from "./quorum";
 
@@ -133,17 +134,8 @@ export class VoterChanges {
       // The quorum refuses changes immediately. Later errors are ignored.
       return Promise.race([committed, new Promise<VoterChangeOutcome>((resolve) => setImmediate(() => resolve(done)))]);
     }
-    committed.catch(() => undefined);
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<VoterChangeOutcome>((resolve) => {
-      const outcome = refuse(KafkaError.REQUEST_TIMED_OUT, "The change is written, but not committed yet.");
-      timer = setTimeout(() => resolve(outcome), timerMs(timeoutMs));
-    });
-    try {
-      return await Promise.race([committed, late]);
-    } finally {
-      clearTimeout(timer);
-    }
+    const late = refuse(KafkaError.REQUEST_TIMED_OUT, "The change is written, but not committed yet.");
+    return within(timeoutMs, committed, late);
   }
 }
 

@@ -1,4 +1,5 @@
-import { type ComparedPartition, type ComparedReplica, NO_NODE, type ReplicaComparison } from "@moldau/base";
+import { NO_NODE } from "@moldau/base";
+import type { ComparedPartition, ComparedReplica, ReplicaComparison } from "@moldau/extensions";
 import {
   compareReplicas,
   endOf,

@@ -2,7 +2,8 @@
  * Keeps a group from running here while a restore has stopped it, or while it belongs to a mirror's source. Gateways move
  * groups, but their metadata may be stale, so the coordinator decides, in the same event-loop iteration as the shard.
  */
-import { KafkaError, STOPPED_BY_RESTORE } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import type { KafkaCall } from "@moldau/contracts";
 import type { GroupCalls } from "@moldau/groups";
 import {

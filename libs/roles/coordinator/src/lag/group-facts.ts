@@ -1,6 +1,7 @@
 // This coordinator's groups, for the health checks and the pipeline's graph. They are computed on request, from the
 // figures that the lag metrics already have.
-import { type Clock, isStreamsMetadata } from "@moldau/base";
+import type { Clock } from "@moldau/base";
+import { isStreamsMetadata } from "@moldau/extensions";
 import { type GroupState, readPartitions } from "@moldau/groups";
 import { type GroupFacts, LoopTurn } from "@moldau/host";
 import type { Metrics } from "@moldau/telemetry";

@@ -3,6 +3,7 @@ import { type GroupState, readPartitions } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
+import { forEachLimited } from "@moldau/timers";
 import { type LagTracker, MARKERS_MAX, type TrackedPartition } from "./lag-tracker";
 
 export interface LagPollerContext {
@@ -54,21 +55,17 @@ export class LagPoller {
   async poll(): Promise<void> {
     const byLeader = await this.partitionsByLeader();
     this.tracker.keepOnly([...byLeader.values()].flat());
-    const leaders = [...byLeader];
-    const next = async (): Promise<void> => {
-      for (let item = leaders.pop(); item !== undefined && !this.stopping.signal.aborted; item = leaders.pop()) {
-        const [leader, partitions] = item;
-        for (let from = 0; from < partitions.length; from += PARTITIONS_PER_REQUEST) {
-          const some = partitions.slice(from, from + PARTITIONS_PER_REQUEST);
-          const uncommitted = some.filter(({ needsStart }) => needsStart);
-          await this.ask(leader, uncommitted, EARLIEST);
-          await this.ask(leader, some, LATEST);
-          const nearEnd = some.filter((each) => this.tracker.needsMarkers(each, each.committed));
-          await this.ask(leader, nearEnd, LATEST, MARKERS_MAX);
-        }
+    await forEachLimited(byLeader, LEADERS_AT_ONCE, async ([leader, partitions]) => {
+      if (this.stopping.signal.aborted) return;
+      for (let from = 0; from < partitions.length; from += PARTITIONS_PER_REQUEST) {
+        const some = partitions.slice(from, from + PARTITIONS_PER_REQUEST);
+        const uncommitted = some.filter(({ needsStart }) => needsStart);
+        await this.ask(leader, uncommitted, EARLIEST);
+        await this.ask(leader, some, LATEST);
+        const nearEnd = some.filter((each) => this.tracker.needsMarkers(each, each.committed));
+        await this.ask(leader, nearEnd, LATEST, MARKERS_MAX);
       }
-    };
-    await Promise.all(Array.from({ length: LEADERS_AT_ONCE }, next));
+    });
   }
 
   private arm(): void {

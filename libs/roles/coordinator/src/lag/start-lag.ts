@@ -1,4 +1,4 @@
-import { GROUP_CHECKS } from "@moldau/base";
+import { GROUP_CHECKS } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { GroupFactsReader } from "./group-facts";
 import { registerLagMetrics } from "./lag-metrics";

@@ -1,6 +1,7 @@
 import { timerMs } from "@moldau/base";
 import type { GroupState } from "@moldau/groups";
 import type { GaugeReading, Metrics } from "@moldau/telemetry";
+import { forEachLimited } from "@moldau/timers";
 import type { ShardsBase } from "../shards/owned-shards";
 import { lagOf, type QueueFigures, queueFigures } from "./queue-figures";
 import { partitionsOf } from "./share-groups";
@@ -96,19 +97,17 @@ export class QueueMetrics {
     const groups = this.groups();
     const owned = new Set(groups.map(({ groupId }) => groupId));
     for (const groupId of this.readings.keys()) if (!owned.has(groupId)) this.readings.delete(groupId);
-    const next = async (): Promise<void> => {
-      for (let group = groups.pop(); group !== undefined && !this.isStopped; group = groups.pop()) {
-        const { groupId } = group;
-        const partitions = partitionsOf(group.statePartitions.initialized);
-        const all = await queueFigures(this.context, groupId, partitions);
-        const { topicsById } = this.context.image();
-        const readings = partitions.flatMap(({ topicId, partition }, i) => {
-          const [topic, figures] = [topicsById.get(topicId), all[i]];
-          return topic && figures ? { labels: [groupId, topic.name, String(partition)], figures } : [];
-        });
-        this.readings.set(groupId, readings);
-      }
-    };
-    await Promise.all(Array.from({ length: GROUPS_AT_ONCE }, next));
+    await forEachLimited(groups, GROUPS_AT_ONCE, async (group) => {
+      if (this.isStopped) return;
+      const { groupId } = group;
+      const partitions = partitionsOf(group.statePartitions.initialized);
+      const all = await queueFigures(this.context, groupId, partitions);
+      const { topicsById } = this.context.image();
+      const readings = partitions.flatMap(({ topicId, partition }, i) => {
+        const [topic, figures] = [topicsById.get(topicId), all[i]];
+        return topic && figures ? { labels: [groupId, topic.name, String(partition)], figures } : [];
+      });
+      this.readings.set(groupId, readings);
+    });
   }
 }

@@ -1,4 +1,5 @@
-import { KafkaError, type MirrorPhase, type Uuid } from "@moldau/base";
+import { KafkaError, type Uuid } from "@moldau/base";
+import type { MirrorPhase } from "@moldau/extensions";
 import { type AppendResult, newAppendResult } from "@moldau/contracts";
 import type { ForwardedWrite, ForwardOptions, MirrorAgent, NewTopic, RoleContext } from "@moldau/host";
 import {

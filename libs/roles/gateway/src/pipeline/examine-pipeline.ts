@@ -1,21 +1,21 @@
 // Combines the facts of all processes with the metadata into the stages of the pipeline and the findings about it.
+import { countText } from "@moldau/base";
 import {
   certificateFindings,
-  countText,
+  restoreFindings,
   GROUP_CHECKS,
   type HealthCheckName,
   type HealthFinding,
   isServiceTopic,
   openIncidentsOf,
   type PipelineDescription,
-  restoreFindings,
   SERVICE_KINDS,
   SERVICE_TITLES,
   stateTopicsByApplication,
   WORKLOAD_TITLES,
   type WorkloadId,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import type { GatheredFacts, GroupFacts } from "@moldau/host";
 import {
   ConfigResourceType,

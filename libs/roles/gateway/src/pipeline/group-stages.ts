@@ -1,5 +1,6 @@
 // Consumer groups, streams applications and job queues as stages.
-import { countText, durationText, isRepartitionTopic, type WorkloadId, type WorkloadRecord } from "@moldau/base";
+import { countText, durationText } from "@moldau/base";
+import { isRepartitionTopic, type WorkloadId, type WorkloadRecord } from "@moldau/extensions";
 import type { GroupFacts } from "@moldau/host";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 

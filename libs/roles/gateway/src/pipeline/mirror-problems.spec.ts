@@ -1,4 +1,4 @@
-import type { MirrorNote } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { applyRecords, emptyImage, type Mirror, mirrorNotesRecords, mirrorRecord } from "@moldau/metadata";
 import { mirrorProblemReadings } from "./mirror-problems";
 

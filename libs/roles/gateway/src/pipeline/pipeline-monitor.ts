@@ -1,4 +1,4 @@
-import type { HealthFinding } from "@moldau/base";
+import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import type { GaugeReading } from "@moldau/telemetry";

@@ -1,4 +1,4 @@
-import type { ServiceReport, WorkloadRecord, WorkloadReport } from "@moldau/base";
+import type { ServiceReport, WorkloadRecord, WorkloadReport } from "@moldau/extensions";
 import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
 import { ConfigResourceType, emptyImage, imageOf, type MetadataImage, storeWorkload } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";

@@ -1,6 +1,6 @@
 // The last report of each process of the HTTP services. A process reports to any one gateway, and gateways adopt each
 // other's reports whenever they examine the cluster.
-import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport } from "@moldau/base";
+import { SERVICE_REPORT_INTERVAL_MS, type ServiceReport } from "@moldau/extensions";
 import type { ServiceSighting } from "@moldau/host";
 
 export const REPORT_BYTES_MAX = 2 * 1024 * 1024;

@@ -1,12 +1,6 @@
 // The HTTP services, with their queries and connectors, as stages.
-import {
-  countText,
-  durationText,
-  SERVICE_TITLES,
-  type ServiceKind,
-  type ServiceReport,
-  type WorkloadReport,
-} from "@moldau/base";
+import { countText, durationText } from "@moldau/base";
+import { SERVICE_TITLES, type ServiceKind, type ServiceReport, type WorkloadReport } from "@moldau/extensions";
 import type { GroupFacts, ServiceSighting } from "@moldau/host";
 import {
   declarationOfService,

@@ -1,4 +1,4 @@
-import type { HealthCheckName, HealthFinding, PipelineStage, WorkloadId } from "@moldau/base";
+import type { HealthCheckName, HealthFinding, PipelineStage, WorkloadId } from "@moldau/extensions";
 
 /** The resource whose permissions decide who sees a stage. */
 export type StageGuard =

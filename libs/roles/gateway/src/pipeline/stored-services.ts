@@ -1,6 +1,6 @@
 // Reports are kept only in memory. For a service that no longer reports, its stored record stands in, and decides
 // whether it is missed.
-import { isRunBy, SERVICE_TITLES, type ServiceKind, type ServiceReport, type WorkloadRecord } from "@moldau/base";
+import { isRunBy, SERVICE_TITLES, type ServiceKind, type ServiceReport, type WorkloadRecord } from "@moldau/extensions";
 import type { ServiceSighting } from "@moldau/host";
 import { SILENT_MS } from "./service-reports";
 

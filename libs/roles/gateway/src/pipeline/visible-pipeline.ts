@@ -1,6 +1,6 @@
 // The part of the pipeline that a caller's ACLs allow. With Describe on the cluster, a caller also learns that a hidden
 // stage has a problem, but neither its name nor the cause.
-import { HEALTH_CHECKS, type HealthFinding, type PipelineDescription, type PipelineStage } from "@moldau/base";
+import { HEALTH_CHECKS, type HealthFinding, type PipelineDescription, type PipelineStage } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { type Access, AclOperation, CLUSTER_NAME, type Requester } from "@moldau/security";
 import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";

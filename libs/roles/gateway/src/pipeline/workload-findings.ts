@@ -1,12 +1,12 @@
 // The findings that follow from the record of a workload alone.
+import { countText } from "@moldau/base";
 import {
-  countText,
   type HealthFinding,
   openIncidentsOf,
   repairOf,
   WORKLOAD_TITLES,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 
 export function workloadFindings(record: WorkloadRecord, image: MetadataImage): HealthFinding[] {

@@ -6,7 +6,7 @@ import {
   WORKLOAD_LIMITS,
   type WorkloadDeclaration,
   type WorkloadReport,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { type Access, AclOperation, type AclResourceType, type Requester } from "@moldau/security";
 import { GROUP, TOPIC } from "../requests/authorization";
 import { declarationOfService, declarationOfWorkload } from "./reported-workloads";

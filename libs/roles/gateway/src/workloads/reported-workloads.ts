@@ -9,7 +9,7 @@ import {
   type WorkloadDeclaration,
   type WorkloadId,
   type WorkloadReport,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { type MetadataImage, workloadsOf } from "@moldau/metadata";
 
 export function declarationOfService(report: ServiceReport): WorkloadDeclaration {

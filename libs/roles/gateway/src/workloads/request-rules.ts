@@ -1,5 +1,5 @@
 // Validates the JSON of service reports and of requests for workloads.
-import { SERVICE_KINDS, type ServiceReport, WORKLOAD_LIMITS, type WorkloadChange } from "@moldau/base";
+import { SERVICE_KINDS, type ServiceReport, WORKLOAD_LIMITS, type WorkloadChange } from "@moldau/extensions";
 
 type Rule = (value: unknown) => boolean;
 

@@ -4,7 +4,7 @@ import {
   withDerivedTopics,
   type WorkloadRecord,
   type WorkloadsDescription,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
 import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
 import type { May } from "./permitted";

@@ -1,5 +1,6 @@
 // The requests that read and change workload records. Each function returns the fields of a DescribeCluster response.
-import { guardingGroupOf, KafkaError, type WorkloadChange } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { guardingGroupOf, type WorkloadChange } from "@moldau/extensions";
 import { auditedNames, storeWorkloadChanges } from "@moldau/host";
 import { ConfigResourceType, isDeletedQueue, workloadAfter, workloadOf, workloadsOf } from "@moldau/metadata";
 import { jsonTag, SERVICE_REPORT_TAG, WORKLOADS_TAG } from "@moldau/protocol";

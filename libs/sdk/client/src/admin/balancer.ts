@@ -1,4 +1,5 @@
-import { type BalancerStatus, type DecommissionRequest, type DecommissionResult, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { BalancerStatus, DecommissionRequest, DecommissionResult } from "@moldau/extensions";
 import { BALANCER_STATUS_TAG, DECOMMISSION_TAG, jsonTag, readJsonTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";

@@ -1,4 +1,4 @@
-import type { ReplicaComparison } from "@moldau/base";
+import type { ReplicaComparison } from "@moldau/extensions";
 import { COMPARE_REPLICAS_TAG, jsonTag, readJsonTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check } from "../client-error";

@@ -1,4 +1,5 @@
-import { KafkaError, type MirrorRequest, type MirrorResponse } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorRequest, MirrorResponse } from "@moldau/extensions";
 import { jsonTag, MIRROR_TAG, readJsonTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check, KafkaClientError } from "../client-error";

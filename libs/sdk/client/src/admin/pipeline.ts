@@ -1,11 +1,11 @@
+import { KafkaError } from "@moldau/base";
 import {
-  KafkaError,
   type PipelineDescription,
   type ServiceReport,
   type WorkloadChange,
   workloadIdOf,
   type WorkloadsDescription,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { jsonTag, PIPELINE_TAG, readJsonTag, SERVICE_REPORT_TAG, WORKLOADS_TAG } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check, isClientError } from "../client-error";

@@ -1,5 +1,6 @@
 // A job queue as a whole: its topic, its dead-letter topic and the settings of its share group.
-import { KafkaError, QUEUE_TOPIC_CONFIGS } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
 import type { Queue, QueueOptions } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";

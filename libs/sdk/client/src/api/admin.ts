@@ -9,7 +9,7 @@ import type {
   ServiceReport,
   WorkloadChange,
   WorkloadsDescription,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
 import type { IncomingRecord } from "./records";

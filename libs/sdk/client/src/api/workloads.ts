@@ -1,4 +1,4 @@
-import type { Incident, WorkloadDeclaration, WorkloadId } from "@moldau/base";
+import type { Incident, WorkloadDeclaration, WorkloadId } from "@moldau/extensions";
 import type { ClientOptions } from "./common";
 
 export type {
@@ -8,7 +8,7 @@ export type {
   WorkloadId,
   WorkloadRecord,
   WorkloadsDescription,
-} from "@moldau/base";
+} from "@moldau/extensions";
 
 export interface WorkloadReporterOptions {
   client: ClientOptions;

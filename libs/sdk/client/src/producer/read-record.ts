@@ -1,4 +1,5 @@
-import { entriesOf, fieldsOf, JOB_DELAY_HEADER, KafkaError } from "@moldau/base";
+import { entriesOf, fieldsOf, KafkaError } from "@moldau/base";
+import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";

@@ -1,6 +1,6 @@
 // A job worker on a share group. This file decides which jobs are fetched, started and given back.
 // States: new → running → stopping → stopped. While it stops or is paused, it fetches nothing.
-import { JobInterruptions } from "@moldau/base";
+import { JobInterruptions } from "@moldau/extensions";
 import { withinOrThrow } from "@moldau/timers";
 import type { JobHandler, Worker, WorkerOptions } from "../api";
 import { Waker } from "../consumer/waker";

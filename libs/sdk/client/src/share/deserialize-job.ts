@@ -1,4 +1,4 @@
-import { isOutage } from "@moldau/base";
+import { isOutage } from "@moldau/extensions";
 import type { Job, JobContext, JobHandler, Serde, Serdes, ShareRecord } from "../api";
 import { unreadable } from "../serialization";
 import { isRejectedJob, isRetryLater } from "./job-errors";

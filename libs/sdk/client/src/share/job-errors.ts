@@ -1,7 +1,7 @@
 // The worker recognizes these errors by a registered symbol, which subclasses inherit and other copies of this package share. The
 // errors of earlier releases have only their names.
 import { inspect } from "node:util";
-import { JOB_FAILURE_LENGTH_MAX } from "@moldau/base";
+import { JOB_FAILURE_LENGTH_MAX } from "@moldau/extensions";
 
 const DELAY_MS_MAX = 0x7fff_ffff;
 const CAUSES_MAX = 3;

@@ -1,6 +1,7 @@
 // Calls the handler, and turns each way in which a call can end into an acknowledgement.
 import { setMaxListeners } from "node:events";
-import { JOB_DELAY_HEADER, KafkaError, OUTAGE_RETRY_MS, readJobDelayMs, timerMs } from "@moldau/base";
+import { KafkaError, timerMs } from "@moldau/base";
+import { JOB_DELAY_HEADER, OUTAGE_RETRY_MS, readJobDelayMs } from "@moldau/extensions";
 import type { JobContext, JobHandler, Serdes, ShareRecord, WorkerOptions } from "../api";
 import { KafkaClientError } from "../client-error";
 import { inTraceOf } from "../spans";

@@ -1,4 +1,4 @@
-import { JobInterruptions } from "@moldau/base";
+import { JobInterruptions } from "@moldau/extensions";
 import { Quarantine } from "./quarantine";
 import type { TakenRecord } from "./share-member";
 

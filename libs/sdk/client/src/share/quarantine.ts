@@ -3,7 +3,7 @@
 //   empty -> draining -> announcing -> alone -> empty          the suspect runs after the other jobs have ended
 //   draining -> empty                                          they take too long, so another worker gets the suspect
 // A crash ends all jobs of a process, so its workers for all queues make room for such a suspect.
-import { JobInterruptions } from "@moldau/base";
+import { JobInterruptions } from "@moldau/extensions";
 import { UNUSED } from "./acknowledgements";
 import type { TakenRecord } from "./share-member";
 

@@ -1,16 +1,9 @@
 import type { ConnectorAction, ConnectorKey, DryRun } from "@moldau/console-api";
+import { connectorPath, pluginPath } from "@moldau/http-client";
 import { type Method, validateInput } from "@moldau/services-kit";
 import { stringEnum, stringMap, Type } from "@moldau/validation";
 import type { Readers, Runners } from "../pages/page";
-import {
-  connectorErrorOf,
-  connectorPath,
-  type Definition,
-  pluginPath,
-  type RecordError,
-  segment,
-  type Validation,
-} from "./worker-api";
+import { connectorErrorOf, type Definition, type RecordError, segment, type Validation } from "./worker-api";
 
 /** Kafka's limit for a request. The worker may have to test a connection, or wait for a rebalance. */
 const RUN_TIMEOUT_MS = 90_000;

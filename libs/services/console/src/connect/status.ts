@@ -1,17 +1,10 @@
 import type { ConnectFigures, ConnectorRow } from "@moldau/console-api";
+import { connectorPath } from "@moldau/http-client";
 import { validateInput } from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
 import { type Readers, sortedPageOf } from "../pages/page";
 import { ServiceError } from "../service-client";
-import {
-  connectorErrorOf,
-  connectorPath,
-  type Figures,
-  type Overview,
-  segment,
-  type Status,
-  type StatusEntry,
-} from "./worker-api";
+import { connectorErrorOf, type Figures, type Overview, segment, type Status, type StatusEntry } from "./worker-api";
 
 const TOPICS_MAX = 100;
 

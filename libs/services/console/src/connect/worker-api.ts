@@ -60,9 +60,6 @@ export const segment = refine(text, (name) =>
   /^\.{0,2}$|\p{Cs}/u.test(name) ? { message: "must be a name other than . and .." } : undefined,
 );
 
-export const connectorPath = (name: string): string => `/connectors/${encodeURIComponent(name)}`;
-export const pluginPath = (className: string): string => `/connector-plugins/${encodeURIComponent(className)}`;
-
 export function connectorErrorOf({ message, timestamp, record }: RecordError): ConnectorError {
   if (!record) return { message, atMs: timestamp };
   const { source_offset: sourceOffset, ...place } = record;

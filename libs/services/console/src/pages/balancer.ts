@@ -1,5 +1,5 @@
 // The status of `moldau balancer status`, for the visitor.
-import { type BalancerMove, obstacleText } from "@moldau/base";
+import { type BalancerMove, obstacleText } from "@moldau/extensions";
 import type { BalancerMoveRow } from "@moldau/console-api";
 import type { UserContext } from "../access/user-context";
 import { pageOf, type Readers } from "./page";

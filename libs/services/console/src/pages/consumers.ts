@@ -3,6 +3,7 @@ import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { GroupRow } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
+import { forEachLimited } from "@moldau/timers";
 import { topicInput } from "../input";
 import { ownersOf } from "../pipeline/stages";
 import { type AnyGroup, groupOf, kindOf } from "./group-kinds";
@@ -39,16 +40,12 @@ function rowIn(topic: string, group: AnyGroup): GroupRow {
 /** Kafka's protocol cannot look up a topic's groups, so each group is examined for its offsets and assignments. */
 async function groupsByTopic(admin: Admin): Promise<Map<string, string[]>> {
   const index = new Map<string, string[]>();
-  const pending = await admin.listGroups();
-  const examine = async (): Promise<void> => {
-    for (let group = pending.pop(); group !== undefined; group = pending.pop()) {
-      for (const topic of await topicsOf(admin, group)) {
-        if (!index.has(topic)) index.set(topic, []);
-        index.get(topic)!.push(group.groupId);
-      }
+  await forEachLimited(await admin.listGroups(), REQUESTS_MAX, async (group) => {
+    for (const topic of await topicsOf(admin, group)) {
+      if (!index.has(topic)) index.set(topic, []);
+      index.get(topic)!.push(group.groupId);
     }
-  };
-  await Promise.all(Array.from({ length: REQUESTS_MAX }, examine));
+  });
   return index;
 }
 

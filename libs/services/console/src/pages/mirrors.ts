@@ -1,5 +1,5 @@
 // The content of `moldau mirror status`, for the visitor.
-import type { MirroredTopicStatus, MirrorStatus } from "@moldau/base";
+import type { MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { MirrorFailureRow, MirrorRow } from "@moldau/console-api";
 import {
   hasEnded,

@@ -1,7 +1,7 @@
 // The stages of the pipeline. A gateway has already applied the visitor's ACLs to them.
-import { setTimeout as delay } from "node:timers/promises";
 import type { Owner } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
+import { within } from "@moldau/timers";
 import { Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
 import { text } from "../input";
@@ -33,8 +33,12 @@ export const pipelineReads: Readers<"pipeline" | "services"> = {
 
 /** By the name of an internal topic, or the id of an internal group. */
 export async function ownersOf(ctx: UserContext, of: "internalTopics" | "internalGroups"): Promise<Map<string, Owner>> {
-  const late = delay(OWNERS_WAIT_MS, undefined, { ref: false });
-  const { stages = [] } = (await Promise.race([pipelineOf(ctx).catch(() => undefined), late])) ?? {};
+  const { stages = [] } =
+    (await within(
+      OWNERS_WAIT_MS,
+      pipelineOf(ctx).catch(() => undefined),
+      undefined,
+    )) ?? {};
   return new Map(stages.flatMap(({ kind, name, [of]: owned }) => owned.map((each) => [each, { kind, name }] as const)));
 }
 

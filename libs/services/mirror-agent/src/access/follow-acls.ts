@@ -1,4 +1,5 @@
-import { KafkaError, type MirrorNote, type MirrorOptions } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { type AclEntry, aclsOfMirror, copiedAclOf, type MirrorAcl, mirrorsOfAcl } from "@moldau/metadata";
 import { aclsNotIn, aclVerdict, planAcls } from "@moldau/mirror";
 import { AclPermission } from "@moldau/security";

@@ -1,4 +1,5 @@
-import { KafkaError, type MirrorNote } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import type { MirrorAcl } from "@moldau/metadata";
 import {
   ApiKey,

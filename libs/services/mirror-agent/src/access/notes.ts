@@ -1,4 +1,4 @@
-import type { MirrorNote } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import type { Source } from "../source/source";
 
 const NAMES_SHOWN = 5;

@@ -1,4 +1,5 @@
-import { countText, KafkaError, kafkaErrorName, type MirrorNote, type MirrorOptions } from "@moldau/base";
+import { countText, KafkaError, kafkaErrorName } from "@moldau/base";
+import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { accountsProblem, type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
 import { aclPrefixOf, type AclScope, type AclVerdict, aclVerdict, selectsTopic } from "@moldau/mirror";
 import { ApiKey, readDescribeAclsResponse, writeDescribeAclsRequest } from "@moldau/protocol";

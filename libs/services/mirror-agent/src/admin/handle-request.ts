@@ -1,12 +1,11 @@
+import { assert, KafkaError } from "@moldau/base";
 import {
-  assert,
   isServiceTopic,
-  KafkaError,
   type MirrorPreview,
   type MirrorRequest,
   type MirrorResponse,
   type MirrorSource,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import type { MirrorOutcome } from "@moldau/host";
 import { isFollowing, matchesPattern, type Mirror, mirroredTopicOf, mirrorsOf, topicsOfMirror } from "@moldau/metadata";
 import { copiesServices, readMirrorRequest } from "@moldau/mirror";

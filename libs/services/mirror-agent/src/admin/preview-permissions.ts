@@ -1,4 +1,5 @@
-import { hasCode, KafkaError, type MirrorNote, type MirrorOptions } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
+import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { grantRemedy, noteAbout } from "../access/notes";
 import type { Source } from "../source/source";
 

@@ -1,9 +1,11 @@
-import { KafkaError, type MirrorNote, type MirrorOptions, type MirrorPreview } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote, MirrorOptions, MirrorPreview } from "@moldau/extensions";
 import { hasRole, mirroredTopicOf } from "@moldau/metadata";
 import { copiesServices, matchesTopic, selectsTopic, SERVICE_TOPICS } from "@moldau/mirror";
 import { Layout } from "@moldau/record-batch";
+import { forEachLimited } from "@moldau/timers";
 import { grantRemedy, noteAbout } from "../access/notes";
-import { inLanes } from "../groups/scheduling";
+import { REQUESTS_AT_ONCE } from "../groups/scheduling";
 import type { LocalCluster } from "../local-cluster";
 import { nameOf } from "../mirrored-partitions";
 import { mayReplaceSchemaTopic } from "../schemas/follow-schemas";
@@ -101,7 +103,7 @@ export async function formatNotes(source: Source, topics: readonly TopicAtSource
   const old = new Set<string>();
   const unread = new Set(filled);
   const late = AbortSignal.timeout(FORMAT_CHECK_MS);
-  await inLanes(filled, async (each) => {
+  await forEachLimited(filled, REQUESTS_AT_ONCE, async (each) => {
     const bytes = late.aborted
       ? undefined
       : await readAtSource(source, each, { fetchOffset: each.fetchOffset, maxBytes: 1 }).catch(() => undefined);

@@ -1,11 +1,5 @@
-import {
-  countText,
-  KafkaError,
-  type MirrorNote,
-  type MirrorOptions,
-  type MirrorPreview,
-  type NewMirror,
-} from "@moldau/base";
+import { countText, KafkaError } from "@moldau/base";
+import type { MirrorNote, MirrorOptions, MirrorPreview, NewMirror } from "@moldau/extensions";
 import { mirrorCreationError } from "@moldau/metadata";
 import { copiesServices, selectsTopic } from "@moldau/mirror";
 import { missingAccounts } from "../access/missing-accounts";

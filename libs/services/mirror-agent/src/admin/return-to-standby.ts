@@ -1,4 +1,5 @@
-import { KafkaError, STOPPED_BY_RESTORE } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import { isFollowing, mirrorReviewOf, mirrorsOf, topicsOfMirror } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
 import { calls } from "../calls";

@@ -1,4 +1,5 @@
-import { KafkaError, type MirroredPartitionStatus, type MirroredTopicStatus, type MirrorStatus } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirroredPartitionStatus, MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { MirroredPartitionState } from "@moldau/contracts";
 import {
   groupsOfMirror,

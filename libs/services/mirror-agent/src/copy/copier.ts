@@ -1,4 +1,5 @@
-import { KafkaError, kafkaErrorName, type MirrorStop } from "@moldau/base";
+import { KafkaError, kafkaErrorName } from "@moldau/base";
+import type { MirrorStop } from "@moldau/extensions";
 import type { SourceReport, WaitingLetters } from "@moldau/contracts";
 import { type MetadataImage, mirrorStopOf } from "@moldau/metadata";
 import { activeGateways, fetcherOf, positionAt } from "@moldau/mirror";

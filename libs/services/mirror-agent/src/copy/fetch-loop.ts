@@ -1,4 +1,5 @@
-import { KafkaError, kafkaErrorName, type MirrorStop, ZERO_UUID } from "@moldau/base";
+import { KafkaError, kafkaErrorName, ZERO_UUID } from "@moldau/base";
+import type { MirrorStop } from "@moldau/extensions";
 import { mirroredTopicOf } from "@moldau/metadata";
 import {
   afterFetch,

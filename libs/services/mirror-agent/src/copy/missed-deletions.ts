@@ -1,4 +1,5 @@
-import type { MirrorStop, Uuid } from "@moldau/base";
+import type { Uuid } from "@moldau/base";
+import type { MirrorStop } from "@moldau/extensions";
 import { copiedConfigsOf, type MetadataImage, mirroredTopicOf } from "@moldau/metadata";
 import type { LocalCluster } from "../local-cluster";
 import type { Cursor } from "./cursor";

@@ -1,6 +1,7 @@
 // A streams application deletes the records of a repartition topic when it has processed them (KIP-204), so a copy that
 // lacks them has lost nothing.
-import { isRepartitionTopic, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { isRepartitionTopic } from "@moldau/extensions";
 import { copiedConfigsOf, type MetadataImage } from "@moldau/metadata";
 import { ApiKey, readDescribeProducersResponse, writeDescribeProducersRequest } from "@moldau/protocol";
 import type { TransactionMarker } from "@moldau/record-batch";

@@ -1,5 +1,6 @@
 // One delayed job holds a share group's start offset back, so the jobs after it would run again without their states.
-import { KafkaError, type KafkaErrorCode, kafkaErrorName, type MirrorNote, type Uuid } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, kafkaErrorName, type Uuid } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { groupsOfMirror, type MirroredGroup, mirroredTopicOf } from "@moldau/metadata";
 import { type GroupOffset, type JobRange, planJobStates } from "@moldau/mirror";
 import {

@@ -1,15 +1,14 @@
 // A workload's record, with its incidents, follows its group, its outputs or its state to this cluster.
+import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import {
   isRunBy,
-  KafkaError,
-  type KafkaErrorCode,
   type MirrorNote,
   openIncidentsOf,
   type WorkloadChange,
   workloadIdOf,
   workloadKeyOf,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { storeWorkloadChanges } from "@moldau/host";
 import { groupsOfMirror, hasOwnedBefore, workloadAfter, workloadOf, workloadsOf } from "@moldau/metadata";
 import { NODE_PRINCIPAL } from "@moldau/security";

@@ -1,5 +1,6 @@
 // A share group's isolation level, attempts and dead-letter topic are settings of the group (KIP-848, KIP-932).
-import { KafkaError, type MirrorNote } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { definitionsOf } from "@moldau/config";
 import { ConfigResourceType, groupsOfMirror } from "@moldau/metadata";
 import { selectsGroup } from "@moldau/mirror";

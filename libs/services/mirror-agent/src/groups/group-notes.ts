@@ -1,4 +1,5 @@
-import { hasCode, KafkaError, type MirrorNote } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { grantRemedy, noteAbout } from "../access/notes";
 import { messageOf, MirrorError } from "../mirror-error";
 import type { Source } from "../source/source";

@@ -18,13 +18,14 @@ import {
   type OffsetsOfBoth,
   selectsGroup,
 } from "@moldau/mirror";
+import { forEachLimited } from "@moldau/timers";
 import { MirrorError } from "../mirror-error";
 import type { Session } from "../session";
 import { awaitedOffsets, copyOffsets, entryOf, mirroredTopicsOf, readHighWatermarks } from "./copy-offsets";
 import { coordinatorError } from "./group-calls";
 import { type GroupRef, listLocalGroups, type LocalGroups, readLocalOffsets } from "./local-groups";
 import type { OffsetHistory } from "./offset-history";
-import { batchesOf, inLanes } from "./scheduling";
+import { batchesOf, REQUESTS_AT_ONCE } from "./scheduling";
 import { type GroupAtSource, listGroupsAt, readGroupAt, readGroupsAt, writeOffsetsAt } from "./source-groups";
 
 /** After this time in `moving`, the gateway that began the move has probably failed. */
@@ -264,7 +265,7 @@ export class GroupReview {
         findings.ahead.push(groupId);
       }
     };
-    await inLanes(decisions, async (decision) => {
+    await forEachLimited(decisions, REQUESTS_AT_ONCE, async (decision) => {
       const { groupId, state, unwritten } = decision;
       if (state === "local") findings.local.push(groupId);
       else if (isCopied(decision)) {

@@ -1,5 +1,5 @@
 // Consumer groups and share groups under a mirror. See docs/internals/mirrored-groups.md.
-import type { MirrorNote, MirrorOptions } from "@moldau/base";
+import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { someOf } from "../access/notes";
 import { messageOf } from "../mirror-error";
 import { pause } from "../periodic";

@@ -1,5 +1,5 @@
 // Moves a group from the source to this cluster: following -> moving -> moved.
-import { type MirroredGroupState, stateTopicsByApplication } from "@moldau/base";
+import { type MirroredGroupState, stateTopicsByApplication } from "@moldau/extensions";
 import { belongsToSource, type MirroredGroup, workloadsOf } from "@moldau/metadata";
 import { type GroupOffset, offsetKeyOf, selectsGroup } from "@moldau/mirror";
 import { someOf } from "../access/notes";

@@ -1,18 +1,9 @@
 /** Requests about several groups have at most this many. */
 const GROUPS_PER_BATCH = 200;
-const LANES = 16;
+export const REQUESTS_AT_ONCE = 16;
 
 export function* batchesOf<T>(items: readonly T[]): Generator<T[], void> {
   for (let at = 0; at < items.length; at += GROUPS_PER_BATCH) yield items.slice(at, at + GROUPS_PER_BATCH);
-}
-
-/** Handles several items at a time. `handle` must not reject. */
-export async function inLanes<T>(items: readonly T[], handle: (item: T) => Promise<unknown>): Promise<void> {
-  let next = 0;
-  const lane = async () => {
-    while (next < items.length) await handle(items[next++]!);
-  };
-  await Promise.all(Array.from({ length: Math.min(LANES, items.length) }, lane));
 }
 
 /** Runs `work` for one group at a time, however many clients cause it. `work` must not reject. */

@@ -1,11 +1,13 @@
 // Reads and writes the groups of the source.
-import { hasCode, KafkaError, type MirrorOptions } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
+import type { MirrorOptions } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { type GroupOffset, selectsGroup } from "@moldau/mirror";
+import { forEachLimited } from "@moldau/timers";
 import { type Source, SOURCE_TIMEOUT_MS } from "../source/source";
 import { errorIn, groupCalls, isActiveState, isCommitted, offsetsIn } from "./group-calls";
 import type { GroupRef } from "./local-groups";
-import { inLanes } from "./scheduling";
+import { REQUESTS_AT_ONCE } from "./scheduling";
 
 export type ListedGroup = Awaited<ReturnType<Admin["listGroups"]>>[number];
 
@@ -75,7 +77,7 @@ export async function readGroupsAt(
     return { ...usageOf(all, membership, isMirrored), isShareGroup, hasMembers };
   };
   const groups = new Map<string, GroupAtSource | Error>();
-  await inLanes(groupIds, async (groupId) => {
+  await forEachLimited(groupIds, REQUESTS_AT_ONCE, async (groupId) => {
     groups.set(groupId, await read(groupId).catch((error: unknown) => error as Error));
   });
   return groups;

@@ -1,5 +1,6 @@
 // Schemas keep their ids because the registry's topic is mirrored like any other. This file reports what prevents that.
-import { KafkaError, type MirrorNote, type MirrorOptions } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { selectsTopic } from "@moldau/mirror";
 import { grantRemedy } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";

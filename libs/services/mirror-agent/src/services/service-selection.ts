@@ -1,13 +1,13 @@
 // Which state of SQL, Connect and `moldau apply` a mirror copies, and what stays behind.
+import { shellWord } from "@moldau/base";
 import {
   isRunBy,
   type MirrorNote,
   type MirrorOptions,
   type NewMirror,
-  shellWord,
   WORKLOAD_TITLES,
   type WorkloadRecord,
-} from "@moldau/base";
+} from "@moldau/extensions";
 import { matchesPattern, type MetadataImage, type Mirror, mirrorsOf, workloadsOf } from "@moldau/metadata";
 import { DEFAULT_OPTIONS, selectsTopic, SERVICE_TOPICS } from "@moldau/mirror";
 import { noteAbout, someOf } from "../access/notes";

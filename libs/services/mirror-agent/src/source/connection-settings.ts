@@ -1,6 +1,7 @@
 // The properties of a mirror come from a client. They must not make a node read its own files or variables, which it
 // would then send to an address of that client's choice.
-import { isMirrorConnectionKey, KafkaError, type MirrorSource } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { isMirrorConnectionKey, type MirrorSource } from "@moldau/extensions";
 import { type ConnectionSettings, optionsFromProperties, type TlsOptions } from "@moldau/client";
 import { openKeyStore, openTrustStore, pemOf, pemText, storeFormatOf } from "@moldau/tls";
 import { messageOf, MirrorError } from "../mirror-error";

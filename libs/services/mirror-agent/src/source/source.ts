@@ -1,4 +1,5 @@
-import { KafkaError, kafkaErrorName, type MirrorSource, type Uuid } from "@moldau/base";
+import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
+import type { MirrorSource } from "@moldau/extensions";
 import { type Admin, createProtocolClient, type ProtocolClient } from "@moldau/client";
 import { MIRROR_CLIENT_ID } from "@moldau/host";
 import { MIRROR_FEATURE } from "@moldau/metadata";

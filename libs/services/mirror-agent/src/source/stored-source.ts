@@ -1,5 +1,5 @@
 // The credentials of a source in the metadata, which every node has in memory and the controllers on their disks.
-import type { MirrorNote, MirrorSource } from "@moldau/base";
+import type { MirrorNote, MirrorSource } from "@moldau/extensions";
 import { seal, type Sealed, unseal } from "@moldau/config";
 import { mirrorSourceOf, type StoredMirrorSource } from "@moldau/metadata";
 import type { LocalCluster } from "../local-cluster";

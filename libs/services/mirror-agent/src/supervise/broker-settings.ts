@@ -1,5 +1,6 @@
 // The effective settings of this cluster's brokers, which a standalone gateway's own configuration does not show.
-import { KafkaError, type MirrorNote } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { describeTopic } from "@moldau/config";
 import { ConfigResourceType, hasRole, isActive, TIERING_FEATURE } from "@moldau/metadata";
 import type { ConfigTarget, SourceConfig } from "@moldau/mirror";

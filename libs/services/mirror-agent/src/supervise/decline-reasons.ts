@@ -1,4 +1,5 @@
-import { durationText, isRunBy, WORKLOAD_TITLES } from "@moldau/base";
+import { durationText } from "@moldau/base";
+import { isRunBy, WORKLOAD_TITLES } from "@moldau/extensions";
 import { isPromoted, type MetadataImage, mirrorStopOf, topicsOfMirror } from "@moldau/metadata";
 import { type LeaderReport, type Obstacle, selectsTopic } from "@moldau/mirror";
 import { within } from "@moldau/timers";

@@ -1,12 +1,5 @@
-import {
-  hasCode,
-  KafkaError,
-  type MirrorHandover,
-  type MirrorNote,
-  type MirrorOptions,
-  type MirrorStatus,
-  type Uuid,
-} from "@moldau/base";
+import { hasCode, KafkaError, type Uuid } from "@moldau/base";
+import type { MirrorHandover, MirrorNote, MirrorOptions, MirrorStatus } from "@moldau/extensions";
 import { mirroredTopicOf } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
 import { grantRemedy, noteAbout } from "../access/notes";

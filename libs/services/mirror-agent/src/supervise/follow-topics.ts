@@ -1,4 +1,5 @@
-import { KafkaError, type MirrorHandover, type MirrorNote, type Uuid } from "@moldau/base";
+import { KafkaError, type Uuid } from "@moldau/base";
+import type { MirrorHandover, MirrorNote } from "@moldau/extensions";
 import {
   copiedConfigsOf,
   handoverOf,

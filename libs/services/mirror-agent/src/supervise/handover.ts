@@ -1,4 +1,4 @@
-import type { MirrorHandover } from "@moldau/base";
+import type { MirrorHandover } from "@moldau/extensions";
 import { topicsOfMirror } from "@moldau/metadata";
 import { partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";

@@ -1,5 +1,6 @@
 // After a takeover: the records of the source that this cluster lacks.
-import { countText, KafkaError, type MirrorNote } from "@moldau/base";
+import { countText, KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { handoverOf, isFollowing, isOwnProducerId, type TopicOfMirror, topicsOfMirror } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
 import { batchesOf, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";

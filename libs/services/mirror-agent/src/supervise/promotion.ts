@@ -2,7 +2,8 @@
  * A promotion has two steps. `checking` does not affect clients. `draining` holds the local writes,
  * so it is declined unless the source's last records are committed here within the pause.
  */
-import { KafkaError, type MirrorNote } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { isPromoted, type Promotion } from "@moldau/metadata";
 import { PromotionChecks } from "@moldau/mirror";
 import { within } from "@moldau/timers";

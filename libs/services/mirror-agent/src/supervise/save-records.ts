@@ -2,7 +2,8 @@
  * The part of a failback, or a return to standby, that compares a frozen topic with the source. Every step follows from
  * the logs and the metadata, so any gateway can continue it.
  */
-import { KafkaError, type MirrorHandover } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { MirrorHandover } from "@moldau/extensions";
 import { mirroredTopicOf, type SourceTopic, type TopicImage, topicsOfMirror, workloadsOf } from "@moldau/metadata";
 import { afterFetch, positionAt } from "@moldau/mirror";
 import { batchesOf, isControl, lastOffset } from "@moldau/record-batch";

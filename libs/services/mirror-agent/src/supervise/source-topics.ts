@@ -1,4 +1,5 @@
-import { KafkaError, kafkaErrorName, type MirrorNote } from "@moldau/base";
+import { KafkaError, kafkaErrorName } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { resourceProblem } from "@moldau/config";
 import { ConfigResourceType, copiedConfigsOf, hasRole, type MetadataImage, type SourceTopic } from "@moldau/metadata";
 import { selectConfigs } from "@moldau/mirror";

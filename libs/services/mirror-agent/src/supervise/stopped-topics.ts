@@ -1,5 +1,6 @@
 // What a mirror does about stopped partitions without an administrator.
-import { hasStateTopicName, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import { hasStateTopicName } from "@moldau/extensions";
 import { handoverOf, type MetadataImage, mirrorStopOf, type SourceTopic, type TopicImage } from "@moldau/metadata";
 import { followingTopics, partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";

@@ -1,4 +1,5 @@
-import { isRetriable, KafkaError, type MirrorNote } from "@moldau/base";
+import { isRetriable, KafkaError } from "@moldau/base";
+import type { MirrorNote } from "@moldau/extensions";
 import { isFollowing, type Mirror, mirrorNotesOf, type MirrorTask } from "@moldau/metadata";
 import { followAcls } from "../access/follow-acls";
 import { followGroups } from "../groups";

@@ -1,4 +1,5 @@
 // The statements about connectors, with the results of ksqlDB's ConnectExecutor and its siblings. Connect stores them.
+import { connectorPath } from "@moldau/http-client";
 import { HttpError } from "@moldau/services-kit";
 import { quoteName, SqlError, type StatementOf } from "@moldau/sql";
 import { describeTopicSources } from "../statements/describe";
@@ -137,7 +138,7 @@ async function find<Body>(request: ConnectRequest, context: StatementContext): P
 function pathOf(name: string): string {
   // A server would resolve these as steps in the path.
   if (/^\.\.?$/.test(name)) throw new SqlError(`A connector cannot be named ${quoteName(name)}.`);
-  return `/connectors/${encodeURIComponent(name)}`;
+  return connectorPath(name);
 }
 
 function unknownConnector({ text, at }: StatementOf<"dropConnector">["name"]): SqlError {

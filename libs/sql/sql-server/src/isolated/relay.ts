@@ -1,8 +1,8 @@
 // Passes one request to the server's process. The host keeps the caller's connection, so it can report a crash on it.
 import { type IncomingHttpHeaders, type IncomingMessage, request as send, type ServerResponse } from "node:http";
-import { setTimeout as delay } from "node:timers/promises";
 import { type Exchange, HttpError } from "@moldau/services-kit";
 import { DELIMITED, drained, isHttp2, writeFrames } from "@moldau/sql-queries";
+import { within } from "@moldau/timers";
 import { errorBodyOf } from "../http/errors";
 import { RELAY_HEADER } from "./messages";
 import type { ServerProcess } from "./server-process";
@@ -68,7 +68,7 @@ async function* wholeLines(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer>
 }
 
 async function errorOf(server: ServerProcess): Promise<HttpError> {
-  const end = await Promise.race([server.ended, delay(END_WAIT_MS)]);
+  const end = await within(END_WAIT_MS, server.ended, undefined);
   if (end === undefined) return new HttpError(502, "The SQL server has aborted the response.");
   return new HttpError(50303, `The SQL server has stopped during this request: ${end.reason}.`);
 }

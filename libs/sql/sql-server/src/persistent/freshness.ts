@@ -1,5 +1,5 @@
 // Whether the streams and tables that persistent queries write are up to date, as far as this server knows.
-import { affectedTopicWarning } from "@moldau/base";
+import { affectedTopicWarning } from "@moldau/extensions";
 import { quoteName, type Source, SqlError } from "@moldau/sql";
 import type { ServiceState, StoredQuery } from "../commands/service-state";
 import type { QueryRunner } from "./query-runner";

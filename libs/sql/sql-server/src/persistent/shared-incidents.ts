@@ -1,6 +1,7 @@
 // The command topic has the incidents of queries, also with Apache Kafka. The leader copies them to the queries' workload
 // records, and deletes those that were acknowledged there. Every server learns which topics other incidents affect.
-import { SERVICE_REPORT_INTERVAL_MS, shellWord, timerMs } from "@moldau/base";
+import { shellWord, timerMs } from "@moldau/base";
+import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import { type Admin, createAdmin, type Incident, type WorkloadRecord } from "@moldau/client";
 import { quoteName } from "@moldau/sql";
 import type { CommandStore } from "../commands/command-store";

@@ -13,6 +13,7 @@ import {
   type PartitionReaders,
 } from "@moldau/client";
 import { openStateDirectory, type StateDirectory } from "@moldau/state-store";
+import { within } from "@moldau/timers";
 import { asError } from "../errors";
 import { newTransactionalId } from "../group/fence-departed";
 import { type Assignment, type MemberData, taskIdsOf } from "../group/group-protocol";
@@ -448,7 +449,7 @@ export class Engine {
   /** An outage must not delay the stop. If offsets are missing after all, the next start reports it. */
   private async restoreOffsetsBeforeStop(topologies: readonly HostedTopology[]): Promise<void> {
     const restored = this.restoreOffsets(topologies).catch(() => undefined);
-    await Promise.race([restored, delay(LAST_OFFSET_CHECK_MS, undefined, { ref: false })]);
+    await within(LAST_OFFSET_CHECK_MS, restored, undefined);
   }
 
   private hasWarmedUp({ tasks, assignment }: HostedTopology): boolean {

@@ -1,5 +1,5 @@
 // Everything that happens before a topology's tasks can be assigned. It is repeated when one of its topics changes.
-import { isOutage } from "@moldau/base";
+import { isOutage } from "@moldau/extensions";
 import type { Admin, PartitionReaders } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
 import { OffsetLookup } from "../reading/offset-lookup";

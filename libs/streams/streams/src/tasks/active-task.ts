@@ -1,6 +1,7 @@
 // Joins a task of the topology core to its readers, its stores and the producer.
 import { setTimeout as delay } from "node:timers/promises";
-import { assert, isOutage } from "@moldau/base";
+import { assert } from "@moldau/base";
+import { isOutage } from "@moldau/extensions";
 import { type IncomingRecord, isTracingEnabled, type OffsetToCommit } from "@moldau/client";
 import {
   deadLetterRecord,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { isOutage, OUTAGE_RETRY_MS } from "@moldau/base";
+import { isOutage, OUTAGE_RETRY_MS } from "@moldau/extensions";
 
 const WARNING_MS = 60_000;
 

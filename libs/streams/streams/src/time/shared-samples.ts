@@ -2,6 +2,7 @@
 // topologies, separate samples would take the CPU time from the tasks for which they wait.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
+import { within } from "@moldau/timers";
 import { nameOf } from "../reading/offset-lookup";
 import { describeExisting, type Topics } from "../topics/prepare-topics";
 
@@ -49,7 +50,7 @@ export class SharedSamples {
       this.gathering = undefined;
       startedMs = performance.now();
       const sample = this.request(requests).catch(() => undefined);
-      return Promise.race([sample, delay(SHARED_MS_MAX, undefined, { ref: false })]);
+      return within(SHARED_MS_MAX, sample, undefined);
     });
     this.ready = result.then(() => {
       if (requests.length === 1 && this.gathering === undefined) return undefined;

@@ -1,6 +1,7 @@
 // The startup checks of a topology against the cluster, and the creation of its internal topics. Every instance runs them.
 import { setTimeout as delay } from "node:timers/promises";
-import { hasCode, hasStateTopicName, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
+import { hasStateTopicName } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
 import type { TopologyOptions } from "../api/options";

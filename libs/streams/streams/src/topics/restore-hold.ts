@@ -1,4 +1,4 @@
-import { STOPPED_BY_RESTORE } from "@moldau/base";
+import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import { StreamsRuntimeError } from "../errors";
 import { resetAdvice } from "./state-fit";
 

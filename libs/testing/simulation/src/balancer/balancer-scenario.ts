@@ -1,4 +1,5 @@
-import type { DecommissionRequest, NodeId } from "@moldau/base";
+import type { NodeId } from "@moldau/base";
+import type { DecommissionRequest } from "@moldau/extensions";
 import { cordonedBrokers, isActive, ownMovesOf } from "@moldau/metadata";
 import type { SimulatedNode } from "../node/simulated-node";
 import { rackOf } from "../plan";

@@ -1,4 +1,5 @@
-import { type DecommissionRequest, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
+import type { DecommissionRequest } from "@moldau/extensions";
 import type { KafkaAnswer, KafkaCall } from "@moldau/contracts";
 import { ConfigResourceType } from "@moldau/metadata";
 import {

@@ -1,5 +1,5 @@
 // Compares the clusters with the model after a takeover, when no application writes.
-import type { MirrorHandover } from "@moldau/base";
+import type { MirrorHandover } from "@moldau/extensions";
 import { nameOf, type TopicPartition } from "../clients/client";
 import { GROUP, type Group, GROUP_TOPIC } from "./group";
 import { check, checkRead, checkRecords, Control, describeWrite, type Log, promisedMs, type Write } from "./model";

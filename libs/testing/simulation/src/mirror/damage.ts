@@ -1,5 +1,5 @@
 // Events at the source after which a partition must stop, keep its records, and name the reason.
-import type { MirrorStop } from "@moldau/base";
+import type { MirrorStop } from "@moldau/extensions";
 import { nameOf } from "../clients/client";
 import type { Damage } from "./mirror-plan";
 import { check, type Log } from "./model";

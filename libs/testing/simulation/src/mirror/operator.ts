@@ -1,4 +1,4 @@
-import type { MirrorHandover, MirrorRequest, MirrorStatus, NewMirror } from "@moldau/base";
+import type { MirrorHandover, MirrorRequest, MirrorStatus, NewMirror } from "@moldau/extensions";
 import { KafkaClientError } from "@moldau/client";
 import { nameOf, type TopicPartition } from "../clients/client";
 import { check } from "./model";

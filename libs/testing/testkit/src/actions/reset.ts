@@ -1,4 +1,5 @@
-import { hasCode, isServiceTopic } from "@moldau/base";
+import { hasCode } from "@moldau/base";
+import { isServiceTopic } from "@moldau/extensions";
 import { type Admin, KafkaError } from "@moldau/client";
 import type { ClusterFacts } from "../control";
 import { membersOf } from "./groups";

@@ -1,5 +1,5 @@
 // What the active controller reports about repairing and balancing. Clients receive it as JSON.
-import { countText } from "./words";
+import { countText } from "@moldau/base";
 
 export type BalancerMode = "off" | "advise" | "repair" | "full";
 

@@ -1,6 +1,6 @@
 /**
  * Works on up to `concurrency` items at once. After a failure it starts no more, waits for those that are running,
- * and throws the first error, so that nothing continues in the background.
+ * and throws the first error, so that nothing continues in the background. p-map would not wait for them.
  */
 export async function forEachLimited<T>(
   items: Iterable<T>,
@@ -11,8 +11,10 @@ export async function forEachLimited<T>(
   const errors: unknown[] = [];
   let next = 0;
   const run = async (): Promise<void> => {
-    while (next < queue.length && errors.length === 0) {
-      await work(queue[next++]!).catch((error: unknown) => errors.push(error));
+    try {
+      while (next < queue.length && errors.length === 0) await work(queue[next++]!);
+    } catch (error) {
+      errors.push(error);
     }
   };
   await Promise.all(Array.from({ length: Math.min(concurrency, queue.length) }, run));

@@ -1,0 +1,13 @@
+export * from "./balancer-status";
+export * from "./connect-records";
+export * from "./health-checks";
+export * from "./job-queues";
+export * from "./lost-offsets";
+export * from "./mirror-properties";
+export * from "./mirrors";
+export { isOutage, OUTAGE_RETRY_MS } from "./outage";
+export * from "./pipeline";
+export type * from "./replica-comparison";
+export { isServiceTopic, STOPPED_BY_RESTORE } from "./service-topics";
+export * from "./state-topics";
+export * from "./workloads";
