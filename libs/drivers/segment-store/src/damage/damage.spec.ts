@@ -284,6 +284,24 @@ describe("leader epochs", () => {
     expect(disk.contentOf(FILE).toString()).toBe(TEXT);
   });
 
+  it.each(["3 5", "3 12", "3 19", "3 25"])(
+    "are corrected by a check if several batches contradict %j",
+    async (entry) => {
+      const disk = await changed("3 15", entry);
+      const log = await reopened(disk);
+      await log.check();
+      expect(log.damagedRanges).toEqual([]);
+      expect(disk.contentOf(FILE).toString()).toBe(TEXT);
+    },
+  );
+
+  it("are corrected by the read of a follower that has truncated its log at the wrong offset", async () => {
+    const log = await reopened(await changed("3 15", "3 12"));
+    await expect(readAll(log, 12)).rejects.toMatchObject({ code: KafkaError.NOT_LEADER_OR_FOLLOWER });
+    expect(log.endOffsetForEpoch(1)).toEqual({ epoch: 1, endOffset: 15 });
+    expect((await readAll(log, 12)).baseOffsets).toHaveLength(COUNT - 12);
+  });
+
   it.each(["3 14", "3 16"])("are corrected by a repair if only one batch contradicts %j", async (entry) => {
     const disk = await changed("3 15", entry);
     const log = await reopened(disk);

@@ -1,12 +1,15 @@
+import { join } from "node:path";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
 import type { CleaningPace } from "../cleaner/cleaning-pace";
 import type { Environment } from "../environment";
+import { LEADER_EPOCH_FILE } from "../files/file-names";
 import type { LeaderEpochs } from "../files/leader-epochs";
 import type { LogIo } from "../log/log-io";
 import type { Segment } from "../segment/segment";
 import type { SegmentList } from "../segment/segment-list";
 import { isMissing } from "../storage-error";
 import { type DamagedPart, rangesOf } from "./damaged-part";
+import { EpochWalk } from "./epoch-walk";
 import { findDamage } from "./find-damage";
 import { IndexWalk } from "./index-walk";
 import type { LogInventory } from "./log-inventory";
@@ -20,6 +23,7 @@ interface CheckedLog {
   readonly path: string;
   readonly segments: SegmentList;
   readonly epochs: LeaderEpochs;
+  readonly epochFile: { save(): Promise<void> };
   readonly inventory: LogInventory;
   readonly writer: { readonly writtenOffset: number };
   readonly reads: { forgetPositions(): void };
@@ -65,15 +69,17 @@ export class LogChecks {
     if (this.isAborted || segment.removed) return false;
     if (segment.writtenBytes === 0) return true;
     const before = segment.damage;
+    const epochs = new EpochWalk(this.#log.epochs);
     let found: DamagedPart[];
     try {
       await this.#restoreFile(segment);
-      found = await this.#find(segment, pace);
+      found = await this.#find(segment, epochs, pace);
     } catch (error) {
       if (error instanceof CleaningAborted) return false;
       throw error;
     }
     if (this.isAborted || segment.removed) return false;
+    if (epochs.correctEpochs()) await this.#saveEpochs();
     if (segment.damage !== before || JSON.stringify(found) === JSON.stringify(before)) return true;
     const { environment, inventory, path, reads } = this.#log;
     segment.damage = found;
@@ -82,6 +88,13 @@ export class LogChecks {
       environment.emit({ type: "logDamaged", path, file: segment.logPath, ranges: rangesOf(found, 0) });
     await inventory.save();
     return true;
+  }
+
+  #saveEpochs(): Promise<void> {
+    const { environment, epochFile, path } = this.#log;
+    const defect = "the leader epochs differ from those of the batches";
+    environment.emit({ type: "indexRebuilt", path: join(path, LEADER_EPOCH_FILE), defect });
+    return epochFile.save();
   }
 
   /** Replaces a missing file by an empty one, so that all other code meets only shortened segments. */
@@ -97,7 +110,7 @@ export class LogChecks {
     });
   }
 
-  async #find(segment: Segment, pace: CleaningPace | undefined): Promise<DamagedPart[]> {
+  async #find(segment: Segment, walk: EpochWalk, pace: CleaningPace | undefined): Promise<DamagedPart[]> {
     const { environment, epochs, path, segments, writer } = this.#log;
     const isClosed = segment.indexes === undefined && segment.writtenBytes === segment.sizeBytes;
     const indexes = await segment.indexesOf(environment);
@@ -112,6 +125,7 @@ export class LogChecks {
     const found = await findDamage(environment, file, expected, (header, position) => {
       if (this.isAborted || segment.removed) throw new CleaningAborted(path);
       entries.add(header, position);
+      walk.add(header);
       const end = position + header.sizeBytes;
       const bytes = end - pacedBytes;
       if (bytes < PACE_BYTES && end < sizeBytes) return undefined;

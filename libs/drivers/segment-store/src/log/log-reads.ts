@@ -143,9 +143,12 @@ export class LogReads {
       const irregularity = this.#irregularityOf(found, request, segments[i + 1]);
       if (irregularity !== undefined && !this.#tolerates(segment, irregularity)) {
         if (found.kind === "batches") found.result.release();
+        const { entries } = this.#epochs;
         const isChecked = await this.#checks().check(segment);
         if (segment.removed || segment.damage !== damage) return "again";
-        if (!isChecked) throw new StorageError(KafkaError.NOT_LEADER_OR_FOLLOWER, this.#path, `${this.#path} is busy`);
+        // After a correction of the epochs, the reader must compare its log with this one again.
+        if (!isChecked || this.#epochs.entries !== entries)
+          throw new StorageError(KafkaError.NOT_LEADER_OR_FOLLOWER, this.#path, `${this.#path} is busy`);
         if (irregularity === "corrupt") throw damageError(segment.logPath, { from: fetchOffset, to: fetchOffset + 1 });
         segment.tolerated = irregularity;
         i--;

@@ -316,8 +316,12 @@ export class FetchLoop {
       const end = log.endOffsetForEpoch(diverging.epoch);
       const bounds = { logEndOffset: log.logEndOffset, highWatermark: replica.highWatermark };
       const offset = truncationOffset(diverging, end.endOffset < 0 ? undefined : end, bounds);
-      const { telemetry } = this.#context;
-      telemetry.log.info(
+      const { clock, telemetry } = this.#context;
+      // A leader whose epochs contradict its own batches would otherwise cause a loop without any delay.
+      const isRepeated = following.divergedAt === offset;
+      if (isRepeated) following.notBeforeMs = clock.monotonicMs() + this.#settings.backoffMs;
+      if (offset < bounds.logEndOffset) following.divergedAt = offset;
+      telemetry.log[isRepeated ? "warn" : "info"](
         { partition: hosted.name, diverging, from: bounds.logEndOffset, to: offset },
         "truncating a log where it diverges from the leader's",
       );

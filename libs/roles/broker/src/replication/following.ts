@@ -33,6 +33,8 @@ export interface Following {
   streamNotBeforeMs: number;
   /** How often the leader has rejected a fetch of this partition. */
   refusals: number;
+  /** The offset at which records were last removed because they diverged from the leader's. */
+  divergedAt?: number;
   /** At the last response, this replica had all records that the leader had committed. */
   inSync: boolean;
 }
