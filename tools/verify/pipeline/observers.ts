@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { eventually } from "../../support/cluster";
 import { type Prometheus, startPrometheus } from "../monitoring/prometheus";
 import type { Fault } from "./faults";
+import { describesHostDisk } from "./host-disk";
 import type { Platform } from "./platform";
 
 interface Health {
@@ -58,7 +59,9 @@ export class Observers {
       expect(Object.keys(states)).toEqual(expect.arrayContaining(STAGES));
       expect(Object.entries(states).filter(([, state]) => state !== "ok")).toEqual([]);
       for (const health of [await this.platform.console<Health>("health"), await this.health()])
-        expect([health.status, ...findingsOf(health)]).toEqual(["healthy"]);
+        expect([health.status, ...findingsOf(health).filter(({ message }) => !describesHostDisk(message))]).toEqual([
+          "healthy",
+        ]);
     });
     const before = receipts();
     await soon(() => expect(receipts()).toBeGreaterThan(before));

@@ -11,6 +11,7 @@ import type { Health } from "@moldau/inspect";
 import type { Client } from "pg";
 import { freePort } from "../../support/cluster";
 import { PostgresServer } from "../../support/connect/postgres-server";
+import { describesHostDisk } from "../pipeline/host-disk";
 import { type Service, SERVICES } from "../pipeline/platform";
 import { type Span, spansOf } from "../pipeline/spans";
 import { ADMIN, CA, Cluster, createCertificates, KEYSTORE, type User } from "./cluster";
@@ -129,7 +130,7 @@ export class Shop {
     if (stdout === "") throw new Error(output);
     const health = JSON.parse(stdout) as Health;
     expect(status).toBe(health.status === "healthy" ? 0 : 1);
-    return health;
+    return { ...health, warnings: health.warnings.filter((warning) => !describesHostDisk(warning)) };
   }
 
   /** Runs a command line that Moldau has printed. */
