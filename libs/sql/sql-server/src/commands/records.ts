@@ -1,4 +1,4 @@
-// The records of the command topic. docs/sql/server.md describes them; stored fields never change their meaning.
+// The records of the command topic. Stored fields never change their meaning.
 import { randomUUID } from "node:crypto";
 import type { StoredRecord } from "@moldau/services-kit";
 import { COMMAND_LOG_VERSION, type LoggedCommand, loggedCommand } from "@moldau/sql";
