@@ -12,6 +12,8 @@ interface Rule {
   readonly wireType: WireType;
   readonly isText?: boolean;
   readonly isList?: boolean;
+  /** The writer has a list and the reader a single value, for which parsers keep the last item or merge the items. */
+  readonly wasList?: boolean;
   /** Of an integer field: its type here, and in the schema that wrote it. */
   readonly integer?: { readonly read: ScalarType; readonly written: ScalarType };
   /** Lazy, since messages contain themselves. */
@@ -30,7 +32,7 @@ const unknownGroup: Shape = { rules: new Map(), required: [] };
 
 /**
  * Unknown fields pass, since programs forward them. A known field of another wire type does not: readers would drop or misread it.
- * With `writer`, the payload is about to be decoded, so every integer and string must also keep its value in `message`.
+ * With `writer`, the payload is about to be decoded, so every integer, string and list must also keep its value in `message`.
  */
 export function checkMessage(message: DescMessage, payload: Uint8Array, writer?: DescMessage): void {
   new MessageChecker(payload).fields(shapeOf(message, writer), 1);
@@ -44,7 +46,7 @@ class MessageChecker extends ByteReader {
     requireMessageDepth(depth);
     // A reader gives each field its zero value, also in an empty message.
     this.budget.spend(rules.size >> 2);
-    const seen = required.length > 0 ? new Set<number>() : undefined;
+    let seen = required.length > 0 ? new Set<number>() : undefined;
     while (group !== undefined || this.at < this.end) {
       const tag = this.varint();
       const number = tag >>> 3;
@@ -52,6 +54,11 @@ class MessageChecker extends ByteReader {
       if (number === 0 || tag >= 2 ** 32) throw new Mismatch("a field has an invalid number");
       if (wireType === WireType.EndGroup && number === group) break;
       const rule = rules.get(number);
+      if (rule?.wasList && (seen ??= new Set()).has(number))
+        throw Mismatch.under(
+          rule.name,
+          new Mismatch("the reader's field is not repeated, and cannot hold several values"),
+        );
       if (rule) seen?.add(number);
       try {
         this.field(rule, { number, wireType }, depth);
@@ -59,7 +66,7 @@ class MessageChecker extends ByteReader {
         throw Mismatch.under(rule?.name ?? number, error);
       }
     }
-    const missing = seen && required.find(({ number }) => !seen.has(number));
+    const missing = seen && required.find(({ number }) => !seen?.has(number));
     if (missing) throw Mismatch.under(missing.name, new Mismatch("the required field is missing"));
   }
 
@@ -172,7 +179,8 @@ function ruleOf(field: DescField, written: DescField | undefined): Rule {
         inside: () => shapeOf(message, written && (written.message ?? message)),
       }
     : scalarRule(field.scalar ?? ScalarType.INT32, written?.enum ? ScalarType.INT32 : written?.scalar);
-  if (field.fieldKind !== "map") return { name, isList: field.fieldKind === "list", ...value };
+  const isList = field.fieldKind === "list";
+  if (field.fieldKind !== "map") return { name, isList, wasList: !isList && written?.fieldKind === "list", ...value };
   const rules = new Map<number, Rule>([
     [1, { name: "key", ...scalarRule(field.mapKey, written?.fieldKind === "map" ? written.mapKey : undefined) }],
     [2, { name: "value", ...value }],

@@ -128,6 +128,22 @@ it.each([
   expect(decode(kept).n.v.map(Number)).toEqual([kept]);
 });
 
+it.each([
+  ["int32", [1, 2]],
+  ["string", ["a", "b"]],
+  ["N", [{ a: 1 }, { a: 2 }]],
+])("a reader that changed a repeated %s to a single one rejects a longer list", (type, items) => {
+  const [writer, reader] = ["repeated", "optional"].map((label) =>
+    compiled(
+      `message M { ${label} ${type} v = 1 ${label === "repeated" && type === "int32" ? "[packed = false]" : ""}; }
+      message N { optional int32 a = 1; }`,
+    ).codec(),
+  );
+  const decode = (v: unknown[]) => writer!.decode(writer!.encode({ v }), "value", reader);
+  expect(() => decode(items)).toThrow("/v: the reader's field is not repeated");
+  expect(decode(items.slice(0, 1))).toMatchObject({ v: items[0] });
+});
+
 it("writes the objects of other code generators, with their own properties and their 64-bit integers", () => {
   // As in the package `long`.
   const id: unknown = Object.create({ __isLong__: true, toString: () => "9007199254740993" });
