@@ -501,3 +501,33 @@ it("reports the input that a group had lost before the backup", async () => {
   const { affectedTopics } = (await target.admin.describeWorkloads())!;
   expect(affectedTopics.filter((name) => name.endsWith("-out"))).toEqual(["late-out"]);
 });
+
+it("opens an incident for each connector of the target whose offsets a restored topic invalidates", async () => {
+  const { save, load } = await scene("captured", 1);
+  const connectors = {
+    capture: { outputs: ["captured"] },
+    elsewhere: { outputs: ["other"] },
+    lake: { groups: ["connect-lake"], inputs: ["captured"], offsetsTarget: "topics.dir" },
+    webhook: { groups: ["connect-webhook"], inputs: ["captured"], offsetsTarget: "" },
+  };
+  for (const [name, topics] of Object.entries(connectors)) {
+    const workload = { kind: "connector", name, service: "workers" } as const;
+    const declaration = { groups: [], inputs: [], outputs: [], stateTopics: [], ...topics };
+    await target.admin.changeWorkload({ action: "declare", workload, declaration });
+  }
+  const incidents = async () =>
+    (await target.admin.describeWorkloads())!.workloads
+      .filter(({ service }) => service === "workers")
+      .flatMap((each) => each.incidents.map(({ key }) => `${each.name} ${each.target} ${key}`))
+      .sort();
+  await save();
+  const { notes } = await load({ dryRun: true });
+  expect(notes.join()).toMatch(/lake gets an incident.*a new topics\.dir/);
+  await load({ prefix: "old." });
+  expect(await incidents()).toEqual([]);
+  await load();
+  expect(await incidents()).toEqual([
+    "capture running restored-topic:captured",
+    "lake running restored-topic:captured",
+  ]);
+});

@@ -48,7 +48,7 @@ export function rebuildsText(rebuilds: readonly Rebuild[]): string {
 }
 
 /** Users choose names and statements, which may contain a terminal's control characters. */
-function printable(text: string): string {
+export function printable(text: string): string {
   return text.replace(/\r\n/g, "\n").replace(/[^\P{Cc}\n\t]/gu, "?");
 }
 

@@ -1,4 +1,4 @@
-export { type Findings, noteOf, type Rebuild, rebuildsText, type Workload } from "./findings";
+export { type Findings, listed, noteOf, printable, type Rebuild, rebuildsText, type Workload } from "./findings";
 export type { LoadSql } from "./queries";
 export {
   ALWAYS,

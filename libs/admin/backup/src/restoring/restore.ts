@@ -17,6 +17,7 @@ import { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, PartitionReader } from "../partition-reader";
 import { forEachAbortable, pollUntil, progressOf } from "../work";
 import { checkSchemaIds } from "./check-schema-ids";
+import { reviewLiveConnectors } from "./live-connectors";
 import { markerOf } from "./marker";
 import { checkRestore, planRestore, type RestoreOptions } from "./plan";
 import { lostInputsOf } from "./plan-workloads";
@@ -68,6 +69,10 @@ export async function restore(
     const planned = { snapshot, plan, stored, liveTopics };
     await checkSchemaIds({ admin, reader }, planned, options);
     const { workloads, rebuilds, notes, appends, markers } = await reviewSnapshot(planned, options);
+    const live = (await admin.describeWorkloads())?.workloads ?? [];
+    const connectors = options.prefix
+      ? { damaged: [], notes: [] }
+      : reviewLiveConnectors(planned, { live, reviewed: workloads, atMs: Date.now() });
     for (const [groupId, topics] of lostInputsOf(plan)) {
       options.onWarning?.(
         `the group ${JSON.stringify(groupId)} skips records of ${some(topics)}, which were deleted before it had read them`,
@@ -78,7 +83,7 @@ export async function restore(
       resumed: hasBegun,
       workloads,
       rebuilds,
-      notes: [...notes, ...workloads.map(noteOf)],
+      notes: [...notes, ...connectors.notes, ...workloads.map(noteOf)],
     };
     if (options.dryRun) {
       warnOfExpiry(
@@ -107,6 +112,7 @@ export async function restore(
     // The services reject their topics until those are compacted, so no connector or query can start before this.
     await appendRecords({ admin, writer }, plan, appends);
     await writeWorkloads(admin, plan.workloads ?? [], options);
+    await writeWorkloads(admin, connectors.damaged, options);
     await writeSettings(admin, plan, options);
     await configureTopics(admin, plan.topics, temporary, options);
     await admin.deleteTopic(marker.topic);

@@ -76,7 +76,7 @@ export async function reviewSnapshot(
   const saved = snapshot.topics
     .map(({ name }) => name)
     .filter((name) => planned.has(name) || !name.endsWith(STOPPED_BY_RESTORE));
-  const findings = await reviewWorkloads(
+  return reviewWorkloads(
     {
       topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
       groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
@@ -85,11 +85,4 @@ export async function reviewSnapshot(
     },
     options.loadSql,
   );
-  if (planned.size > 0 && liveTopics.some((name) => /connect.*config/.test(name))) {
-    findings.notes.push(
-      "The cluster's own connectors were not checked. Reset the offsets of a source that writes a restored topic, " +
-        "and of a sink that stores offsets in its target, with `moldau connect offsets NAME --reset`.",
-    );
-  }
-  return findings;
 }

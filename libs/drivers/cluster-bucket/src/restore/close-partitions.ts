@@ -35,6 +35,7 @@ import { DamagedPartition, type PartitionPlace, StoredPartition } from "./stored
 export interface ClosedPartition {
   readonly report: PartitionReport;
   readonly found: FoundPartition;
+  readonly hasTransactions?: boolean;
   /** Of a partition of `__consumer_offsets`. */
   readonly commits?: readonly Commit[] | undefined;
 }
@@ -117,8 +118,8 @@ export async function closePartitions(
       problem ??= stored?.tailLoss();
       problem ??= lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`;
       const correct = corrections.get(topic.name);
-      const { report, found } = describe(place, stored?.manifest, index);
-      closed = { report: problem === undefined ? report : { ...report, problem }, found };
+      const { report, found, hasTransactions } = describe(place, stored?.manifest, index);
+      closed = { report: problem === undefined ? report : { ...report, problem }, found, hasTransactions };
       if (stored && index && correct) {
         const corrected = await appendCorrections(stored, { index, correct }, options);
         positions.push(corrected);
@@ -209,6 +210,8 @@ function describe(
   const producers = index?.producers ?? [];
   const open = index ? openTransactionsOf(index) : [];
   return {
+    // Only a marker gives a producer a coordinator epoch. Claims and seals have negative ids.
+    hasTransactions: open.length > 0 || producers.some((each) => each.producerId >= 0 && each.coordinatorEpoch >= 0),
     report: {
       topic: topic.name,
       partition,

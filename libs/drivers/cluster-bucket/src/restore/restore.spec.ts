@@ -103,6 +103,7 @@ Markers added      1 commit, 0 abort
 Group offsets cut  2
 Note               Replicas were placed without regard to racks; see moldau rebalance.
 Note               The replication factor was reduced to 2, the number of brokers.
+Note               The last transactions may be restored in only some partitions of orders.
 Note               The user alice has the password of the new cluster.
 
 TOPIC   PARTITION  SOURCE  FIRST OFFSET  END OFFSET  LAST RECORD

@@ -10,6 +10,7 @@ import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords } from "./committed-records";
 import { compareWithProgress } from "./former-progress";
 import { partitionRecord } from "./restored-metadata";
+import { splitTransactionsNote } from "./split-transactions";
 import { StoredPartition } from "./stored-partition";
 
 /** The partitions must be closed. A repetition stops nothing less, and skips further ids. */
@@ -45,10 +46,17 @@ export async function settleWorkloads(
     }
   }
 
-  const findings = await reviewWorkloads(
-    { read, records: workloadsOf(image), ...compareWithProgress(image, former) },
-    loadSql,
+  const cluster = { read, records: workloadsOf(image), ...compareWithProgress(image, former) };
+  const findings = await reviewWorkloads(cluster, loadSql);
+  // The review has covered the state of workloads.
+  const stateTopics = new Set(cluster.records.flatMap((each) => each.stateTopics));
+  const transactional = [...cluster.topics.values()].filter(
+    ({ name }) =>
+      !stateTopics.has(name) &&
+      former.byTopic.get(image.topicsByName.get(name)!.id)!.some((each) => each.hasTransactions),
   );
+  const split = splitTransactionsNote(transactional);
+  if (split) findings.notes.push(split);
   for (const [name, why] of unreadable) {
     findings.appends.delete(name);
     findings.notes.push(`Schemas, queries or connectors in ${name} were neither checked nor stopped, because ${why}.`);

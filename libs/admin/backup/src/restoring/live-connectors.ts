@@ -1,0 +1,47 @@
+// A restore can stop only the connectors whose config topic it writes. Those that the target already has get an incident.
+import { shellWord } from "@moldau/base";
+import type { Incident, WorkloadRecord } from "@moldau/extensions";
+import { type Findings, printable } from "@moldau/workloads";
+import { some } from "../backup-error";
+import type { PlannedRestore } from "./review-snapshot";
+
+const UNCHECKED =
+  "The cluster's own connectors were not checked. Reset the offsets of a source that writes a restored topic, " +
+  "and of a sink that stores offsets in its target, with `moldau connect offsets NAME --reset`.";
+
+/** `live` are the target's records. Each record in `damaged` has only its new incident. */
+export function reviewLiveConnectors(
+  { plan, liveTopics }: PlannedRestore,
+  { live, reviewed, atMs }: { live: readonly WorkloadRecord[]; reviewed: Findings["workloads"]; atMs: number },
+): { damaged: WorkloadRecord[]; notes: string[] } {
+  const restored = new Set(plan.topics.map(({ name }) => name));
+  const stopped = new Set(reviewed.flatMap(({ kind, name }) => (kind === "connector" ? name : [])));
+  const connectors = live.filter(({ kind, target, isCopy }) => kind === "connector" && target !== "retired" && !isCopy);
+  // Kafka's workers declare nothing.
+  const isUnchecked =
+    connectors.length === 0 && restored.size > 0 && liveTopics.some((name) => /connect.*config/.test(name));
+  const notes = isUnchecked ? [UNCHECKED] : [];
+  const damaged: WorkloadRecord[] = [];
+  for (const record of connectors) {
+    const damage = stopped.has(record.name) ? undefined : damageOf(record, restored);
+    if (!damage) continue;
+    damaged.push({ ...record, incidents: [{ atMs, ...damage }] });
+    notes.push(`The connector ${record.name} gets an incident. ${damage.message} ${damage.repair}`);
+  }
+  return { damaged, notes: notes.map(printable) };
+}
+
+function damageOf(record: WorkloadRecord, restored: ReadonlySet<string>): Omit<Incident, "atMs"> | undefined {
+  const isSink = record.groups.length > 0;
+  const topics = (isSink ? record.inputs : record.outputs).filter((name) => restored.has(name));
+  if (topics.length === 0 || (isSink && !record.offsetsTarget)) return undefined;
+  // The key names a topic, so that the restore of another one does not replace this incident.
+  const key = `restored-topic:${topics[0]}`;
+  const reset = `run \`moldau connect offsets ${shellWord(record.name)} --reset\`, resume it, and acknowledge the incident.`;
+  if (isSink) {
+    const message = `Its target identifies records by their offsets, which a restore of ${some(topics)} renumbers.`;
+    return { key, message, repair: `Stop it, configure a new ${record.offsetsTarget}, ${reset}`, topics: [] };
+  }
+  const message = `A restore of ${some(topics)} keeps its offsets, so it does not repeat what it wrote after the backup.`;
+  return { key, message, repair: `Stop it, ${reset}`, topics };
+}
