@@ -21,7 +21,7 @@
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { watchOtherWork } from "./figures/other-work.mjs";
+import { verdictOnOtherWork, watchOtherWork } from "./figures/other-work.ts";
 
 const [first = "", ...rest] = process.argv.slice(2);
 const others = {
@@ -52,12 +52,13 @@ const others = {
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];
 const path = join(dirname(fileURLToPath(import.meta.url)), script);
-const otherWork = watchOtherWork();
+// That benchmark judges each of its rounds itself.
+const otherWork = first === "production" ? undefined : watchOtherWork();
 const child = spawn(process.execPath, ["--import", "tsx", "--conditions", "@moldau/source", path, ...args], {
   stdio: "inherit",
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
 child.on("exit", (code, signal) => {
-  if (code === 0 && !args.includes("--help")) console.log(otherWork());
+  if (otherWork && code === 0 && !args.includes("--help")) console.log(verdictOnOtherWork(otherWork()));
   process.exit(signal ? 1 : (code ?? 1));
 });

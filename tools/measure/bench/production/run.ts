@@ -1,5 +1,6 @@
 // npm run bench -- production: the secured, replicated deployment under stock clients. Prints figures, asserts nothing.
 import { parseArgs } from "node:util";
+import { OTHER_CORES_MAX, verdictOnOtherWork, watchOtherWork } from "../figures/other-work";
 import { median } from "../figures/statistics";
 import { COMPILING_SHARE_MAX } from "../figures/steady";
 import type { Figures } from "../measurement";
@@ -35,7 +36,7 @@ Four producers write keyed records of 1 KB to 100 partitions with three replicas
   --rounds N         default 3
   --seconds N        the length of a round (default 5)
   --warm-up-seconds N
-                     the most for Apache Kafka (default 360); Moldau gets a tenth, and further parts a tenth
+                     the most for Apache Kafka (default 360); Moldau gets a tenth, and further parts half
   --cpu-prof DIR     write CPU profiles of Moldau's processes
   --port N           first port; those up to 800 above, and 10,000 above these, are used as well (default 19092)`;
 
@@ -58,7 +59,7 @@ const { values } = parseArgs({
 const HIGHEST_RATE_GUESS = 20_000;
 /** Compilers count calls, and this rate causes the most requests before the clients begin to combine records. */
 const WARM_UP_LOAD: Load = { rate: 1_000, count: 5_000 };
-/** A round in which the reference compiled is further warm-up, and is repeated up to this many times. */
+/** A round in which the reference compiled, or other work ran, counts as warm-up. It is repeated up to this many times. */
 const REPEATS_MAX = 6;
 const BEFORE = "-before";
 const placeOf = placesFrom(values.port);
@@ -88,7 +89,8 @@ function loadOf(rate: number): Load {
 }
 
 async function run(label: string, applications: Applications, deployment: Deployment, load: Load): Promise<Figures> {
-  const figures = await applications.run(deployment, load);
+  const otherWork = watchOtherWork();
+  const figures = { ...(await applications.run(deployment, load)), otherCores: otherWork() };
   const shown = Object.entries(figures).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
   say(`${label}, ${deployment.system.name}, rate ${load.rate}: ${shown.join(", ")}`);
   return figures;
@@ -120,18 +122,18 @@ async function inTurn(
       const work = () => run(`round ${round}`, applications, deployment, load);
       let figures = await (profiles?.around(deployment.system, { workload: "production", point: title }, work) ??
         work());
-      for (
-        let repeats = 0;
-        i === 0 && figures.compilerShare! >= COMPILING_SHARE_MAX && repeats < REPEATS_MAX;
-        repeats++
-      )
-        figures = await work();
+      const isDisturbed = () =>
+        figures.otherCores! >= OTHER_CORES_MAX || (i === 0 && figures.compilerShare! >= COMPILING_SHARE_MAX);
+      for (let repeats = 0; isDisturbed() && repeats < REPEATS_MAX; repeats++) figures = await work();
       series[i]!.push(figures);
     }
   }
   const share = median(series[0]!.map(({ compilerShare }) => compilerShare!));
   if (share >= COMPILING_SHARE_MAX)
-    verdicts.push(`NOT WARM: ${title}: the reference's compilers took ${Math.round(100 * share)} % of its CPU time.`);
+    verdicts.push(
+      `INVALID, NOT WARM: ${title}: the reference's compilers took ${Math.round(100 * share)} % of its CPU time.`,
+    );
+  verdicts.push(`${title}: ${verdictOnOtherWork(Math.max(...series.flat().map(({ otherCores }) => otherCores!)))}`);
   return series;
 }
 
@@ -163,7 +165,7 @@ function part(name: string, workload: Workload, { rates = [200], hasBefore = fal
         const deployment = await deploymentOf(each);
         deployments.unshift(deployment);
         await applications.open(deployment, await createTopic(deployment, name), workload);
-        const seconds = Number(values["warm-up-seconds"]) / (each === "kafka" ? 1 : 10) / (isNew ? 1 : 10);
+        const seconds = Number(values["warm-up-seconds"]) / (each === "kafka" ? 1 : 10) / (isNew ? 1 : 2);
         const first = [WARM_UP_LOAD, WARM_UP_LOAD, ...loads.filter(({ rate }) => rate === 0), WARM_UP_LOAD];
         await warmUp(applications, deployment, isNew ? first : loads, seconds);
       }

@@ -31,8 +31,10 @@ test("the headings, columns and rows are those of the performance page", () => {
   const figures = Object.fromEntries(names.map((name) => [name, 1]));
   const measurements = Object.values(workloads).flatMap((workload) =>
     [...Object.values(points), ...realClients].flatMap((point) =>
-      "one kafka bare self-3 kafka-3 bare-3 ports proxy floor"
+      // The page has other commands for three brokers, and for producing the base load through a gateway.
+      "one kafka bare ports proxy floor"
         .split(" ")
+        .filter((system) => !(system === "ports" && workload === at.workload && point === at.point))
         .map((system) => ({ workload, point, system, round: 1, figures })),
     ),
   );

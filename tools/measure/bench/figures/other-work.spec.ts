@@ -1,6 +1,7 @@
-import { otherTicks } from "./other-work.mjs";
+import { otherTicks } from "./other-work";
 
-const processes = (...rows) => new Map(rows.map(([pid, parent, ticks]) => [pid, { parent, ticks }]));
+const processes = (...rows: [number, number, number][]) =>
+  new Map(rows.map(([pid, parent, ticks]) => [pid, { parent, ticks }]));
 
 it("counts new and running processes of others, but no descendant of the benchmark", () => {
   const own = new Set([10]);
