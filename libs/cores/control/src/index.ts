@@ -14,7 +14,7 @@ export * from "./replicas/elect-leaders";
 export * from "./replicas/eligible-replicas";
 export * from "./configuration/features";
 export * from "./replicas/leadership";
-export { endOf } from "./replicas/compare-logs";
+export { disputedOffsets, endOf } from "./replicas/compare-logs";
 export * from "./replicas/recover-leaders";
 export * from "./replicas/partition-change";
 export * from "./topics/placement";

@@ -19,6 +19,8 @@ export interface DescribedLog {
   readonly sizeBytes: number;
   /** How far the logs of absent brokers reach at most, as this replica has noted while it led. */
   readonly absent: readonly (LogPosition & { readonly brokerId: NodeId; readonly absence: string })[];
+  /** The batches at the `disputedOffsets`. */
+  readonly batches?: readonly { readonly baseOffset: number; readonly nextOffset: number; readonly crc: number }[];
 }
 
 function positionAt({ epochs }: DescribedLog, offset: number): LogPosition {
@@ -40,6 +42,27 @@ export function reaches(log: DescribedLog, { epoch, offset }: LogPosition): bool
   return own === epoch || own < 0 || epoch < 0;
 }
 
+/** The start of a log's last epoch, if the other log is equal up to there, and continues at least as far in an earlier epoch. */
+function disputedOffset(log: DescribedLog, other: DescribedLog): number | undefined {
+  const last = log.epochs.findLast(({ startOffset }) => startOffset < log.logEndOffset);
+  if (!last || other.logEndOffset < log.logEndOffset) return undefined;
+  const { epoch, startOffset } = last;
+  const isEarlier = positionAt(other, startOffset + 1).epoch < epoch;
+  return isEarlier && reaches(other, positionAt(log, startOffset)) ? startOffset : undefined;
+}
+
+/** No CRC covers the epoch of a batch, so a corrupt last batch can look like the first of a new leader. Only its content can tell. */
+export function disputedOffsets(logs: readonly DescribedLog[]): number[] {
+  return [...new Set(logs.flatMap((log) => logs.flatMap((other) => disputedOffset(log, other) ?? [])))];
+}
+
+/** Whether the other log has all records of this one, although the last batch has an earlier epoch there. */
+function isContainedDespiteEpoch(log: DescribedLog, other: DescribedLog): boolean {
+  const offset = disputedOffset(log, other);
+  const [own, theirs] = [log, other].map(({ batches }) => batches?.find(({ baseOffset }) => baseOffset === offset));
+  return own?.nextOffset === log.logEndOffset && own.crc === theirs?.crc;
+}
+
 /**
  * The log whose election loses the fewest committed records; among equal logs, the first. The latest epoch alone does not
  * decide between diverging logs, because a leader commits the records of earlier epochs without writing one of its own.
@@ -53,7 +76,9 @@ export function mostComplete(logs: readonly DescribedLog[], wasEligible: readonl
     (log) => eligible.some((other) => reaches(log, endOf(other))),
   ];
   const remaining = preferences.reduce((left, holds) => (left.some(holds) ? left.filter(holds) : left), logs);
-  return [...remaining].sort(
+  const best = [...remaining].sort(
     (a, b) => endOf(b).epoch - endOf(a).epoch || b.logEndOffset - a.logEndOffset || a.damagedOffsets - b.damagedOffsets,
   )[0];
+  const containing = logs.filter((other) => best && isContainedDespiteEpoch(best, other));
+  return containing.length > 0 ? mostComplete(containing, wasEligible) : best;
 }

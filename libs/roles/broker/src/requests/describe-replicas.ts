@@ -1,4 +1,12 @@
-import type { DescribeReplicasReply, DescribeReplicasRequest, ReplicaLog } from "@moldau/contracts";
+import type {
+  DescribeReplicasReply,
+  DescribeReplicasRequest,
+  ReplicaAddress,
+  ReplicaBatch,
+  ReplicaLog,
+} from "@moldau/contracts";
+import { batchesOf, lastOffset } from "@moldau/record-batch";
+import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
 
 /** Logs diverge near their ends. */
@@ -12,7 +20,9 @@ export function createDescribeReplicas(
   return async (request) => {
     const files = request.includeSetAside ? await core.setAside.list() : [];
     files.sort((a, b) => b.committedTo - b.from - (a.committedTo - a.from));
-    const logs = request.partitions.flatMap(({ topicId, partition }): ReplicaLog[] => {
+    const batches: ReplicaBatch[][] = [];
+    for (const address of request.partitions) batches.push(await batchesAt(core, address));
+    const logs = request.partitions.flatMap(({ topicId, partition }, index): ReplicaLog[] => {
       const hosted = core.partitions.get(topicId, partition);
       if (!hosted || hosted.isBusy || hosted.replica.state.role === "offline") return [];
       const { log, replica } = hosted;
@@ -28,9 +38,37 @@ export function createDescribeReplicas(
           damagedOffsets: log.damagedRanges.reduce((sum, { from, to }) => sum + to - from, 0),
           sizeBytes: log.sizeBytes,
           absent: core.absent.of(hosted),
+          batches: batches[index]!,
         },
       ];
     });
     return { brokerEpoch: core.registration.nodeEpoch, logs, setAside: files.slice(0, SET_ASIDE_MAX) };
   };
+}
+
+async function batchesAt(
+  core: BrokerCore,
+  { topicId, partition, batchOffsets }: ReplicaAddress,
+): Promise<ReplicaBatch[]> {
+  const log = core.partitions.get(topicId, partition)?.log;
+  const batches: ReplicaBatch[] = [];
+  for (const fetchOffset of batchOffsets) {
+    if (!log || fetchOffset < log.logStartOffset || fetchOffset >= log.writtenOffset) continue;
+    try {
+      const read = await log.read({
+        fetchOffset,
+        upToOffset: log.writtenOffset,
+        maxBytes: 1,
+        atLeastOne: true,
+        verify: true,
+      });
+      for (const { header } of batchesOf(Buffer.concat(read.chunks)))
+        batches.push({ baseOffset: header.baseOffset, nextOffset: lastOffset(header) + 1, crc: header.crc >>> 0 });
+      read.release();
+    } catch (error) {
+      // The store reports damage as an event.
+      if (!(error instanceof StorageError)) throw error;
+    }
+  }
+  return batches;
 }

@@ -1,6 +1,12 @@
-import type { NodeId } from "@moldau/base";
+import { NO_NODE, type NodeId } from "@moldau/base";
 import type { ReplicaAddress, ReplicaLog, SetAsideFile } from "@moldau/contracts";
-import { type BrokerLogs, isActiveBroker, type LogSurvey, type TopicPartitionImage } from "@moldau/control";
+import {
+  type BrokerLogs,
+  disputedOffsets,
+  isActiveBroker,
+  type LogSurvey,
+  type TopicPartitionImage,
+} from "@moldau/control";
 import type { RoleContext } from "@moldau/host";
 import { type MetadataImage, partitionKey } from "@moldau/metadata";
 import { isUnknownMethod, noContext } from "@moldau/rpc";
@@ -15,15 +21,37 @@ export interface SurveyRequest {
   includeSetAside?: boolean;
 }
 
+type Caller = Pick<RoleContext, "peers" | "nodeId" | "telemetry">;
+
+interface SurveyResult {
+  survey: LogSurvey;
+  setAside: ReadonlyMap<NodeId, SetAsideFile[]>;
+}
+
 /** Requests the logs of these partitions from the running brokers. Brokers that do not respond are omitted. */
-export async function surveyLogs(
-  { peers, nodeId, telemetry }: Pick<RoleContext, "peers" | "nodeId" | "telemetry">,
+export async function surveyLogs(caller: Caller, request: SurveyRequest): Promise<SurveyResult> {
+  const disputes = new Map<string, number[]>();
+  const first = await describeLogs(caller, request, disputes);
+  const responses = [...first.survey.values()].filter((response) => response !== "earlier-release");
+  for (const [{ id: topicId }, { partition, leader }] of request.partitions) {
+    const key = partitionKey({ topicId, partition });
+    const offsets = leader === NO_NODE ? disputedOffsets(responses.flatMap(({ logs }) => logs.get(key) ?? [])) : [];
+    if (offsets.length > 0) disputes.set(key, offsets);
+  }
+  return disputes.size > 0 ? describeLogs(caller, request, disputes) : first;
+}
+
+async function describeLogs(
+  { peers, nodeId, telemetry }: Caller,
   { image, partitions, deadlineMs, includeSetAside = false }: SurveyRequest,
-): Promise<{ survey: LogSurvey; setAside: ReadonlyMap<NodeId, SetAsideFile[]> }> {
+  disputes: ReadonlyMap<string, number[]>,
+): Promise<SurveyResult> {
   const wanted = new Map<NodeId, ReplicaAddress[]>();
   for (const id of image.brokers.keys()) if (isActiveBroker(image, id)) wanted.set(id, []);
-  for (const [{ id: topicId }, { partition, replicas }] of partitions)
-    for (const id of replicas) wanted.get(id)?.push({ topicId, partition });
+  for (const [{ id: topicId }, { partition, replicas }] of partitions) {
+    const batchOffsets = disputes.get(partitionKey({ topicId, partition })) ?? [];
+    for (const id of replicas) wanted.get(id)?.push({ topicId, partition, batchOffsets });
+  }
   const survey = new Map<NodeId, BrokerLogs | "earlier-release">();
   const setAside = new Map<NodeId, SetAsideFile[]>();
   const call = { ...noContext, deadlineMs, callerNodeId: nodeId };

@@ -364,6 +364,8 @@ export interface DescribeReplicasRequest {
 export interface ReplicaAddress {
   topicId: string;
   partition: number;
+  /** Also describes the batches that begin at these offsets. */
+  batchOffsets: number[];
 }
 
 export interface DescribeReplicasReply {
@@ -387,6 +389,14 @@ export interface ReplicaLog {
   damagedOffsets: number;
   sizeBytes: number;
   absent: AbsentReplica[];
+  /** Those of the requested batches that are intact. */
+  batches: ReplicaBatch[];
+}
+
+export interface ReplicaBatch {
+  baseOffset: number;
+  nextOffset: number;
+  crc: number;
 }
 
 export interface ReplicaEpoch {
@@ -404,7 +414,7 @@ export interface AbsentReplica {
   epoch: number;
 }
 
-/** See `SetAsideRecords` in libs/base. */
+/** See `SetAsideRecords` in libs/wire/extensions. */
 export interface SetAsideFile {
   topicId: string;
   partition: number;
@@ -3929,7 +3939,7 @@ export const DescribeReplicasRequest: MessageFns<DescribeReplicasRequest> = {
 };
 
 function createBaseReplicaAddress(): ReplicaAddress {
-  return { topicId: "", partition: 0 };
+  return { topicId: "", partition: 0, batchOffsets: [] };
 }
 
 export const ReplicaAddress: MessageFns<ReplicaAddress> = {
@@ -3939,6 +3949,13 @@ export const ReplicaAddress: MessageFns<ReplicaAddress> = {
     }
     if (message.partition !== 0) {
       writer.uint32(16).int32(message.partition);
+    }
+    if (message.batchOffsets.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.batchOffsets) {
+        writer.int64(v);
+      }
+      writer.join();
     }
     return writer;
   },
@@ -3971,6 +3988,24 @@ export const ReplicaAddress: MessageFns<ReplicaAddress> = {
 
             message.partition = reader.int32();
             continue;
+          }
+          case 3: {
+            if (tag === 24) {
+              message.batchOffsets.push(longToNumber(reader.int64()));
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.batchOffsets.push(longToNumber(reader.int64()));
+              }
+
+              continue;
+            }
+
+            break;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {
@@ -4065,6 +4100,7 @@ function createBaseReplicaLog(): ReplicaLog {
     damagedOffsets: 0,
     sizeBytes: 0,
     absent: [],
+    batches: [],
   };
 }
 
@@ -4099,6 +4135,9 @@ export const ReplicaLog: MessageFns<ReplicaLog> = {
     }
     for (const v of message.absent) {
       AbsentReplica.encode(v!, writer.uint32(82).fork()).join();
+    }
+    for (const v of message.batches) {
+      ReplicaBatch.encode(v!, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -4194,6 +4233,82 @@ export const ReplicaLog: MessageFns<ReplicaLog> = {
             }
 
             message.absent.push(AbsentReplica.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.batches.push(ReplicaBatch.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReplicaBatch(): ReplicaBatch {
+  return { baseOffset: 0, nextOffset: 0, crc: 0 };
+}
+
+export const ReplicaBatch: MessageFns<ReplicaBatch> = {
+  encode(message: ReplicaBatch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.baseOffset !== 0) {
+      writer.uint32(8).int64(message.baseOffset);
+    }
+    if (message.nextOffset !== 0) {
+      writer.uint32(16).int64(message.nextOffset);
+    }
+    if (message.crc !== 0) {
+      writer.uint32(24).uint32(message.crc);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReplicaBatch {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReplicaBatch();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.baseOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.nextOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.crc = reader.uint32();
             continue;
           }
         }
