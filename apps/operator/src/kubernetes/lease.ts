@@ -1,7 +1,7 @@
 // Lets one operator act at a time. As in client-go's leader election, expiry is measured on the observer's own clock.
 import { setTimeout as delay } from "node:timers/promises";
-import type { KubeObject, Reference } from "../core/objects";
-import { type KubernetesApi, unlessStatus } from "./api";
+import { type KubeObject, named, type Reference } from "../core/objects";
+import { coreKind, type KubernetesApi, unlessStatus } from "./api";
 
 const DURATION_MS = 60_000;
 /** The holder gives up early enough for its last requests to end within the duration. */
@@ -20,7 +20,7 @@ export class Lease {
 
   /** `holder` is the name of the pod, so a restarted container continues at once. */
   constructor(
-    private readonly api: KubernetesApi,
+    private readonly api: Pick<KubernetesApi, "get" | "list" | "save">,
     metadata: Reference["metadata"],
     private readonly holder: string,
   ) {
@@ -49,10 +49,16 @@ export class Lease {
     const lease = await this.api.get<LeaseObject>(this.reference);
     const version = lease?.metadata.resourceVersion ?? "";
     if (version !== this.seen.version) this.seen = { version, atMs: performance.now() };
-    const isOfAnother = (lease?.spec.holderIdentity || this.holder) !== this.holder;
-    if (isOfAnother && performance.now() - this.seen.atMs < DURATION_MS) return false;
+    const holder = lease?.spec.holderIdentity || this.holder;
+    const isCurrent = performance.now() - this.seen.atMs < DURATION_MS;
+    if (holder !== this.holder && isCurrent && (await this.podExists(holder))) return false;
     const renewTime = new Date().toISOString().replace("Z", "000Z");
     const spec = { holderIdentity, leaseDurationSeconds: DURATION_MS / 1000, renewTime };
     return (await this.api.save({ ...(lease ?? this.reference), spec }).catch(unlessStatus(409))) !== undefined;
+  }
+
+  /** A killed pod cannot release its lease, and a successor that restarts often would never see it expire. */
+  private async podExists(name: string): Promise<boolean> {
+    return named(await this.api.list(coreKind("Pod"), this.reference.metadata.namespace!), name) !== undefined;
   }
 }
