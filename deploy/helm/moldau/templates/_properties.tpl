@@ -43,12 +43,14 @@ moldau.controller.initial.users.dir: /etc/moldau/users
 {{- $listeners = append $listeners (print "INTERNAL://:" (include "moldau.port" "internal")) }}
 {{- $advertised = append $advertised (print "INTERNAL://" (include "moldau.bootstrap" $)) }}
 moldau.advertise: ports
+{{- $modes := list }}
 {{- if $secure }}
 listener.name.internal.ssl.keystore.location: /etc/moldau/internal-tls
 {{- end }}
 {{- if $.Values.security.clientCertificates }}
 {{- $listeners = append $listeners (print "MUTUAL://:" (include "moldau.port" "mutual")) }}
 {{- $advertised = append $advertised (print "MUTUAL://" (include "moldau.mutualTlsBootstrap" $)) }}
+{{- $modes = append $modes "MUTUAL:ports" }}
 listener.name.mutual.ssl.keystore.location: /etc/moldau/internal-tls
 listener.name.mutual.ssl.truststore.location: /etc/moldau/clients-ca/ca.crt
 listener.name.mutual.ssl.client.auth: required
@@ -56,10 +58,13 @@ listener.name.mutual.ssl.client.auth: required
 {{- if include "moldau.isExternal" $ }}
 {{- $listeners = append $listeners (print "EXTERNAL://:" (include "moldau.port" "external")) }}
 {{- $advertised = append $advertised (print "EXTERNAL://" $.Values.external.host ":" (include "moldau.externalPort" $)) }}
-moldau.advertise.map: EXTERNAL:{{ eq $.Values.external.type "TLSRoute" | ternary "sni" "ports" }}
+{{- $modes = append $modes (print "EXTERNAL:" (eq $.Values.external.type "TLSRoute" | ternary "sni" "ports")) }}
 {{- if $secure }}
 listener.name.external.ssl.keystore.location: /etc/moldau/external-tls
 {{- end }}
+{{- end }}
+{{- with $modes }}
+moldau.advertise.map: {{ join "," . }}
 {{- end }}
 {{- end }}
 listeners: {{ join "," $listeners }}
