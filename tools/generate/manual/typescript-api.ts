@@ -87,7 +87,7 @@ function declarationOf(symbol: ts.Symbol): string {
     .join("\n")
     .replace(/\r/g, "")
     .replace(/^export (declare )?/gm, "")
-    .replace(/^ +(#private|private .*);\n/gm, "")
+    .replace(/^( +\/\*\*((?!\*\/)[^])*\*\/\n)? +(#private|private .*);\n/gm, "")
     .replace(/^( {4})+/gm, (indent) => indent.slice(indent.length / 2));
 }
 
