@@ -25,3 +25,8 @@ it.each<[string, Partial<DescribedLog>, number]>([
 ])("a later epoch %s", (_, change, winner) => {
   expect(mostComplete([longer, { ...later, ...change }], [])?.brokerId).toBe(winner);
 });
+
+it("keeps the eligible one of two logs with the same records", () => {
+  const logs = [{ ...longer, logEndOffset: 25 }, later];
+  expect([[], [2]].map((eligible) => mostComplete(logs, eligible)?.brokerId)).toEqual([1, 2]);
+});

@@ -57,7 +57,7 @@ export function disputedOffsets(logs: readonly DescribedLog[]): number[] {
 }
 
 /** Whether the other log has all records of this one, although the last batch has an earlier epoch there. */
-function isContainedDespiteEpoch(log: DescribedLog, other: DescribedLog): boolean {
+export function isContainedDespiteEpoch(log: DescribedLog, other: DescribedLog): boolean {
   const offset = disputedOffset(log, other);
   const [own, theirs] = [log, other].map(({ batches }) => batches?.find(({ baseOffset }) => baseOffset === offset));
   return own?.nextOffset === log.logEndOffset && own.crc === theirs?.crc;
@@ -79,6 +79,11 @@ export function mostComplete(logs: readonly DescribedLog[], wasEligible: readonl
   const best = [...remaining].sort(
     (a, b) => endOf(b).epoch - endOf(a).epoch || b.logEndOffset - a.logEndOffset || a.damagedOffsets - b.damagedOffsets,
   )[0];
-  const containing = logs.filter((other) => best && isContainedDespiteEpoch(best, other));
+  if (!best) return undefined;
+  // A retry also gives one batch two epochs. Among logs with the same records, the one that has committed them stays.
+  const isCommitted = best.highWatermark === best.logEndOffset || eligible.includes(best);
+  const containing = logs.filter(
+    (other) => isContainedDespiteEpoch(best, other) && (other.logEndOffset > best.logEndOffset || !isCommitted),
+  );
   return containing.length > 0 ? mostComplete(containing, wasEligible) : best;
 }

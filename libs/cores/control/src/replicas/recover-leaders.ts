@@ -15,7 +15,14 @@ import {
 } from "@moldau/metadata";
 import { configuredMinIsr, type ControlSettings, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
 import type { Decision } from "../decision";
-import { committedEndOf, type DescribedLog, endOf, mostComplete, reaches } from "./compare-logs";
+import {
+  committedEndOf,
+  type DescribedLog,
+  endOf,
+  isContainedDespiteEpoch,
+  mostComplete,
+  reaches,
+} from "./compare-logs";
 import { isActiveBroker, mayLead, partitionsOf } from "./leadership";
 import { changePartition, type Elected } from "./partition-change";
 
@@ -53,7 +60,7 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
   const isContained = (id: NodeId): boolean => {
     const log = logs.get(id);
     if (best === undefined) return false;
-    if (typeof log === "object") return reaches(best, endOf(log));
+    if (typeof log === "object") return reaches(best, endOf(log)) || isContainedDespiteEpoch(log, best);
     const bounds = known.flatMap(({ absent }) => absent.filter(({ brokerId }) => brokerId === id));
     return bounds.some((bound) => bound.absence === absenceOf(image, id) && reaches(best, bound));
   };
@@ -61,7 +68,9 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
   const mayReturn = (id: NodeId) => image.brokers.has(id) || isr.includes(id);
   const awaited = replicas.filter((id) => typeof logs.get(id) === "string" && mayReturn(id) && !isContained(id));
   if (best === undefined) return { logs, awaited, best };
-  const isComplete = wasEligible.some(isContained) && known.every((log) => reaches(best, committedEndOf(log)));
+  const isComplete =
+    wasEligible.some(isContained) &&
+    known.every((log) => reaches(best, committedEndOf(log)) || isContained(log.brokerId));
   return { logs, awaited, best: { leader: best.brokerId, unclean: !isComplete } };
 }
 
