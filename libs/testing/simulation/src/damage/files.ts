@@ -78,15 +78,18 @@ export function idsIn(batch: Buffer): [id: string, offset: number][] {
   });
 }
 
-/** The segments with anything but intact batches. */
+/** The segments with anything but intact batches. A log keeps no leader epochs below its start, so none is wrong there. */
 export async function corruptSegments(
   snapshot: MemoryDisk,
   topic: string,
   wrongHeaders: ReadonlySet<string>,
+  logStartOffset: number,
 ): Promise<string[]> {
   return (await filesIn(snapshot, directoryOf(topic), /^\d+\.log$/)).filter((path) => {
     const bytes = snapshot.contentOf(path);
-    const intact = [...intactBatches(bytes)].filter((batch) => !wrongHeaders.has(headerOf(batch)));
+    const intact = [...intactBatches(bytes)].filter(
+      (batch) => !wrongHeaders.has(headerOf(batch)) || idsIn(batch).every(([, at]) => at < logStartOffset),
+    );
     return intact.reduce((sum, { length }) => sum + length, 0) < bytes.length;
   });
 }

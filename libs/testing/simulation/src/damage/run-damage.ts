@@ -57,7 +57,7 @@ async function play(scene: Scene): Promise<void> {
     await scene.expectNoRepairs();
     await acceptLosses(scene, false);
     scene.withLosses.clear();
-    scene.unspanned.clear();
+    scene.gaps.clear();
     scene.alarms.reset();
   }
 }
@@ -76,9 +76,9 @@ async function createTopics({ world, plan, random }: Scene): Promise<void> {
 }
 
 /** The operator's only task: readers and new replicas do not pass records without any copy until their loss is accepted. */
-async function acceptLosses({ world, withLosses, unspanned }: Scene, isAccepted: boolean): Promise<void> {
-  for (const topic of new Set([...withLosses, ...unspanned.keys()])) {
-    const ranges = withLosses.has(topic) ? ["0:0-1000000"] : unspanned.get(topic)!.map((at) => `0:${at}-${at}`);
+async function acceptLosses({ world, withLosses, gaps }: Scene, isAccepted: boolean): Promise<void> {
+  for (const topic of new Set([...withLosses, ...gaps.offsets.keys()])) {
+    const ranges = withLosses.has(topic) ? ["0:0-1000000"] : gaps.offsets.get(topic)!.map((at) => `0:${at}-${at}`);
     const value = isAccepted ? ranges.join() : "";
     await world.admin.configureTopic(topic, { name: "moldau.accept.lost.offsets", value });
   }

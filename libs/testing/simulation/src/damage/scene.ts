@@ -6,6 +6,7 @@ import { Alarms } from "./alarms";
 import { type DamagePlan, type Topic, TOPICS, type Victim } from "./damage-plan";
 import { corruptSegments, directoryOf, idsIn, intactBatches, intactRecords, snapshotOf } from "./files";
 import { Broken, type DamageInvariant, describeEntries, describeOffsets, idOf } from "./model";
+import { type LogOffsets, UnconfirmedGaps } from "./unconfirmed-gaps";
 import { Workload } from "./workload";
 
 /** Longer than a session and replica.lag.time.max.ms together, with their defaults. */
@@ -22,8 +23,8 @@ export class Scene {
   readonly alarms = new Alarms();
   /** The topics in which the present incident has destroyed the last copy of a record. */
   readonly withLosses = new Set<Topic>();
-  /** The offsets that no log spans any more. Unless records were destroyed too, the operator accepts only these. */
-  readonly unspanned = new Map<Topic, string[]>();
+  /** Unless records were destroyed too, the operator accepts only these offsets. That excuses no record. */
+  readonly gaps = new UnconfirmedGaps();
   /** The headers of the batches whose leader epoch has been altered. */
   readonly wrongHeaders = new Set<string>();
   /** Each incident has its own, so that it stays the same when others are left out. */
@@ -111,26 +112,20 @@ export class Scene {
   /** Runs a fault that takes no time, and excuses exactly the records whose last copy it destroys. */
   async inflict(fault: (before: Copies) => Promise<void> | void): Promise<void> {
     const before = await this.checkCopies();
-    const spanned = await this.#spannedOffsets();
+    const logs = await this.#compactedLogs();
     await fault(before);
     this.#excuse(difference(before, await this.copies()));
-    // No broker can know that compaction had emptied an offset which no log spans any more. This excuses no record.
-    for (const [topic, offsets] of difference(spanned, await this.#spannedOffsets()))
-      this.unspanned.set(topic, [...(this.unspanned.get(topic) ?? []), ...offsets]);
+    for (const [topic, after] of await this.#compactedLogs()) this.gaps.noteFault(topic, logs.get(topic)!, after);
   }
 
-  /** The offsets between the first and the last intact record of any assigned replica. */
-  async #spannedOffsets(): Promise<Copies> {
-    const spanned = new Map(TOPICS.map((topic) => [topic, new Set<string>()]));
-    for (const { nodeId, disk } of this.world.brokers) {
-      const snapshot = snapshotOf(disk);
-      for (const [topic, all] of spanned) {
-        if (topic === "events" || !this.partitionOf(topic).replicas.includes(nodeId)) continue;
-        const offsets = [...(await intactRecords(snapshot, topic, this.wrongHeaders)).values()];
-        for (let at = Math.min(...offsets), last = Math.max(...offsets); at <= last; at++) all.add(String(at));
-      }
-    }
-    return spanned;
+  async #compactedLogs(): Promise<Map<Topic, LogOffsets>> {
+    const logs = new Map(
+      TOPICS.filter((topic) => topic !== "events").map((topic) => [topic, new Map<NodeId, number[]>()]),
+    );
+    for (const [topic, offsets] of logs)
+      for (const nodeId of this.partitionOf(topic).replicas)
+        offsets.set(nodeId, [...(await this.#recordsOn(nodeId, topic)).values()]);
+    return logs;
   }
 
   /** Without fsync, a power failure may lose recent records. Those that it has left behind a gap must be in the reported file. */
@@ -204,6 +199,7 @@ export class Scene {
           snapshotOf(this.world.nodes.get(nodeId)!.disk),
           topic,
           this.wrongHeaders,
+          topic === "events" ? this.workload.deletedBelow : 0,
         );
         if (corrupt) return `${corrupt} of broker ${nodeId} is corrupt`;
       }

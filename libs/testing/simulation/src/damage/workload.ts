@@ -44,6 +44,8 @@ export class Workload {
   };
   acked = 0;
   polled = 0;
+  /** The highest log start offset that was requested for `events`. */
+  deletedBelow = 0;
   /** Why the last request has failed. */
   lastError = "none";
   #sequence = 0;
@@ -118,6 +120,7 @@ export class Workload {
     const offset = this.models.events.required[random.below(8)]?.offset;
     if (offset === undefined) return;
     this.models.events.excuse((write) => write.offset! < offset);
+    this.deletedBelow = Math.max(this.deletedBelow, offset);
     await this.#leaderOf("events")?.((broker, place, call) =>
       broker.deleteRecords({ timeoutMs: TIMEOUT_MS, partitions: [{ ...place, offset }] }, call),
     );
