@@ -133,6 +133,32 @@ export function testServiceResources(project: Project, sinkUrl: () => string): v
     assert.doesNotMatch(await project.assertSettled(), /KafkaConnector|STREAM ORDERS|name: customer/);
   });
 
+  test("--keep-recreated spares a user, an ACL and a connector that the owner did not create", async () => {
+    const authentication = { type: "scram-sha-512", password: { valueFrom: { env: "PASSWORD" } } };
+    const authorization = { type: "simple", acls: [{ resource: { type: "topic", name: "t" }, operations: ["Read"] }] };
+    const config = { "kafka.topic": "events", quickstart: "users" };
+    const documents = ["kept", "gone"].flatMap((name) => [
+      manifest("KafkaUser", name, { authentication, authorization }),
+      manifest("KafkaConnector", name, { class: "DatagenConnector", state: "stopped", config }),
+    ]);
+    project.write("recreated.yaml", documents.join(""));
+    await project.apply("", /Applied 6 changes/);
+    project.remove("recreated.yaml");
+    project.write("password.txt", PASSWORD);
+    await project.run("user delete kept");
+    await project.run("user create kept --password-file files/password.txt");
+    await project.run("acl remove --user kept --allow read --topic t");
+    await project.run("acl add --user kept --allow read --topic t");
+    await project.run("connect delete kept");
+    project.write(
+      "kept.properties",
+      "name=kept\nconnector.class=DatagenConnector\nkafka.topic=events\nquickstart=users\niterations=1",
+    );
+    await project.run("connect create files/kept.properties");
+    await project.run("diff -f files --prune", /(kept.*--keep-recreated would spare it[^]*){3}6 to delete/, 1);
+    assert.doesNotMatch(await project.apply("--prune --keep-recreated", /Applied 3 changes/), /^deleted .*kept/m);
+  });
+
   test("a new field reaches declared SQL, and a table's declared topic is compacted", async () => {
     const declare = (...names: string[]) => {
       const fields = names.map((name) => ({ name, type: "int", default: 0 }));

@@ -22,6 +22,7 @@ const withFiles = (command: Command): Command =>
       )
       .option("--owner <name>", "who the resources belong to; use one name for each set of files", "default")
       .option("--prune", "include the deletion of this owner's resources that the files no longer declare")
+      .option("--keep-recreated", "do not prune users, ACLs and connectors that were recreated or changed by hand")
       .option(
         "--exact",
         "include the removal of settings and permissions that were added to declared resources by hand",

@@ -14,7 +14,7 @@ import {
 import { Failures } from "./problems";
 import { checkChanges, executeChanges, planChanges } from "./reconcile";
 
-type Stored = { fields: Record<string, string>; id?: string; origin?: string; secret?: string };
+type Stored = { fields: Record<string, string>; id?: string; origin?: string; revision?: string; secret?: string };
 const warn = () => undefined;
 const DEFAULT_RETENTION = "2";
 
@@ -43,6 +43,7 @@ class MemoryCluster {
       owner = "ours",
       prune = true,
       exact = false,
+      keepRecreated = undefined as boolean | undefined,
       keepGoing = false,
       stopAt = Infinity,
       consents = ["data-loss"] as Consent[],
@@ -70,6 +71,7 @@ class MemoryCluster {
             fields: found.fields,
             id: found.id,
             origin: found.origin,
+            revision: found.revision,
             inherited: { "retention.ms": DEFAULT_RETENTION },
             hidesSecret: type === "user",
           }
@@ -100,7 +102,7 @@ class MemoryCluster {
       timeoutMs: 0,
     };
     const failures = keepGoing ? new Failures() : undefined;
-    const plan = await planChanges(files, target, { owner, prune, exact, warn, failures });
+    const plan = await planChanges(files, target, { owner, prune, exact, keepRecreated, warn, failures });
     await checkChanges(plan, target, consents, failures);
     await executeChanges(plan, target, { warn, failures });
     return plan;
@@ -315,6 +317,23 @@ test("a query that was recreated by hand is not pruned", async () => {
   cluster.resources.get("sql B")!.origin = "2";
   await cluster.apply([]);
   expect([...cluster.resources.keys()]).toEqual(["sql B"]);
+});
+
+test("a recreated connector is pruned with a warning, or spared with --keep-recreated until it is applied again", async () => {
+  const cluster = new MemoryCluster();
+  const files = ["connector a", "connector b"].map((key) => resource(key));
+  for (const each of files) cluster.resources.set(keyOf(each), { fields: {}, revision: "1" });
+  await cluster.apply(files);
+  cluster.resources.get("connector b")!.revision = "2";
+  expect((await cluster.apply(files)).changes).toEqual([]);
+  const pruned = async (keepRecreated?: boolean) =>
+    (await cluster.copy().apply([], { keepRecreated })).changes.map(
+      ({ action, name, warning }) => `${action} ${name}${warning ? "!" : ""}`,
+    );
+  expect(await pruned()).toEqual(["delete b!", "delete a"]);
+  expect(await pruned(true)).toEqual(["forget b!", "delete a"]);
+  await cluster.apply(files, { keepRecreated: true });
+  expect(await pruned(true)).toEqual(["delete b", "delete a"]);
 });
 
 test("with --keep-going, an invalid resource stops only deletions and what may depend on it", async () => {

@@ -17,7 +17,7 @@ import {
 import { isSame } from "./planner/values";
 import { about, ApplyError, type Failures, Problems, type Warn } from "./problems";
 
-export type PlanOptions = Pick<PlanInput, "owner" | "paused" | "prune" | "exact" | "takeOver"> & {
+export type PlanOptions = Pick<PlanInput, "owner" | "paused" | "prune" | "keepRecreated" | "exact" | "takeOver"> & {
   readonly warn: Warn;
   readonly failures?: Failures | undefined;
 };
@@ -44,13 +44,7 @@ export async function planChanges(declared: readonly Resource[], target: Target,
   });
   const result = plan({ ...input, attached, observed });
   const changes = result.changes.filter((change) => !unread.has(keyOf(change)));
-  for (const change of changes) {
-    if (change.action === "forget" && change.observed) {
-      options.warn(
-        about(change, "not deleted, because it was recreated or its creation was never confirmed; delete it by hand"),
-      );
-    }
-  }
+  for (const change of changes) if (change.warning) options.warn(about(change, change.warning));
   return { ...result, changes };
 }
 
@@ -117,7 +111,7 @@ export async function executeChanges(
     }
     await target.ownerships.write(
       keyOf(change),
-      change.result && { ...change.result, id: observed?.id, origin: observed?.origin },
+      change.result && { ...change.result, id: observed?.id, origin: observed?.origin, revision: observed?.revision },
     );
     done++;
     onDone?.(change);
@@ -147,14 +141,17 @@ function stagesOf(changes: readonly Change[]): Change[][] {
 }
 
 /** Brokers learn of a change after the controller has confirmed it, and later changes may depend on it. */
-async function readBack({ type, name, declared, differences }: Change, target: Target): Promise<Observed | undefined> {
+async function readBack(change: Change, target: Target): Promise<Observed | undefined> {
+  const { type, name, declared, differences } = change;
+  // Only the revision shows that a new password has arrived.
+  const outdated = type === "user" ? change.observed?.revision : undefined;
   const deadlineMs = performance.now() + target.timeoutMs;
   for (let retries = 0; ; retries++) {
     const observed = await target.drivers[type].read(name, declared);
     const pending = differences.find(({ key, to }) => !isSame(type, { from: observed?.fields[key], to }));
     // Removing the owned keys of a quota or a group leaves the others.
     const isPresenceRight = declared ? observed !== undefined : observed === undefined || differences.length > 0;
-    if (isPresenceRight && !pending) return observed;
+    if (isPresenceRight && !pending && (outdated === undefined || observed?.revision !== outdated)) return observed;
     if (performance.now() > deadlineMs)
       throw new Error(
         `the cluster accepted the change${pending ? ` of ${pending.key}` : ""}, but does not report it yet`,

@@ -43,11 +43,11 @@ it("lists the mechanisms of users, and no keys", async () => {
     [
       "alice",
       [
-        { mechanism: 1, iterations: 4096 },
-        { mechanism: 2, iterations: 8192 },
+        { mechanism: 1, iterations: 4096, credentialId: "" },
+        { mechanism: 2, iterations: 8192, credentialId: "" },
       ],
     ],
-    ["bob", [{ mechanism: 2, iterations: 4096 }]],
+    ["bob", [{ mechanism: 2, iterations: 4096, credentialId: "" }]],
   ]);
   const some = await describeUsers(["bob", "carol", "dave", "dave"]);
   expect(some.map(({ user, errorCode }) => [user, errorCode])).toEqual([
@@ -102,7 +102,7 @@ describe("DescribeAcls", () => {
       ["u", 100],
     ]);
     const [found] = (await describeAcls(version, { resourceNameFilter: "u", principalFilter: "User:7" })).resources;
-    expect(found!.acls).toEqual([{ principal: "User:7", host: "*", operation: 3, permissionType: 3 }]);
+    expect(found!.acls).toEqual([{ principal: "User:7", host: "*", operation: 3, permissionType: 3, aclId: "" }]);
   });
 
   it("refuses strangers, clusters without an authorizer, and codes without a meaning", async () => {

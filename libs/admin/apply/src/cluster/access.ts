@@ -30,8 +30,12 @@ export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: Rea
   }
   return {
     list,
-    read: async (name) =>
-      (await list([credentialOf(name).user])).includes(name) ? { fields: {}, hidesSecret: true } : undefined,
+    async read(name) {
+      const { user, mechanism } = credentialOf(name);
+      const [result] = await admin.describeUserScramCredentials([user], { withIds: true });
+      const found = result?.credentials.find((each) => each.mechanism === mechanism);
+      return found && { fields: {}, hidesSecret: true, revision: found.id };
+    },
     async check(change) {
       const { name, declared } = change;
       await requireAlter();
@@ -125,7 +129,8 @@ export function aclDriver(admin: Admin, { sasl }: ClientOptions): Driver {
     async read(name) {
       if (!(await isEnabled()))
         throw new Error("the cluster has no authorizer; enable one, or pass --dev to skip ACLs");
-      return (await admin.describeAcls(aclOf(name) as AclFilter)).length > 0 ? { fields: {} } : undefined;
+      const [found] = await admin.describeAcls(aclOf(name) as AclFilter, { withIds: true });
+      return found && { fields: {}, revision: found.id };
     },
     async check(change) {
       await requireAlter();

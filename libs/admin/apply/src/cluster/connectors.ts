@@ -1,5 +1,6 @@
+import { createHash } from "node:crypto";
 import { connectorPath } from "@moldau/http-client";
-import { withoutSecrets } from "../planner/redact";
+import { shownInPlan, withoutSecrets } from "../planner/redact";
 import { type Change, type Fields, fieldsFrom, HIDDEN, STATE } from "../planner/resource";
 import { isSame } from "../planner/values";
 import { about, type Warn } from "../problems";
@@ -30,6 +31,12 @@ function configOf(change: Change): Fields {
   return fieldsFrom({ ...config, name: change.name, [STATE]: undefined });
 }
 
+/** Everybody who may run diff can read this hash, so it covers only what a plan shows. */
+function revisionOf(config: Fields): string {
+  const shown = Object.entries(fieldsFrom(config)).map(([key, value]) => `${key}=${shownInPlan(key, value)}`);
+  return createHash("sha256").update(shown.sort().join("\n")).digest("base64url");
+}
+
 export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
   const send = <T>(method: string, path: string, config: Fields, body: object = config) =>
     api()
@@ -56,6 +63,7 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
       const hasFailed = status && [status.connector, ...status.tasks].some((each) => each.state === "FAILED");
       return {
         fields: fieldsFrom({ ...config, name: undefined, [STATE]: state in VERBS ? state : "running" }),
+        revision: revisionOf(config),
         hidesSecret: Object.entries(declared?.fields ?? {}).some(
           ([key, value]) => config[key]?.includes(HIDDEN) && !value.includes(HIDDEN),
         ),

@@ -17,6 +17,7 @@ export interface ApplyFlags extends ServiceFlags {
   readonly file: readonly string[];
   readonly owner: string;
   readonly prune?: boolean;
+  readonly keepRecreated?: boolean;
   readonly exact?: boolean;
   readonly keepGoing?: boolean;
   readonly takeOver?: boolean;

@@ -70,7 +70,14 @@ export async function applyDocuments(
     const declared = await declare(run);
     const paused = [...entries].flatMap(([title, entry]) => (isActive(entry) ? [] : title));
     const failures = new Failures();
-    const plan = await planChanges(declared, connection, { ...run, paused, failures, prune: true, takeOver: true });
+    const plan = await planChanges(declared, connection, {
+      ...run,
+      paused,
+      failures,
+      prune: true,
+      keepRecreated: false,
+      takeOver: true,
+    });
 
     const writes = plan.changes.filter((change) => change.declared);
     for (const change of writes) requireConsents(run, change, ownerships.get(keyOf(change)), failures);

@@ -28,6 +28,8 @@ export interface PlanInput {
   /** Removes the extras. */
   readonly exact?: boolean | undefined;
   readonly prune?: boolean | undefined;
+  /** Whether pruning spares what has another revision, although access then remains. If unset, it deletes and warns. */
+  readonly keepRecreated?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
 }
 
@@ -56,7 +58,7 @@ export function plan(input: PlanInput): Plan {
     keys: Object.keys(observed.get(keyOf(each))?.fields ?? {}),
   }));
   const removals = [...(prune ? undeclared : []), ...(exact ? unowned : [])].map((each) =>
-    removalOf(each, observed.get(keyOf(each)), inUse),
+    removalOf(each, input, inUse),
   );
   const settings = managed
     .map((declared) => ({
@@ -110,7 +112,8 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
     record.document === document &&
     !record.isPending &&
     !isNewSecret &&
-    !hasOtherOrigin(record, observed!) &&
+    !differs("origin", record, observed!) &&
+    (!input.keepRecreated || record.revision === observed!.revision) &&
     record.keys.join() === keys.join();
   if (isRecorded && differences.length === 0) return undefined;
   const isForeign = record !== undefined && record.owner !== owner && !input.takeOver;
@@ -129,21 +132,34 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   };
 }
 
-function hasOtherOrigin(record: Ownership, { origin }: Observed): boolean {
-  return origin !== undefined && (record.origin ?? origin) !== origin;
+/** Apache Kafka and the records of earlier releases lack these values. */
+function differs(key: "origin" | "revision", record: Ownership, observed: Observed): boolean {
+  return record[key] !== undefined && observed[key] !== undefined && record[key] !== observed[key];
 }
 
-function removalOf(record: Ownership, observed: Observed | undefined, inUse: ReadonlyMap<string, string>): Change {
+function removalOf(record: Ownership, input: PlanInput, inUse: ReadonlyMap<string, string>): Change {
   const { type, name } = record;
+  const observed = input.observed.get(keyOf(record));
   const forget: Change = { type, name, observed, action: "forget", differences: [], risks: [] };
-  if (observed === undefined || record.isPending || record.id !== observed.id || hasOtherOrigin(record, observed))
-    return forget;
+  if (observed === undefined) return forget;
+  if (record.isPending || record.id !== observed.id || differs("origin", record, observed))
+    return {
+      ...forget,
+      warning: "not deleted, because it was recreated or its creation was never confirmed; delete it by hand",
+    };
+  const isRewritten = differs("revision", record, observed);
+  if (isRewritten && input.keepRecreated)
+    return { ...forget, warning: "not deleted, because it was recreated or changed by hand" };
   if (type !== "quota" && type !== "group")
     return {
       ...forget,
       action: "delete",
       risks: risksOfDeletion(record, observed),
       obstacle: type === "topic" ? inUse.get(name) : undefined,
+      warning:
+        isRewritten && input.keepRecreated === undefined
+          ? "it was recreated or changed by hand; --keep-recreated would spare it"
+          : undefined,
     };
   // These are only sets of keys, some of which others may have set.
   const differences = record.keys

@@ -61,6 +61,8 @@ export interface Observed {
   readonly id?: string;
   /** Differs if a resource without an id was recreated. Other changes can alter it too, so it only prevents pruning. */
   readonly origin?: string | undefined;
+  /** Differs if a user, an ACL or a connector was recreated, but also after a new password or configuration. */
+  readonly revision?: string | undefined;
   readonly needs?: readonly string[];
   /** Only the fingerprint can show whether the declared secret is in effect. */
   readonly hidesSecret?: boolean;
@@ -77,6 +79,7 @@ export interface Ownership extends ResourceName {
   readonly keys: readonly string[];
   readonly id?: string | undefined;
   readonly origin?: string | undefined;
+  readonly revision?: string | undefined;
   readonly fingerprint?: string | undefined;
   /** The creation has begun, but is not confirmed, so a resource of this name may be somebody else's. */
   readonly isPending?: boolean | undefined;
@@ -105,6 +108,7 @@ export interface Change extends ResourceName {
   readonly differences: readonly Difference[];
   readonly risks: readonly Risk[];
   readonly obstacle?: string | undefined;
+  readonly warning?: string | undefined;
   /** Stored before the cluster is changed. It is true whether or not the change succeeds. */
   readonly claim?: Ownership;
   /** Stored afterwards. Without it, the record is removed. */

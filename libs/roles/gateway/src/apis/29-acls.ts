@@ -47,7 +47,8 @@ export async function describeAcls(call: Call, gateway: Gateway): Promise<Respon
     items: byResource(found),
     describe: (acls) => {
       const { resourceType, resourceName, patternType } = acls[0]!;
-      return { resourceType, resourceName, patternType, acls };
+      const described = request.withIds ? acls.map((acl) => ({ aclId: acl.id, ...acl })) : acls;
+      return { resourceType, resourceName, patternType, acls: described };
     },
     messageWith: (resources) => ({ errorCode: 0, errorMessage: null, resources }),
   });

@@ -12,7 +12,8 @@ import type { Gateway } from "../gateway";
 import { respondInSlices } from "../slices";
 
 export async function describeUserScramCredentials(call: Call, gateway: Gateway): Promise<ResponseFrame> {
-  const asked = decode(call, readDescribeUserScramCredentialsRequest).users ?? [];
+  const { users, withIds } = decode(call, readDescribeUserScramCredentialsRequest);
+  const asked = users ?? [];
   const { image, clock } = gateway;
   if (!mayUseCluster(call, gateway, AclOperation.DESCRIBE)) {
     return encodeResponse(call, writeDescribeUserScramCredentialsResponse, { ...denialFor[CLUSTER], results: [] });
@@ -22,18 +23,24 @@ export async function describeUserScramCredentials(call: Call, gateway: Gateway)
   if (asked.length === 0) for (const name of image.scramCredentials.keys()) counts.set(name, 1);
   return respondInSlices(call, clock, writeDescribeUserScramCredentialsResponse, {
     items: [...counts],
-    describe: ([user, count]) => ({ user, ...(count > 1 ? twice(user) : credentialsOf(image, user)) }),
+    describe: ([user, count]) => ({ user, ...(count > 1 ? twice(user) : credentialsOf(image, user, withIds)) }),
     messageWith: (results) => ({ errorCode: 0, errorMessage: null, results }),
   });
 }
 
-function credentialsOf({ scramCredentials }: MetadataImage, user: string) {
+function credentialsOf({ scramCredentials }: MetadataImage, user: string, withIds: boolean) {
   const credentials = scramCredentials.get(user);
   if (credentials === undefined) {
     const errorMessage = `Attempt to describe a user credential that does not exist: ${user}`;
     return { errorCode: KafkaError.RESOURCE_NOT_FOUND, errorMessage };
   }
-  return { credentialInfos: [...credentials].map(([mechanism, { iterations }]) => ({ mechanism, iterations })) };
+  // Each password gets a new salt, which is not secret: SCRAM sends it before the client is authenticated (RFC 5802).
+  const credentialInfos = [...credentials].map(([mechanism, { iterations, salt }]) => ({
+    mechanism,
+    iterations,
+    credentialId: withIds ? Buffer.from(salt).toString("base64url") : "",
+  }));
+  return { credentialInfos };
 }
 
 function twice(user: string) {

@@ -34,11 +34,17 @@ const permissions = { deny: 2, allow: 3 } as const;
 /** In filters: the value does not matter. */
 const ANY = 1;
 
-export function describeAcls(cluster: Cluster, filter: AclFilter = {}): ReturnType<SecurityAdmin["describeAcls"]> {
+export function describeAcls(
+  cluster: Cluster,
+  filter: AclFilter = {},
+  { withIds = false }: { withIds?: boolean } = {},
+): ReturnType<SecurityAdmin["describeAcls"]> {
   return cluster.retry(async () => {
-    const answer = await cluster.callAny(calls.describeAcls, filterOf(filter));
+    const answer = await cluster.callAny(calls.describeAcls, { withIds, ...filterOf(filter) });
     check("list ACLs", answer.errorCode, answer.errorMessage);
-    return answer.resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
+    return answer.resources.flatMap((resource) =>
+      resource.acls.map((acl) => ({ ...aclOf({ ...resource, ...acl }), ...(acl.aclId && { id: acl.aclId }) })),
+    );
   });
 }
 

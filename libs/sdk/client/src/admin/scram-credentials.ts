@@ -15,16 +15,17 @@ const SALT_BYTES = 32;
 export function describeUserScramCredentials(
   cluster: Cluster,
   users?: readonly string[],
+  { withIds = false }: { withIds?: boolean } = {},
 ): ReturnType<SecurityAdmin["describeUserScramCredentials"]> {
   return cluster.retry(async () => {
-    const request = { users: users?.map((name) => ({ name })) ?? null };
+    const request = { users: users?.map((name) => ({ name })) ?? null, withIds };
     const answer = await cluster.callAny(calls.describeUserScramCredentials, request);
     check("list accounts", answer.errorCode, answer.errorMessage);
     return answer.results.map(({ user, errorCode, errorMessage, credentialInfos }) => ({
       user,
-      credentials: credentialInfos.flatMap(({ mechanism, iterations }): ScramCredentialInfo[] => {
+      credentials: credentialInfos.flatMap(({ mechanism, iterations, credentialId: id }): ScramCredentialInfo[] => {
         const name = (Object.keys(codes) as ScramMechanism[]).find((each) => codes[each] === mechanism);
-        return name === undefined ? [] : [{ mechanism: name, iterations }];
+        return name === undefined ? [] : [{ mechanism: name, iterations, ...(id && { id }) }];
       }),
       error: errorCode === 0 ? null : refused(`account ${user}`, errorCode, errorMessage),
     }));

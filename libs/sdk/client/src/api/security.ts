@@ -106,6 +106,8 @@ export interface AclFilter {
 export interface ScramCredentialInfo {
   mechanism: ScramMechanism;
   iterations: number;
+  /** Changes whenever the password is set. Only Moldau reports it, and only with `withIds`. */
+  id?: string;
 }
 
 export type ScramChange =
@@ -136,8 +138,11 @@ export interface DelegationToken {
 
 /** The methods of `Admin` for ACLs, SCRAM credentials and delegation tokens. */
 export interface SecurityAdmin {
-  /** Lists the matching ACLs. Rejects with SECURITY_DISABLED if the cluster has no authorizer. */
-  describeAcls(filter?: AclFilter): Promise<Acl[]>;
+  /**
+   * Lists the matching ACLs. Rejects with SECURITY_DISABLED if the cluster has no authorizer. With `withIds`, Moldau adds an
+   * id that changes when the ACL is recreated.
+   */
+  describeAcls(filter?: AclFilter, options?: { withIds?: boolean }): Promise<(Acl & { id?: string })[]>;
   /**
    * Returns the operations that this client may perform on the cluster and on topics, which need not exist (KIP-430).
    * The call requires no permission.
@@ -161,6 +166,7 @@ export interface SecurityAdmin {
    */
   describeUserScramCredentials(
     users?: readonly string[],
+    options?: { withIds?: boolean },
   ): Promise<{ user: string; credentials: ScramCredentialInfo[]; error: KafkaClientErrorShape | null }[]>;
   /** Sets and deletes SCRAM credentials. Returns one result for each user. */
   alterUserScramCredentials(

@@ -11,6 +11,7 @@ export interface DescribeAclsRequest {
   hostFilter: string | null;
   operation: number;
   permissionType: number;
+  withIds: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -25,9 +26,21 @@ export function readDescribeAclsRequest(reader: Reader, version: number): Descri
   const hostFilter: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const operation: number = reader.int8();
   const permissionType: number = reader.int8();
+  let withIds: boolean = false;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
-    unknownTags = reader.unknownTags();
+    const tagCount = reader.uvarint();
+    if (tagCount > 0) reader.checkTags(tagCount);
+    let tag = -1;
+    for (let i = 0; i < tagCount; i++) {
+      tag = reader.tag(tag);
+      if (tag === 10000) {
+        const tagEnd = reader.beginTag();
+        withIds = reader.bool();
+        reader.endTag(tagEnd, "withIds");
+      }
+      else (unknownTags ??= []).push(reader.unknownTag(tag));
+    }
   }
   const message: DescribeAclsRequest = {
     resourceTypeFilter,
@@ -37,6 +50,7 @@ export function readDescribeAclsRequest(reader: Reader, version: number): Descri
     hostFilter,
     operation,
     permissionType,
+    withIds,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -65,8 +79,21 @@ export function writeDescribeAclsRequest(writer: Writer, message: Draft<Describe
   writer.int8(operation ?? 0);
   const permissionType = message.permissionType;
   writer.int8(permissionType ?? 0);
+  const withIds = message.withIds;
   if (flexible) {
-    writer.unknownTags(message.unknownTags);
+    const kept = message.unknownTags;
+    let tagCount = kept === undefined ? 0 : kept.length;
+    const hasWithIds = withIds !== undefined && withIds !== false;
+    if (hasWithIds) tagCount++;
+    writer.uvarint(tagCount);
+    let keptAt = 0;
+    if (hasWithIds) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      writer.bool(withIds ?? false);
+      writer.endTag(mark);
+    }
+    if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
   }
   else if (message.unknownTags !== undefined && message.unknownTags.length > 0) throw notInVersion("DescribeAclsRequest.unknownTags", version);
 }
@@ -92,6 +119,7 @@ export interface DescribeAclsResponseAclDescription {
   host: string;
   operation: number;
   permissionType: number;
+  aclId: string;
   unknownTags?: TaggedField[];
 }
 
@@ -156,7 +184,7 @@ function readDescribeAclsResponseDescribeAclsResource(reader: Reader, version: n
   const resourceName: string = flexible ? reader.compactString() : reader.string();
   const patternType: number = version >= 1 ? reader.int8() : 3;
   let acls: DescribeAclsResponseAclDescription[];
-  const aclsLength = flexible ? reader.compactArrayLength(4, 136) : reader.arrayLength(4, 136);
+  const aclsLength = flexible ? reader.compactArrayLength(4, 176) : reader.arrayLength(4, 176);
   if (aclsLength < 0) throw reader.nullError("acls");
   {
     const list: DescribeAclsResponseAclDescription[] = [];
@@ -211,15 +239,28 @@ function readDescribeAclsResponseAclDescription(reader: Reader, version: number)
   const host: string = flexible ? reader.compactString() : reader.string();
   const operation: number = reader.int8();
   const permissionType: number = reader.int8();
+  let aclId: string = "";
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
-    unknownTags = reader.unknownTags();
+    const tagCount = reader.uvarint();
+    if (tagCount > 0) reader.checkTags(tagCount);
+    let tag = -1;
+    for (let i = 0; i < tagCount; i++) {
+      tag = reader.tag(tag);
+      if (tag === 10000) {
+        const tagEnd = reader.beginTag();
+        aclId = flexible ? reader.compactString() : reader.string();
+        reader.endTag(tagEnd, "aclId");
+      }
+      else (unknownTags ??= []).push(reader.unknownTag(tag));
+    }
   }
   const message: DescribeAclsResponseAclDescription = {
     principal,
     host,
     operation,
     permissionType,
+    aclId,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -237,8 +278,22 @@ function writeDescribeAclsResponseAclDescription(writer: Writer, message: Draft<
   writer.int8(operation ?? 0);
   const permissionType = message.permissionType;
   writer.int8(permissionType ?? 0);
+  const aclId = message.aclId;
   if (flexible) {
-    writer.unknownTags(message.unknownTags);
+    const kept = message.unknownTags;
+    let tagCount = kept === undefined ? 0 : kept.length;
+    const hasAclId = aclId !== undefined && aclId !== "";
+    if (hasAclId) tagCount++;
+    writer.uvarint(tagCount);
+    let keptAt = 0;
+    if (hasAclId) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      if (flexible) writer.compactString(aclId ?? "");
+      else writer.string(aclId ?? "");
+      writer.endTag(mark);
+    }
+    if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
   }
   else if (message.unknownTags !== undefined && message.unknownTags.length > 0) throw notInVersion("DescribeAclsResponseAclDescription.unknownTags", version);
 }

@@ -5,6 +5,7 @@ import type { Writer } from "../writer";
 
 export interface DescribeUserScramCredentialsRequest {
   users: DescribeUserScramCredentialsRequestUserName[] | null;
+  withIds: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -26,10 +27,23 @@ export function readDescribeUserScramCredentialsRequest(reader: Reader, version:
     for (let i = 0; i < usersLength; i++) list.push(readDescribeUserScramCredentialsRequestUserName(reader, version));
     users = list;
   }
+  let withIds: boolean = false;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      withIds = reader.bool();
+      reader.endTag(tagEnd, "withIds");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: DescribeUserScramCredentialsRequest = {
     users,
+    withIds,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -48,7 +62,20 @@ export function writeDescribeUserScramCredentialsRequest(writer: Writer, message
     writer.compactLength(users.length);
     for (const item of users) writeDescribeUserScramCredentialsRequestUserName(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const withIds = message.withIds;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasWithIds = withIds !== undefined && withIds !== false;
+  if (hasWithIds) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasWithIds) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(withIds ?? false);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readDescribeUserScramCredentialsRequestUserName(reader: Reader, _version: number): DescribeUserScramCredentialsRequestUserName {
@@ -87,6 +114,7 @@ export interface DescribeUserScramCredentialsResponseDescribeUserScramCredential
 export interface DescribeUserScramCredentialsResponseCredentialInfo {
   mechanism: number;
   iterations: number;
+  credentialId: string;
   unknownTags?: TaggedField[];
 }
 
@@ -140,7 +168,7 @@ function readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRes
   const errorCode: number = reader.int16();
   const errorMessage: string | null = reader.compactNullableString();
   let credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[];
-  const credentialInfosLength = reader.compactArrayLength(6, 56);
+  const credentialInfosLength = reader.compactArrayLength(6, 96);
   if (credentialInfosLength < 0) throw reader.nullError("credentialInfos");
   {
     const list: DescribeUserScramCredentialsResponseCredentialInfo[] = [];
@@ -180,11 +208,24 @@ function writeDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRe
 function readDescribeUserScramCredentialsResponseCredentialInfo(reader: Reader, _version: number): DescribeUserScramCredentialsResponseCredentialInfo {
   const mechanism: number = reader.int8();
   const iterations: number = reader.int32();
+  let credentialId: string = "";
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      credentialId = reader.compactString();
+      reader.endTag(tagEnd, "credentialId");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: DescribeUserScramCredentialsResponseCredentialInfo = {
     mechanism,
     iterations,
+    credentialId,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -195,6 +236,19 @@ function writeDescribeUserScramCredentialsResponseCredentialInfo(writer: Writer,
   writer.int8(mechanism ?? 0);
   const iterations = message.iterations;
   writer.int32(iterations ?? 0);
-  writer.unknownTags(message.unknownTags);
+  const credentialId = message.credentialId;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasCredentialId = credentialId !== undefined && credentialId !== "";
+  if (hasCredentialId) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasCredentialId) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.compactString(credentialId ?? "");
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
