@@ -4,6 +4,7 @@ import { startCluster, type TestCluster } from "@moldau/testkit";
 
 let cluster: TestCluster;
 let admin: Admin;
+const withdrawn = new Set<string>();
 beforeAll(async () => {
   cluster = await startCluster({ direct: true });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
@@ -25,7 +26,7 @@ async function apply(owner: string, ...documents: LiveDocument[]) {
     { client: { bootstrap: cluster.bootstrap }, urls: {}, remedy: () => "" },
     {
       owner,
-      objectionTo: ({ name }) => (name.includes("foreign") ? "not granted" : undefined),
+      objectionTo: ({ name }) => (name.includes("foreign") || withdrawn.has(name) ? "not granted" : undefined),
       consentRemedy: (consent) => `allow ${consent}`,
       onChange: (text) => changes.push(text),
     },
@@ -75,4 +76,10 @@ test("a risk and another owner's resource need consent", async () => {
   expect((await apply("d", document("KafkaTopic c", spec, "data-loss", "take-over"))).changes).toEqual([
     "updated topic c",
   ]);
+});
+
+test("a consent ends with the grant of the name", async () => {
+  await apply("e", document("KafkaTopic e", {}, "deletion"));
+  withdrawn.add("e");
+  expect((await apply("e")).changes).toEqual([]);
 });

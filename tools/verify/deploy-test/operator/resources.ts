@@ -71,6 +71,11 @@ export async function declare(release: Release): Promise<void> {
     user("shop/shop-app", "shop-"),
     user("shop/shop-device", "shop-", { type: "tls" }),
     user("bank/bank-app", "bank-"),
+    // An ACL for the operator's own user must not block the revocations when the namespace is deleted.
+    resource("KafkaAcl", "shop/for-admin", {
+      principal: "User:admin",
+      acls: [{ resource: { type: "topic", name: "shop-orders" }, operations: ["Describe"] }],
+    }),
   );
   for (const name of ["shop/shop-app", "shop/shop-device"]) await (await clientOf(release, name))("shop-orders");
   await expectStatus(release, [resource("KafkaTopic", "shop/shop-orders", { partitions: 2 }), /allow: key-remap/]);

@@ -12,6 +12,7 @@ import { ApplyError, Failures, type Warn } from "../problems";
 import { checkChanges, executeChanges, planChanges } from "../reconcile";
 import { resolveResources, type ResolveOptions } from "../resolve";
 import { admit, type LiveDocument, type Objection, titleOf } from "./admit";
+import { namesUsedBy } from "./used-names";
 
 export interface LiveOptions extends Pick<ResolveOptions, "fingerprints"> {
   readonly owner: string;
@@ -42,10 +43,15 @@ interface Run extends LiveOptions {
 
 /** These end with their document. The others hold records or are needed to read them, and stay without the consent `deletion`. */
 const REVOKED_TYPES = ["user", "quota", "acl", "connector"];
+/** A denial must outlast the permissions that it limits, and schemas and statements refer to each other. */
+const ORDERED_TYPES = ["acl", "schema", "sql"];
 /** Messages about a declaration begin with its place, whose file is the document's title here. */
 const PLACE = /^(Kafka\w+ \S+):\d+: /;
 
-/** Of two conflicting documents, the earlier one wins. `problems` are those that belong to no document. */
+/**
+ * The client must be a super user. Of two conflicting documents, the earlier one wins. `problems` are those that belong to
+ * no document.
+ */
 export async function applyDocuments(
   documents: readonly LiveDocument[],
   cluster: LocalCluster,
@@ -87,11 +93,8 @@ export async function applyDocuments(
     for (const record of ownerships.values())
       if (!entries.has(record.document ?? "")) problems.push(...failures.linesOf(record));
 
-    // Each type is removed separately, so that no other failure delays the revocation of a permission.
-    for (const type of RESOURCE_TYPES.toReversed()) {
-      const changes = plan.changes.filter(
-        (change) => change.type === type && mayRemove(run, change, ownerships.get(keyOf(change))),
-      );
+    const removals = plan.changes.filter((change) => mayRemove(run, change, ownerships.get(keyOf(change))));
+    for (const changes of independentGroups(removals)) {
       const failed = new Failures();
       await execute(run, { ...plan, changes }, failed);
       problems.push(...changes.flatMap((change) => failed.linesOf(change)));
@@ -150,13 +153,23 @@ function requireConsents(run: Run, change: Change, record: Ownership | undefined
     if (!consents.includes(consent)) failures.add(`${reason}; ${run.consentRemedy(consent)}`, change);
 }
 
-function mayRemove({ entries }: Run, change: Change, record: Ownership | undefined): boolean {
+/** A failure stops the rest of its group, so only removals that depend on each other share one. */
+function independentGroups(removals: readonly Change[]): Change[][] {
+  return RESOURCE_TYPES.toReversed().flatMap((type) => {
+    const changes = removals.filter((change) => change.type === type);
+    return ORDERED_TYPES.includes(type) ? [changes] : changes.map((change) => [change]);
+  });
+}
+
+function mayRemove({ entries, objectionTo }: Run, change: Change, record: Ownership | undefined): boolean {
   if (change.declared || !record) return false;
   if (change.action === "forget") return true;
   const entry = entries.get(record.document ?? "");
   // The part of the document that has failed may be the replacement of this one.
   if (entry && !isActive(entry)) return change.type === "acl" && change.name.startsWith("allow");
   if (REVOKED_TYPES.includes(change.type)) return true;
+  // The name may have been granted to another owner since the consent was recorded.
+  if (namesUsedBy({ ...record, fields: {} }).some(objectionTo)) return false;
   if (!entry) return record.allowsDeletion === true;
   if (entry.allowsDeletion) return true;
   entry.warnings.push(`${keyOf(change)} is no longer declared, and is kept`);
@@ -164,7 +177,9 @@ function mayRemove({ entries }: Run, change: Change, record: Ownership | undefin
 }
 
 async function execute({ connection, warn, onChange }: Run, plan: Plan, failures: Failures): Promise<void> {
-  await checkChanges(plan, connection, ["data-loss", "key-remap"], failures);
+  // The check of ACLs keeps a command from locking itself out. That cannot happen to a super user, and would block revocations.
+  const changes = plan.changes.filter(({ type }) => type !== "acl");
+  await checkChanges({ ...plan, changes }, connection, ["data-loss", "key-remap"], failures);
   const onDone = (change: Change) => isDrift(change) && onChange(`${change.action}d ${keyOf(change)}`);
   await executeChanges(plan, connection, { warn, failures, onDone }).catch((error: unknown) => {
     if (!(error instanceof ApplyError)) throw error;

@@ -9,7 +9,7 @@ export interface UsedName {
 }
 
 /** The principal of an ACL is not among them, so the owner of a topic can share it with any user. */
-export function namesUsedBy({ type, name, fields, needs = [] }: Resource): UsedName[] {
+export function namesUsedBy({ type, name, fields, needs = [] }: Omit<Resource, "at">): UsedName[] {
   switch (type) {
     case "queue":
     case "group": {
