@@ -11,3 +11,11 @@ it("writes properties from which a client reads the exact password", async () =>
     sasl: { username: "shop", ...credential },
   });
 });
+
+it("replaces all credentials of a user whose type has changed", () => {
+  const common = { user: "shop", bootstrap: "kafka:9092", trusted: "ca" };
+  const scram = clientSecretOf({ ...common, credential: { mechanism: "SCRAM-SHA-512", password: "secret" } });
+  const tls = clientSecretOf({ ...common, credential: { certificate: "certificate", key: "key" } });
+  expect({ ...scram, ...tls }).toEqual(tls);
+  expect({ ...tls, ...scram }).toEqual(scram);
+});

@@ -6,8 +6,18 @@ export interface ClientAccess {
   readonly credential: { mechanism: string; password: string } | { certificate: string; key: string };
 }
 
+/** A user whose type has changed must not keep its former credentials. */
+const WITHOUT_CREDENTIALS = Object.fromEntries(
+  ["sasl.mechanism", "sasl.jaas.config", "username", "password", "user.crt", "user.key"].map((key) => [key, undefined]),
+);
+
 /** The entries of a user's Secret. Those that Strimzi also writes have its names. `client.properties` needs no other file. */
-export function clientSecretOf({ user, bootstrap, trusted, credential }: ClientAccess): Record<string, string> {
+export function clientSecretOf({
+  user,
+  bootstrap,
+  trusted,
+  credential,
+}: ClientAccess): Record<string, string | undefined> {
   const isScram = "password" in credential;
   const quoted = (text: string) => `"${escaped(text).replaceAll('"', '\\"')}"`;
   const settings = {
@@ -29,6 +39,7 @@ export function clientSecretOf({ user, bootstrap, trusted, credential }: ClientA
   };
   const lines = Object.entries({ ...settings, ...stores }).map(([key, value]) => `${key}=${inAscii(escaped(value))}\n`);
   return {
+    ...WITHOUT_CREDENTIALS,
     ...settings,
     ...(isScram
       ? { username: user, password: credential.password }

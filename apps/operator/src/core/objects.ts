@@ -6,6 +6,9 @@ export const GROUP = "moldau.dev";
 /** Lists the consents that a resource gives. */
 export const ALLOW = `${GROUP}/allow`;
 
+/** The label that names the release of a resource. */
+export const CLUSTER_LABEL = "strimzi.io/cluster";
+
 type Texts = Readonly<Record<string, string>>;
 
 export interface Reference {

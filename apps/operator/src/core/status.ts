@@ -1,7 +1,21 @@
 import type { DocumentOutcome } from "@moldau/apply";
-import { type Condition, conditionOf, type CustomResource } from "./objects";
+import { CLUSTER_LABEL, type Condition, conditionOf, type CustomResource } from "./objects";
 
 const MESSAGE_LENGTH_MAX = 2_000;
+
+const UNLABELLED: DocumentOutcome = {
+  isPaused: false,
+  allowsDeletion: false,
+  problems: [`no cluster is selected; add the label ${CLUSTER_LABEL} with the name of the Helm release`],
+  warnings: [],
+};
+
+/** The status of a resource that does not name this release. Another operator may manage it, so an existing status stays. */
+export function foreignStatus(resource: CustomResource, now: string): CustomResource["status"] {
+  return resource.status || resource.metadata.labels?.[CLUSTER_LABEL]
+    ? undefined
+    : changedStatus(resource, UNLABELLED, now);
+}
 
 /** The status to write, or undefined if the resource has it. Argo CD's health checks for Strimzi read these conditions. */
 export function changedStatus(

@@ -2,13 +2,17 @@ import type { KubeObject, Secret } from "../core/objects";
 import { coreKind, type KubernetesApi } from "./api";
 
 export type SecretApi = Pick<KubernetesApi, "get" | "save">;
+type Entries = Readonly<Record<string, string | undefined>>;
 
 /** A Secret as it was read, which need not exist. */
 export interface OpenSecret {
   readonly object: Secret | undefined;
-  readonly entries: Readonly<Record<string, string | undefined>>;
-  /** Sets these entries and keeps the others. It writes nothing, and returns false, if the Secret has them. */
-  write(entries: Readonly<Record<string, string>>, owner?: KubeObject): Promise<boolean>;
+  readonly entries: Entries;
+  /**
+   * Sets these entries, removes the undefined ones, and keeps the others. It writes nothing, and returns false, if
+   * that changes nothing.
+   */
+  write(entries: Entries, owner?: KubeObject): Promise<boolean>;
 }
 
 export async function openSecret(api: SecretApi, metadata: { name: string; namespace: string }): Promise<OpenSecret> {
@@ -36,8 +40,8 @@ function ownerReferenceOf({ apiVersion, kind, metadata: { name, uid } }: KubeObj
   return { apiVersion, kind, name, uid };
 }
 
-function recoded(entries: Readonly<Record<string, string>>, { from, to }: Record<"from" | "to", BufferEncoding>) {
+function recoded(entries: Entries, { from, to }: Record<"from" | "to", BufferEncoding>) {
   return Object.fromEntries(
-    Object.entries(entries).map(([key, value]) => [key, Buffer.from(value, from).toString(to)]),
+    Object.entries(entries).map(([key, value]) => [key, value && Buffer.from(value, from).toString(to)]),
   );
 }

@@ -2,9 +2,9 @@
 import { applyDocuments, type LiveDocument, RESOURCE_KINDS } from "@moldau/apply";
 import { clientOptionsOf } from "../cluster-access";
 import { objectionTo } from "../core/grants";
-import { ALLOW, type CustomResource, GROUP, isTerminating } from "../core/objects";
+import { ALLOW, CLUSTER_LABEL, type CustomResource, GROUP, isTerminating } from "../core/objects";
 import type { Grant } from "../core/release";
-import { changedStatus } from "../core/status";
+import { changedStatus, foreignStatus } from "../core/status";
 import { ApiError, coreKind, unlessStatus } from "../kubernetes/api";
 import type { Context, Loop } from "./loop";
 import { provideCredentials } from "./user-secrets";
@@ -39,10 +39,12 @@ export function resourceLoop(context: Context, namespace: string, grant: Grant):
         fingerprints,
       });
       for (const [index, resource] of resources.entries()) {
-        const status = changedStatus(resource, outcomes[index]!, new Date().toISOString());
+        const now = new Date().toISOString();
+        const status = documents[index]!.isForeign
+          ? foreignStatus(resource, now)
+          : changedStatus(resource, outcomes[index]!, now);
         // The resource may have been deleted or recreated in the meantime.
-        if (status && !documents[index]!.isForeign)
-          await api.patch(resource, { status }).catch(unlessStatus(404, 409, 422));
+        if (status) await api.patch(resource, { status }).catch(unlessStatus(404, 409, 422));
       }
       applied = { version, atMs: performance.now() };
       if (problems.length > 0) throw new Error(problems.join("; "));
@@ -55,7 +57,7 @@ function documentOf(context: Context, resource: CustomResource): LiveDocument {
   const { name, labels = {}, annotations = {} } = resource.metadata;
   return {
     manifest: { kind, metadata: { name, annotations }, spec },
-    isForeign: labels["strimzi.io/cluster"] !== context.settings.name,
+    isForeign: labels[CLUSTER_LABEL] !== context.settings.name,
     consents: annotations[ALLOW]?.match(/[^\s,]+/g) ?? [],
     provideCredentials: (authentication) => provideCredentials(context, resource, authentication),
   };
