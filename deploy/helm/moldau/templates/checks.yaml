@@ -47,7 +47,7 @@
 {{- fail "tieredStorage.encryptionSecret is not set, so a restore would lack all users. Run: kubectl create secret generic NAME --from-literal=key=$(openssl rand -hex 32)" }}
 {{- end }}
 {{- end }}
-{{- if and $external.pool (not (hasKey .Values.gatewayPools $external.pool)) }}
+{{- if and $external.pool (not (hasKey (.Values.gatewayPools | default dict) $external.pool)) }}
 {{- fail "external.pool is not one of gatewayPools" }}
 {{- end }}
 {{- $sets := dict }}{{ include "moldau.findSets" (list $ $sets) }}

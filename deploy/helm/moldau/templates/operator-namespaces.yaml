@@ -17,7 +17,8 @@ metadata: { name: {{ $name }} }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }} }
 subjects: {{ toJson $subjects }}
 
-{{- $canLookUp := lookup "v1" "Namespace" "" "default" }}
+{{- /* Even an empty list is an object, and the installer needs no permission outside the namespace for it. */}}
+{{- $canLookUp := lookup "v1" "ConfigMap" .Release.Namespace "" }}
 {{- range $namespace, $_ := $operator.namespaces }}
 {{- /* A team that deletes its namespace must not block the upgrades of the cluster. */}}
 {{- if or (not $canLookUp) (eq $namespace $.Release.Namespace) (eq (lookup "v1" "Namespace" "" $namespace | dig "status" "phase" "") "Active") }}
