@@ -45,7 +45,7 @@ async function play(scene: Scene): Promise<void> {
     if (random.chance(0.2)) await workload.deleteRecords(random);
     await runIncident(scene, incident);
     await scene.expectReady(world.brokers);
-    if (scene.withLosses.has("events")) await scene.expectReads("events");
+    if (scene.withLosses.has("events")) await scene.expectReadsBesideLoss("events");
     await acceptLosses(scene, true);
     await scene.expectReady();
     if (incident.leaving !== undefined) await decommission(scene, incident.leaving);

@@ -179,6 +179,24 @@ export class Scene {
     });
   }
 
+  /**
+   * No follower passes a loss until it is accepted, and below `min.insync.replicas` the high watermark does not advance (KIP-966).
+   * The later records may then be unavailable, if the leader reports the loss.
+   */
+  async expectReadsBesideLoss(topic: Topic): Promise<void> {
+    const { workload, plan } = this;
+    await this.until("stays-offline", async () => {
+      if (await workload.read(topic)) return false;
+      const { lastError } = workload;
+      const { isr, leader } = this.partitionOf(topic);
+      const isWaiting = lastError === "OFFSET_NOT_AVAILABLE" && leader >= 0 && isr.length < plan.minIsr;
+      return (
+        !(isWaiting && (await workload.damageStates(leader))?.includes("lost")) &&
+        `${topic} cannot be read: ${lastError}`
+      );
+    });
+  }
+
   async expectWrites(topic: Topic): Promise<void> {
     const { workload } = this;
     await this.until(

@@ -56,13 +56,16 @@ export class Workload {
 
   /** Whether a broker reports damage that it may still repair, or does not respond. */
   async isRepairing(nodeId: number): Promise<boolean> {
+    return (await this.damageStates(nodeId))?.some((state) => state === "repairing" || state === "waiting") ?? true;
+  }
+
+  async damageStates(nodeId: number): Promise<(string | undefined)[] | undefined> {
     const { client } = this;
     const reply = await client.peers
       .broker(nodeId)
       .describeLogDirs({ topicIds: [] }, client.call(TIMEOUT_MS))
       .catch(() => undefined);
-    const states = reply?.dirs.flatMap(({ replicas }) => replicas.map(({ damageState }) => damageState));
-    return states?.some((state) => state === "repairing" || state === "waiting") ?? true;
+    return reply?.dirs.flatMap(({ replicas }) => replicas.map(({ damageState }) => damageState));
   }
 
   /** Writes to each topic up to `count` times, until a write fails. */
