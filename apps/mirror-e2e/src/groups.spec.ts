@@ -159,6 +159,9 @@ test.each(["classic", "consumer"] as const)("moves a %s group when it is empty, 
   const third = consume(source, name, { groupProtocol });
   await until(() => third.isAssigned && !second.isAssigned);
   await untilState(name, "following");
+  expect((await target.status(name)).notes.find(({ affectsData }) => affectsData)?.message).toContain(
+    "members in both clusters",
+  );
   await append(name, 1);
   await until(() => third.offsets.length > 0);
   await second.stop();

@@ -46,7 +46,7 @@ async function expectWaiting({ cluster }: Site): Promise<void> {
   await target.untilCopied(name, source);
 }
 
-test("a default mirror has the connectors and queries, which wait", async () => {
+test("a standby has the connectors and queries, which wait", async () => {
   appendFileSync(file, "a\n");
   await source.cluster.createTopics({ lines: {} });
   const config = {
@@ -64,10 +64,10 @@ test("a default mirror has the connectors and queries, which wait", async () => 
 
   const wanted = { name, source: { bootstrap: [...source.cluster.bootstrap] } };
   await eventually(async () => {
-    const { preview } = await target.admin.mirror({ action: "preview", ...wanted, options: { topics: ["*"] } });
-    expect(JSON.stringify(preview!.notes)).toMatch(/connectors reader .* stay behind/);
+    const { preview } = await target.admin.mirror({ action: "preview", ...wanted });
+    expect(JSON.stringify(preview!.notes)).toMatch(/connectors reader .* stay behind.*--standby/);
   });
-  for (let i = 0; i < 2; i++) await target.admin.mirror({ action: "create", ...wanted });
+  for (let i = 0; i < 2; i++) await target.admin.mirror({ action: "create", ...wanted, isStandby: true });
   await expectWaiting(target);
   expect((await target.promote(name)).promotion!.reasons.join()).toContain("still runs reader at the source");
 });
@@ -110,4 +110,10 @@ test("a failover stops those whose output is behind their offsets", async () => 
   await eventually(async () =>
     expect(await (await fetch(`${target.cluster.connectUrl}/connectors/reader/status`)).text()).toContain("STOPPED"),
   );
+});
+
+test("the failback from a standby includes them", async () => {
+  const wanted = { name, source: { bootstrap: [...target.cluster.bootstrap] }, isFailback: true };
+  const { mirrors } = await source.admin.mirror({ action: "create", ...wanted });
+  expect(mirrors[0]!.options).toMatchObject({ topics: ["*", "_moldau-*"], excludedTopics: [], deletedTopics: "keep" });
 });

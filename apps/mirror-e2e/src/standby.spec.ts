@@ -91,6 +91,14 @@ test("each rehearsal ends with the same topics, in all replicas, and saves what 
   expect((await target.status("drill")).topics).toHaveLength(4);
 });
 
+test("records that were deleted in a rehearsal are copied again", async () => {
+  await mirrored("trimmed");
+  await target.failOver("trimmed");
+  await target.admin.deleteRecords([{ topic: "trimmed", partition: 0, beforeOffset: 1 }]);
+  await target.admin.mirror({ action: "standby", name: "trimmed" });
+  await expectRecords(target, "trimmed", ["0:first"]);
+});
+
 test("skips the purged records of a repartition topic, with the marker of an open transaction", async () => {
   const topic = "purge-repartition";
   await source.admin.createTopic({ name: topic, partitions: 1, configs: { "retention.ms": "-1" } });
@@ -124,6 +132,8 @@ test("a cut-over creates topics at the source, and promotes some while the other
   await target.admin.mirror({ action: "cutover", name: "team" });
   await eventually(() => send(target, "team-b", "forwarded"));
   await target.admin.createTopic({ name: "team-new", partitions: 1 });
+  await until(async () => (await target.joinStreamsGroup("team", "team", ["team-changelog"])) === KafkaError.NONE);
+  expect(await source.read("team-changelog")).toEqual([]);
   for (const topic of ["team-new", "team-automatic"]) {
     await send(target, topic, "new");
     expect(await source.read(topic)).toEqual(["0:new"]);
@@ -139,7 +149,7 @@ test("a cut-over creates topics at the source, and promotes some while the other
   expect(await source.read("team-new")).toEqual(["0:new", "1:forwarded"]);
 });
 
-test("a queue moves without repeating the jobs after a delayed one, and its dead letters reach the source", async () => {
+test("a queue moves and goes back without repeating the jobs after a delayed one, and its dead letters reach the source", async () => {
   const queue = await source.admin.createQueue({ name: "jobs", partitions: 1 });
   await using producer = createProducer(source.cluster.client);
   await producer.send({ topic: "jobs", value: "tomorrow", delayMs: 86_400_000 });
@@ -151,6 +161,23 @@ test("a queue moves without repeating the jobs after a delayed one, and its dead
   await send(source, "jobs", "bad", "c");
   expect(await workUntil(target, queue, "c")).toEqual(["bad", "c"]);
   for (const site of [source, target]) await expectRecords(site, "dlq.jobs", ["0:bad"]);
+
+  await eventually(async () =>
+    expect(await source.admin.describeShareGroupOffsets(queue.groupId)).toMatchObject([{ lag: 1 }]),
+  );
+  await target.admin.mirror({ action: "cancel-cutover", name: "jobs" });
+  // The paused mirror does not see the worker at the source.
+  await target.admin.mirror({ action: "pause", name: "jobs" });
+  await send(source, "jobs", "d");
+  expect(await workUntil(source, queue, "d")).toEqual(["d"]);
+  await target.admin.mirror({ action: "resume", name: "jobs" });
+  await target.untilStatus("jobs", ({ groups }) => groups[0]?.state === "following");
+  await target.promote("jobs");
+  await send(target, "jobs", "e");
+  expect(await workUntil(target, queue, "e")).toEqual(["e"]);
+  await eventually(async () =>
+    expect(await target.admin.describeShareGroupOffsets(queue.groupId)).toMatchObject([{ lag: 1 }]),
+  );
 });
 
 test("a revoked permission and a removed setting return neither with the mirror nor with a failback", async () => {

@@ -136,10 +136,14 @@ export class Site {
   }
 
   /** Sends the first heartbeat of a streams group's member, and returns its error code. */
-  async joinStreamsGroup(groupId: string, topic: string): Promise<number> {
+  async joinStreamsGroup(groupId: string, topic: string, changelogs: string[] = []): Promise<number> {
     const { nodeId } = await this.#client.requestAny(findCoordinator, { key: groupId });
     const member = { groupId, memberId: "member", processId: "process", rebalanceTimeoutMs: 30_000 };
-    const topology = { subtopologies: [{ subtopologyId: "0", sourceTopics: [topic] }] };
+    const topology = {
+      subtopologies: [
+        { subtopologyId: "0", sourceTopics: [topic], stateChangelogTopics: changelogs.map((name) => ({ name })) },
+      ],
+    };
     const request = { ...member, topology, activeTasks: [], standbyTasks: [], warmupTasks: [] };
     return (await this.#client.request({ nodeId, connection: 1, timeoutMs: 30_000 }, streamsHeartbeat, request))
       .errorCode;
@@ -153,6 +157,8 @@ export class Site {
     for (let offset = await offsetAt("earliest"), end = await offsetAt("latest"); offset < end;) {
       const read = await this.admin.readRecords({ topic, partition: 0, offset }, { bytesMax: 2 ** 20, isolation });
       for (const record of read.records) found.push(`${record.offset}:${Buffer.from(record.value ?? []).toString()}`);
+      // A mirror may have replaced the topic with a shorter one.
+      if (read.nextOffset <= offset) end = Math.min(end, await offsetAt("latest"));
       offset = read.nextOffset;
     }
     return found;

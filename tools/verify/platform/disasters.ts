@@ -82,7 +82,7 @@ export const failover: LifeEvent = {
     const standby = await Cluster.create(shop.machine, "standby", [shop.user]);
 
     await traffic.during(async () => {
-      await standby.moldau("mirror", "create", "site", ...sourceFlags(primary));
+      await standby.moldau("mirror", "create", "site", ...sourceFlags(primary), "--standby");
       await catchUp(standby, "site");
     });
     await shop.stop(CLIENTS, "SIGKILL");

@@ -1,6 +1,6 @@
 import { CliError, examples, fields, plural, printable, type Session, usageError } from "@moldau/admin-kit";
 import type { MirrorPreview, NewMirror } from "@moldau/extensions";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { type MirrorFlags, optionsOf, sourceOf, withMirrorOptions } from "../mirrors/mirror-options";
 import { describeMirror, requestMirror, withMirrorAdmin } from "../mirrors/requests";
 import { namesText, nextStep, notesText, paragraphs, safeTable } from "../mirrors/words";
@@ -8,15 +8,20 @@ import { bytes } from "../terminal/progress";
 
 interface CreateFlags extends MirrorFlags {
   failback?: boolean;
+  standby?: boolean;
   dryRun?: boolean;
 }
 
 export function mirrorCreate(parent: Command, session: Session): void {
   withMirrorOptions(parent.command("create"))
-    .description(
-      "start copying a cluster; by default all groups, ACLs, schemas, connectors, queries, and topics that do not begin with _",
-    )
+    .description("start copying a cluster; by default all groups, ACLs, schemas, and topics that do not begin with _")
     .argument("<name>", "a name for the mirror")
+    .addOption(
+      new Option(
+        "--standby",
+        "also copy connectors and queries, and continue when the source deletes a topic",
+      ).conflicts("topic"),
+    )
     .option("--failback", "follow a Moldau cluster that has taken its topics over from this one")
     .option("--dry-run", "only show what would be copied, what cannot be, and which permissions are missing")
     .addHelpText(
@@ -24,6 +29,7 @@ export function mirrorCreate(parent: Command, session: Session): void {
       examples([
         ["moldau mirror create old --source kafka:9092 --dry-run", "check first"],
         ["moldau mirror create old --source kafka:9093 --source-config kafka.properties", "a secured source"],
+        ["moldau mirror create primary --source primary:9092 --standby", "a whole Moldau cluster"],
         ["moldau mirror create shop --source kafka:9092 --topic 'shop.*' --rate 50MB", "some topics, at 50 MB/s"],
       ]),
     )
@@ -32,7 +38,13 @@ export function mirrorCreate(parent: Command, session: Session): void {
 
 async function create(session: Session, name: string, flags: CreateFlags): Promise<void> {
   const source = await sourceOf(session, flags);
-  const wanted: NewMirror = { name, source, options: optionsOf(flags), isFailback: flags.failback ?? false };
+  const wanted: NewMirror = {
+    name,
+    source,
+    options: optionsOf(flags),
+    isFailback: flags.failback ?? false,
+    isStandby: flags.standby,
+  };
   await withMirrorAdmin(session, async (admin) => {
     // A rejected creation cannot list all problems.
     const { preview } = await admin.mirror({ action: "preview", ...wanted });

@@ -108,13 +108,14 @@ async function promote(session: Session, admin: Admin, name: string, flags: Prom
   const isChosen = (topic: MirroredTopicStatus) => flags.topic === undefined || taken.has(topic.name);
   const owned = await untilOwned(session, admin, { name, isChosen, interrupted });
   if (owned === undefined) return reportInterruption(session, "promotion");
+  const count = owned.topics.filter((topic) => isChosen(topic) && !/\.unmirrored-\d+$/.test(topic.name)).length;
   const pauseMs = owned.promotion?.pauseMs;
   const pause = pauseMs === undefined ? "" : `, and writes were held for ${pauseMs} ms`;
   await session.print({
     data: owned,
     text: () =>
       paragraphs(
-        `promoted ${hasEnded(owned) ? "" : "a part of "}mirror ${name}: this cluster owns ${plural(owned.topics.filter(isChosen).length, "topic")}${pause}`,
+        `promoted ${hasEnded(owned) ? "" : "a part of "}mirror ${name}: this cluster owns ${plural(count, "topic")}${pause}`,
         notesText(owned.notes.filter(({ kind }) => kind === "write")),
         `Next: ${nextStep(owned)}`,
       ),

@@ -69,3 +69,11 @@ it("does not hold up a rolling restart", () => {
   for (const mirror of [stopped, new Error("no response")])
     expect(healthOf(mirror, { scope: "cluster" })[0]).toBe("healthy");
 });
+
+it.each(["mirroring", "failed-over"] as const)(
+  "repeats a note about lost or repeated records in the phase %s",
+  (phase) => {
+    const notes = [{ ...note("warning", "group"), affectsData: true }];
+    expect(healthOf({ phase, notes })).toEqual(["healthy", "warning", "mirror old reports: A note"]);
+  },
+);

@@ -13,7 +13,7 @@ type Finding = [level: "degraded" | "warning", predicate: string];
 
 export function mirrorFindings(mirrors: readonly MirrorStatus[]): HealthFinding[] {
   return mirrors.flatMap((mirror) =>
-    Array.from(hasEnded(mirror) ? afterTakeover(mirror) : whileCopying(mirror), ([level, predicate]) => ({
+    Array.from(findingsOf(mirror), ([level, predicate]) => ({
       check: "mirrors" as const,
       level,
       subject: mirror.name,
@@ -21,6 +21,11 @@ export function mirrorFindings(mirrors: readonly MirrorStatus[]): HealthFinding[
       message: `mirror ${mirror.name} ${predicate}`.replace(/\p{Cc}+/gu, " "),
     })),
   );
+}
+
+function* findingsOf(mirror: MirrorStatus): Generator<Finding> {
+  yield* hasEnded(mirror) ? afterTakeover(mirror) : whileCopying(mirror);
+  for (const note of mirror.notes) if (note.affectsData) yield ["warning", `reports: ${quoted([note])}`];
 }
 
 /** The source may be gone by now, so only its writes matter. */

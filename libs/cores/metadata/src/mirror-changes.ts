@@ -73,6 +73,8 @@ export interface GroupTransition {
   /** Absent to forget the group. */
   readonly state?: MirroredGroupState | undefined;
   readonly isShareGroup: boolean;
+  /** See `MirroredGroup`. */
+  readonly overlapMs?: number | undefined;
 }
 
 export type MirrorChange =

@@ -74,6 +74,8 @@ export interface MirroredTopic {
   readonly state: MirroredTopicState;
   /** From `sealing` on: identifies the control records that end the mirror in the partitions. */
   readonly sealId?: number;
+  /** `partitionChangesOf` the topic at its takeover. */
+  readonly partitionChanges?: number;
   /** Set if the topic receives the records that a failback saves from this local topic. */
   readonly savedFrom?: Uuid;
   /** A time at which the topic had all records of the source, or at which the copy began. */
@@ -94,6 +96,8 @@ export interface MirroredGroup {
   readonly isShareGroup: boolean;
   /** Changes with each transition, so that a delayed one is rejected. */
   readonly version: number;
+  /** Of `following`: when the source took the group back while it had members in both clusters. */
+  readonly overlapMs?: number | undefined;
 }
 
 /** Whether the source still owns the mirror's topics. */
@@ -114,6 +118,11 @@ export function isPromoted({ promotion }: Mirror, topic: string): boolean {
 /** The promotion of some topics does not hold the writes to the others. */
 export function phaseOfTopic(mirror: Mirror, topic: string): MirrorPhase {
   return mirror.phase === "draining" && !isPromoted(mirror, topic) ? mirror.promotion!.from : mirror.phase;
+}
+
+/** Rises with each change of a leader, of the replicas or of an ISR. */
+export function partitionChangesOf({ partitions }: TopicImage): number {
+  return partitions.reduce((sum, { partitionEpoch }) => sum + partitionEpoch, 0);
 }
 
 /** Whether the topic rejects local writes. */

@@ -44,7 +44,7 @@ function normalized(
     ];
     if (firstOffset > lastOffset) continue;
     const { deliveryState, deliveryCount, notBeforeMs, isScheduled, interruptions, failure } = range;
-    const state = isFinished(range)
+    const state = isFinishedJob(range)
       ? { deliveryState: ACKNOWLEDGED, deliveryCount: 1 }
       : { deliveryState, deliveryCount, notBeforeMs, isScheduled, interruptions, failure };
     const continues = result.at(-1)?.lastOffset === firstOffset - 1 && JSON.stringify(state) === lastState;
@@ -54,13 +54,13 @@ function normalized(
   return result;
 }
 
-function isFinished({ deliveryState }: JobRange): boolean {
+export function isFinishedJob({ deliveryState }: JobRange): boolean {
   return deliveryState === ACKNOWLEDGED || deliveryState === ARCHIVED;
 }
 
 /** A delivery count has 15 bits. */
 function progressOf(range: JobRange): number {
-  return isFinished(range) ? Infinity : range.deliveryCount + (range.deliveryState === ARCHIVING ? 2 ** 15 : 0);
+  return isFinishedJob(range) ? Infinity : range.deliveryCount + (range.deliveryState === ARCHIVING ? 2 ** 15 : 0);
 }
 
 function isAhead({ present, wanted }: Record<"present" | "wanted", readonly JobRange[]>): boolean {

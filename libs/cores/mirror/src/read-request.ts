@@ -81,7 +81,7 @@ const options = optional(
     bytesPerSecondMax: optional(nullable(integer(1, Number.MAX_SAFE_INTEGER))),
   }),
 );
-const newMirror = { name, source, options, isFailback: flag };
+const newMirror = { name, source, options, isFailback: flag, isStandby: flag };
 
 const ACTIONS: Readonly<Record<MirrorRequest["action"], Fields>> = {
   describe: { name: optional(name), includesPartitions: flag },

@@ -170,6 +170,27 @@ export function withLogStart(manifest: Manifest, offset: number, ofPage: readonl
   };
 }
 
+/**
+ * Drops the segments that have records from `offset` on, so the result may end before it.
+ * @param around the segments of the page that contains `offset`, or else the manifest's own
+ */
+export function truncated(manifest: Manifest, offset: number, around: readonly RemoteSegment[]): Manifest {
+  if (offset >= manifest.endOffset) return manifest;
+  const isKept = ({ endOffset }: Extent) => endOffset > manifest.logStartOffset && endOffset <= offset;
+  const [pages, segments] = [manifest.pages.filter(isKept), around.filter(isKept)];
+  const endOffset = (segments.at(-1) ?? pages.at(-1))?.endOffset;
+  if (endOffset === undefined) return { ...emptied(manifest, manifest.logStartOffset), cleanOffset: 0 };
+  return {
+    ...manifest,
+    revision: manifest.revision + 1,
+    endOffset,
+    cleanOffset: Math.min(manifest.cleanOffset, endOffset),
+    epochs: manifest.epochs.filter(({ startOffset }) => startOffset < endOffset),
+    pages,
+    segments,
+  };
+}
+
 function referenceTo(name: string, segments: readonly RemoteSegment[]): PageReference {
   assert(segments.length > 0, `page ${name} has no segments`);
   return {

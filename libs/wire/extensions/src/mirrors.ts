@@ -44,6 +44,8 @@ export interface NewMirror {
   options?: Partial<MirrorOptions>;
   /** The source has taken its topics over from this cluster, which now follows it. */
   isFailback?: boolean;
+  /** Changes the defaults of `options`: connectors and queries are copied too, and deleted topics are kept. */
+  isStandby?: boolean;
 }
 
 export type MirrorRequest =
@@ -86,6 +88,8 @@ export interface MirrorNote {
   /** The name of the topic, group or user; empty if there is none. */
   subject: string;
   message: string;
+  /** Records may have been lost or processed twice. The health check repeats such a note. */
+  affectsData?: boolean;
 }
 
 export interface MirrorPreview {

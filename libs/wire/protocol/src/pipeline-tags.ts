@@ -8,6 +8,8 @@ export const SERVICE_REPORT_TAG = 77_021;
 
 /** A `MirrorRequest` in a request, and a `MirrorResponse` in its response. */
 export const MIRROR_TAG = 77_022;
+/** StreamsGroupHeartbeat from a gateway in a cut-over: `true`, and the missing topics, which the gateway then creates. */
+export const MISSING_TOPICS_TAG = 77_023;
 /** A `WorkloadChange` and `true`, or `{ action: "describe" }` and a `WorkloadsDescription`. */
 export const WORKLOADS_TAG = 77_070;
 

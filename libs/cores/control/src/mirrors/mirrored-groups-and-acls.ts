@@ -20,10 +20,10 @@ export function changeGroups(
   transitions: readonly GroupTransition[],
 ): MirrorOutcome {
   const records: MetadataRecord[] = [];
-  for (const { groupId, version, state, isShareGroup } of transitions) {
+  for (const { groupId, version, state, isShareGroup, overlapMs } of transitions) {
     const current = mirroredGroupOf(image, groupId).find(({ mirror }) => mirror === name);
     if (current?.version !== version) return outdated;
-    const next = state && { mirror: name, state, isShareGroup, version: (version ?? 0) + 1 };
+    const next = state && { mirror: name, state, isShareGroup, overlapMs, version: (version ?? 0) + 1 };
     records.push(mirroredGroupRecord({ name, groupId }, next));
   }
   return records;

@@ -26,6 +26,7 @@ import {
   mirrorStopOf,
   mirrorStopRecord,
   type MirrorTopicChange,
+  partitionChangesOf,
   record,
   type SourceTopic,
   type TopicImage,
@@ -59,14 +60,14 @@ function topicOf(image: MetadataImage, mirror: Mirror, topicId: Uuid): TopicOfMi
 
 export function sealRecords(context: MirrorContext, found: TopicOfMirror): MetadataRecord[] {
   const sealId = 1 + Math.floor(context.random.next() * (2 ** 31 - 2));
-  return stateRecords(context, found, { state: "sealing", sealId });
+  return stateRecords(context, found, { state: "sealing", sealId, partitionChanges: partitionChangesOf(found.topic) });
 }
 
 /** When `saving` ends, the leaders of truncated partitions need new epochs, and a later failback needs a new saved topic. */
 function stateRecords(
   { image }: MirrorContext,
   { topic, mirrored }: TopicOfMirror,
-  next: Pick<MirroredTopic, "state" | "sealId">,
+  next: Pick<MirroredTopic, "state" | "sealId" | "partitionChanges">,
 ): MetadataRecord[] {
   const { truncationOffsets = [], isReturning: _isReturning, frozenMs: _frozenMs, ...kept } = mirrored;
   const others = mirrored.state === "saving" ? topicsOfMirror(image, mirrored.mirror) : [];

@@ -7,6 +7,7 @@ import {
   parseObjectName,
   relationTo,
   type RemoteSegment,
+  truncated,
   withLogStart,
 } from "@moldau/tiering";
 import { isPruned, type LedPartition, localLogOf, raiseLocalStart } from "./led-partition";
@@ -67,6 +68,20 @@ export class Expiry {
     const { before, after } = await this.#repairs.around(commit);
     if (after !== before) this.#dropped.push({ manifest: before, startOffset });
     await raiseLocalStart(this.#led, startOffset);
+  }
+
+  /** Removes the segments with records from `offset` on, and all tails. A rebuild would adopt objects that stayed. */
+  async truncate(offset: number): Promise<Manifest> {
+    const { writer, segments, objects } = this.#led;
+    const { after } = await writer.commit(async (current) =>
+      truncated(current, offset, await segments.around(current, offset)),
+    );
+    const referenced = new Set(this.#pageKeysBelow(after, Infinity));
+    const isRemoved = (key: string) =>
+      isOrphan(key, { claimNumber: after.claim.number, referenced }) &&
+      (after.endOffset === after.logStartOffset || (parseObjectName(key)?.baseOffset ?? Infinity) >= after.endOffset);
+    await objects.delete((await objects.list()).map(({ key }) => key).filter(isRemoved));
+    return after;
   }
 
   /**

@@ -236,6 +236,11 @@ export class LeaderTask {
     }
   }
 
+  /** For a task that runs no rounds. Its claim fences the uploads of earlier tasks. */
+  truncate(offset: number): Promise<Manifest> {
+    return this.#expiry.truncate(offset);
+  }
+
   async #round(): Promise<void> {
     const requests = [...this.#uploadRequests.values()].filter(({ isRunning }) => isRunning);
     if (requests.length > 0) this.#sweepDueMs = 0;

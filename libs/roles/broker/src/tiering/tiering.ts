@@ -5,12 +5,20 @@ import {
   isActive,
   isRetainedTopic,
   LeaderRecoveryState,
+  mirroredTopicOf,
   type PartitionImage,
   SHARE_GROUP_STATE_TOPIC,
   TRANSACTION_STATE_TOPIC,
 } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
-import { bucketPartitionOf, remoteSizeOf, segmentCountOf, uploadDelayOf, uploadLagOf } from "@moldau/tiering";
+import {
+  bucketPartitionOf,
+  type Manifest,
+  remoteSizeOf,
+  segmentCountOf,
+  uploadDelayOf,
+  uploadLagOf,
+} from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import type { Partitions } from "../partitions/partitions";
 import { readOwner } from "./bucket-owner";
@@ -197,6 +205,7 @@ export class Tiering {
     const isCopy = this.#hasCopiedDisks && !hosted.isNew && !this.#current.has(hosted);
     const mayBeSnapshot = isCopy || (this.#wasKilled && !this.#current.has(hosted));
     if (mode === undefined || this.#abort.signal.aborted) return true;
+    if (this.#awaitsTruncation(hosted)) return false;
     // No other broker can have led the partition in between.
     const continuesToLead = hosted.replica.isLeader && hosted.replica.leaderEpoch >= leaderEpoch - 1;
     const usesBucket = mode !== "disabled" && bucketClaimOf(this.#context.observer.image) !== undefined;
@@ -268,6 +277,38 @@ export class Tiering {
     if (!isRestarted) await hosted.restartAt(leaderStartOffset, []);
   }
 
+  /**
+   * Prepares the truncation of committed records by a mirror: the leader removes them from the bucket. If that leaves a gap
+   * before the local log, the log restarts at the bucket's end. Returns false if the log cannot end at or before `offset`.
+   * Call this only within `step`, on the leader first. Rejects if the store fails.
+   */
+  async prepareTruncation(hosted: HostedPartition, offset: number): Promise<boolean> {
+    const mode = this.#modeOf(hosted);
+    const image = this.#context.observer.image.partition(hosted.topicId, hosted.partition);
+    if (mode === undefined || image === undefined) return true;
+    const { store, signal } = this.#shared;
+    const isLeader = image.leader === this.#context.nodeId;
+    void this.#end(hosted);
+    let manifest: Manifest | undefined;
+    try {
+      manifest = isLeader
+        ? await new LeaderTask(this.#shared, { hosted, mode, leaderEpoch: image.leaderEpoch }).truncate(offset)
+        : (await new PartitionObjects(store, bucketPartitionOf(hosted), signal).manifest())?.manifest;
+    } catch (error) {
+      this.#shared.report(error, { doing: "truncate a log in remote storage", partition: hosted.name });
+      throw error;
+    }
+    if (manifest === undefined || manifest.endOffset > offset) return false;
+    const { endOffset } = manifest;
+    this.#uploadedEnds.set(hosted, endOffset);
+    if (mode === "copy" || hosted.log.logStartOffset <= endOffset) return true;
+    // A follower must end where its leader does.
+    if (!isLeader && endOffset < offset) return false;
+    if (endOffset > 0) return this.#restartAtRemoteEnd(hosted, endOffset);
+    await hosted.restartAt(0, []);
+    return true;
+  }
+
   /** Lets an empty follower skip all uploaded records, if the broker is configured so. Source: KIP-1023. */
   noteFollowing(hosted: HostedPartition): void {
     const isEmpty = () => hosted.log.logEndOffset === 0 && !hosted.replica.isLeader;
@@ -319,8 +360,15 @@ export class Tiering {
     return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
 
+  /** The log and the bucket may disagree until the next leader epoch, which the end of the truncation begins. */
+  #awaitsTruncation({ topicId, partition }: HostedPartition): boolean {
+    return (mirroredTopicOf(this.#context.observer.image, topicId)?.truncationOffsets?.[partition] ?? -1) >= 0;
+  }
+
   #isUploaded(hosted: HostedPartition): boolean {
-    return this.#modeOf(hosted) !== undefined && !hosted.settings.tier.isCopyDisabled;
+    return (
+      this.#modeOf(hosted) !== undefined && !hosted.settings.tier.isCopyDisabled && !this.#awaitsTruncation(hosted)
+    );
   }
 
   /** Ends the partition's task, and returns one for its last upload if it needs that. */
@@ -392,6 +440,7 @@ export class Tiering {
   }
 }
 
-function onlyStorageErrors(error: unknown): void {
+/** Rethrows the errors that are not failures of the store. */
+export function onlyStorageErrors(error: unknown): void {
   if (error instanceof StorageError || error instanceof InvariantError) throw error;
 }

@@ -5,8 +5,13 @@
 import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base";
 import { shortenText, StatusCode, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
-import { readStreamsGroupHeartbeatRequest, writeStreamsGroupHeartbeatResponse } from "@moldau/protocol";
-import { createStreamsTopics } from "../groups/create-streams-topics";
+import {
+  jsonTag,
+  MISSING_TOPICS_TAG,
+  readStreamsGroupHeartbeatRequest,
+  writeStreamsGroupHeartbeatResponse,
+} from "@moldau/protocol";
+import { creatableTopicOf, createStreamsTopics } from "../groups/create-streams-topics";
 import {
   type ApiHandler,
   callerOf,
@@ -42,7 +47,13 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   const answer = await context.shards.ask(body.groupId, "streamsHeartbeat", { caller: callerOf(call), body }, signal);
   if ("refused" in answer) return reject(answer.refused, answer.message);
   const { missingTopics = [], ...response } = answer.reply;
-  const failure = missingTopics.length === 0 ? undefined : await createStreamsTopics(call, context, missingTopics);
+  const wanted = missingTopics.map(creatableTopicOf);
+  if (wanted.length > 0 && body.unknownTags?.some(({ tag }) => tag === MISSING_TOPICS_TAG))
+    return encode(call, writeStreamsGroupHeartbeatResponse, {
+      unknownTags: [jsonTag(MISSING_TOPICS_TAG, wanted)],
+      ...response,
+    });
+  const failure = missingTopics.length === 0 ? undefined : await createStreamsTopics(call, context, wanted);
   const status = response.status.map((each) =>
     failure !== undefined && each.statusCode === StatusCode.MISSING_INTERNAL_TOPICS
       ? { ...each, statusDetail: shortenText(`${each.statusDetail}; ${failure}`) }

@@ -1,7 +1,14 @@
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
 import type { InternalTopic } from "@moldau/groups";
-import { ApiKey, readCreateTopicsResponse, Reader, writeCreateTopicsRequest, Writer } from "@moldau/protocol";
+import {
+  ApiKey,
+  type CreateTopicsRequest,
+  readCreateTopicsResponse,
+  Reader,
+  writeCreateTopicsRequest,
+  Writer,
+} from "@moldau/protocol";
 import { type Peers, PeerUnavailable } from "@moldau/rpc";
 
 const CREATE_TOPICS_VERSION = 7;
@@ -9,6 +16,21 @@ const CREATE_TOPICS_VERSION = 7;
 const TIMEOUT_MS = 5_000;
 const FAILURES_NAMED_MAX = 3;
 const NO_CONTROLLER = "Creation failed: the controller is not available.";
+
+export function creatableTopicOf({
+  name,
+  partitions,
+  replicationFactor,
+  topicConfigs,
+}: InternalTopic): CreateTopicsRequest["topics"][number] {
+  return {
+    name,
+    numPartitions: partitions,
+    replicationFactor: replicationFactor === 0 ? -1 : replicationFactor,
+    assignments: [],
+    configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
+  };
+}
 
 /**
  * Creates the internal topics of a streams group on behalf of the client that sent `call`, so that its ACLs and its
@@ -18,15 +40,9 @@ const NO_CONTROLLER = "Creation failed: the controller is not available.";
 export async function createStreamsTopics(
   call: KafkaCall,
   { peers, nodeId }: { peers: Peers; nodeId: number },
-  wanted: readonly InternalTopic[],
+  topics: CreateTopicsRequest["topics"],
 ): Promise<string | undefined> {
   const writer = new Writer();
-  const topics = wanted.map(({ name, partitions, replicationFactor, topicConfigs }) => ({
-    name,
-    numPartitions: partitions,
-    replicationFactor: replicationFactor === 0 ? -1 : replicationFactor,
-    configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
-  }));
   writeCreateTopicsRequest(writer, { topics, timeoutMs: TIMEOUT_MS }, CREATE_TOPICS_VERSION);
   const request = { ...call, apiKey: ApiKey.CreateTopics, apiVersion: CREATE_TOPICS_VERSION, body: writer.toBytes() };
   try {

@@ -20,6 +20,7 @@ import {
 import { AclOperation } from "@moldau/security";
 import type { Handler } from "../gateway";
 import { admitHeartbeat, ifAdmitted } from "../mirrors/mirrored-groups";
+import { streamsHeartbeatInCutover } from "../mirrors/streams-topics";
 import { GROUP } from "../requests/authorization";
 import { decode, encodeResponse } from "../requests/call";
 import { relayToOwner } from "../routing/forward";
@@ -32,7 +33,12 @@ export const streamsGroupHeartbeat: Handler = (call, gateway) => {
   const request = decode(call, readStreamsGroupHeartbeatRequest);
   const reject = (errorCode: number) =>
     encodeResponse(call, writeStreamsGroupHeartbeatResponse, { errorCode, status: [] });
-  const relay = () => relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: request.groupId }, reject);
+  const relay = () =>
+    gateway.mirrors.areForwarding
+      ? streamsHeartbeatInCutover(call, gateway, request).then((response) =>
+          encodeResponse(call, writeStreamsGroupHeartbeatResponse, response),
+        )
+      : relayToOwner(call, gateway, { shardTopic: GROUP_METADATA_TOPIC, id: request.groupId }, reject);
   return ifAdmitted(admitHeartbeat(call, gateway, request), relay, reject);
 };
 

@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import {
+  ApiKey,
   type CreateTopicsRequest,
   type CreateTopicsResponse,
   type Draft,
@@ -11,6 +12,8 @@ import {
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
 import { askController, kafkaCall } from "../routing/forward";
+
+const NEWEST_VERSION = 7;
 
 /**
  * CreateTopics during a cut-over, in which the source gets the topics that its mirror selects. The controller validates
@@ -51,10 +54,13 @@ async function decide(
   request: CreateTopicsRequest,
 ): Promise<readonly Draft<CreateTopicsResponse["topics"][number]>[]> {
   // Version 0 cannot validate.
-  const version = Math.max(1, call.version);
+  const version = call.apiKey === ApiKey.CreateTopics ? Math.max(1, call.version) : NEWEST_VERSION;
   const writer = new Writer();
   writeCreateTopicsRequest(writer, request, version);
-  const reply = await askController(call, gateway, request.timeoutMs, kafkaCall(call, writer.toBytes(), version));
+  const reply = await askController(call, gateway, request.timeoutMs, {
+    ...kafkaCall(call, writer.toBytes(), version),
+    apiKey: ApiKey.CreateTopics,
+  });
   if (reply.error !== undefined) return request.topics.map(({ name }) => ({ name, errorCode: reply.error }));
   return readCreateTopicsResponse(new Reader(reply.body), version).topics;
 }

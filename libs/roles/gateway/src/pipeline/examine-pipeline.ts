@@ -20,6 +20,7 @@ import type { GatheredFacts, GroupFacts } from "@moldau/host";
 import {
   ConfigResourceType,
   isEphemeral,
+  isGroupHeld,
   isReadOnly,
   leavesPoolEmpty,
   type MetadataImage,
@@ -32,7 +33,7 @@ import {
 } from "@moldau/metadata";
 import { clientStages } from "./client-stages";
 import { groupStage } from "./group-stages";
-import { serviceStages } from "./service-stages";
+import { serviceStages, SQL_GROUP } from "./service-stages";
 import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, withStoredServices } from "./stored-services";
 import { workloadFindings } from "./workload-findings";
@@ -80,6 +81,11 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage, upti
     .filter(({ groupId, topics, kind }) => !owned.has(groupId) && (topics.length > 0 || kind === "queue"))
     .map((group) => groupStage(withRuntimeMembers(group, groups, image), around));
   const owners = [...services, ...readers];
+  for (const stage of [...services.filter(({ view }) => view.kind === "query"), ...readers]) {
+    const groupId = stage.view.kind === "query" ? stage.view.internalGroups[0] : stage.view.name;
+    if (groupId !== undefined && awaitsTakeover(image, groupId))
+      mark(stage, "paused", undefined, `${stage.view.name} belongs to the source of a mirror`);
+  }
   for (const stage of owners) showIncidents(stage, image);
   const topics = foldTopics(owners, image, records);
   const clients = clientStages(
@@ -124,6 +130,13 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage, upti
     counts,
     omitsClients,
   };
+}
+
+/** Such a group cannot run here, so its lag is no fault of this cluster. A rehearsal's own queries have no mirrored group. */
+function awaitsTakeover(image: MetadataImage, groupId: string): boolean {
+  const prefix = SQL_GROUP.exec(groupId)?.[1];
+  const commands = prefix === undefined ? undefined : image.topicsByName.get(`${prefix}commands`);
+  return isGroupHeld(image, groupId) || (commands !== undefined && isReadOnly(mirroredTopicOf(image, commands.id)));
 }
 
 /** The group of a topology in a `StreamsRuntime` has only offsets. The instances are members of its second group. */

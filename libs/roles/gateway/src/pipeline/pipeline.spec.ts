@@ -1,6 +1,16 @@
 import type { ServiceReport, WorkloadRecord, WorkloadReport } from "@moldau/extensions";
 import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
-import { ConfigResourceType, emptyImage, imageOf, type MetadataImage, storeWorkload } from "@moldau/metadata";
+import {
+  ConfigResourceType,
+  emptyImage,
+  imageOf,
+  type MetadataImage,
+  type MetadataRecord,
+  type Mirror,
+  mirroredGroupRecord,
+  mirrorRecord,
+  storeWorkload,
+} from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
 import { isServiceReport } from "../workloads/request-rules";
 import { examinePipeline } from "./examine-pipeline";
@@ -14,6 +24,7 @@ interface Scene extends Partial<GatheredFacts> {
   gateway?: object;
   leader?: number;
   records?: Partial<WorkloadRecord>[];
+  metadata?: MetadataRecord[];
   uptimeMs?: number;
   config?: Record<string, string>;
   /** The only resources that the caller may describe. */
@@ -27,6 +38,7 @@ function examine({
   describes,
   missing = [],
   records = [],
+  metadata = [],
   uptimeMs = 1e6,
   ...facts
 }: Scene) {
@@ -34,7 +46,8 @@ function examine({
   const stored = imageOf(
     records
       .map((each) => ({ ...blank, ...each }) as WorkloadRecord)
-      .flatMap((each) => storeWorkload(emptyImage(), each, each)),
+      .flatMap((each) => storeWorkload(emptyImage(), each, each))
+      .concat(metadata),
     { offset: 0, epoch: 0 },
   );
   const partitions = [{ leader, replicas: [1], isr: [1], adding: [] }];
@@ -332,3 +345,22 @@ it("rejects malformed reports, but not the fields of a later release", () => {
     [{ kind: "x" }, { workloads: [null] }, { workloads: [{}] }, { groupId: 1 }, { later: [[1]] }].filter(isValid),
   ).toEqual([]);
 });
+
+it.each<Partial<GroupFacts>>([{ kind: "streams" }, { kind: "queue" }, { groupId: QUERY_GROUP }])(
+  "does not expect %j to run on a standby",
+  (facts) => {
+    const lagging = group({ members: 0, lagSeconds: 900, stillSeconds: 900, ...facts });
+    const findingsIn = (phase: Mirror["phase"]) => {
+      const metadata = [
+        mirrorRecord("m", { phase } as Mirror),
+        mirroredGroupRecord(
+          { name: "m", groupId: lagging.groupId },
+          { mirror: "m", state: "following", isShareGroup: false, version: 1 },
+        ),
+      ];
+      return examine({ groups: [lagging], metadata }).findings;
+    };
+    expect(findingsIn("mirroring")).toEqual([]);
+    expect(findingsIn("failed-over")).toMatchObject([{ level: "degraded" }]);
+  },
+);

@@ -16,7 +16,7 @@ import { isReporting } from "./stored-services";
 /** For so long a process is missed if others do its work, or if it stopped cleanly and left no work. */
 const MISSED_MS = 3_600_000;
 /** The groups of a SQL service; see `newApplicationId` of the SQL server. */
-const SQL_GROUP = /^(_moldau-sql-.+-)(?:servers|tasks|query_(\w+)_[0-9a-f]{12})$/;
+export const SQL_GROUP = /^(_moldau-sql-.+-)(?:servers|tasks|query_(\w+)_[0-9a-f]{12})$/;
 
 type Groups = ReadonlyMap<string, GroupFacts>;
 

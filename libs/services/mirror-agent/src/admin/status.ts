@@ -18,6 +18,7 @@ import {
 import type { LocalCluster, PartitionRef } from "../local-cluster";
 import { partitionsOf } from "../mirrored-partitions";
 import { credentialNotes } from "../source/stored-source";
+import { damageNotes } from "./damage-notes";
 
 type Lag = Pick<MirrorStatus, "lagRecords" | "lagSeconds">;
 
@@ -67,6 +68,7 @@ export async function describeMirror(
       .sort((a, b) => (a.groupId < b.groupId ? -1 : 1)),
     notes: [
       ...MIRROR_TASKS.flatMap((task) => mirrorNotesOf(image, mirror.name, task)),
+      ...damageNotes(local, mirror),
       ...credentialNotes(mirror.name, mirrorSourceOf(image, mirror.name)),
     ],
   };

@@ -1,8 +1,9 @@
 // One delayed job holds a share group's start offset back, so the jobs after it would run again without their states.
 import { KafkaError, type KafkaErrorCode, kafkaErrorName, type Uuid } from "@moldau/base";
+import type { ProtocolCall } from "@moldau/client";
 import type { MirrorNote } from "@moldau/extensions";
 import { groupsOfMirror, type MirroredGroup, mirroredTopicOf } from "@moldau/metadata";
-import { type GroupOffset, type JobRange, planJobStates } from "@moldau/mirror";
+import { type GroupOffset, isFinishedJob, type JobRange, planJobStates } from "@moldau/mirror";
 import {
   ApiKey,
   readReadShareGroupStateResponse,
@@ -18,6 +19,7 @@ import type { Session } from "../session";
 import type { Source } from "../source/source";
 import { coordinatorError, errorIn } from "./group-calls";
 import { writeLocalOffsets } from "./local-groups";
+import { writeOffsetsAt } from "./source-groups";
 
 const readState = callOf(ApiKey.ReadShareGroupState, writeReadShareGroupStateRequest, readReadShareGroupStateResponse);
 const writeState = callOf(
@@ -29,31 +31,24 @@ const writeState = callOf(
 const RANGES_PER_WRITE = 200;
 const ACKNOWLEDGED = 2;
 
+export type FinishedJobs = Readonly<Record<"source" | "local", number>>;
+
 /** The sources that have denied the last read. Release 0.4 requires ClusterAction for it. */
 const denying = new WeakSet<Source>();
 
 /** Call it after the start offset of the partition has been copied. */
 export async function copyJobStates(
-  { local, source }: Session,
+  session: Session,
   group: { groupId: string; entry: MirroredGroup },
   { start, endOffset }: { start: GroupOffset; endOffset: number },
 ): Promise<void> {
-  const { groupId } = group;
-  const { partition, offset: startOffset } = start;
-  const topicId = local.image.topicsByName.get(start.topic)!.id;
-  const { sourceTopicId } = mirroredTopicOf(local.image, topicId)!;
-  const pageOf = (topicId: Uuid, pageOffset: number) => ({
-    groupId,
-    topics: [{ topicId, partitions: [{ partition, leaderEpoch: -1, pageOffset }] }],
+  const { local, source } = session;
+  const startOffset = start.offset;
+  const states = statesOf(session, group.groupId, start);
+  let here = await states.local.read();
+  const there = await states.source.read().catch((error: unknown) => {
+    if (!(error instanceof MirrorError && error.code === KafkaError.CLUSTER_AUTHORIZATION_FAILED)) throw error;
   });
-  const readHere = () => readPages((offset) => local.request(readState, pageOf(topicId, offset)));
-
-  let here = await readHere();
-  const there = await readPages((offset) => source.client.requestAny(readState, pageOf(sourceTopicId, offset))).catch(
-    (error: unknown) => {
-      if (!(error instanceof MirrorError && error.code === KafkaError.CLUSTER_AUTHORIZATION_FAILED)) throw error;
-    },
-  );
   denying[there ? "delete" : "add"](source);
   const { needsReset, written } = planJobStates(
     { source: there?.ranges ?? [], local: here.ranges },
@@ -61,20 +56,81 @@ export async function copyJobStates(
   );
   if (needsReset) {
     await writeLocalOffsets(local, group, { committed: [start] });
-    here = await readHere();
+    here = await states.local.read();
   }
   if (written.length === 0) return;
-  const state = { partition, stateEpoch: here.stateEpoch, leaderEpoch: -1, startOffset, deliveryCompleteCount: -1 };
-  for (let from = 0; from < written.length; from += RANGES_PER_WRITE) {
-    const partitions = [{ ...state, stateBatches: written.slice(from, from + RANGES_PER_WRITE) }];
-    const errorCode = errorIn(
-      {},
-      (await local.request(writeState, { groupId, topics: [{ topicId, partitions }] })).results,
-    );
-    if (errorCode !== KafkaError.NONE) throw coordinatorError(errorCode);
-  }
+  await states.local.write(written, here.stateEpoch);
   // The new state epoch makes a leader that has loaded the state read it again.
   await writeLocalOffsets(local, group, { committed: [start], keepFinished: true });
+}
+
+/** For a group that has moved here in a cut-over. Call it after the start offset has been written to the source. */
+export async function writeFinishedJobsBack(session: Session, groupId: string, start: GroupOffset): Promise<void> {
+  const states = statesOf(session, groupId, start);
+  const here = await states.local.read();
+  const finished = here.ranges.filter((range) => isFinishedJob(range) && range.firstOffset > here.startOffset);
+  if (finished.length === 0) return;
+  if (!(await session.source.isMoldau()))
+    throw new MirrorError("the source takes only start offsets, and some records after them are finished");
+  const there = await states.source.read();
+  // The next review compares the start offsets again.
+  if (there.startOffset !== start.offset) return;
+  const { written } = planJobStates(
+    { source: finished, local: there.ranges.filter(isFinishedJob) },
+    { startOffset: start.offset, endOffset: Infinity },
+  );
+  if (written.length === 0) return;
+  await states.source.write(written, there.stateEpoch);
+  await writeOffsetsAt(session.source, { groupId, isShareGroup: true }, [start]);
+}
+
+/** Counts the finished records at the source, and then here. Undefined if the source does not show them. */
+export async function countFinishedJobs(
+  session: Session,
+  groupId: string,
+  starts: readonly GroupOffset[],
+): Promise<FinishedJobs | undefined> {
+  if (!(await session.source.isMoldau())) return undefined;
+  const counts = { source: 0, local: 0 };
+  for (const start of starts) {
+    const states = statesOf(session, groupId, start);
+    for (const side of ["source", "local"] as const) {
+      for (const range of (await states[side].read()).ranges.filter(isFinishedJob))
+        counts[side] += range.lastOffset - range.firstOffset + 1;
+    }
+  }
+  return counts;
+}
+
+/** The stored state of one share-partition in each cluster. */
+function statesOf({ local, source }: Session, groupId: string, { topic, partition, offset: startOffset }: GroupOffset) {
+  const at = (topicId: Uuid, request: <Q, S>(call: ProtocolCall<Q, S>, body: Q) => Promise<S>) => ({
+    read: () =>
+      readPages((pageOffset) =>
+        request(readState, {
+          groupId,
+          topics: [{ topicId, partitions: [{ partition, leaderEpoch: -1, pageOffset }] }],
+        }),
+      ),
+    async write(ranges: readonly JobRange[], stateEpoch: number) {
+      const state = { partition, stateEpoch, leaderEpoch: -1, startOffset, deliveryCompleteCount: -1 };
+      for (let from = 0; from < ranges.length; from += RANGES_PER_WRITE) {
+        const partitions = [{ ...state, stateBatches: ranges.slice(from, from + RANGES_PER_WRITE) }];
+        const errorCode = errorIn(
+          {},
+          (await request(writeState, { groupId, topics: [{ topicId, partitions }] })).results,
+        );
+        if (errorCode === KafkaError.CLUSTER_AUTHORIZATION_FAILED)
+          throw new MirrorError("the finished jobs after an unfinished one need ClusterAction on the source");
+        if (errorCode !== KafkaError.NONE) throw coordinatorError(errorCode);
+      }
+    },
+  });
+  const { id } = local.image.topicsByName.get(topic)!;
+  return {
+    local: at(id, (call, body) => local.request(call, body)),
+    source: at(mirroredTopicOf(local.image, id)!.sourceTopicId, (call, body) => source.client.requestAny(call, body)),
+  };
 }
 
 /** The start offset may move between two requests, so the records below it are returned as finished. */
@@ -91,7 +147,7 @@ async function readPages(read: (pageOffset: number) => Promise<ReadShareGroupSta
     if (startOffset > firstOffset)
       ranges.push({ firstOffset, lastOffset: startOffset - 1, deliveryState: ACKNOWLEDGED, deliveryCount: 1 });
     for (const range of stateBatches) ranges.push(range);
-    if (!hasMore || stateBatches.length === 0) return { stateEpoch, ranges };
+    if (!hasMore || stateBatches.length === 0) return { stateEpoch, startOffset, ranges };
   }
 }
 

@@ -21,6 +21,7 @@ import {
 import { forEachLimited } from "@moldau/timers";
 import { MirrorError } from "../mirror-error";
 import type { Session } from "../session";
+import { countFinishedJobs, type FinishedJobs, writeFinishedJobsBack } from "./copy-job-states";
 import { awaitedOffsets, copyOffsets, entryOf, mirroredTopicsOf, readHighWatermarks } from "./copy-offsets";
 import { coordinatorError } from "./group-calls";
 import { type GroupRef, listLocalGroups, type LocalGroups, readLocalOffsets } from "./local-groups";
@@ -46,6 +47,13 @@ interface Sighting {
   readonly version: number;
   readonly sinceMs: number;
   readonly offsets: OffsetsOfBoth;
+  readonly finished: FinishedJobs | undefined;
+}
+
+interface ReviewedGroup extends GroupRef {
+  readonly atSource: GroupAtSource;
+  /** Of a share group that has moved. A delayed job keeps its start offset from showing work at the source. */
+  finished?: FinishedJobs | undefined;
 }
 
 interface Round {
@@ -150,7 +158,7 @@ export class GroupReview {
 
   async #review(atSource: ReadonlyMap<string, GroupAtSource | Error>, round: Round): Promise<void> {
     const { entries, localGroups, findings } = round;
-    const groups: (GroupRef & { atSource: GroupAtSource })[] = [];
+    const groups: ReviewedGroup[] = [];
     for (const [groupId, group] of atSource) {
       const here = entries.get(groupId) ?? localGroups.byId.get(groupId);
       if (group instanceof Error) findings.uncopied.set(groupId, group);
@@ -160,6 +168,14 @@ export class GroupReview {
         groups.push({ groupId, isShareGroup: (here ?? group).isShareGroup === true, atSource: group });
       }
     }
+    const movedQueues = groups.filter(
+      ({ groupId, isShareGroup }) => isShareGroup && entries.get(groupId)?.state === "moved",
+    );
+    await forEachLimited(movedQueues, REQUESTS_AT_ONCE, async (group) => {
+      group.finished = await countFinishedJobs(this.session, group.groupId, group.atSource.offsets).catch(
+        () => undefined,
+      );
+    });
     const localOffsets = await readLocalOffsets(this.session.local, groups);
     const decisions = groups.flatMap((group) => {
       const offsets = localGroups.isKnown(group.groupId)
@@ -172,8 +188,8 @@ export class GroupReview {
     await this.#copy(await this.#transition(decisions, round), round);
   }
 
-  #decide(group: GroupRef & { atSource: GroupAtSource }, allLocal: readonly GroupOffset[], round: Round): Decision {
-    const { groupId, isShareGroup, atSource } = group;
+  #decide(group: ReviewedGroup, allLocal: readonly GroupOffset[], round: Round): Decision {
+    const { groupId, isShareGroup, atSource, finished } = group;
     const { local, mirror } = this.session;
     const entry = round.entries.get(groupId);
     // Share groups and other groups cannot take each other's offsets.
@@ -189,16 +205,23 @@ export class GroupReview {
     const before = sighting?.version === entry?.version ? sighting : undefined;
     const sinceMs = before?.sinceMs ?? nowMs;
     if (entry?.state === "moving" || entry?.state === "moved") {
-      this.#sightings.set(groupId, { version: entry.version, sinceMs, offsets });
+      this.#sightings.set(groupId, {
+        version: entry.version,
+        sinceMs,
+        offsets,
+        finished: finished ?? before?.finished,
+      });
     } else this.#sightings.delete(groupId);
     const { hasSourceAdvanced, unwritten } = compareMovedOffsets(offsets, { before: before?.offsets });
+    const hasFinishedMore =
+      finished !== undefined && finished.source > Math.max(finished.local, before?.finished?.source ?? Infinity);
     const here = round.localGroups.byId.get(groupId);
     const state = nextGroupState({
       state: entry?.state,
       source: {
         usesMirror: atSource.usesMirror && (isSameKind || !isHeld),
         hasMembers: atSource.hasMembers,
-        hasAdvanced: hasSourceAdvanced,
+        hasAdvanced: hasSourceAdvanced || hasFinishedMore,
       },
       local: {
         hasMembers: here !== undefined && (here.hasMembers || !isSameKind),
@@ -210,7 +233,9 @@ export class GroupReview {
       isFailback: hasOwnedBefore(mirror) && isSameKind,
       isForwarding: writesOffsetsBack(mirror),
     });
+    const hasOverlapped = entry?.state === "moved" && state === "following" && atSource.hasMembers && here?.hasMembers;
     return {
+      overlapMs: hasOverlapped ? local.context.clock.nowMs() : undefined,
       groupId,
       version: entry?.version,
       state,
@@ -236,7 +261,13 @@ export class GroupReview {
     const { local, name } = this.session;
     const transitions = decisions
       .filter(({ isChange }) => isChange)
-      .map(({ groupId, version, state, isShareGroup }) => ({ groupId, version, state, isShareGroup }));
+      .map(({ groupId, version, state, isShareGroup, overlapMs }) => ({
+        groupId,
+        version,
+        state,
+        isShareGroup,
+        overlapMs,
+      }));
     try {
       if (transitions.length > 0) await local.change(name, { kind: "groups", transitions });
     } catch (error) {
@@ -265,8 +296,12 @@ export class GroupReview {
         findings.ahead.push(groupId);
       }
     };
+    const writeBack = async ({ groupId, isShareGroup, unwritten, offsets }: Decision) => {
+      await writeOffsetsAt(session.source, { groupId, isShareGroup }, unwritten);
+      for (const start of isShareGroup ? offsets.local : []) await writeFinishedJobsBack(session, groupId, start);
+    };
     await forEachLimited(decisions, REQUESTS_AT_ONCE, async (decision) => {
-      const { groupId, state, unwritten } = decision;
+      const { groupId, state } = decision;
       if (state === "local") findings.local.push(groupId);
       else if (isCopied(decision)) {
         await copy(decision).catch((error: unknown) => {
@@ -274,7 +309,7 @@ export class GroupReview {
           if (entryOf(session, groupId)?.version === decision.version || isFinal) findings.uncopied.set(groupId, error);
         });
       } else if (state === "moved" && writesOffsetsBack(session.mirror)) {
-        await writeOffsetsAt(session.source, decision, unwritten).catch((error: unknown) => {
+        await writeBack(decision).catch((error: unknown) => {
           findings.notWrittenBack.set(groupId, error);
         });
       }

@@ -166,12 +166,15 @@ async function fetchInBulk(source: Source, groups: readonly ListedGroup[]): Prom
 
 /** The source rejects this while the group has members there. */
 export async function writeOffsetsAt(
-  { admin }: Source,
+  source: Source,
   { groupId, isShareGroup }: GroupRef,
   offsets: readonly GroupOffset[],
 ): Promise<void> {
+  const { admin } = source;
   if (offsets.length === 0) return;
   if (!isShareGroup) return admin.commitOffsets(groupId, offsets);
   const starts = offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
-  for (const { error } of await admin.alterShareGroupOffsets(groupId, starts)) if (error !== null) throw error;
+  const keepFinished = await source.isMoldau();
+  for (const { error } of await admin.alterShareGroupOffsets(groupId, starts, { keepFinished }))
+    if (error !== null) throw error;
 }

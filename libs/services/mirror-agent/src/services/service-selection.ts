@@ -9,11 +9,11 @@ import {
   type WorkloadRecord,
 } from "@moldau/extensions";
 import { matchesPattern, type MetadataImage, type Mirror, mirrorsOf, workloadsOf } from "@moldau/metadata";
-import { DEFAULT_OPTIONS, selectsTopic, SERVICE_TOPICS } from "@moldau/mirror";
+import { copiesServices, DEFAULT_OPTIONS, selectsTopic, SERVICE_TOPICS } from "@moldau/mirror";
 import { noteAbout, someOf } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";
 import type { Source } from "../source/source";
-import { readHandovers } from "../supervise/failback-plan";
+import { mirrorsAt, readHandovers } from "../supervise/failback-plan";
 
 /** The pattern for all topics of the service that has this one, if it has a default name. */
 function familyOf(topic: string): string {
@@ -32,17 +32,18 @@ export function idleServiceTopics(image: MetadataImage): Set<string> {
   return new Set(idle.flatMap(({ stateTopics }) => [...stateTopics, ...stateTopics.map(processingLogOf)]));
 }
 
-/** Without a list of topics, the mirror of a Moldau cluster also copies its services, except those that this cluster uses itself. */
+/** The standby of a Moldau cluster also copies its services, except those that this cluster uses itself. */
 export async function optionsOfNewMirror(
   local: LocalCluster,
   source: Source,
-  { name, options: given = {}, isFailback }: NewMirror,
+  { name, options: given = {}, isFailback, isStandby }: NewMirror,
 ): Promise<MirrorOptions> {
-  const options = { ...DEFAULT_OPTIONS, ...given };
-  if (given.topics !== undefined) return options;
+  const plain = { ...DEFAULT_OPTIONS, ...given };
+  if (!(isStandby ?? (isFailback && (await wasStandby(local, source))))) return plain;
+  const options = { ...plain, deletedTopics: given.deletedTopics ?? "keep" };
+  if (given.topics !== undefined || !(await source.isMoldau())) return options;
   const existing = mirrorsOf(local.image).get(name)?.options;
-  if (existing) return isExtensionOf(existing, options) ? existing : options;
-  if (!(await source.isMoldau())) return options;
+  if (existing && copiesServices(existing) && isExtensionOf(existing, options)) return existing;
 
   const returning = isFailback ? await readHandovers(local, source).catch(() => undefined) : undefined;
   const idle = idleServiceTopics(local.image);
@@ -61,8 +62,15 @@ export async function optionsOfNewMirror(
     ...options,
     topics: ["*", SERVICE_TOPICS, ...declared],
     excludedTopics: [...options.excludedTopics, ...families],
-    deletedTopics: given.deletedTopics ?? "keep",
   };
+}
+
+/** The failback from a standby brings the services back. Its plan reports a source whose mirrors cannot be read. */
+async function wasStandby({ image }: LocalCluster, source: Source): Promise<boolean> {
+  return (await mirrorsAt(source).catch(() => [])).some(
+    ({ sourceClusterId, options }) =>
+      sourceClusterId === image.clusterId && copiesServices(options) && options.deletedTopics !== undefined,
+  );
 }
 
 /** Whether an earlier run of the same command can have chosen `existing`. */
@@ -73,7 +81,6 @@ function isExtensionOf(existing: MirrorOptions, options: MirrorOptions): boolean
     ...existing,
     topics: withoutAdded("topics"),
     excludedTopics: withoutAdded("excludedTopics"),
-    deletedTopics: options.deletedTopics && existing.deletedTopics,
   };
   return JSON.stringify(asked) === JSON.stringify(options);
 }
@@ -96,7 +103,10 @@ export async function leftBehindNotes(
       ...options.topics,
       ...topics.map((topic) => (matchesPattern(SERVICE_TOPICS, topic) ? SERVICE_TOPICS : topic)),
     ]);
-    return `To copy them, run moldau mirror update ${name} ${[...patterns].map((each) => `--topic ${shellWord(each)}`).join(" ")}.`;
+    const update = `run moldau mirror update ${name} ${[...patterns].map((each) => `--topic ${shellWord(each)}`).join(" ")}`;
+    return copiesServices(options)
+      ? `To copy them, ${update}.`
+      : `To copy them, create the mirror with --standby, or ${update} --deleted-topics ${options.deletedTopics ?? "keep"}.`;
   };
   const services = records.filter(isService);
   const ofServices = services.flatMap((service) => {

@@ -12,6 +12,7 @@ import { type Source, SOURCE_TIMEOUT_MS, type SourcePartition } from "../source/
 interface Read {
   readonly fetchOffset: number;
   readonly maxBytes: number;
+  readonly maxWaitMs?: number;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -31,10 +32,12 @@ export async function readAtSource(
 ): Promise<Uint8Array> {
   const { topicId, partitions = [] } = source.topic(topic) ?? {};
   if (partitions[partition] === undefined) return NOTHING;
-  const { fetchOffset, maxBytes } = read;
+  const { fetchOffset, maxBytes, maxWaitMs = 0 } = read;
   const target = { nodeId: partitions[partition].leaderId, connection: 0, timeoutMs: SOURCE_TIMEOUT_MS };
   const topics = [{ topic, topicId, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }];
-  const result = (await source.client.request(target, calls.fetch, { maxBytes, topics })).responses[0]?.partitions[0];
+  const result = (
+    await source.client.request(target, calls.fetch, { maxBytes, maxWaitMs, minBytes: Math.sign(maxWaitMs), topics })
+  ).responses[0]?.partitions[0];
   return result?.errorCode === KafkaError.OFFSET_OUT_OF_RANGE ? NOTHING : (succeeded(result).records ?? NOTHING);
 }
 
@@ -42,10 +45,17 @@ export async function readAtSource(
 export async function readHere(
   local: LocalCluster,
   { topicId, partition, currentLeaderEpoch = -1 }: PartitionRef & { currentLeaderEpoch?: number },
-  read: Read,
+  { maxWaitMs = 0, ...read }: Read,
 ): Promise<Uint8Array> {
   const position = { currentLeaderEpoch, lastFetchedEpoch: -1, logStartOffset: -1, highWatermark: -1 };
-  const reader = { replicaId: -1, replicaEpoch: -1, isolationLevel: 0, rackId: "", maxWaitMs: 0, minBytes: 0 };
+  const reader = {
+    replicaId: -1,
+    replicaEpoch: -1,
+    isolationLevel: 0,
+    rackId: "",
+    maxWaitMs,
+    minBytes: Math.sign(maxWaitMs),
+  };
   const request = { ...reader, maxBytes: read.maxBytes, partitions: [{ topicId, partition, ...read, ...position }] };
   const leader = local.context.peers.broker(local.image.partition(topicId, partition)?.leader ?? -1);
   const [result] = (await leader.read(request, local.call())).partitions;

@@ -32,7 +32,7 @@ export function stopReasons(
     const takeOver = `moldau mirror failover ${name} --topic ${topic.name}`;
     const remedy =
       kind === "deleted"
-        ? `Take the topic over with ${takeOver}, and then keep or delete it.`
+        ? `Take the topic over with ${takeOver}, and then keep or delete it. With --deleted-topics, a mirror does that by itself.`
         : `Run moldau mirror resync ${name} ${topic.name}, or keep the topic with ${takeOver}.`;
     return [`${nameOf(stopped)} has stopped. ${message} ${remedy}`];
   });

@@ -3,8 +3,16 @@
  * the logs and the metadata, so any gateway can continue it.
  */
 import { KafkaError } from "@moldau/base";
-import type { MirrorHandover } from "@moldau/extensions";
-import { mirroredTopicOf, type SourceTopic, type TopicImage, topicsOfMirror, workloadsOf } from "@moldau/metadata";
+import { hasStateTopicName, type MirrorHandover } from "@moldau/extensions";
+import {
+  ConfigResourceType,
+  mirroredTopicOf,
+  partitionChangesOf,
+  type SourceTopic,
+  type TopicImage,
+  topicsOfMirror,
+  workloadsOf,
+} from "@moldau/metadata";
 import { afterFetch, positionAt } from "@moldau/mirror";
 import { batchesOf, isControl, lastOffset } from "@moldau/record-batch";
 import { APPEND_BYTES_MAX, appendPieces } from "../copy/append-pieces";
@@ -12,13 +20,15 @@ import type { PartitionRef } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
 import { partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
-import { differsAt, readHere, succeeded } from "./compare-logs";
+import { differsAt, readAtSource, readHere, succeeded } from "./compare-logs";
 import { truncateTopic } from "./truncate-topic";
 
 /** Their offsets are part of one value in the metadata. */
 const TRUNCATED_PARTITIONS_MAX = 1_500;
 /** Services check every 5 seconds whether they are on a standby. */
 const SERVICE_STOP_MS = 12_000;
+/** The records may be only in the bucket. */
+const DOWNLOAD_MS = 2_000;
 const SAMPLE_BYTES = 64 * 1024;
 
 interface Range {
@@ -50,12 +60,12 @@ export async function saveRecords(session: Session, frozen: FrozenTopic): Promis
     frozen.handovers.length > 0 &&
     topic.partitions.length <= atSource.leaderEpochs.length &&
     ranges.every((range) => range === undefined || range.commonEnd !== undefined) &&
-    !(await isDamaged(session, topic));
+    !(await isDamaged(session, topic)) &&
+    !(await lacksHistory(session, frozen));
   if (staysInPlace && state === undefined && ranges.every((range) => range === undefined))
     return local.change(name, { kind: "adopt-topic", topicId: topic.id });
   if (state === "owned" || (state === undefined && !(await hasRecordsIn(session, topic, ranges)))) {
-    const offsets =
-      staysInPlace && ranges.length <= TRUNCATED_PARTITIONS_MAX ? ranges.map((range) => range?.commonEnd ?? -1) : [];
+    const offsets = staysInPlace ? truncationOffsets(session, frozen, ranges) : [];
     await local.change(name, { kind: "plan-truncation", topicId: topic.id, offsets });
     return truncateTopic(session, topic.id, atSource);
   }
@@ -65,6 +75,39 @@ export async function saveRecords(session: Session, frozen: FrozenTopic): Promis
     if (range) await copyRange(session, { from: { topicId: topic.id, partition }, to: { topicId, partition } }, range);
   }
   await local.change(name, { kind: "seal-saved-topic", topicId });
+}
+
+/** By partition; -1 if nothing is removed. Empty if the topic has to be replaced. */
+function truncationOffsets(
+  session: Session,
+  { topic, atSource, handovers }: FrozenTopic,
+  ranges: readonly (Range | undefined)[],
+): number[] {
+  const { image } = session.local;
+  if (ranges.length > TRUNCATED_PARTITIONS_MAX) return [];
+  const own = image.configs(ConfigResourceType.TOPIC, topic.name);
+  const isCompacted = [own.get("cleanup.policy"), atSource.configs["cleanup.policy"]].join().includes("compact");
+  if (!isCompacted && own.get("remote.storage.enable")?.toLowerCase() !== "true")
+    return ranges.map((range) => range?.commonEnd ?? -1);
+  // A replica knows only its own compactions, and not those of a replica from which it was rebuilt.
+  const hasSameReplicas = mirroredTopicOf(image, topic.id)!.partitionChanges === partitionChangesOf(topic);
+  if (isCompacted && (!hasSameReplicas || feedsLocalState(session, topic))) return [];
+  // The cleaner and the bucket's indexes have used the outcomes of the open transactions, which may differ at the source.
+  const offsets = ranges.map((range, i) => {
+    if (range === undefined) return -1;
+    return range.commonEnd === handovers[i]?.endOffset ? handovers[i]?.stableOffset : undefined;
+  });
+  return offsets.every((offset) => offset !== undefined) ? offsets : [];
+}
+
+/** Services and applications discard what they have built from a compacted topic only if its id changes. */
+function feedsLocalState({ local, mirror }: Session, { name }: TopicImage): boolean {
+  if (name.startsWith("_") || name === mirror.options.schemaTopic || hasStateTopicName(name)) return true;
+  return workloadsOf(local.image).some(
+    ({ kind, inputs, outputs, stateTopics }) =>
+      stateTopics.includes(name) ||
+      ((kind === "streams" || kind === "query") && [...inputs, ...outputs].includes(name)),
+  );
 }
 
 /** A service that has not noticed the freeze would start the connectors or queries that it finds in the copy. */
@@ -87,7 +130,13 @@ async function hasRecordsIn(
   for (const [partition, range] of ranges.entries()) {
     if (range === undefined || range.from >= range.to) continue;
     const batches = [
-      ...batchesOf(await readHere(local, { topicId, partition }, { fetchOffset: range.from, maxBytes: SAMPLE_BYTES })),
+      ...batchesOf(
+        await readHere(
+          local,
+          { topicId, partition },
+          { fetchOffset: range.from, maxBytes: SAMPLE_BYTES, maxWaitMs: DOWNLOAD_MS },
+        ),
+      ),
     ];
     const isWhole = batches.some(({ header }) => lastOffset(header) + 1 >= range.to);
     if (!isWhole || batches.some(({ header }) => !isControl(header.attributes))) return true;
@@ -103,6 +152,28 @@ async function isDamaged({ local }: Session, { id, partitions }: TopicImage): Pr
       .flatMap(({ replicas }) => replicas)
       .filter((each) => partitions[each.partition]?.leader === leaderId);
     if (led.some(({ damageState }) => damageState !== undefined)) return true;
+  }
+  return false;
+}
+
+/** Whether this cluster has deleted records that the source retains, as a rehearsal may. A copy only grows at its end. */
+async function lacksHistory({ local, source }: Session, { topic, atSource }: FrozenTopic): Promise<boolean> {
+  const partitions = partitionsOf(topic);
+  const [states, starts] = await Promise.all([local.describe(partitions), source.offsets(partitions, "start")]);
+  const retentionMs = atSource.configs["cleanup.policy"]?.includes("delete")
+    ? Number(atSource.configs["retention.ms"])
+    : -1;
+  const expiredMs = retentionMs >= 0 ? local.context.clock.nowMs() - retentionMs : -Infinity;
+  for (const [i, partition] of partitions.entries()) {
+    const [start, { logStartOffset }] = [starts[i]!, succeeded(states[i])];
+    if (logStartOffset === 0) continue;
+    if (typeof start === "string") throw new MirrorError(start, KafkaError.LEADER_NOT_AVAILABLE);
+    if (logStartOffset <= start) continue;
+    // The clusters delete expired segments at different times.
+    const [last] = batchesOf(
+      await readAtSource(source, partition, { fetchOffset: logStartOffset - 1, maxBytes: 1, maxWaitMs: DOWNLOAD_MS }),
+    );
+    if (last === undefined || last.header.maxTimestamp > expiredMs) return true;
   }
   return false;
 }
@@ -160,6 +231,7 @@ async function copyRange(
     const records = await readHere(local, from, {
       fetchOffset: Math.max(position.endOffset, range.from),
       maxBytes: APPEND_BYTES_MAX,
+      maxWaitMs: DOWNLOAD_MS,
     });
     const outcome = afterFetch(position, { records, highWatermark: range.to, divergingOffset: -1 }, APPEND_BYTES_MAX);
     if ("kind" in outcome || outcome.pieces.length === 0) throw new MirrorError("its records cannot be read now");

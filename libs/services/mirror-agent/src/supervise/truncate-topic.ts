@@ -1,4 +1,4 @@
-import { KafkaError, type NodeId, type Uuid } from "@moldau/base";
+import { KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
 import { isActive, mirroredTopicOf, type PartitionImage, type SourceTopic } from "@moldau/metadata";
 import { messageOf, MirrorError } from "../mirror-error";
 import type { Session } from "../session";
@@ -17,6 +17,8 @@ export async function truncateTopic(session: Session, topicId: Uuid, atSource: S
   const { partitions } = image.topicsById.get(topicId)!;
   const diverged = partitions.filter(({ partition }) => offsets[partition]! >= 0);
   const nodeIds = [...new Set(diverged.flatMap(({ replicas }) => replicas))];
+  // The leader of a tiered partition may go back to the start of a remote segment.
+  const ends = [...offsets];
 
   async function truncateAt(nodeId: NodeId, own: readonly PartitionImage[]): Promise<boolean> {
     const queries = own.map(({ partition }) => ({
@@ -24,7 +26,7 @@ export async function truncateTopic(session: Session, topicId: Uuid, atSource: S
       partition,
       maxWaitMs: 0,
       awaitedOffset: 0,
-      truncationOffset: offsets![partition],
+      truncationOffset: ends[partition],
     }));
     const request = { partitions: queries, includesLastBatch: false, metadataOffset: image.offset };
     const reply = await local.context.peers
@@ -33,7 +35,11 @@ export async function truncateTopic(session: Session, topicId: Uuid, atSource: S
       .catch((error: unknown) => {
         throw new MirrorError(messageOf(error), KafkaError.LEADER_NOT_AVAILABLE);
       });
-    return reply.partitions.every((each) => succeeded(each).isTruncated);
+    for (const [i, { leader, partition }] of own.entries()) {
+      const { logEndOffset } = succeeded(reply.partitions[i]);
+      if (leader === nodeId) ends[partition] = Math.min(ends[partition]!, logEndOffset);
+    }
+    return reply.partitions.every(({ isTruncated }) => isTruncated);
   }
   async function truncate(role: "leaders" | "followers"): Promise<boolean> {
     const ownOf = (nodeId: NodeId) =>
@@ -46,6 +52,7 @@ export async function truncateTopic(session: Session, topicId: Uuid, atSource: S
   const isPossible =
     offsets.length > 0 &&
     sourceTopicId === atSource.sourceTopicId &&
+    diverged.every(({ leader }) => leader !== NO_NODE) &&
     nodeIds.every((nodeId) => isActive(image.brokers.get(nodeId)));
   // A follower that went first would fetch the records again.
   if (isPossible && (await truncate("leaders")) && (await truncate("followers"))) {
