@@ -43,25 +43,29 @@ const faults: Readonly<Record<string, readonly Row[]>> = {
   ],
 };
 
-/** The hunt tries these seeds first, because few seeds have the events that these faults need. */
-const LIKELY_SEEDS: Readonly<Record<string, readonly number[]>> = {
-  "deferrable-key-is-deleted": [17],
-  "only-partitions-are-published": [115],
-  "migration-is-not-reported": [33],
-  "rewrite-is-not-reported": [16],
-  "attached-rows-are-not-reported": [45],
-  "idle-table-is-not-reported": [53],
-  "catalog-is-stored-after-rows": [622],
-  "added-column-has-no-default": [17],
-  "superseded-row-is-inserted": [40],
-  "new-column-is-not-reported": [28],
+/** Few seeds have the events that these faults need. The hunt uses one of the model's focuses, or only its copy with constraints. */
+const FOCUS_NAMES: Readonly<Record<string, string>> = {
+  "deferrable-key-is-deleted": "deferrable-key",
+  "only-partitions-are-published": "new-partition",
+  "migration-is-not-reported": "dropped-default",
+  "rewrite-is-not-reported": "rewrite",
+  "attached-rows-are-not-reported": "attached-partition",
+  "idle-table-is-not-reported": "idle-table",
+  "catalog-is-stored-after-rows": "early-migration",
+  "added-column-has-no-default": "new-default",
+  "superseded-row-is-inserted": "large-values",
+  "copy-checks-foreign-keys": "constraints",
+  "cascades-are-out-of-order": "constraints",
+  "upsert-overwrites-other-row": "constraints",
+  "new-column-is-not-reported": "idle-mysql-table",
+  "snapshot-key-has-other-digits": "timestamp-key",
 };
 
 export const captureMutants = Object.entries(faults).flatMap(([server, list]) =>
-  list.map(([name, file, find, replace]): Fault & { server: string; likelySeeds: readonly number[] } => ({
+  list.map(([name, file, find, replace]): Fault & { server: string; focus: string | undefined } => ({
     server,
     name,
-    likelySeeds: LIKELY_SEEDS[name] ?? [],
+    focus: FOCUS_NAMES[name],
     file: `libs/connectors/${file}`,
     find,
     replace,

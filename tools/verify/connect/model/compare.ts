@@ -49,6 +49,10 @@ export function checkRepeats(records: readonly SourceRecord[], replays: readonly
   }
 }
 
+export function isIncremental({ value }: SourceRecord): boolean {
+  return (value as { source?: Struct } | null)?.source?.snapshot === "incremental";
+}
+
 /** The number of keys that compaction would leave. */
 export function compactedKeys(records: readonly SourceRecord[]): number {
   return compacted(records).length;

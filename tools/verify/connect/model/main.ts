@@ -5,6 +5,7 @@ import { findPostgres } from "../../../support/connect/postgres-server";
 import { captureMutants } from "../../mutants/change-capture";
 import { mutate } from "../../mutants/mutate";
 import { checkConstraints } from "./constraints";
+import { FOCUSES } from "./focuses";
 import { loadSubject } from "./load-subject";
 import { startMysql } from "./mysql";
 import { startPostgres } from "./postgres";
@@ -26,6 +27,7 @@ const { values, positionals } = parseArgs({
     first: { type: "string", default: "1" },
     mutants: { type: "boolean" },
     constraints: { type: "boolean" },
+    focus: { type: "string" },
     only: { type: "string", default: "" },
     release: { type: "string" },
     trace: { type: "boolean" },
@@ -33,11 +35,19 @@ const { values, positionals } = parseArgs({
 });
 const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(values.first) + index);
 
-async function attempt(options: Options, seed: number) {
-  const scenario = new Scenario(options, seed);
+/** Every ninth seed has a focus, so each focus gets both odd and even seeds. */
+function focusOf({ dialect, release }: Options, seed: number): string | undefined {
+  const names = Object.keys(FOCUSES).filter((name) => FOCUSES[name]!.isPostgres === dialect.isPostgres);
+  if (values.focus !== undefined) return names.find((name) => name === values.focus);
+  return seed % 9 === 0 && !release ? names[Math.floor(seed / 18) % names.length] : undefined;
+}
+
+async function attempt(options: Options, seed: number, focus = focusOf(options, seed)) {
+  const scenario = new Scenario({ ...options, focus: FOCUSES[focus ?? ""] }, seed);
+  const isOnlyConstraints = values.constraints || focus === "constraints";
   const run = async (): Promise<void> => {
-    if (!values.constraints) await scenario.run();
-    if (values.constraints || seed % 4 === 0) await checkConstraints(options, seed, scenario.trace);
+    if (!isOnlyConstraints) await scenario.run();
+    if (isOnlyConstraints || (seed % 4 === 0 && !focus)) await checkConstraints(options, seed, scenario.trace);
   };
   const error = await run().then(
     () => undefined,
@@ -56,7 +66,7 @@ async function runSeeds(server: string, options: Options): Promise<boolean> {
     if (!result.error) passed++;
     else
       console.log(
-        `FAILED ${result.error.message}\n  npm run capture-model -- ${server} --first=${seed} --seeds=1 --trace${values.constraints ? " --constraints" : ""}${values.release ? ` --release=${values.release}` : ""}`,
+        `FAILED ${result.error.message}\n  npm run capture-model -- ${server} --first=${seed} --seeds=1 --trace${values.constraints ? " --constraints" : ""}${values.focus ? ` --focus=${values.focus}` : ""}${values.release ? ` --release=${values.release}` : ""}`,
       );
     if ((index + 1) % 20 > 0 && index + 1 < seeds.length) continue;
     console.log(
@@ -71,12 +81,13 @@ async function huntMutants(server: string, options: Options): Promise<boolean> {
   for (const mutant of captureMutants.filter((each) => each.server === server && each.name.match(values.only))) {
     const subject = await loadSubject({ plugins: [mutate(mutant)] });
     let found: string | undefined;
-    for (const seed of new Set([...mutant.likelySeeds, ...seeds])) {
-      const { error } = await attempt({ ...options, subject }, seed);
+    for (const seed of seeds) {
+      const { error } = await attempt({ ...options, subject }, seed, mutant.focus);
       if (error === undefined) continue;
-      if ((await attempt(options, seed)).error)
-        throw new Error(`The seed ${seed} fails on ${server} without a mutant.`);
-      found = `seed ${seed}: ${error.message.slice(0, 100)}`;
+      const name = `seed ${seed}${mutant.focus ? ` of ${mutant.focus}` : ""}`;
+      const { error: cause } = await attempt(options, seed, mutant.focus);
+      if (cause) throw new Error(`The ${name} fails on ${server} without a mutant.`, { cause });
+      found = `${name}: ${error.message.slice(0, 100)}`;
       break;
     }
     console.log(found ? `caught ${mutant.name}, ${found}` : `SURVIVED ${mutant.name}`);
@@ -88,6 +99,8 @@ async function huntMutants(server: string, options: Options): Promise<boolean> {
 async function main(): Promise<void> {
   if (seeds.length === 0 || positionals.some((name) => !(name in servers)))
     throw new Error(`Pass --seeds=COUNT, and any of: ${Object.keys(servers).join(", ")}`);
+  if (values.focus !== undefined && !(values.focus in FOCUSES))
+    throw new Error(`--focus is one of: ${Object.keys(FOCUSES).join(", ")}`);
   const release = values.release ? await loadSubject({ checkout: values.release }) : undefined;
   const run = async (server: string): Promise<void> => {
     // Each server has its own clock.

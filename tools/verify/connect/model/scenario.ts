@@ -3,13 +3,15 @@
 import assert from "node:assert/strict";
 import { formatJson, type SinkRecord, type SourceConnector, type SourceRecord, testSink } from "@moldau/connect";
 import { CaptureTask, tableOf } from "./capture-task";
-import { checkRepeats, compacted, compactedKeys, compareCopy, type Excuses } from "./compare";
+import { checkRepeats, compacted, compactedKeys, compareCopy, type Excuses, isIncremental } from "./compare";
 import { FORMATS, throughConverter } from "./converters";
+import type { Focus } from "./focuses";
 import type { Subject } from "./load-subject";
-import { type Config, createTable, type Dialect, Dice, type Table } from "./schema";
+import { type ColumnType, type Config, createTable, type Dialect, Dice, type Table } from "./schema";
 import { Workload } from "./workload";
 
 const STEPS = 24;
+const FOCUSED_STEPS = 10;
 /** A running PostgreSQL task publishes new tables and reviews the catalog at this interval. */
 const REVIEW_MS = 30_000;
 const RACING_UPDATES = 25;
@@ -30,6 +32,7 @@ export interface Options {
   readonly subject: Subject;
   /** It starts the capture, and `subject` continues from its offsets. */
   readonly release?: Subject | undefined;
+  readonly focus?: Focus | undefined;
 }
 
 export class Scenario {
@@ -49,21 +52,27 @@ export class Scenario {
     private readonly options: Options,
     private readonly seed: number,
   ) {
-    const { dialect, subject, release } = options;
+    const { dialect, subject, release, focus } = options;
     const dice = (this.dice = new Dice(seed));
     this.dialect = dialect;
-    const hasDefaults = seed % 2 === 0;
+    const hasDefaults = seed % 2 === 0 || focus?.isEarly;
     const orDefault = <T>(drawn: T, preset: T): T => (hasDefaults ? preset : drawn);
     this.format = orDefault(dice.pick(FORMATS), "Json");
     const settings = dialect.isPostgres
       ? (["all_tables", "all_tables", "filtered", "filtered", "partial"] as const)
       : (["FULL", "MINIMAL", "MINIMAL"] as const);
-    this.setting = release ? settings[0] : orDefault(dice.pick(settings), settings[1]);
+    this.setting = release ? settings[0] : (focus?.publication ?? orDefault(dice.pick(settings), settings[1]));
     // The keys that the release wrote for a timestamp differ between its snapshot and its stream.
     const key = dialect.types.key.filter(([sql]) => !release || sql !== "timestamp(3)");
-    const traits = this.setting === "partial" || release ? ["plain"] : dialect.traits;
+    const traits = this.setting === "partial" || release || focus ? [focus?.trait ?? "plain"] : dialect.traits;
+    const focused = (all: readonly ColumnType[]) => {
+      const matching = all.filter((type) => focus?.types?.test(type.join()));
+      return matching.length > 0 ? matching : all;
+    };
+    const types = { ...dialect.types, key: focused(key), all: focused(dialect.types.all) };
+    const isViaRoot = focus ? focus.isViaRoot : dialect.isPostgres && !release && orDefault(dice.oneIn(3), false);
     this.workload = new Workload(
-      { ...dialect, traits, publishesAllTables: this.setting === "all_tables", types: { ...dialect.types, key } },
+      { ...dialect, traits, publishesAllTables: this.setting === "all_tables", types },
       dice,
     );
     this.config = {
@@ -71,7 +80,7 @@ export class Scenario {
       "topic.prefix": "p",
       "table.exclude.list": ".*ghost.*",
       ...orDefault<Config>({ "skipped.operations": "none", "incremental.snapshot.chunk.size": 4 }, {}),
-      ...(dialect.isPostgres && !release && orDefault(dice.oneIn(3), false) && { "publish.via.partition.root": true }),
+      ...(isViaRoot && { "publish.via.partition.root": true }),
       ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
     };
     const isExactlyOnce = orDefault(!dice.oneIn(3), false);
@@ -83,10 +92,13 @@ export class Scenario {
     const { task, workload, totals } = this;
     try {
       await this.setUp();
-      for (let step = 0; step < STEPS; step++) await this.step();
+      if (this.options.focus) await this.runFocused(this.options.focus);
+      else for (let step = 0; step < STEPS; step++) await this.step();
       await this.catchUp();
       await this.review();
       checkRepeats(task.records, task.replays);
+      // No table joins a focused scenario's publication, so a snapshot would stand in for changes that the stream has lost.
+      if (this.options.focus) assert.ok(!task.records.some(isIncremental), "rows were read again without a request");
       for (const warning of task.warnings) assert.ok(this.hasCause(warning), `a warning without a cause: ${warning}`);
       const reported: Table[] = [];
       for (const table of workload.tables) if (await this.judge(table)) reported.push(table);
@@ -97,6 +109,17 @@ export class Scenario {
       this.trace.push(...new Set(task.warnings.map((warning) => `-- warning: ${warning}`)));
       await task.crash();
     }
+  }
+
+  private async runFocused({ migration, isEarly }: Focus): Promise<void> {
+    await this.catchUp();
+    // The second mark is in the stream, so the snapshot has released its locks.
+    await this.catchUp();
+    for (let step = 0; step < FOCUSED_STEPS; step++) await this.step();
+    if (!migration || isEarly) return;
+    await this.catchUp();
+    await this.execute(this.workload.migrationLike(migration));
+    if (this.dice.oneIn(2)) await this.execute(this.workload.transaction());
   }
 
   /** The task keeps running. It reviews the catalog between the two marks. */
@@ -214,10 +237,11 @@ export class Scenario {
       );
       await this.execute([`CREATE PUBLICATION dbz_publication FOR TABLE marks, ${parts.join()}`]);
     }
+    if (options.focus?.isEarly) return this.crashBeforeFirstCommit();
     // The release has no barrier at the start of its snapshot.
     const stores = options.release !== undefined || this.dice.oneIn(2);
     await task.step({ stores });
-    if (!stores && !task.isExactlyOnce && this.seed % 2 === 0) await this.crashBeforeFirstCommit();
+    if (!stores && !task.isExactlyOnce && this.seed % 2 === 0 && !options.focus) await this.crashBeforeFirstCommit();
     if (!options.release) return;
     for (let rounds = this.dice.below(4); rounds > 0; rounds--) await this.read();
     await this.crash();
@@ -230,6 +254,7 @@ export class Scenario {
     this.trace.push("-- read the snapshot, store nothing");
     while (task.isInSnapshot) await task.step({ stores: false });
     await this.crash();
+    if (this.options.focus?.migration) return this.execute(workload.migrationLike(this.options.focus.migration));
     for (let rounds = 0; rounds < 2; rounds++) {
       await this.execute(workload.transaction());
       if (this.setting !== "partial") await this.execute(workload.migration());
@@ -255,7 +280,8 @@ export class Scenario {
     if (kind === 7 && this.setting === "filtered") return this.startSecondConnector();
     if (kind === 8 && dice.oneIn(2) && this.setting !== "filtered" && this.setting !== "partial")
       return this.execute(workload.newTable());
-    if (kind < 16 || this.setting === "partial" || this.options.release) return this.execute(workload.transaction());
+    if (kind < 16 || this.setting === "partial" || this.options.release || this.options.focus)
+      return this.execute(workload.transaction());
     // The snapshot's locks would block the migration for ever, because nothing takes its records meanwhile.
     if (task.isInSnapshot || task.holdsSnapshot) await this.crash();
     await this.execute(workload.migration());

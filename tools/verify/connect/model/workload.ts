@@ -1,6 +1,8 @@
 // Random tables, transactions and migrations, as SQL.
 import { type Column, type ColumnType, createTable, definitionOf, type Dialect, type Dice, type Table } from "./schema";
 
+const DRAWS_MAX = 1000;
+
 export class Workload {
   readonly tables: Table[] = [];
   private counter = 0;
@@ -72,6 +74,17 @@ export class Workload {
     // Without a row in between, a drop and a later addition look like a rename, which would excuse the table.
     const staysIdle = table.columns.length >= count && this.dice.oneIn(2);
     return staysIdle ? statements : [...statements, this.insert(table, 1)];
+  }
+
+  /** Draws migrations until one matches. */
+  migrationLike(pattern: RegExp): string[] {
+    for (let draws = 0; draws < DRAWS_MAX; draws++) {
+      const before = structuredClone(this.tables);
+      const statements = this.migration();
+      if (pattern.test(statements.join(";"))) return statements;
+      this.tables.splice(0, before.length, ...before);
+    }
+    throw new Error(`No migration matches ${pattern}.`);
   }
 
   /** The stream shows none of these statements. */
