@@ -7,4 +7,6 @@ export function tuneHeap(): void {
   setFlagsFromString("--no-allocation-site-pretenuring");
   // A task's young generation is too small to repay the coordination of several threads.
   setFlagsFromString("--no-parallel-scavenge");
+  // Each task compiles its code again. With V8's default of 920, that is a third of the CPU time of a short snapshot.
+  setFlagsFromString("--max-inlined-bytecode-size-cumulative=300");
 }

@@ -21,7 +21,7 @@ export const FILE_SYSTEM_RULES: Readonly<Record<OperatingSystem, FileSystemRules
 
 export const OPERATING_SYSTEMS: readonly OperatingSystem[] = ["linux", "macos", "windows"];
 
-const DEVICE_NAME = /^(con|prn|aux|nul|com[1-9¹²³]|lpt[1-9¹²³]) *(\.|$)/i;
+const DEVICE_NAME = /^(con|prn|aux|nul|(com|lpt)[1-9\xb9\xb2\xb3]) *(\.|$)/i;
 // Windows rejects control characters in names.
 const RESERVED_CHARACTER = /[<>:"\\|?*\x00-\x1f]/;
 

@@ -26,7 +26,7 @@ export function checkPrefix(prefix: string): void {
 /** Whether Linux, macOS and Windows can all store this file name, and keep it apart from every other portable name. */
 export function isPortable(name: string): boolean {
   return (
-    // The detour through upper case also folds letters with several lower-case forms, such as σ and ς.
+    // The detour through upper case also folds letters with several lower-case forms, such as sigma.
     name === name.toUpperCase().toLowerCase().normalize("NFC") && isStorable(name)
   );
 }

@@ -111,7 +111,7 @@ export class Reader {
     return this.int32() >>> 0;
   }
 
-  /** Throws outside ±(2^53 - 1): no valid offset, time or producer id is there. */
+  /** Throws outside the safe integers: no valid offset, time or producer id is there. */
   int64(): number {
     const high = this.int32();
     const low = this.uint32();

@@ -63,6 +63,32 @@ async function measure(side: Side, setup: Setup, { rows, rounds, warmUp }: Optio
   }
 }
 
+/**
+ * Two releases differ by less than a machine drifts, and the first worker would meet a cold broker and database. Their snapshots
+ * therefore alternate, and both stream the same updates.
+ */
+async function measureTogether(sides: readonly Side[], setup: Setup, options: Options): Promise<Figures[]> {
+  const { rows, rounds, warmUp } = options;
+  const workers: ({ readonly trial: Trial } & Pick<Figures, "snapshots" | "streams">)[] = [];
+  try {
+    for (const side of sides) workers.push({ trial: await Trial.start(side, setup), snapshots: [], streams: [] });
+    for (let round = 0; round < warmUp + rounds; round++) {
+      for (const { trial, snapshots } of round % 2 === 0 ? workers : workers.toReversed())
+        snapshots.push(await trial.snapshot(rows));
+    }
+    for (let round = 0; round < warmUp + rounds; round++) {
+      let updated: Promise<unknown> | undefined;
+      const update = () => (updated ??= setup.database.update(rows));
+      await Promise.all(workers.map(async ({ trial, streams }) => streams.push(await trial.measure(rows, update))));
+    }
+    const all = workers.map(({ trial, ...series }) => ({ ...series, start: trial.start, peakMb: trial.peakMb }));
+    for (const [index, side] of sides.entries()) printDetails(`${setup.database.title}, ${side}`, all[index]!);
+    return all;
+  } finally {
+    await Promise.all(workers.map(({ trial }) => trial.close()));
+  }
+}
+
 /** The series of rates shows whether the warm-up was long enough. */
 function printDetails(title: string, { start, snapshots, streams, peakMb }: Figures): void {
   const rate = (each: Round): string => `${whole(each.rowsPerCpuSecond)} (${whole(100 * each.compilerShare)}%)`;
@@ -140,7 +166,8 @@ async function main(): Promise<void> {
       try {
         const setup = { bootstrap, admin, database, hasSchemas: values.schemas, release: values.release };
         const figures: Figures[] = [];
-        for (const side of sides) figures.push(await measure(side, setup, options));
+        if (values.release) figures.push(...(await measureTogether(sides, setup, options)));
+        else for (const side of sides) figures.push(await measure(side, setup, options));
         if (figures.length === SIDES.length) table.push(...rowsOf(database.title, figures, options));
       } finally {
         await database.stop();

@@ -14,7 +14,7 @@ test("records stay intact across buffers, and after a record that failed", () =>
   const text = fc.oneof(fc.string({ maxLength: 120, size: "max" }), fc.string({ unit }));
   const write: Write = (out, value) => {
     out.string(value as string);
-    out.bytes(out.copyOf(() => out.text(value as string)));
+    out.piece(out.copyOf(() => out.text(value as string)));
   };
   fc.assert(
     fc.property(fc.array(text), (texts) => {

@@ -1,15 +1,23 @@
 // JSON goes straight into bytes. Joining strings and encoding them afterwards would copy each piece twice, and V8 keeps the
 // text of each number in a cache, where it survives garbage collections.
+import { endianness } from "node:os";
 import type { Value } from "@moldau/connect";
 import { quoted } from "../java-text";
 
 /** @throws DataError */
 export type Write = (out: JsonOutput, value: Value) => void;
 
+/** Text that many records share. Both arrays have the same memory, which is padded to whole words. */
+export interface Piece {
+  readonly bytes: Uint8Array;
+  readonly words: Int32Array;
+}
+
+const IS_LITTLE_ENDIAN = endianness() === "LE";
 const SLAB_BYTES = 256 * 1024;
 /** Above these lengths, a native call is faster than a loop. */
 const LOOPED_CHARACTERS_MAX = 96;
-const LOOPED_BYTES_MAX = 8;
+const LOOPED_BYTES_MAX = 40;
 const [QUOTE, BACKSLASH, MINUS, ZERO] = [0x22, 0x5c, 0x2d, 0x30];
 
 /** Cuts records from large buffers. Node's own pool has 8 KB, which is three records with their JSON schema. */
@@ -17,6 +25,7 @@ export class JsonOutput {
   private buffer = Buffer.alloc(0);
   /** Reading `buffer.buffer` is a call into V8's runtime. */
   private memory = this.buffer.buffer;
+  private view = new DataView(this.memory);
   private start = 0;
   private end = 0;
 
@@ -26,7 +35,7 @@ export class JsonOutput {
   record(prefix: Uint8Array, write: Write, value: Value): Uint8Array {
     // This discards the part of a record that has failed.
     this.end = this.start;
-    this.bytes(prefix);
+    if (prefix.length > 0) this.bytes(prefix);
     write(this, value);
     const record = new Uint8Array(this.memory, this.start, this.end - this.start);
     this.start = this.end;
@@ -36,21 +45,28 @@ export class JsonOutput {
   }
 
   /** What `write` appends, which is then removed from the record. */
-  copyOf(write: () => void): Uint8Array {
+  copyOf(write: () => void): Piece {
     const length = this.end - this.start;
     write();
-    const copy = new Uint8Array(this.buffer.subarray(this.start + length, this.end));
+    const written = this.buffer.subarray(this.start + length, this.end);
+    const words = new Int32Array(Math.ceil(written.length / 4));
+    const bytes = new Uint8Array(words.buffer, 0, written.length);
+    bytes.set(written);
     this.end = this.start + length;
-    return copy;
+    return { bytes, words };
   }
 
-  bytes(bytes: Uint8Array): void {
-    const { length } = bytes;
-    const buffer = this.reserve(length);
-    const { end } = this;
-    if (length > LOOPED_BYTES_MAX) buffer.set(bytes, end);
-    else for (let index = 0; index < length; index++) buffer[end + index] = bytes[index]!;
-    this.end = end + length;
+  piece({ bytes, words }: Piece): void {
+    if (bytes.length > LOOPED_BYTES_MAX) return this.bytes(bytes);
+    this.reserve(4 * words.length);
+    const { view, end } = this;
+    for (let index = 0; index < words.length; index++) view.setInt32(end + 4 * index, words[index]!, IS_LITTLE_ENDIAN);
+    this.end = end + bytes.length;
+  }
+
+  private bytes(bytes: Uint8Array): void {
+    this.reserve(bytes.length).set(bytes, this.end);
+    this.end += bytes.length;
   }
 
   /** Text that is JSON already. */
@@ -125,6 +141,7 @@ export class JsonOutput {
     this.start = 0;
     this.buffer = buffer;
     this.memory = buffer.buffer;
+    this.view = new DataView(this.memory);
   }
 }
 

@@ -3,7 +3,7 @@
 import { fieldOf, type Schema, type StructSchema, type Value } from "@moldau/connect";
 import * as check from "../checks";
 import { quoted } from "../java-text";
-import { type JsonOutput, NO_PREFIX, type Write } from "./json-output";
+import { type JsonOutput, type Piece, type Write } from "./json-output";
 
 /** Longer text is not worth keeping alive. */
 const KEPT_LENGTH_MAX = 256;
@@ -15,7 +15,7 @@ class Template {
   /** The values of the constant fields. */
   readonly constants: (Value | undefined)[];
   /** The text before each variable field, and at the end the text after the last one. */
-  readonly texts: Uint8Array[];
+  readonly texts: (Piece | undefined)[];
   recordsLeft = 0;
 
   constructor(
@@ -24,7 +24,7 @@ class Template {
   ) {
     this.isVariable = names.map(() => false);
     this.constants = names.map(() => undefined);
-    this.texts = [...names, ""].map(() => NO_PREFIX);
+    this.texts = [...names, ""].map(() => undefined);
   }
 
   /** @throws DataError */
@@ -86,11 +86,11 @@ export function structWriter({ fields }: StructSchema, writerOf: (schema: Schema
       template.fit(out, [${each((i) => `v${i},`)}]);
     let index = 0;
     try {
-      ${each((i) => `if (isVariable[${i}]) { index = ${i}; out.bytes(texts[${i}]); write${i}(out, v${i}); }`)}
+      ${each((i) => `if (isVariable[${i}]) { index = ${i}; out.piece(texts[${i}]); write${i}(out, v${i}); }`)}
     } catch (error) {
       throw template.inField(index, error);
     }
-    out.bytes(texts[${fields.length}]);`;
+    out.piece(texts[${fields.length}]);`;
   const code = `
     const { isVariable, constants, texts } = template;
     const [${each((i) => `write${i},`)}] = writers;
