@@ -15,7 +15,7 @@ export { conversion, indexOfField } from "./conversion";
 export { typeOfSamples } from "./json/infer-type";
 export { jsonReader, parsedJsonReader, parseExactly } from "./json/read-json";
 export { jsonWriter } from "./json/write-json";
-export { logicalTypeIn, type Meaning, meaningOf } from "./meanings";
+export { charLengthOf, logicalTypeIn, type Meaning, meaningOf } from "./meanings";
 export type { Misfit, MisfitListener, RenamedField } from "./misfit";
 export type { NumberedField } from "./protobuf/protobuf-schema";
 export { rowCodec } from "./row-codec";

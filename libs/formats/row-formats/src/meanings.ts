@@ -41,6 +41,23 @@ export function labelsOf(type: DataType): readonly string[] | undefined {
   return labels.get(type);
 }
 
+const charLengths = new WeakMap<DataType, number>();
+/** PostgreSQL's limit. The JDBC driver reports a greater length for a `bpchar` that has none. */
+const CHAR_LENGTH_MAX = 10_485_760;
+
+/** For a connector with `column.propagate.source.type`: the n of PostgreSQL's `char(n)`, and 0 for any other text. */
+export function charLengthOf(type: DataType): number | undefined {
+  return charLengths.get(type);
+}
+
+function withSourceType(type: DataType, parameters: Readonly<Record<string, unknown>>): DataType {
+  const [name, length] = ["type", "length"].map((part) => parameters[`__debezium.source.column.${part}`]);
+  if (type.kind !== "STRING" || name === undefined) return type;
+  const copy = withMeaning({ ...type }, meaningOf(type));
+  charLengths.set(copy, name === "BPCHAR" && Number(length) <= CHAR_LENGTH_MAX ? Number(length) : 0);
+  return copy;
+}
+
 const PLAIN_TYPES: Partial<Record<DataType["kind"], ConnectSchema["type"]>> = {
   INTEGER: "int32",
   BIGINT: "int64",
@@ -55,9 +72,9 @@ export function withLogicalType(
   type: DataType,
   { name, parameters }: { readonly name?: unknown; readonly parameters?: unknown },
 ): DataType {
-  if (typeof name !== "string") return type;
   const fields = type.kind === "STRUCT" ? type.fields : undefined;
   const members: unknown = parameters instanceof Map ? Object.fromEntries(parameters) : parameters;
+  if (typeof name !== "string") return withSourceType(type, (members ?? {}) as Record<string, unknown>);
   const { allowed } = (members ?? {}) as { allowed?: unknown };
   if (name === "io.debezium.data.Enum" && type.kind === "STRING" && typeof allowed === "string") {
     const copy = { ...type };

@@ -17,14 +17,17 @@ import { jsonScanner } from "./json/scan-json";
 import { jsonWriter } from "./json/write-json";
 import { kafkaCodec } from "./kafka";
 import { type MisfitListener, misfitsOf } from "./misfit";
+import type { MessageOptions } from "./protobuf/protobuf-binding";
 import { type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
+
+type WatchedFormat = RowFormat & Pick<JsonOptions, "onFraction"> & Pick<MessageOptions, "onCutTime">;
 
 /**
  * `schema` is the one that a record names, or that it is to be written with; by default it is `schemaOfColumns`.
  * `onMisfit` is called while a record is read. @throws FormatError
  */
 export function rowCodec(
-  format: RowFormat & Pick<JsonOptions, "onFraction">,
+  format: WatchedFormat,
   columns: readonly Field[],
   schema?: RowSchema,
   onMisfit?: MisfitListener,
@@ -50,7 +53,7 @@ interface PayloadCodec {
 }
 
 function payloadCodec(
-  format: RowFormat,
+  format: WatchedFormat,
   columns: readonly Field[],
   given: RowSchema | undefined,
   onMisfit: MisfitListener | undefined,
@@ -78,7 +81,7 @@ function jsonPayloadReader(type: DataType, options: JsonOptions): PayloadCodec["
   return (payload) => scan?.(payload) ?? read(textOf(payload));
 }
 
-function generatedSchema(format: RowFormat, columns: readonly Field[]): RowSchema {
+function generatedSchema(format: WatchedFormat, columns: readonly Field[]): RowSchema {
   const source = schemaOfColumns(format, columns)!;
-  return rowSchema(source, compileSchema(source).codec());
+  return rowSchema(source, compileSchema(source).codec(), { onCutTime: format.onCutTime });
 }

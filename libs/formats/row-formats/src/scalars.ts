@@ -9,6 +9,7 @@ import {
   parseMicroTime,
   parseTime,
   parseTimestamp,
+  shortestFloat,
   type Value,
   ValueError,
 } from "@moldau/rows";
@@ -29,7 +30,7 @@ export function parseScalar(type: DataType, text: string): Value {
       if (/^(?:true|false)$/i.test(text)) return text.length === 4;
       break;
     case "DOUBLE":
-      if (double.test(text)) return Number(text);
+      if (double.test(text)) return type.isReal ? Math.fround(Number(text)) : Number(text);
       break;
     case "DECIMAL":
       return Decimal.parse(text).fit(type);
@@ -62,7 +63,8 @@ export function checkedInteger({ kind }: DataType, value: number | bigint): Valu
 }
 
 /** Dates and times are numbers. */
-export function printScalar({ kind }: DataType, value: NonNullable<Value>): string {
-  if (kind === "BYTES") return bufferOf(value as Uint8Array).toString("base64");
-  return kind === "DOUBLE" && Number.isFinite(value) ? printDouble(value as number) : String(value);
+export function printScalar(type: DataType, value: NonNullable<Value>): string {
+  if (type.kind === "BYTES") return bufferOf(value as Uint8Array).toString("base64");
+  if (type.kind !== "DOUBLE" || !Number.isFinite(value)) return String(value);
+  return printDouble(type.isReal ? shortestFloat(value as number) : (value as number));
 }

@@ -28,8 +28,18 @@ export type DataType =
       readonly labels?: readonly string[];
       /** A timestamp without a time zone. */
       readonly isLocal?: boolean;
+      /** A DOUBLE whose values have 32 bits, as PostgreSQL's `real`. */
+      readonly isReal?: boolean;
+      /** The length of a STRING that is PostgreSQL's `char(n)`, whose trailing spaces do not count. */
+      readonly paddedTo?: number | "mixed";
     }
-  | { readonly kind: "DECIMAL"; readonly precision: number; readonly scale: number }
+  | {
+      readonly kind: "DECIMAL";
+      readonly precision: number;
+      readonly scale: number;
+      /** In PostgreSQL, each value has its own number of places, which this type does not keep. */
+      readonly hasVariableScale?: boolean;
+    }
   | { readonly kind: "ARRAY"; readonly element: DataType }
   | { readonly kind: "MAP"; readonly key: DataType; readonly value: DataType }
   | { readonly kind: "STRUCT"; readonly fields: readonly Field[] };
@@ -67,6 +77,7 @@ export const Types = {
   INTEGER: { kind: "INTEGER" },
   BIGINT: { kind: "BIGINT" },
   DOUBLE: { kind: "DOUBLE" },
+  REAL: { kind: "DOUBLE", isReal: true },
   STRING: { kind: "STRING" },
   BYTES: { kind: "BYTES" },
   DATE: { kind: "DATE" },
@@ -79,6 +90,10 @@ export const Types = {
   map: (key: DataType, value: DataType) => ({ kind: "MAP", key, value }) as const,
   struct: (fields: readonly Field[]) => ({ kind: "STRUCT", fields }) as const,
 } as const;
+
+export function isReal(type: DataType | null): boolean {
+  return type?.kind === "DOUBLE" && type.isReal === true;
+}
 
 export function typesEqual(a: DataType, b: DataType): boolean {
   return a === b || formatType(a, JSON.stringify) === formatType(b, JSON.stringify);

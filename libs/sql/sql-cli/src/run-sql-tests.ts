@@ -3,6 +3,7 @@ import { createAdmin, createProducer } from "@moldau/client";
 import { createRegistryClient } from "@moldau/serdes";
 import type { FunctionRegistry } from "@moldau/sql";
 import { loadFunctions } from "@moldau/sql-server";
+import { INTERRUPTED } from "./run-sql";
 import { SqlClient } from "./sql-client";
 import { runTestFiles } from "./test-files";
 import type { RecordTarget } from "./test-files/rest/case-records";
@@ -20,19 +21,23 @@ export interface SqlTestOptions {
 export async function runSqlTests(session: Session, paths: readonly string[], options: SqlTestOptions): Promise<void> {
   const { terminal } = session;
   const functions = await loadFunctions(options.functions);
+  const interrupted = terminal.interrupted();
   let target: ReturnType<typeof connect> | undefined;
   try {
     const { failed } = await runTestFiles(paths, {
       functions,
+      signal: interrupted,
       print: (line) => void terminal.output.write(`${line}\n`),
       runCase({ body }) {
         if (!isRestCase(body)) return undefined;
-        const interrupted = terminal.interrupted();
         target ??= connect(session, options, functions);
         return target.then((connected) => runRestCase(body, connected, interrupted));
       },
     });
     if (failed > 0) session.exitCode = 1;
+  } catch (error) {
+    if (!interrupted.aborted) throw error;
+    session.exitCode = INTERRUPTED;
   } finally {
     await (await target?.catch(() => undefined))?.close();
   }

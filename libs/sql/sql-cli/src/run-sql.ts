@@ -12,7 +12,7 @@ export interface SqlOptions {
   readonly fromBeginning?: boolean | undefined;
 }
 
-const INTERRUPTED = 130;
+export const INTERRUPTED = 130;
 
 /** `moldau sql`: a prompt on a terminal, and otherwise a script from the options or from standard input. */
 export async function runSql(session: Session, options: SqlOptions): Promise<void> {

@@ -185,3 +185,20 @@ describe("a statement without CHANGE_FORMAT", () => {
     });
   });
 });
+
+it("recognizes real, and char(n) by its source type or its padding", async () => {
+  const text = (field: string, name?: string) => ({
+    field,
+    type: "string",
+    parameters: name && { "__debezium.source.column.type": name, "__debezium.source.column.length": "3" },
+  });
+  const fields = [ID, { field: "r", type: "float" }, text("c", "BPCHAR"), text("v", "VARCHAR"), text("p"), text("s")];
+  const row = { id: 1, r: 0.1, c: "a  ", v: "a  ", p: "a  ", s: "a  " };
+  const bench = await new Bench().send(event("r", row, fields));
+  await bench.send(event("u", { ...row, s: "a" }, fields));
+  await bench.run(`CREATE ${TABLE} CREATE VIEW w AS SELECT id, r, c || v || p || s AS x FROM t;`);
+  await bench.send(event("u", row, fields));
+  const { value } = bench.records.findLast(({ topic }) => topic === "W")!;
+  expect(Buffer.from(toBytes(value!)).toString()).toBe('{"R":0.1,"X":"aa  aa  "}');
+  expect(bench.warnings).toEqual([expect.stringContaining("P is read as CHAR(3)")]);
+});

@@ -1,5 +1,6 @@
 // CREATE TABLE with CHANGE_FORMAT: the columns, the types and the key of a database's table, from the records of its topic.
 import {
+  charLengthOf,
   type ConnectRow,
   cutsTimes,
   indexOfField,
@@ -8,7 +9,7 @@ import {
   sqlTypeOf,
   typeOfSamples,
 } from "@moldau/row-formats";
-import { containsType, type Field, Types, ValueError } from "@moldau/rows";
+import { containsType, type DataType, type Field, Types, ValueError } from "@moldau/rows";
 import { printJson } from "@moldau/schema-codecs";
 import {
   type Column,
@@ -47,6 +48,7 @@ interface Fields {
   readonly fields: readonly Field[];
   /** Whether the converter keeps the names of logical types. */
   readonly isTyped: boolean;
+  readonly rows: readonly ConnectRow[];
 }
 
 /** Declared columns replace the inferred ones, but the key is always that of the records. @throws SqlError */
@@ -88,10 +90,12 @@ export async function capturedColumns(
   const inferred = (fields: readonly Field[]) =>
     inUpperCase(
       fields.map((field): Column => {
+        const own = declared[indexOfField(declared, field.name)];
+        if (own) return own;
         // Dropped digits could give two rows one key.
         const type =
           has(keys, field) && cutsTimes(field.type, sqlTypeOf(field.type)) ? Types.STRING : sqlTypeOf(field.type);
-        return declared[indexOfField(declared, field.name)] ?? { name: field.name, type, role: "value" };
+        return { name: field.name, type: sampledChar(field, value?.rows ?? [], session) ?? type, role: "value" };
       }),
     );
   const listed = declaredValues.length > 0 ? declared : inferred(value?.fields ?? []);
@@ -104,6 +108,20 @@ export async function capturedColumns(
 }
 
 const namesOf = (fields: readonly Field[]) => fields.map(({ name }) => quoteName(name.toUpperCase())).join(", ");
+
+/** By default, events do not tell `char(n)` from `text`. Values of one length, some of which end with spaces, are its padding. */
+function sampledChar(field: Field, rows: readonly ConnectRow[], { warn }: Session): DataType | undefined {
+  if (field.type.kind !== "STRING" || charLengthOf(field.type) !== undefined) return undefined;
+  const texts = rows
+    .map(({ type, row }) => (type ? row?.[indexOfField(type.fields, field.name)] : row?.[field.name]))
+    .filter((value) => typeof value === "string");
+  const paddedTo = Array.from(texts.find((text) => text.endsWith(" ")) ?? "").length;
+  if (paddedTo === 0 || texts.some((text) => Array.from(text).length !== paddedTo)) return undefined;
+  warn?.(
+    `${namesOf([field])} is read as CHAR(${paddedTo}), because its sampled values are padded to that length. If its trailing spaces count, declare it as STRING.`,
+  );
+  return { kind: "STRING", paddedTo };
+}
 
 function warnOfTypes(columns: readonly Column[], { fields, isTyped }: Fields, { warn }: Session): void {
   const typeOf = ({ name }: Column) => fields[indexOfField(fields, name)]?.type;
@@ -150,11 +168,12 @@ async function fieldsOf(
     const hasNames = containsType(type, (each) => each.kind !== "STRUCT" && logicalTypeIn(each) !== undefined);
     return {
       fields: type.fields,
+      rows,
       isTyped: hasNames || latest?.schemaType !== "PROTOBUF" || latest.schema.includes("connect.name"),
     };
   }
   const objects = rows.flatMap(({ type, row }) => (type || !row ? [] : [parseExactly(printJson(row))]));
-  if (objects.length > 0) return { fields: fieldsWithin(typeOfSamples(objects)), isTyped: false };
+  if (objects.length > 0) return { fields: fieldsWithin(typeOfSamples(objects)), rows, isTyped: false };
   if (failure) throw new SqlError(`A ${role} of topic ${capture.topic} cannot be read: ${failure.message}.`);
   return undefined;
 }

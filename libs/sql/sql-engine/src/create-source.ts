@@ -46,7 +46,7 @@ export async function draftSource(statement: CreateSource, text: string, session
     formatOf("KEY", clause, properties, preset),
     formatOf("VALUE", clause, properties, preset),
   ];
-  const declared = declaredColumns(statement.columns, kind, catalog.types);
+  const declared = declaredColumns(statement.columns, kind, catalog.types, { isCaptured: changeFormat !== undefined });
 
   const found = await ports.topics.describe(topic);
   const requested = requestedShape(clause, topic, found);
@@ -169,7 +169,10 @@ export async function draftAlteration(
   if (constrained) throw new SqlError("ALTER can only add value columns.", constrained.at);
   if (old.valueFormat.unwrapped)
     throw new SqlError(`The values of ${quoteName(old.name)} are bare, so they hold only one column.`, at);
-  const columns = declaredColumns(statement.addColumns, old.kind, session.catalog.types, old.columns);
+  const columns = declaredColumns(statement.addColumns, old.kind, session.catalog.types, {
+    earlier: old.columns,
+    isCaptured: old.changeFormat !== undefined,
+  });
   checkRowSize(columns, at);
   const valueFormat = { ...old.valueFormat, schemaId: undefined };
   checkFormat("VALUE", valueFormat, columnsOf({ columns }, "value"), at);

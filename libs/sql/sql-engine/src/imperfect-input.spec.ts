@@ -21,6 +21,27 @@ it("reports a fraction that an integer column cuts", async () => {
   expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("N has fractions") as unknown }]);
 });
 
+it.each(["PROTOBUF", "PROTOBUF_NOSR"])("reports a time in %s that loses digits", async (format) => {
+  const bench =
+    await shop(`CREATE STREAM p (t TIMESTAMP) WITH (kafka_topic='p', partitions=1, value_format='${format}');
+    CREATE STREAM s AS SELECT * FROM p; INSERT INTO p VALUES ('1970-01-01T00:00:00.001');`);
+  expect(bench.log).toEqual([]);
+  const bytes = Buffer.from(bench.records[0]!.value as Uint8Array);
+  // The record ends with the nanoseconds.
+  bytes[bytes.length - 1]!++;
+  await send(bench, "p", null, bytes);
+  expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("T has digits") as unknown }]);
+});
+
+it("marks the rows as lost that exceed the limits of a record", async () => {
+  const bench = await shop(
+    "CREATE TABLE c AS SELECT o.id, COUNT(*) FROM orders o JOIN returns r WITHIN 1 DAY GRACE PERIOD 0 DAYS ON o.id = r.id WINDOW HOPPING (SIZE 1000 SECONDS, ADVANCE BY 1 SECOND) GROUP BY o.id;",
+  );
+  for (let count = 0; count <= 100; count++) await send(bench, "orders", "1", "{}");
+  await send(bench, "returns", "1", "{}");
+  expect(bench.log).toMatchObject([{ isLost: true, message: expect.stringContaining("remaining rows") as unknown }]);
+});
+
 it("follows a renamed Protobuf field, and ignores an unused one that does not fit", async () => {
   const bench = await shop();
   const register = (name: string) =>

@@ -80,7 +80,11 @@ export function rowSerde(
       `${abbreviate(path.join("->") || columns[0]!.name)} has fractions in topic ${source.topic}, which its integer type cuts. Declare it as DOUBLE or DECIMAL.`,
       { isInexact: true },
     );
-  const format = { ...formatOfRole(source, role), onFraction };
+  const onCutTime = (field: string) =>
+    warn?.(
+      `${abbreviate(field)} has digits after its milliseconds in topic ${source.topic}, which SQL drops. To read them, use moldau query.`,
+    );
+  const format = { ...formatOfRole(source, role), onFraction, onCutTime };
   if (columns.length === 0) return { serialize: () => null, deserialize: () => (role === "key" ? null : []) };
   const check = warn && doubtsOf(source, role, columns, warn);
   const onMisfit = warn && source.isInferred ? misfitListener(source, role, columns, warn) : undefined;
@@ -160,7 +164,7 @@ class RegistrySerde implements RowSerde {
   private writer: { readonly prefix: Uint8Array; readonly codec: RowCodec } | undefined;
 
   constructor(
-    private readonly format: DataFormat,
+    private readonly format: DataFormat & { readonly onCutTime: (field: string) => void },
     private readonly columns: readonly Field[],
     private readonly subject: string,
     private readonly registry: RegistryPort,
@@ -199,6 +203,7 @@ class RegistrySerde implements RowSerde {
                 ...(!this.format.unwrapped && { columns: this.columns }),
                 // A default would change the identity of keys that queries have stored.
                 addsDefaults: !context.isKey,
+                onCutTime: this.format.onCutTime,
               }),
               this.onMisfit,
             ),

@@ -71,7 +71,15 @@ export function failureHandler(
     if (error instanceof SchemaRegistryError || (stage !== "processing" && isOutage(error))) return "fail";
     const message = error instanceof Error ? error.message : String(error);
     const { topic, partition, offset, value } = record ?? {};
-    log({ stage, message, topic, partition, offset, recordValue: value });
+    log({
+      stage,
+      message,
+      topic,
+      partition,
+      offset,
+      recordValue: value,
+      isLost: stage === "processing" && !(error instanceof TimestampError),
+    });
     // A view that skipped a part of a change would later remove rows that it has never added.
     if (isView && stage !== "deserialization" && !(error instanceof TimestampError)) return "fail";
     return failsQuery({ stage, error }, properties) ? "fail" : "continue";

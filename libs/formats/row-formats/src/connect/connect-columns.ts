@@ -10,6 +10,7 @@ import {
   type Field,
   fromTwosComplement,
   hasMicros,
+  isReal,
   logicalText,
   type LogicalType,
   NANOS_PER_UNIT,
@@ -25,13 +26,13 @@ import {
 import { DEFAULT_PRECISION, mapFields } from "../binding";
 import { fromBase64 } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
-import { labelsOf, logicalTypeIn, meaningOf } from "../meanings";
+import { charLengthOf, labelsOf, logicalTypeIn, meaningOf } from "../meanings";
 import { checkedInteger } from "../scalars";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
 
 /** For PostgreSQL's `numeric` without a scale, whose quotients have up to 20 places. */
-const VARIABLE_DECIMAL = Types.decimal(60, 20);
+const VARIABLE_DECIMAL = { ...Types.decimal(60, 20), hasVariableScale: true };
 /** The ends of JavaScript's range of times stand for PostgreSQL's infinities. */
 const TIME_MS_MAX = 8.64e15;
 
@@ -58,6 +59,8 @@ export function sqlTypeOf(type: DataType): DataType {
   switch (logical?.kind) {
     case undefined:
       if (labelsOf(type)) return { kind: "STRING", labels: labelsOf(type)! };
+      if (meaningOf(type) === "float") return Types.REAL;
+      if (charLengthOf(type)) return { kind: "STRING", paddedTo: charLengthOf(type)! };
       if (type.kind === "ARRAY") return Types.array(sqlTypeOf(type.element));
       if (type.kind === "MAP") return Types.map(Types.STRING, sqlTypeOf(type.value));
       return type.kind === "STRUCT"
@@ -107,7 +110,8 @@ export function columnReader(
 function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits | undefined): Conversion | undefined {
   const logical = logicalTypeIn(from);
   if (logical) return logicalConversion(logical, to);
-  if (meaningOf(from) === "float" && to.kind === "DOUBLE") return (value) => Math.fround(value as number);
+  if (isReal(to) ? from.kind === "DOUBLE" : meaningOf(from) === "float" && to.kind === "DOUBLE")
+    return (value) => Math.fround(value as number);
   if (from.kind === "STRING" && to.kind !== "STRING") return connectJsonReader(to);
   const isInteger = from.kind === "INTEGER" || from.kind === "BIGINT";
   return isInteger && isTime(to) ? schemalessReader(to, timeDigits) : undefined;

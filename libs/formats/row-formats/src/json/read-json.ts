@@ -79,6 +79,9 @@ function readerOf(type: DataType, options: JsonOptions): Reader {
     case "BOOLEAN":
       return (json) => (json === null || typeof json === "boolean" ? json : fromText(type, json));
     case "DOUBLE":
+      if (type.isReal)
+        return (json) =>
+          json === null ? null : Math.fround((Number.isFinite(json) ? json : fromText(type, json)) as number);
       return (json) => (json === null || Number.isFinite(json) ? (json as Value) : fromText(type, json));
     case "BYTES":
     case "DECIMAL":

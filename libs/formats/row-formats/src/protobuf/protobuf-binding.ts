@@ -20,6 +20,8 @@ export interface MessageOptions {
   readonly opensBoxes?: boolean;
   /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
   readonly isExact?: boolean;
+  /** Called while a time is read that has digits after its milliseconds. */
+  readonly onCutTime?: ((field: string) => void) | undefined;
   /** The other fields of a message or an Avro record, at any depth, may be read as NULL, so that their values cannot make a record fail. */
   readonly columns?: readonly Field[] | undefined;
   /** Another version of the message. A field that has another name there is read under both names. */
@@ -74,7 +76,7 @@ function addedFields({ fields }: DescMessage, { reader, addsDefaults }: MessageO
 }
 
 function structBinding(message: DescMessage, options: MessageOptions, expansion: Expansion): Binding {
-  const { isExact = false, addsDefaults = false, opensBoxes, columns } = options;
+  const { isExact = false, addsDefaults = false, opensBoxes, onCutTime, columns } = options;
   const added = addedFields(message, options);
   const defaults = added[0] && reflect(added[0].field.parent);
   const fields = [...namedFields(message, options.reader), ...added].map(({ name, field, reader, isRenamed }) => ({
@@ -86,7 +88,7 @@ function structBinding(message: DescMessage, options: MessageOptions, expansion:
     isAdded: added.some((each) => each.field === field),
     ...fieldBinding(
       field,
-      { isExact, addsDefaults, opensBoxes, reader, columns: columns && columnsWithin(field, name, columns) },
+      { isExact, addsDefaults, opensBoxes, onCutTime, reader, columns: columns && columnsWithin(field, name, columns) },
       expansion,
     ),
   }));
@@ -148,8 +150,10 @@ function fieldBinding(field: DescField, options: MessageOptions, expansion: Expa
     }
   }
   const single = field.message
-    ? (wellKnownBinding(field.message, () => fieldParametersOf(field), isExact) ??
-      messageBinding(field.message, options, expansion))
+    ? (wellKnownBinding(field.message, () => fieldParametersOf(field), {
+        isExact,
+        onCut: () => options.onCutTime?.(field.name),
+      }) ?? messageBinding(field.message, options, expansion))
     : field.enum
       ? enumBinding(field.enum)
       : scalarBinding(field.scalar!, isExact);

@@ -63,7 +63,7 @@ export function scalarBinding(scalar: ScalarType, isExact: boolean): Binding {
 export function wellKnownBinding(
   message: DescMessage,
   parameters: () => ReadonlyMap<string, string>,
-  isExact: boolean,
+  { isExact, onCut }: { isExact: boolean; onCut: () => void },
 ): Binding | undefined {
   const { typeName, fields } = message;
   const get = (datum: ReflectMessage) => fields.map((field) => datum.get(field) as unknown);
@@ -72,10 +72,15 @@ export function wellKnownBinding(
     values.forEach((value, index) => result.set(fields[index]!, value));
     return result;
   };
+  const nanosAt = fields.findIndex(({ name }) => name === "nanos");
   const time = (type: DataType, form: { join(...parts: number[]): number; split(value: number): unknown[] }) =>
     binding(
       type,
-      (datum: ReflectMessage) => checkedInteger(type, form.join(...get(datum).map(Number))) as number,
+      (datum: ReflectMessage) => {
+        const parts = get(datum).map(Number);
+        if (nanosAt >= 0 && parts[nanosAt]! % 1e6 !== 0) onCut();
+        return checkedInteger(type, form.join(...parts)) as number;
+      },
       (value) => make(...form.split(value)),
     );
   /** `units` are the nanoseconds of each field. */

@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { setImmediate } from "node:timers/promises";
 import { asUtf8 } from "@moldau/admin-kit";
 import type { FunctionRegistry } from "@moldau/sql";
 import { runQueryCase } from "./query-case";
@@ -10,6 +11,8 @@ import { readTestFile, type TestCase } from "./test-file";
 export interface RunOptions {
   print(line: string): void;
   readonly functions?: FunctionRegistry | undefined;
+  /** Makes the run reject after the current case. */
+  readonly signal?: AbortSignal;
   /** Runs a case that needs a server. Undefined leaves the case to the runner without a broker. */
   runCase?(testCase: TestCase): Promise<void> | undefined;
 }
@@ -21,10 +24,12 @@ export async function runTestFiles(
 ): Promise<{ passed: number; failed: number }> {
   const totals = { passed: 0, failed: 0 };
   const attempt = async <T>(subject: string, work: () => Promise<T>): Promise<T | undefined> => {
+    // A case without a broker never returns to the event loop, which delivers signals.
+    await setImmediate(undefined, { signal: options.signal });
     try {
       return await work();
     } catch (error) {
-      if ((error as Error).name === "AbortError") throw error;
+      options.signal?.throwIfAborted();
       totals.failed++;
       options.print(`FAILED ${subject}\n${(error as Error).message.replace(/^/gm, "  ")}`);
       return undefined;

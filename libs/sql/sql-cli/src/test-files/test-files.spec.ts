@@ -76,3 +76,11 @@ it("runs a folder, and counts an unreadable file as a failure", async () => {
     await rm(folder, { recursive: true });
   }
 });
+
+it("runs no further case after an interruption", async () => {
+  const interruption = new AbortController();
+  const runCase = jest.fn(() => void setImmediate(() => interruption.abort()));
+  const run = runTestFiles([join(__dirname, "testdata")], { print() {}, runCase, signal: interruption.signal });
+  await expect(run).rejects.toMatchObject({ name: "AbortError" });
+  expect(runCase).toHaveBeenCalledTimes(1);
+});

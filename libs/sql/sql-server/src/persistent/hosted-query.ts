@@ -200,7 +200,13 @@ export class HostedQuery {
     else if (entry.isMisplaced) incidents.add(this.query, "misplaced_key", entry.message);
     else if (entry.isInexact) incidents.add(this.query, "inexact_value", reason);
     // A plain table reports such records to each pull query itself. The message could quote one.
-    else if (kind === "SOURCE" || (sink.view && !entry.isKept) || reason === "undecodable" || reason === "unwritable")
+    else if (
+      kind === "SOURCE" ||
+      entry.isLost ||
+      (sink.view && !entry.isKept) ||
+      reason === "undecodable" ||
+      reason === "unwritable"
+    )
       incidents.add(this.query, "invalid_row", reason);
     this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;

@@ -7,11 +7,13 @@ import {
   type Name,
   nearest,
   quoteName,
+  resolveDatabaseType,
   resolveType,
   type SourceKind,
   type Span,
   SqlError,
 } from "../syntax";
+import { checkPadding } from "../values/database-types";
 import { extendsType } from "../values/common-type";
 import { nounOf } from "./command";
 import { checkFormat, hasWrappingChoice, keyFormatFor, type Properties, valueFormatFor } from "./formats";
@@ -30,13 +32,13 @@ export function declaredColumns(
   definitions: readonly ColumnDefinition[],
   kind: SourceKind,
   types: ReadonlyMap<string, DataType>,
-  earlier: readonly Column[] = [],
+  { earlier = [], isCaptured = false }: { earlier?: readonly Column[]; isCaptured?: boolean } = {},
 ): Column[] {
   const columns = [...earlier];
   const names = new Set(earlier.map(({ name }) => name));
   for (const { name, type: node, constraint, headerKey, at } of definitions) {
     claimColumnName(name, names);
-    const type = resolveType(node, types);
+    const type = (isCaptured ? resolveDatabaseType : resolveType)(node, types);
     const isHeader = constraint === "HEADER" || constraint === "HEADERS";
     const keyWord = kind === "TABLE" ? "PRIMARY KEY" : "KEY";
     if (isHeader) {
@@ -63,6 +65,7 @@ export function claimColumnName({ text, at }: Name, names: Set<string>): void {
 }
 
 export function checkKeyType({ type }: Pick<Field, "type">, at: Span): void {
+  checkPadding(type, at);
   if (!containsType(type, ({ kind }) => kind === "MAP")) return;
   throw new SqlError(
     `A key cannot contain a MAP, because equal maps can have different bytes: ${formatType(type)}.`,

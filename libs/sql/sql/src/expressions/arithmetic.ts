@@ -1,4 +1,4 @@
-import { type DataType, type Decimal, type Int64, int64, Types, type Value, ValueError } from "@moldau/rows";
+import { type DataType, type Decimal, type Int64, int64, isReal, Types, type Value, ValueError } from "@moldau/rows";
 import { DEPARTURES } from "../functions/departures";
 import {
   abbreviate,
@@ -10,6 +10,7 @@ import {
   SqlError,
 } from "../syntax";
 import { asDecimal, commonType, type DecimalType, isNumeric, QUOTIENT_PLACES, typeName } from "../values/common-type";
+import { hasVariableScale, paddingOf, toReal, withVariableScale } from "../values/database-types";
 import { type IntegerKind, integerOperations, overflowHandler } from "../values/integers";
 import { checkLength } from "../values/limits";
 import { atCompileTime, coerce, constant, type Context, mismatch, type Operand } from "./operand";
@@ -80,7 +81,8 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
     evaluate: binary(operation, coerce(left, leftType), coerce(right, rightType), nullResult(context)),
     at,
   });
-  if (operator === "+" && a?.kind === "STRING" && b?.kind === "STRING") return apply(a, concatenate);
+  if (operator === "+" && a?.kind === "STRING" && b?.kind === "STRING")
+    return apply(paddingOf(a) ? Types.STRING : a, concatenate);
   if (!a || !b || !isNumeric(a) || !isNumeric(b)) {
     throw new SqlError(`Cannot apply ${operator} to ${typeName(left.type)} and ${typeName(right.type)}.`, at);
   }
@@ -94,12 +96,21 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
     return apply(common, operationsOf(node, common.kind, context)[operator]);
   }
   const { isStrict } = context.scope.environment;
-  if (common.kind !== "DECIMAL") return apply(common, isStrict && operator === "/" ? divideDoubles : DOUBLE[operator]);
+  if (common.kind !== "DECIMAL") {
+    const compute = isStrict && operator === "/" ? divideDoubles : DOUBLE[operator];
+    return apply(common, isReal(common) ? (x: number, y: number) => toReal(compute(x, y) as number) : compute);
+  }
   const type = decimalResult(operator, asDecimal(a), asDecimal(b), isStrict ? QUOTIENT_PLACES : 6);
   if (type.precision > DECIMAL_PRECISION_MAX) {
     throw new SqlError(`The result would have more than ${DECIMAL_PRECISION_MAX} digits. CAST an operand.`, at);
   }
-  return apply(type, decimalOperations(type.scale)[operator], asDecimal(a), asDecimal(b));
+  const isVariable = isStrict === true && (operator === "/" || [a, b].some(hasVariableScale));
+  return apply(
+    withVariableScale(type, isVariable),
+    decimalOperations(type.scale)[operator],
+    asDecimal(a),
+    asDecimal(b),
+  );
 }
 
 function operationsOf(node: Expression, kind: IntegerKind, { scope }: Context) {

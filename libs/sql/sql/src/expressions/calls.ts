@@ -1,11 +1,12 @@
 // Calls of functions: chooses the variant, compiles the arguments and lambdas, and binds the implementation.
-import { containsType, type DataType, type Row, Types, typesEqual, type Value, ValueError } from "@moldau/rows";
+import { containsType, type DataType, isReal, type Row, Types, typesEqual, type Value, ValueError } from "@moldau/rows";
 import type { CallSite, FunctionDefinition, Implementation, Variant } from "../functions/definition";
 import { type Argument, bindPattern, type Bindings, chooseVariant, instantiate } from "../functions/overloads";
 import { parseTypePattern, type TypePattern } from "../functions/signature";
 import { type Call, type Expression, type Lambda, SqlError, UNIT_MS } from "../syntax";
 import { commonType, typeName } from "../values/common-type";
 import { converterOf } from "../values/convert";
+import { hasVariableScale, withVariableScale } from "../values/database-types";
 import { StepCounter } from "../values/limits";
 import { budgetOf } from "../values/row-budget";
 import {
@@ -47,10 +48,20 @@ export function bindCall<Bound>(node: Call, variants: readonly Variant<Bound>[],
   const types = operands.map(({ type }) => type!);
   const constants = operands.map((operand) => operand.constant);
   const { environment } = context.scope;
-  const type = variant.resultType?.(types, constants) ?? instantiate(parseTypePattern(variant.returns), bindings);
+  const declared = variant.resultType?.(types, constants) ?? instantiate(parseTypePattern(variant.returns), bindings);
+  const type = environment.isStrict ? standardResult(node, declared, given) : declared;
   const bound = atCompileTime(node.at, () => variant.bind({ types, constants, resultType: type, environment }));
   const args = operands.map(({ evaluate }) => evaluate);
   return { type, types, constants, bound, args, acceptsNull: variant.acceptsNull ?? false };
+}
+
+/** Adds the marks of the type that the function returns in PostgreSQL. */
+function standardResult({ name }: Call, type: DataType, args: readonly (Operand | undefined)[]): DataType {
+  const types = args.map((arg) => arg?.type ?? null);
+  if (/^(?:ABS|MAX|MIN|NULLIF|SUM)$/.test(name.text) && isReal(types[0]!)) return Types.REAL;
+  if (/^(?:CEIL|CEILING|FLOOR|ROUND|SIGN|TRUNC)$/.test(name.text))
+    return withVariableScale(type, args.length > 1 && args[1]!.constant === undefined);
+  return withVariableScale(type, name.text === "AVG" || types.some(hasVariableScale));
 }
 
 function shapeOf(node: Expression, operand: Operand | undefined): Argument {

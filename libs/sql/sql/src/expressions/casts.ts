@@ -1,10 +1,17 @@
 import { type DataType, Decimal, hasMicros, Types, type Value, ValueError, withMicros } from "@moldau/rows";
 import { DEPARTURES } from "../functions/departures";
-import { type Expression, type ExpressionOf, resolveType, SqlError, type TypeNode } from "../syntax";
-import { asDecimal, isNumeric, isTemporal, numericRank, QUOTIENT_PLACES, typeName } from "../values/common-type";
+import {
+  type Expression,
+  type ExpressionOf,
+  resolveDatabaseType,
+  resolveType,
+  SqlError,
+  type TypeNode,
+} from "../syntax";
+import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { type Converter, converterOf, unchanged } from "../values/convert";
 import { nearestInteger, standardConverterOf } from "../values/standard-casts";
-import { constant, type Context, metered, type Operand } from "./operand";
+import { atCompileTime, constant, type Context, metered, type Operand } from "./operand";
 import { isTimeColumn } from "./times";
 
 export function compileCast(node: ExpressionOf<"cast">, context: Context): Operand {
@@ -13,7 +20,8 @@ export function compileCast(node: ExpressionOf<"cast">, context: Context): Opera
   const type = targetOf(node.type, operand, context);
   const isTime = isTimeColumn(node.operand) && operand.type?.kind === "BIGINT" && isTemporal(type);
   const from = isTime ? Types.TIMESTAMP : operand.type;
-  const convert = from === null ? unchanged : castOf(from, type, !isRounded(node.operand), context);
+  const convert =
+    from === null ? unchanged : atCompileTime(at, () => castOf(from, type, !isRounded(node.operand), context));
   if (convert === undefined) {
     throw new SqlError(`Cast of ${typeName(operand.type)} to ${typeName(type)} is not supported.`, at);
   }
@@ -28,7 +36,7 @@ export function compileCast(node: ExpressionOf<"cast">, context: Context): Opera
 
 /** PostgreSQL's NUMERIC, TIME and TIMESTAMP drop no digits of their operand. */
 function targetOf(written: TypeNode, { type: from, constant: known }: Operand, { scope }: Context): DataType {
-  const type = resolveType(written, scope.customTypes);
+  const type = (scope.environment.isStrict ? resolveDatabaseType : resolveType)(written, scope.customTypes);
   const isFineText = typeof known === "string" && /\.\d{3}0*[1-9]/.test(known);
   if (isFineText && !scope.environment.isStrict && withMicros(type) !== type)
     scope.environment.warn?.(
@@ -36,9 +44,7 @@ function targetOf(written: TypeNode, { type: from, constant: known }: Operand, {
     );
   if (!scope.environment.isStrict || from === null) return type;
   if (written.kind === "CUSTOM" && written.name === "NUMERIC" && !scope.customTypes?.has(written.name))
-    return isNumeric(from) && from.kind !== "DOUBLE"
-      ? asDecimal(from)
-      : Types.decimal(40 + QUOTIENT_PLACES, QUOTIENT_PLACES);
+    return isNumeric(from) && from.kind !== "DOUBLE" ? asDecimal(from) : type;
   const isFine = typeof known === "string" ? isFineText : from.kind === "STRING" || hasMicros(from);
   const target = isFine ? withMicros(type) : type;
   return written.kind.startsWith("TIMESTAMP") ? ({ ...target, isLocal: true } as DataType) : target;

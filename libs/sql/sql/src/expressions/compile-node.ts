@@ -8,7 +8,7 @@ import { compileScalarCall } from "./calls";
 import { compileCast } from "./casts";
 import { compileChoice, isChoice } from "./choices";
 import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./containers";
-import { coerce, compileKind, constant, type Context, metered, mismatch, type Operand } from "./operand";
+import { coerce, compileKind, constant, type Context, metered, mismatch, type Operand, unpadded } from "./operand";
 import { compileBetween, compileComparison, compileIn, compileLike, compileLogical } from "./predicates";
 import type { Evaluate } from "./scope";
 import { INTERVAL_USE } from "./times";
@@ -129,8 +129,8 @@ function branchChooser({ operand, branches }: ExpressionOf<"case">, context: Con
     const conditions = branches.map(({ when }) => compileKind(when, "BOOLEAN", context));
     return (row: Row) => conditions.findIndex((condition) => condition(row) === true);
   }
-  const operands = [operand, ...branches.map(({ when }) => when)].map((each) =>
-    metered(compileNode(each, context), context),
+  const operands = unpadded(
+    [operand, ...branches.map(({ when }) => when)].map((each) => metered(compileNode(each, context), context)),
   );
   const type = unify(operands) ?? Types.STRING;
   const [subject, ...candidates] = operands.map((each) => coerce(each, type).evaluate);

@@ -14,6 +14,7 @@ import {
   type TypeNode,
 } from "../syntax";
 import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
+import { checkPadding, hasVariableScale, withVariableScale } from "../values/database-types";
 import { budgetOf } from "../values/row-budget";
 import { bindCall, type BoundCall, functionOf, invocation } from "./calls";
 import { compileNode } from "./compile-node";
@@ -146,7 +147,13 @@ export function bindAggregate(written: Call, scope: Scope): AggregateCall {
   const context = contextOf(scope);
   const node = scope.environment.isStandard ? withWideSum(written, scope) : written;
   const { name, variants } = functionOf(node, "AGGREGATE", context);
-  const call = bindCall(node, name === "AVG" && node !== written ? [exactAverage] : variants, context);
+  const widened = bindCall(node, name === "AVG" && node !== written ? [exactAverage] : variants, context);
+  const isVariable =
+    scope.environment.isStrict === true &&
+    node !== written &&
+    hasVariableScale(compileNode(written.args[0]!, context).type);
+  const call = { ...widened, type: withVariableScale(widened.type, isVariable) };
+  if (node.distinct && call.types[0]) checkPadding(call.types[0], node.at);
   warnOfNullComparisons(node, "value", scope.environment);
   const varying = node.args.findLast((_, index) => call.constants[index] === undefined);
   if (node.distinct && varying && varying !== node.args[0]) {

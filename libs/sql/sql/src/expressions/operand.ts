@@ -1,9 +1,10 @@
 // What the parts of the compiler pass to each other.
-import { type DataType, type Value, ValueError } from "@moldau/rows";
+import { type DataType, Types, type Value, ValueError } from "@moldau/rows";
 import { type Expression, type Span, SqlError } from "../syntax";
 import { typeName } from "../values/common-type";
 import { isContainer } from "../values/compare";
 import { converterOf, unchanged } from "../values/convert";
+import { paddingOf, withoutPadding } from "../values/database-types";
 import type { StepCounter } from "../values/limits";
 import { budgetOf } from "../values/row-budget";
 import type { CompiledExpression, Evaluate, Scope } from "./scope";
@@ -49,6 +50,16 @@ export function coerce(operand: Operand, type: DataType): Operand {
   if (convert === unchanged) return { ...operand, type };
   if (operand.constant === undefined) return { type, evaluate: (row) => convert(evaluate(row)), at };
   return atCompileTime(at, () => constant(type, convert(operand.constant!), at));
+}
+
+/** For operands that are compared. Beside a `char(n)`, the trailing spaces of a literal do not count either. */
+export function unpadded(operands: readonly Operand[]): readonly Operand[] {
+  if (!operands.some(({ type }) => paddingOf(type))) return operands;
+  return operands.map((operand) => {
+    if (typeof operand.constant === "string")
+      return constant(Types.STRING, withoutPadding(operand.constant), operand.at);
+    return paddingOf(operand.type) ? coerce(operand, Types.STRING) : operand;
+  });
 }
 
 export function mismatch(operand: Operand, expected: string): SqlError {

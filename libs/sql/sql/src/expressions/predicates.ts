@@ -1,14 +1,15 @@
 // Comparisons. One with a NULL value is NULL in standard SQL, and false in ksqlDB.
-import { type DataType, isoPartsOf, parseTimestamp, Types, type Value } from "@moldau/rows";
+import { type DataType, isoPartsOf, isReal, parseTimestamp, Types, type Value } from "@moldau/rows";
 import { hasStandardNulls, rememberLast } from "../functions/definition";
 import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
 import { comparableType, typeName } from "../values/common-type";
 import { compareValues, identityOf, isContainer, isPrimitive, valuesEqual } from "../values/compare";
+import { simpleLowerCase } from "../values/letter-case";
 import { labelRanks, orderOf } from "../values/order";
 import { budgetOf } from "../values/row-budget";
 import { holdsTimes, timeIdentityOf } from "../values/time-text";
 import { likeMatcher } from "./like";
-import { atCompileTime, coerce, compileKind, constant, type Context, metered, type Operand } from "./operand";
+import { atCompileTime, coerce, compileKind, constant, type Context, metered, type Operand, unpadded } from "./operand";
 import type { Evaluate } from "./scope";
 import { isTimeColumn } from "./times";
 import { unify, unifyWithLiterals } from "./unify";
@@ -82,7 +83,10 @@ function comparisonType(
 
 export function compileComparison(node: ExpressionOf<"comparison">, context: Context): Evaluate {
   const { operator } = node;
-  const operands = [compileBeside(node.left, node.right, context), compileBeside(node.right, node.left, context)];
+  const operands = unpadded([
+    compileBeside(node.left, node.right, context),
+    compileBeside(node.right, node.left, context),
+  ]);
   const type = comparisonType(operator, operands, node.at, context);
   const { evaluate: left } = coerce(operands[0]!, type);
   const { evaluate: right, constant: known } = coerce(operands[1]!, type);
@@ -108,7 +112,7 @@ export function compileComparison(node: ExpressionOf<"comparison">, context: Con
 
 export function compileBetween(node: ExpressionOf<"between">, context: Context): Evaluate {
   const bounds = [node.low, node.high].map((bound) => compileBeside(bound, node.operand, context));
-  const operands = [metered(context.compile(node.operand, context), context), ...bounds];
+  const operands = unpadded([metered(context.compile(node.operand, context), context), ...bounds]);
   const type = comparisonType("<=", operands, node.at, context);
   const [operand, low, high] = operands.map((each) => coerce(each, type).evaluate) as [Evaluate, Evaluate, Evaluate];
   const test = testOf("<=", type, context);
@@ -124,9 +128,12 @@ export function compileBetween(node: ExpressionOf<"between">, context: Context):
 }
 
 export function compileIn(node: ExpressionOf<"in">, context: Context): Evaluate {
-  const list = node.list.map((item) => compileBeside(item, node.operand, context));
-  const subject = metered(context.compile(node.operand, context), context);
-  const type = unify([subject, ...list]) ?? Types.STRING;
+  const items = node.list.map((item) => compileBeside(item, node.operand, context));
+  const operands = unpadded([metered(context.compile(node.operand, context), context), ...items]);
+  const [subject, list] = [operands[0]!, operands.slice(1)];
+  // PostgreSQL makes an array of several constants, which gives them the type of a `real` operand.
+  const isArray = isReal(subject.type) && list.length > 1 && list.every((each) => each.constant !== undefined);
+  const type = (isArray ? unifyWithLiterals(operands) : unify(operands)) ?? Types.STRING;
   const { evaluate } = coerce(subject, type);
   const identify = holdsTimes(subject.type) ? timeIdentityOf : identityOf;
   const constants = new Set<Value>();
@@ -155,7 +162,8 @@ export function compileLike(node: ExpressionOf<"like">, context: Context): Evalu
   const operand = compileKind(node.operand, "STRING", context);
   const pattern = compileKind(node.pattern, "STRING", context);
   const budget = budgetOf(context.scope.environment);
-  const fold = node.ignoresCase ? (text: string) => text.toLowerCase() : (text: string) => text;
+  const lower = context.scope.environment.isStrict ? simpleLowerCase : (text: string) => text.toLowerCase();
+  const fold = node.ignoresCase ? lower : (text: string) => text;
   const matcherOf = rememberLast((text) => likeMatcher(fold(text), node.escape && fold(node.escape)));
   const { negated } = node;
   return (row) => {

@@ -37,10 +37,13 @@ it.each(
     CONCAT_WS(' ', 4e0, 4.75e10, 1e15, 1e-5, NULL, TRUE, TRUE::INT) ==> 4 47500000000 1e+15 1e-05 t 1
     COALESCE(z, 1 / z) ==> 0
     COALESCE('2020-01-01', t::DATE) + 1 ==> 2020-01-02
-    LEAST(1.5, 2, NULL) ==> 1.5
+    ROUND(LEAST(1.5, 2, NULL), 1) ==> 1.5
     z = '0' AND TRUE > FALSE AND 'NaN'::DOUBLE > 1 ==> true
     '😀' > 'ｚ' ==> true
     INITCAP('a,b o''neil') ==> A,B O'Neil
+    UPPER('aß ᾳ') || LOWER(' ΟΣ İ') ==> Aß ᾼ οσ i
+    CONCAT('a'::CHAR(3), LENGTH('a'::CHAR(3)), 'a'::CHAR(3) = 'a ') ==> a  1t
+    CONCAT_WS(' ', 0.1::REAL * 3::REAL, 0.1::REAL * 3, 1e6::REAL) ==> 0.3 0.30000000447034836 1e+06
     LENGTH(TRIM(CHR(9))) ==> 1
     LPAD('😀', 3, '*') || RPAD('ab', -1) || RPAD('c', 2, '') ==> **😀c
     REPLACE('ab', '', 'x') ==> ab
@@ -54,4 +57,11 @@ it.each(
 
 it.each(["SQRT(-1)", "LN(z)", "POWER(z, -1)"])("fails to compute %s in the standard dialect", (text) => {
   expect(evaluate(text, standard, ROW)).toContain("there is no result");
+});
+
+it("rejects the text of a decimal whose places vary in PostgreSQL, but not in ksqlDB's dialect", () => {
+  expect(() => evaluate("(1.0 / 4)::TEXT", standard, ROW)).toThrow("trailing zeros");
+  expect(evaluate("CONCAT((1.0 / 4)::TEXT, UPPER('ß'), (0.1::REAL * 1)::TEXT)", ksql, ROW)).toBe(
+    "0.250000000000SS0.1: STRING",
+  );
 });

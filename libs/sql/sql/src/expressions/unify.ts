@@ -4,6 +4,7 @@ import { type DataType, Decimal, excerpt, Types, ValueError } from "@moldau/rows
 import { SqlError } from "../syntax";
 import { commonType, comparableType, isNumeric, isTemporal, mergeFields, typeName } from "../values/common-type";
 import { parseBoolean } from "../values/convert";
+import { typeOfAlternatives } from "../values/database-types";
 import { mismatch, type Operand } from "./operand";
 
 /** Null if all operands are NULL. */
@@ -27,7 +28,8 @@ export function unifyWithLiterals(operands: readonly Operand[]): DataType {
     if (wider === undefined) throw mismatch(operand, typeName(type));
     type = wider;
   }
-  return unify(operands.filter(isText), type) ?? Types.STRING;
+  const types = operands.flatMap((operand) => (isText(operand) ? [] : (operand.type ?? [])));
+  return typeOfAlternatives(unify(operands.filter(isText), type) ?? Types.STRING, types);
 }
 
 function widen(target: DataType, operand: Operand): DataType | undefined {

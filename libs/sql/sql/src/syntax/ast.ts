@@ -14,7 +14,7 @@ export type TypeNode = At<
   | { kind: "MAP"; key: TypeNode; value: TypeNode }
   | { kind: "STRUCT"; fields: readonly { readonly name: Name; readonly type: TypeNode }[] }
   /** A name from CREATE TYPE. */
-  | { kind: "CUSTOM"; name: string }
+  | { kind: "CUSTOM"; name: string; /** Of CHAR(n). */ length?: number }
 >;
 
 export type TimeUnit = "MILLISECONDS" | "SECONDS" | "MINUTES" | "HOURS" | "DAYS";

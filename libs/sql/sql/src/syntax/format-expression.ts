@@ -27,7 +27,7 @@ export function formatTypeNode(node: TypeNode): string {
     case "STRUCT":
       return `STRUCT<${node.fields.map(({ name, type }) => `${quoteName(name.text)} ${formatTypeNode(type)}`).join(", ")}>`;
     case "CUSTOM":
-      return quoteName(node.name);
+      return node.length !== undefined ? `CHAR(${node.length})` : quoteName(node.name);
     default:
       return node.kind;
   }

@@ -7,7 +7,7 @@ export { nearest } from "./nearest";
 export { ANALYTICAL_FUNCTIONS, FUNCTION_EQUIVALENTS, needsDuckDb, USE_DUCKDB } from "./other-dialects";
 export { UNIT_MS } from "./parse-literal";
 export { parseColumns, parseExpression, parseStatement, parseType } from "./parse-statement";
-export { DECIMAL_PRECISION_MAX, resolveType } from "./parse-type";
+export { DECIMAL_PRECISION_MAX, resolveDatabaseType, resolveType } from "./parse-type";
 export { isComplete, type ScriptStatement, splitScript, substituteVariables } from "./script";
 export { abbreviate, type ErrorPosition, NO_SPAN, type Span, SqlError } from "./sql-error";
 export { childrenOf, descendantsOf, isConcatenationOperator, mapChildren, rewrite } from "./traverse";

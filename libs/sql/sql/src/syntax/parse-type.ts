@@ -8,6 +8,7 @@ import { checkTypeSize } from "./type-size";
 
 /** ksqlDB has no limit. This one bounds the cost of arithmetic. */
 export const DECIMAL_PRECISION_MAX = 1000;
+const CHAR_LENGTH_MAX = 65_535;
 
 const PRIMITIVES: ReadonlyMap<string, PrimitiveKind> = new Map([
   ["BOOLEAN", "BOOLEAN"],
@@ -63,6 +64,8 @@ export function parseTypeNode(cursor: Cursor): TypeNode {
     if (cursor.acceptPhrase("CHARACTER", "VARYING")) return { kind: "STRING", at: cursor.since(first) };
     if (!cursor.seesName()) cursor.fail("a type");
     const { text, at } = cursor.name();
+    if ((text === "CHAR" || text === "CHARACTER") && cursor.sees("("))
+      return { kind: "CUSTOM", name: "CHAR", length: cursor.parenthesized(() => cursor.integer()), at };
     const kind = PRIMITIVES.get(text);
     if (kind === "STRING") cursor.acceptPhrase("(", "STRING", ")");
     if (kind === "DOUBLE") cursor.acceptPhrase("PRECISION");
@@ -103,6 +106,16 @@ export function resolveType(node: TypeNode, customTypes?: ReadonlyMap<string, Da
   const type = typeOf(node, customTypes);
   checkTypeSize(type, node.at);
   return type;
+}
+
+/** For the columns of a captured table and the casts of the standard dialect, where these names mean what they do in PostgreSQL. */
+export function resolveDatabaseType(node: TypeNode, customTypes?: ReadonlyMap<string, DataType>): DataType {
+  if (node.kind !== "CUSTOM" || customTypes?.has(node.name)) return resolveType(node, customTypes);
+  if (node.name === "REAL" || node.name === "FLOAT4") return Types.REAL;
+  if (node.name === "NUMERIC") return { ...Types.decimal(60, 20), hasVariableScale: true };
+  if (node.length === undefined) return resolveType(node, customTypes);
+  if (node.length >= 1 && node.length <= CHAR_LENGTH_MAX) return { kind: "STRING", paddedTo: node.length };
+  throw new SqlError(`The length of a CHAR must be between 1 and ${CHAR_LENGTH_MAX}.`, node.at);
 }
 
 function typeOf(node: TypeNode, customTypes: ReadonlyMap<string, DataType> | undefined): DataType {

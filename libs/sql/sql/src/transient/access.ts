@@ -10,6 +10,7 @@ import { type ComparisonOperator, descendantsOf, type Expression, type Query, Sq
 import { isNumeric } from "../values/common-type";
 import { compareValues, distinct } from "../values/compare";
 import { converterOf } from "../values/convert";
+import { paddingOf } from "../values/database-types";
 import { budgetOf } from "../values/row-budget";
 
 /** Both ends are included, and an absent end is open. */
@@ -57,7 +58,8 @@ export function planAccess(query: Query, source: Source, context: QueryContext):
   };
   const keyColumns = columnsOf(source, "key");
   const keys = keyColumns.map(allowed);
-  const [{ from, to } = {}] = keyColumns.length === 1 && keyColumns[0]!.type.kind === "STRING" ? keys : [];
+  const isText = keyColumns.length === 1 && keyColumns[0]!.type.kind === "STRING" && !paddingOf(keyColumns[0]!.type);
+  const [{ from, to } = {}] = isText ? keys : [];
   return {
     keys: combinationsOf(keys),
     keyRange: (from ?? to) === undefined ? undefined : ({ from, to } as Range<string>),

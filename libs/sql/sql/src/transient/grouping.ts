@@ -6,6 +6,7 @@ import type { Compiler, Layout } from "../planner/layout";
 import type { AggregateNode } from "../planner/logical/nodes";
 import type { Window } from "../syntax";
 import { canonicalText } from "../values/compare";
+import { checkPadding } from "../values/database-types";
 import { type Accumulator, pullAggregate } from "./accumulators";
 import { bytesOfValue, copyValue, type Memory } from "./memory";
 
@@ -24,6 +25,7 @@ export function planGrouping(
 ): Grouping {
   const { groupBy, calls, window } = node;
   const keys = groupBy.map((key) => compiler.value(key));
+  for (const [index, { type }] of keys.entries()) checkPadding(type, groupBy[index]!.at);
   const keyOf = compiler.row(keys);
   const aggregates = calls.map((call) => pullAggregate(call, compiler.scope(call)));
   const addTo = (groups: readonly Group[], row: Row): void => {

@@ -4,11 +4,13 @@ import {
   type Field,
   formatType,
   hasMicros,
+  isReal,
   Types,
   typesEqual,
   withMicros,
   withoutMicros,
 } from "@moldau/rows";
+import { paddingOf } from "./database-types";
 
 export type DecimalType = Extract<DataType, { kind: "DECIMAL" }>;
 
@@ -47,6 +49,7 @@ export function typeName(type: DataType | null): string {
 export function commonType(a: DataType, b: DataType): DataType | undefined {
   if (isNumeric(a) && isNumeric(b)) {
     const wider = numericRank(a.kind) >= numericRank(b.kind) ? a : b;
+    if (isReal(a) !== isReal(b)) return Types.DOUBLE;
     if (wider.kind !== "DECIMAL") return wider;
     const [x, y] = [asDecimal(a), asDecimal(b)];
     const scale = Math.max(x.scale, y.scale);
@@ -63,6 +66,8 @@ export function commonType(a: DataType, b: DataType): DataType | undefined {
   if (a.kind === "STRUCT" && b.kind === "STRUCT") {
     return mergeFields(a.fields, b.fields, (type, index) => commonType(type, b.fields[index]!.type));
   }
+  if (b.kind === "STRING" && paddingOf(a) && paddingOf(a) !== paddingOf(b))
+    return { kind: "STRING", paddedTo: "mixed" };
   if (a.kind === b.kind) return a;
   return withMicros(a).kind === withMicros(b).kind ? withMicros(a) : undefined;
 }

@@ -8,6 +8,7 @@ import {
   hasMicros,
   type Int64,
   int64,
+  isReal,
   joinMicros,
   parseDate,
   parseInt64,
@@ -23,6 +24,7 @@ import {
 } from "@moldau/rows";
 import { isNumeric } from "./common-type";
 import { type Dictionary, type List, mapOf } from "./compare";
+import { padded, paddingOf, toReal, withoutPadding } from "./database-types";
 import { textOf } from "./text";
 
 /** Keeps null. @throws ValueError */
@@ -35,6 +37,19 @@ export const unchanged: Converter = (value) => value;
  * `parseBoolean`.
  */
 export function converterOf(from: DataType, to: DataType, implicit = false): Converter | undefined {
+  const [convert, adjust] = [plainConverterOf(from, to, implicit), adjustment(from, to) as Converter | undefined];
+  return convert && adjust ? (value) => (value === null ? null : adjust(convert(value))) : convert;
+}
+
+/** What the marks of the database's types add to a conversion. */
+function adjustment(from: DataType, to: DataType): Conversion {
+  if (isReal(to) && !isReal(from)) return toReal;
+  const length = paddingOf(to);
+  if (to.kind !== "STRING" || length === "mixed" || length === paddingOf(from)) return undefined;
+  return length === undefined ? withoutPadding : (text: string) => padded(text, length);
+}
+
+function plainConverterOf(from: DataType, to: DataType, implicit: boolean): Converter | undefined {
   if (typesEqual(from, to) || (from.kind === "INTEGER" && (to.kind === "BIGINT" || to.kind === "DOUBLE"))) {
     return unchanged;
   }

@@ -5,16 +5,22 @@ import {
   excerpt,
   formatMicroTime,
   hasMicros,
+  isReal,
+  shortestFloat,
+  Types,
   type Value,
   ValueError,
   withMicros,
 } from "@moldau/rows";
 import { type Converter, converterOf, parseBoolean, roundToEven } from "./convert";
+import { hasVariableScale, paddingOf } from "./database-types";
 
 /** The digits that a double always holds, DBL_DIG. */
 const DOUBLE_DIGITS = 15;
+/** FLT_DIG. */
+const REAL_DIGITS = 6;
 
-/** Undefined if there is no such CAST. */
+/** Undefined if there is no such CAST. @throws ValueError if its result would differ from PostgreSQL's */
 export function standardConverterOf(from: DataType, to: DataType): Converter | undefined {
   const convert = conversion(from, to) as Converter | undefined;
   return convert ? (value) => (value === null ? null : convert(value)) : converterOf(from, to);
@@ -25,9 +31,19 @@ function conversion(from: DataType, to: DataType): ((value: never) => Value) | u
     return from.kind === "STRING" ? standardBoolean : from.kind === "INTEGER" ? Boolean : undefined;
   if (from.kind === "BOOLEAN" && to.kind === "INTEGER") return Number;
   if (from.kind === "DOUBLE" && to.kind === "DECIMAL")
-    return (value: number) => Decimal.of(Number(value.toPrecision(DOUBLE_DIGITS))).fit(to, "half-up");
+    return (value: number) =>
+      Decimal.of(Number(value.toPrecision(from.isReal ? REAL_DIGITS : DOUBLE_DIGITS))).fit(to, "half-up");
   if (to.kind !== "STRING") return undefined;
-  if (from.kind === "DOUBLE") return doubleText;
+  if (hasVariableScale(from))
+    throw new ValueError(
+      "this decimal has no fixed number of places, so its text would have other trailing zeros than in PostgreSQL; use ROUND(value, places) first",
+    );
+  if (paddingOf(to) && from.kind !== "STRING") {
+    const [print, pad] = [standardConverterOf(from, Types.STRING), converterOf(Types.STRING, to)!];
+    return print && ((value: Value) => pad(print(value)));
+  }
+  if (isReal(from)) return (value: number) => floatText(shortestFloat(value), REAL_DIGITS);
+  if (from.kind === "DOUBLE") return (value: number) => floatText(value, DOUBLE_DIGITS);
   const time = withMicros(from);
   if (!hasMicros(time)) return undefined;
   const microsOf = converterOf(from, time)!;
@@ -37,9 +53,9 @@ function conversion(from: DataType, to: DataType): ((value: never) => Value) | u
       .replace(/\.?0{1,6}$/, "");
 }
 
-function doubleText(value: number): string {
+function floatText(value: number, digits: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
-  const isPlain = Math.abs(value) >= 1e-4 && Math.abs(value) < 10 ** DOUBLE_DIGITS;
+  const isPlain = Math.abs(value) >= 1e-4 && Math.abs(value) < 10 ** digits;
   return isPlain ? String(value) : value.toExponential().replace(/(?<=e[+-])\d$/, "0$&");
 }
 

@@ -183,7 +183,7 @@ export class InMemory implements Subject {
   }
 
   private async publish({ name: topic, key: names }: Table, op: string, source: string): Promise<void> {
-    const sql = `WITH r AS (${source}) SELECT json_build_object(${names.map((name) => `'${name}', ${name}`).join()}), row_to_json(r) FROM r`;
+    const sql = `WITH r AS (${source}) SELECT json_build_object(${names.map((name) => `'${name}', ${name}`).join()}), row_to_json(r.*) FROM r`;
     for (const [key, row] of await rowsOf(this.database, sql)) {
       this.counts.changes++;
       this.append({

@@ -6,6 +6,7 @@ import { SeededRandom } from "@moldau/base";
 import { findPostgres, PostgresServer } from "../../../../support/connect/postgres-server";
 import { viewMutants } from "../../../mutants/sql";
 import { bundleMutant } from "../hunt-mutants";
+import { checkExactTypes } from "./exact-types";
 import { InMemory } from "./in-memory";
 import { OnServers } from "./on-servers";
 import { createTables, type Database, judge, rowsOf } from "./oracle";
@@ -90,6 +91,7 @@ export async function runViews({ seeds, usesServers, isTpch, mutants }: ViewOpti
   try {
     if (isTpch) return await runTpch(database);
     if (mutants) return await hunt(seeds, mutants, database);
+    if (!usesServers && !(await checkExactTypes(database))) process.exitCode = 1;
     let failed = 0;
     for (const seed of seeds) {
       const failure = await runSeed(

@@ -1,6 +1,16 @@
 // The rows of a view, as PostgreSQL would print them.
 import { jsonReader } from "@moldau/row-formats";
-import { type Field, formatDate, formatMicroTime, formatTimestamp, hasMicros, type Row, Types } from "@moldau/rows";
+import {
+  type Field,
+  formatDate,
+  formatMicroTime,
+  formatTimestamp,
+  hasMicros,
+  isReal,
+  type Row,
+  shortestFloat,
+  Types,
+} from "@moldau/rows";
 import type { InputRecord } from "@moldau/topology";
 import type { TextRows } from "./subject";
 
@@ -10,6 +20,7 @@ export function textOf(columns: readonly Field[], row: Row): TextRows[number] {
     const value = row[index] as number | null;
     if (name === "ROWKEY") return [];
     if (value === null) return null;
+    if (isReal(type)) return String(shortestFloat(value));
     if (type.kind === "TIMESTAMP")
       return formatTimestamp(value)
         .replace("T", " ")

@@ -5,11 +5,13 @@ import {
   DECIMAL_DIGITS_MAX,
   type Int64,
   int64,
+  isReal,
   Types,
   type Value,
   ValueError,
 } from "@moldau/rows";
 import { asDecimal, QUOTIENT_PLACES } from "../../values/common-type";
+import { converterOf } from "../../values/convert";
 import type { List } from "../../values/compare";
 import { overflowHandler } from "../../values/integers";
 import {
@@ -106,11 +108,17 @@ function sumOf(site: CallSite): Aggregator {
 
 function sumOfValues(site: CallSite): Aggregator {
   const { environment, resultType } = site;
-  if (environment.isStandard) return sumOf(site);
+  if (environment.isStandard) return isReal(resultType) ? asReal(sumOf(site)) : sumOf(site);
   if (resultType.kind === "INTEGER") environment.warn?.(DEPARTURES.integerSum);
   if (resultType.kind === "DECIMAL") environment.warn?.(DEPARTURES.decimalSum);
   environment.warn?.(DEPARTURES.emptySum);
   return sumOf(site);
+}
+
+/** PostgreSQL rounds after each addition, so its last digits depend on the order of the rows. This rounds once. */
+function asReal(sum: Aggregator): Aggregator {
+  const round = converterOf(Types.DOUBLE, Types.REAL)!;
+  return { ...sum, result: (state) => round(sum.result(state)), reversible: sum.reversible && asReal(sum.reversible) };
 }
 
 function overLists(sum: Aggregator): Aggregator {

@@ -1,6 +1,7 @@
 // As in PostgreSQL, and unlike in ksqlDB's functions, lengths and positions count code points.
 import { Types, type Value, ValueError } from "@moldau/rows";
 import { converterOf } from "../../values/convert";
+import { simpleLowerCase, simpleUpperCase } from "../../values/letter-case";
 import { checkLength, joinBounded } from "../../values/limits";
 import { standardConverterOf } from "../../values/standard-casts";
 import { bound, scalarsOf, strict, type VariantsByName } from "../definition";
@@ -132,10 +133,12 @@ function padding(side: "start" | "end") {
   );
 }
 
-/** `join` receives the arguments as text. Unlike a cast, these functions print a boolean as one letter. */
+/** `join` receives the arguments as text. Unlike a cast, these functions print a boolean as one letter, and keep padding. */
 function concatenation(parameters: string, join: (texts: (string | null)[]) => Value) {
   const variant = bound(parameters, "STRING", ({ types }) => {
-    const printers = types.map((type) => standardConverterOf(type, Types.STRING));
+    const printers = types.map((type) =>
+      standardConverterOf(type.kind === "STRING" ? Types.STRING : type, Types.STRING),
+    );
     if (printers.includes(undefined)) throw new ValueError("BYTES can only be concatenated with ||");
     const print = (value: Value, index: number) =>
       typeof value === "boolean" ? (value ? "t" : "f") : (printers[index]!(value) as string | null);
@@ -154,9 +157,14 @@ export const standardStrings: VariantsByName = {
       separator === null ? null : joinPresent(texts, separator!),
     ),
   ],
+  LOWER: [strict("text STRING", "STRING", simpleLowerCase)],
+  UPPER: [strict("text STRING", "STRING", simpleUpperCase)],
   INITCAP: [
     strict("text STRING", "STRING", (text: string) =>
-      text.toLowerCase().replace(/(?<![\p{L}\p{N}])\p{L}/gu, (first) => first.toUpperCase()),
+      text.replace(
+        /([\p{L}\p{N}])([\p{L}\p{N}]*)/gu,
+        (_, first: string, rest: string) => simpleUpperCase(first) + simpleLowerCase(rest),
+      ),
     ),
   ],
   REPLACE: [

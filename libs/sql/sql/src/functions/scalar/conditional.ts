@@ -1,7 +1,9 @@
-import type { Decimal, Value } from "@moldau/rows";
+import { type Decimal, Types, type Value } from "@moldau/rows";
 import { commonType, type DecimalType } from "../../values/common-type";
 import { compareValues, valuesEqual } from "../../values/compare";
-import { nullable, scalarsOf } from "../definition";
+import { converterOf, unchanged } from "../../values/convert";
+import { paddingOf } from "../../values/database-types";
+import { bound, nullable, scalarsOf } from "../definition";
 
 const scalar = scalarsOf("CONDITIONAL");
 
@@ -34,11 +36,13 @@ export const conditionalFunctions = [
     "The value, or the alternative if the value is NULL.",
     nullable("value T, [alternative T]", "T", (value: Value, alternative: Value = null) => value ?? alternative),
   ),
-  scalar(
-    "NULLIF",
-    "NULL if the arguments are equal, otherwise the first.",
-    nullable("value T, other T", "T", (value: Value, other: Value) => (valuesEqual(value, other) ? null : value)),
-  ),
+  scalar("NULLIF", "NULL if the arguments are equal, otherwise the first.", {
+    ...bound("value T, other T", "T", ({ resultType }) => {
+      const compared = paddingOf(resultType) ? converterOf(resultType, Types.STRING)! : unchanged;
+      return (value: Value, other: Value) => (valuesEqual(compared(value), compared(other)) ? null : value);
+    }),
+    acceptsNull: true,
+  }),
   extreme("GREATEST", "The greatest argument that is not NULL.", 1),
   extreme("LEAST", "The least argument that is not NULL.", -1),
   scalarsOf("OTHER")(

@@ -21,6 +21,7 @@ import {
   type ViewQuery,
   type ViewSelect,
 } from "../../syntax";
+import { typeOfAlternatives } from "../../values/database-types";
 import { conjunctsOf, converted, filtered, innerJoins, leftJoin, widerType } from "./joins";
 import { aliased, defaultNameOf, matchesOf, type Named, resolved } from "./names";
 import {
@@ -145,7 +146,7 @@ export class Binder {
         .filter((column) => !this.untyped.has(column))
         .map(({ type }) => type);
       const type = types.reduce<DataType | undefined>((a, b) => a && widerType(a, b), types[0] ?? Types.STRING);
-      if (type) return { name, column: this.declare(undefined, name, type, at) };
+      if (type) return { name, column: this.declare(undefined, name, typeOfAlternatives(type, types), at) };
       throw new SqlError(
         `Column ${quoteName(name)} of a UNION ALL cannot be ${types.map((each) => formatType(each)).join(" and ")}. Use CAST.`,
         at,

@@ -1,9 +1,10 @@
 // Places the conditions of ON and WHERE, and orders inner joins so that each has an equality.
-import { type DataType, formatType, Types, typesEqual, withMicros } from "@moldau/rows";
+import { type DataType, formatType, isReal, Types, typesEqual, withMicros } from "@moldau/rows";
 import { columnsIn, idOf } from "../../analysis/inputs";
 import { checkKeyType } from "../../catalog";
 import { type Expression, notInViews, parseType, quoteName } from "../../syntax";
 import { comparableType } from "../../values/common-type";
+import { paddingOf } from "../../values/database-types";
 import { holdsTimes } from "../../values/time-text";
 import { coversKey, type NodeOf, outputOf, uniqueKeysOf, type ViewNode } from "./nodes";
 
@@ -81,8 +82,9 @@ export function widerType(a: DataType, b: DataType): DataType | undefined {
 
 /** INTEGER and BIGINT have the same values, and a cast would hide that a column is a key. */
 export function converted(operand: Expression, from: DataType | undefined, to: DataType): Expression {
-  if (from && (typesEqual(from, to) || (from.kind === "INTEGER" && to.kind === "BIGINT"))) return operand;
-  return { kind: "cast", operand, type: parseType(formatType(to, quoteName)), at: operand.at };
+  const isSame = from && typesEqual(from, to) && (!paddingOf(from) || paddingOf(to));
+  if (isSame || (from?.kind === "INTEGER" && to.kind === "BIGINT")) return operand;
+  return { kind: "cast", operand, type: parseType(isReal(to) ? "REAL" : formatType(to, quoteName)), at: operand.at };
 }
 
 function joinOf(
@@ -98,7 +100,8 @@ function joinOf(
     if (!isLeft(left) || !isRight(right)) return true;
     // Times in text meet by their microseconds, and the condition then compares all digits.
     const areTimes = holdsTimes(typeOf(left)) && holdsTimes(typeOf(right));
-    const type = areTimes ? Types.MICRO_TIMESTAMP : widerType(typeOf(left), typeOf(right))!;
+    const wider = widerType(typeOf(left), typeOf(right))!;
+    const type = areTimes ? Types.MICRO_TIMESTAMP : paddingOf(wider) === "mixed" ? Types.STRING : wider;
     checkKeyType({ type }, node.at);
     equalities.push([converted(left, typeOf(left), type), converted(right, typeOf(right), type)]);
     return areTimes;
