@@ -3,6 +3,7 @@ export * from "./config";
 export { includedNames } from "./filters";
 export * from "./incremental/chunks";
 export * from "./incremental/incremental-snapshots";
+export { tableTopic } from "./names";
 export * from "./semantic-types";
 export * from "./source-info";
 export * from "./table";

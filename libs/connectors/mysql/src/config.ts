@@ -72,6 +72,14 @@ export const mysqlConfig = {
     importance: "low",
     documentation: "Whether the years 0 to 69 in dates become 2000 to 2069, and 70 to 99 become 1970 to 1999.",
   },
+  "zero.date.handling.mode": {
+    type: "string",
+    values: ["report", "substitute"],
+    default: "report",
+    importance: "low",
+    documentation:
+      "A zero date in a `NOT NULL` column becomes the column's default or the epoch. `report` also opens an incident.",
+  },
   "include.schema.changes": {
     type: "boolean",
     default: true,

@@ -103,8 +103,7 @@ export class SearchTask implements SinkTask {
     await this.followMovedKeys(records, prepared);
     const operations: Operation[] = [];
     for (const operation of prepared) {
-      if (this.isOrderedByOffset(operation) && (this.successors.has(operation) || this.moved.isOutdated(operation)))
-        this.countConflict("Skipped", operation.record);
+      if (this.isOutdated(operation)) this.countConflict("Skipped", operation.record);
       else operations.push(operation);
     }
     if (operations.length > 0) await this.writer.write(operations);
@@ -153,7 +152,7 @@ export class SearchTask implements SinkTask {
   /** Learns of newer records in other partitions, and writes those again that this batch may have overwritten. */
   private async followMovedKeys(records: readonly SinkRecord[], prepared: readonly Operation[]): Promise<void> {
     const { successors } = this;
-    const isOrdered = (operation: Operation): boolean => this.isOrderedByOffset(operation);
+    const isOrdered = (operation: Operation): boolean => this.isOrderedByTask(operation);
     const sent = records.flatMap((record) => this.settled.get(record)?.operation ?? []).filter(isOrdered);
     for (let round = 0; round < REWRITE_ROUNDS_MAX; round++) {
       await successors.read({ sent, unsent: prepared.filter(isOrdered) });
@@ -195,11 +194,21 @@ export class SearchTask implements SinkTask {
     }
   }
 
-  /** Whether the offset is the document's version, and the user has left conflicts to the task. */
-  private isOrderedByOffset({ action, hasOwnId }: Operation): boolean {
+  private isOutdated(operation: Operation): boolean {
+    if (this.isOrderedByTask(operation) && this.successors.has(operation)) return true;
+    return this.isOrderedByOffset(operation) && this.moved.isOutdated(operation);
+  }
+
+  /** Whether the offset is the document's version. */
+  private isOrderedByOffset(operation: Operation): boolean {
+    return this.isOrderedByTask(operation) && this.context.config["write.method"] !== "UPSERT";
+  }
+
+  /** Whether the user has left the order of a document's records to the task. */
+  private isOrderedByTask({ action, hasOwnId }: Operation): boolean {
     const { config, isReplay } = this.context;
     if (action === "create" || hasOwnId || isReplay || config["external.version.header"]) return false;
-    return config["write.method"] !== "UPSERT" && config["behavior.on.version.conflict"] === "WARN";
+    return config["behavior.on.version.conflict"] === "WARN";
   }
 
   private versionToHold(operation: Operation, outcome: Outcome): number | undefined {

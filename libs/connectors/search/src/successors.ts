@@ -2,6 +2,7 @@
 // A task therefore reads ahead in that partition: before it writes the older record, and again afterwards.
 import { errorKindOf, reportIncident, type SinkContext, type SinkRecord } from "@moldau/connect";
 import type { Operation, OperationOf } from "./operations";
+import { overlapOf, type Paths, writtenPaths } from "./written-fields";
 
 /** A record, and the operation of an older one that may have been written after it. */
 export interface Overtaken {
@@ -9,14 +10,27 @@ export interface Overtaken {
   readonly by: Operation;
 }
 
+interface Successor {
+  readonly partition: number;
+  readonly timestampMs: number;
+  /** Of all records that were read ahead. */
+  readonly paths: Paths;
+}
+
 const DOCUMENTS_MAX = 200_000;
+/** The characters of all paths that are kept. */
+const PATHS_LENGTH_MAX = 8 << 20;
 /** One `put` reads no more, so that it ends in time. */
 const RECORDS_MAX = 1_000_000;
 
 export class Successors {
   /** By document. The task clears it when it has written them again. */
   readonly overtaken: Map<string, Overtaken> = new Map();
-  private readonly latest = new Map<string, { readonly partition: number; readonly timestampMs: number }>();
+  private readonly latest = new Map<string, Successor>();
+  /** Most documents have the same fields, and share one set. */
+  private readonly shapes = new Map<string, Paths>();
+  private pathsLength = 0;
+  private reportedTopic: string | undefined;
   private hasGivenUp = false;
 
   constructor(
@@ -24,11 +38,13 @@ export class Successors {
     private readonly operationOf: OperationOf,
   ) {}
 
-  has({ document, record: { partition, timestampMs = -1 } }: Operation): boolean {
-    const latest = this.latest.get(document);
-    return (
-      latest !== undefined && latest.partition !== partition && timestampMs >= 0 && timestampMs < latest.timestampMs
-    );
+  /** Whether newer records replace all that the operation writes. If they replace only a part, that is an incident. */
+  has(operation: Operation, latest: Successor | undefined = this.latest.get(operation.document)): boolean {
+    const { partition, timestampMs = -1 } = operation.record;
+    if (!latest || latest.partition === partition || timestampMs < 0 || timestampMs >= latest.timestampMs) return false;
+    const overlap = overlapOf({ older: writtenPaths(operation), newer: latest.paths });
+    if (overlap === "part") this.report(operation.record, "the sink cannot order upserts that share only some fields");
+    return overlap === "all";
   }
 
   async read({ unsent, sent }: Record<"unsent" | "sent", readonly Operation[]>): Promise<void> {
@@ -39,31 +55,50 @@ export class Successors {
     for await (const records of readAfterMove([...sent, ...unsent].map(({ record }) => record))) {
       written ??= new Map(sent.map((each) => [each.document, each]));
       for (const record of records) {
-        const [document, { partition, timestampMs = -1 }] = [this.documentOf(record), record];
-        if (document === undefined || timestampMs < (this.latest.get(document)?.timestampMs ?? 0)) continue;
-        this.latest.set(document, { partition, timestampMs });
+        const [operation, { partition, timestampMs = -1 }] = [this.validOperationOf(record), record];
+        const known = operation && this.latest.get(operation.document);
+        if (operation === undefined || timestampMs < (known?.timestampMs ?? 0)) continue;
+        const [{ document }, paths] = [operation, writtenPaths(operation)];
+        this.latest.set(document, { partition, timestampMs, paths: this.unionOf(known?.paths ?? paths, paths) });
         const by = written.get(document);
-        if (by && this.has(by)) this.overtaken.set(document, { record, by });
-        if (++count > RECORDS_MAX || this.latest.size > DOCUMENTS_MAX) return this.giveUp(record);
+        if (by && this.has(by, { partition, timestampMs, paths })) this.overtaken.set(document, { record, by });
+        if (++count > RECORDS_MAX || this.latest.size > DOCUMENTS_MAX || this.pathsLength > PATHS_LENGTH_MAX)
+          return this.giveUp(record);
       }
     }
   }
 
+  private unionOf(...all: readonly Paths[]): Paths {
+    const union = new Set(all.flatMap((paths) => [...paths]));
+    const text = JSON.stringify([...union]);
+    if (!this.shapes.has(text)) {
+      this.shapes.set(text, union);
+      this.pathsLength += text.length;
+    }
+    return this.shapes.get(text)!;
+  }
+
   /** A record that is ignored or bad replaces nothing. */
-  private documentOf(record: SinkRecord): string | undefined {
+  private validOperationOf(record: SinkRecord): Operation | undefined {
     try {
-      return this.operationOf(record)?.document;
+      return this.operationOf(record);
     } catch (error) {
       if (errorKindOf(error) !== "data") throw error;
       return undefined;
     }
   }
 
-  private giveUp({ originalTopic: topic }: SinkRecord): void {
+  private giveUp(record: SinkRecord): void {
     this.hasGivenUp = true;
+    this.report(record, "the sink is too far behind to order their records");
+  }
+
+  private report({ originalTopic: topic }: SinkRecord, cause: string): void {
+    if (this.reportedTopic === topic && !this.hasGivenUp) return;
+    this.reportedTopic = topic;
     reportIncident(this.context.log, {
       key: `moved-keys:${topic}`,
-      message: `Partitions were added to ${topic}, and the sink is too far behind to order the records of the keys that have moved, so documents may be outdated.`,
+      message: `Keys of ${topic} have moved to other partitions, and ${cause}, so documents may be outdated.`,
       repair:
         "When the sink has caught up, produce the latest record of each key again; for change capture, `moldau connect snapshot` does that. Then acknowledge the incident.",
     });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Decimal, type StoredOffset, type Struct, type StructSchema, testSource } from "@moldau/connect";
 import { jdbcSource } from "@moldau/connectors-jdbc";
+import { until } from "../../../support/cluster";
 import type { Checks } from "../../../support/suites";
 import type { Subject } from "./subject";
 
@@ -19,6 +20,25 @@ export const sourceChecks: Checks<Subject> = {
     const config = { ...db.config, mode: "bulk", "table.whitelist": "misspelled" };
     await testSource(jdbcSource, { config, onLog: (_, line) => lines.push(line) });
     assert.match(lines.join(), /Some tables do not exist/);
+  },
+
+  async "a row that appears before the offset is an incident"(db) {
+    await db.query(`CREATE TABLE late (id int PRIMARY KEY, t ${timestampType(db)} NOT NULL)`);
+    await db.query("INSERT INTO late VALUES (1, '2024-01-01'), (3, '2024-01-03'), (4, '2024-01-03')");
+    const [id, time] = [{ "incrementing.column.name": "id" }, { "timestamp.column.name": "t" }];
+    const modes = { incrementing: id, timestamp: time, "timestamp+incrementing": { ...id, ...time } };
+    for (const [mode, columns] of Object.entries(modes)) {
+      const lines: string[] = [];
+      const config = { ...db.config, ...columns, mode, "poll.interval.ms": 10, "table.whitelist": "late" };
+      const source = await testSource(jdbcSource, { config, onLog: (_, line) => lines.push(line) });
+      await source.take(3);
+      await db.query("INSERT INTO late VALUES (2, '2024-01-02')");
+      const polling = source.take(1);
+      await until("the row is reported", () => lines.some((line) => line.includes("missed at least 1 of")));
+      await source.close();
+      await polling;
+      await db.query("DELETE FROM late WHERE id = 2");
+    }
   },
 
   async "the source maps types, and follows new rows and columns"(db) {

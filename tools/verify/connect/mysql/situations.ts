@@ -196,3 +196,33 @@ export async function checkMinimalMetadata(server: MysqlServer): Promise<string>
   }
   return "hidden columns, changes that are not logged, and an offset without its history";
 }
+
+export async function checkIncidents(server: MysqlServer): Promise<string> {
+  const offsets = await startWith(server, [
+    "CREATE TABLE t (id INT PRIMARY KEY, day DATE NOT NULL, due DATE)",
+    "CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE)",
+  ]);
+  const incidentsOf = async (count: number, config = {}): Promise<string> => {
+    const warnings: string[] = [];
+    await readSome(server, count, { offsets, warnings, config });
+    return warnings.filter((each) => each.includes("incident")).join("\n");
+  };
+  await run(server, [
+    "USE cases",
+    "INSERT IGNORE INTO t VALUES (1, '2024-01-01', '0000-00-00')",
+    "UPDATE t SET due = NULL",
+  ]);
+  assert.equal(await incidentsOf(2), "");
+  await run(server, [
+    "USE cases",
+    "INSERT INTO child VALUES (1)",
+    "UPDATE IGNORE t SET day = '0000-00-00'",
+    "DELETE FROM t",
+  ]);
+  assert.match(await incidentsOf(5), /^cases\.t\.day has zero dates.*\n.*action on cases\.child.*$/);
+  assert.equal(
+    await incidentsOf(5, { "zero.date.handling.mode": "substitute", "provide.cascade.metadata": false }),
+    "",
+  );
+  return "a replaced zero date and a cascade, unless they were chosen";
+}

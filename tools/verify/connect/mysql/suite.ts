@@ -10,6 +10,7 @@ import { checkKills } from "./kills";
 import { checkRestarts } from "./restarts";
 import { serverOptions } from "./scenario";
 import {
+  checkIncidents,
   checkLostPosition,
   checkMinimalMetadata,
   checkRollbacks,
@@ -52,6 +53,7 @@ for (const flavor of flavors) {
     check("transactions", () => checkTransactions(server()));
     check("rollbacks", () => checkRollbacks(server()));
     check("minimal metadata", () => checkMinimalMetadata(server()));
+    check("incidents", () => checkIncidents(server()));
     check("snapshot options", () => checkSnapshotOptions(server()));
     check("restarts, exactly once", () => checkRestarts(server(), {}));
     if (!includesLong) return;

@@ -1,7 +1,7 @@
 // Keys that have moved to the partition of another task, which has already written their newer records.
 import assert from "node:assert/strict";
 import { createAdmin, createProducer } from "@moldau/client";
-import { testSink } from "@moldau/connect";
+import { type SinkRecord, testSink } from "@moldau/connect";
 import { searchSink } from "@moldau/connectors-search";
 import { freePort, startLocalCluster, until } from "../../../support/cluster";
 import { ConnectApi } from "../../../support/connect/connect-api";
@@ -73,4 +73,32 @@ export async function checkOvertaken(server: OpenSearchServer): Promise<void> {
   const sink = await testSink({ ...searchSink, start }, { config: { "connection.url": server.url } });
   await sink.put([{ ...record, offset: 50, timestampMs: 1, value: { n: 1 } }]).finally(() => sink.close());
   assert.deepEqual(await server.documents(record.topic), new Map([["k", { n: 2 }]]));
+}
+
+/** The newer upsert of each key has been written. The older ones have the same fields, others, and both. */
+export async function checkMovedUpserts(server: OpenSearchServer): Promise<void> {
+  const topic = "moved-upserts";
+  const older = { same: { n: 1 }, other: { m: 1 }, late: { n: 1 }, both: { n: 1, m: 1 } };
+  const place = { topic, originalTopic: topic, partition: 1, timestampMs: 2 };
+  let reads: SinkRecord[][] = [];
+  async function* readAfterMove() {
+    yield reads.shift() ?? [];
+  }
+  const start: typeof searchSink.start = (context) => searchSink.start({ ...context, readAfterMove });
+  const lines: string[] = [];
+  const config = { "connection.url": server.url, "write.method": "upsert" };
+  const sink = await testSink({ ...searchSink, start }, { config, onLog: (_, line) => lines.push(line) });
+  for (const [offset, [key, value]] of Object.entries(older).entries()) {
+    const newer = { ...place, key, offset, value: { n: 2 } };
+    await sink.put([newer]);
+    reads = key === "late" ? [[], [newer]] : [[newer]];
+    await sink.put([{ ...newer, partition: 0, timestampMs: 1, value }]);
+    assert.equal(lines.join().includes("share only some fields"), key === "both");
+  }
+  await sink.close();
+  const documents = await server.documents(topic);
+  assert.deepEqual(
+    ["same", "other", "late"].map((key) => documents.get(key)),
+    [{ n: 2 }, { n: 2, m: 1 }, { n: 2 }],
+  );
 }

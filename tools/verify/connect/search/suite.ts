@@ -15,7 +15,7 @@ import { findOpenSearch, OpenSearchServer } from "../../../support/connect/opens
 import { runUnderKills } from "../../../support/connect/sink-under-kills";
 import { describeUnless, includesLong } from "../../../support/suites";
 import { describeContract } from "../contract/contracts";
-import { checkAddedPartitions, checkOvertaken } from "./added-partitions";
+import { checkAddedPartitions, checkMovedUpserts, checkOvertaken } from "./added-partitions";
 
 let server: OpenSearchServer;
 
@@ -260,6 +260,7 @@ describeUnless(!findOpenSearch() && "opensearch is not on PATH")("OpenSearch", (
 
   test("versions", checkVersions);
   test("moved keys", checkMovedKeys);
+  test("upserts of moved keys", () => checkMovedUpserts(server));
   test("overtaken keys", () => checkOvertaken(server));
   test("added partitions", () => checkAddedPartitions(server));
   test("earlier mapping", checkEarlierMapping);

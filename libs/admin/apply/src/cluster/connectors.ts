@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { JavaPattern } from "@moldau/base";
 import { connectorPath } from "@moldau/http-client";
 import { shownInPlan, withoutSecrets } from "../planner/redact";
 import { type Change, type Fields, fieldsFrom, HIDDEN, STATE } from "../planner/resource";
@@ -81,8 +82,10 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
           ({ value }) => value?.[kind]?.map((text) => `${value.name}: ${withoutSecrets(text, config)}`) ?? [],
         );
       const isCreated = (text: string) =>
-        /^topics:/.test(text) &&
-        plan.some(({ type, name }) => (type === "topic" || type === "sql") && text.includes(name));
+        text.startsWith("topics.regex:")
+          ? plan.some((each) => createsMatch(each, config["topics.regex"]!))
+          : /^topics:/.test(text) &&
+            plan.some(({ type, name }) => (type === "topic" || type === "sql") && text.includes(name));
       for (const text of found("warnings")) if (!isCreated(text)) warn(about(change, text));
       if (found("errors").length > 0) throw new Error(found("errors").join(" "));
     },
@@ -99,4 +102,11 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
       if (state === "running") await api().call("PUT", `${connectorPath(name)}/resume`);
     },
   };
+}
+
+/** A source's topics depend on its database, so only their prefix is compared with the literal start of the pattern. */
+function createsMatch({ type, name, declared }: Change, pattern: string): boolean {
+  const prefix = type === "connector" ? declared?.fields["topic.prefix"] : undefined;
+  if (prefix) return pattern.replace(/^\^|\\/g, "").startsWith(prefix);
+  return declared !== undefined && (type === "topic" || type === "sql") && new JavaPattern(pattern).matches(name);
 }

@@ -4,6 +4,7 @@ import {
   DataError,
   formatJson,
   type Position,
+  reportIncident,
   Schemas,
   setField,
   type SourceContext,
@@ -17,6 +18,7 @@ import { formatDate, formatTimestamp, type Instant } from "../database/times";
 import type { SourceSettings } from "./config";
 import { type FieldReader, readerOf, readInstant } from "./fields";
 import { columnsOf, type Cursor, cursorOf, type Origin } from "./origins";
+import { type ReadRange, ReadRanges } from "./read-ranges";
 
 interface Layout extends Cursor {
   readonly columns: readonly Column[];
@@ -29,6 +31,7 @@ export class Poller {
   private readonly sourcePartition: Position;
   /** As the Java connector stores it: `incrementing`, `timestamp` in milliseconds, and `timestamp_nanos` of that second. */
   private offset: Position;
+  private readonly ranges: ReadRanges;
   private layout: Layout | undefined;
   private hasWarnedOfTruncation = false;
 
@@ -39,6 +42,7 @@ export class Poller {
   ) {
     const { "db.timezone": zone, "timestamp.initial": initial } = context.config;
     this.zone = zoneOf(zone);
+    this.ranges = new ReadRanges(context.config["poll.interval.ms"]);
     this.sourcePartition = origin.partitions[0]!;
     const stored = origin.partitions.map((partition) => context.offset(partition)).find(Boolean);
     this.offset = stored ?? (initial === undefined ? {} : { timestamp: initial === -1 ? Date.now() : initial });
@@ -51,8 +55,10 @@ export class Poller {
     const names = layout.columns.map(({ name }) => database.quote(name)).join(", ");
     const sql = `SELECT ${names} FROM ${this.origin.from}${this.clauses(layout, await this.upperBound(layout))}`;
     const offsetAtStart = this.offset;
+    let count = 0;
 
     for await (const { rows } of database.select(sql, config["batch.max.rows"])) {
+      count += rows.length;
       let batch: SourceItem[] = [];
       for (const row of rows) {
         const offset = this.offsetOf(row, layout) ?? this.offset;
@@ -81,6 +87,26 @@ export class Poller {
       if (batch.length > 0) yield batch;
     }
     if (!layout.incrementing && this.offset !== offsetAtStart) yield [{ sourcePartition, sourceOffset: this.offset }];
+    // A query can be expensive, and its rows can appear for other reasons.
+    if (config.mode === "bulk" || !this.origin.table) return;
+    for (const range of this.ranges.add({ from: offsetAtStart, to: this.offset, rows: count }, performance.now()))
+      await this.countAgain(range, layout);
+  }
+
+  private async countAgain(range: ReadRange, cursor: Cursor): Promise<void> {
+    const { name, from, topic } = this.origin;
+    const sql = `SELECT COUNT(*) FROM ${from} WHERE ${this.after(range.from, cursor)} AND NOT (${this.after(range.to, cursor)})`;
+    let missed = 0;
+    for await (const { rows } of this.database.select(sql, 2)) missed = Number(rows[0]![0]) - range.rows;
+    if (missed <= 0) return;
+    this.ranges.forget(range);
+    reportIncident(this.context.log, {
+      key: `late-rows:${name}`,
+      message: `Polling has missed at least ${missed} of the rows of ${name} after the offset ${formatJson(range.from)}, which were committed after later rows had been read.`,
+      repair:
+        "Use change capture, or a timestamp mode with a longer timestamp.delay.interval.ms. Move the offset back with moldau connect offsets, and acknowledge the incident.",
+      topics: [topic],
+    });
   }
 
   /** The schema keeps its identity while the columns are unchanged. */
@@ -114,29 +140,38 @@ export class Poller {
     return { ms: ms - 1000 - this.context.config["timestamp.delay.interval.ms"], nanos: 0 };
   }
 
-  private clauses({ incrementing, timestamps }: Cursor, upperBound: Instant | undefined): string {
-    const { database, offset, zone } = this;
-    const id = incrementing && database.quote(incrementing.name);
-    const afterId =
-      id && (offset.incrementing === undefined ? `${id} IS NOT NULL` : `${id} > ${BigInt(offset.incrementing!)}`);
-    if (!upperBound) return id ? ` WHERE ${afterId} ORDER BY ${id}` : "";
+  private clauses(cursor: Cursor, upperBound: Instant | undefined): string {
+    const { id, time } = this.expressionsOf(cursor);
+    if (!id && !time) return "";
+    const bound = upperBound ? ` AND ${time} < ${this.literal(upperBound, cursor)}` : "";
+    return ` WHERE ${this.after(this.offset, cursor)}${bound} ORDER BY ${[time, id].filter(Boolean).join(", ")}`;
+  }
 
-    const quoted = timestamps.map(({ name }) => database.quote(name));
-    const time = quoted.length === 1 ? quoted[0]! : `COALESCE(${quoted.join(", ")})`;
-    const literal = ({ ms, nanos }: Instant): string => {
-      const local = timestamps[0]!.kind === "instant" ? ms : ms + zone.offsetMs(ms);
-      // The current day can still get rows, so dates are compared without a time.
-      const isDate = timestamps.every(({ kind }) => kind === "date");
-      return database.literal(isDate ? formatDate(Math.floor(local / DAY_MS)) : formatTimestamp({ ms: local, nanos }), {
-        kind: "timestamp",
-      });
-    };
-    const conditions = [`${time} < ${literal(upperBound)}`];
-    if (offset.timestamp !== undefined) {
-      const last = literal({ ms: Number(offset.timestamp), nanos: Number(offset.timestamp_nanos ?? 0) % 1e6 });
-      conditions.push(id ? `${time} >= ${last} AND (${time} > ${last} OR ${afterId})` : `${time} > ${last}`);
-    }
-    return ` WHERE ${conditions.join(" AND ")} ORDER BY ${time}${id ? `, ${id}` : ""}`;
+  /** The condition for the rows that follow an offset. */
+  private after(offset: Position, cursor: Cursor): string {
+    const { id, time } = this.expressionsOf(cursor);
+    const afterId = offset.incrementing === undefined ? `${id} IS NOT NULL` : `${id} > ${BigInt(offset.incrementing!)}`;
+    if (!time) return afterId;
+    if (offset.timestamp === undefined) return `${time} IS NOT NULL`;
+    const last = this.literal(
+      { ms: Number(offset.timestamp), nanos: Number(offset.timestamp_nanos ?? 0) % 1e6 },
+      cursor,
+    );
+    return id ? `${time} >= ${last} AND (${time} > ${last} OR ${afterId})` : `${time} > ${last}`;
+  }
+
+  private expressionsOf({ incrementing, timestamps }: Cursor): Record<"id" | "time", string | undefined> {
+    const quoted = timestamps.map(({ name }) => this.database.quote(name));
+    const time = quoted.length > 1 ? `COALESCE(${quoted.join(", ")})` : quoted[0];
+    return { id: incrementing && this.database.quote(incrementing.name), time };
+  }
+
+  private literal({ ms, nanos }: Instant, { timestamps }: Cursor): string {
+    const local = timestamps[0]!.kind === "instant" ? ms : ms + this.zone.offsetMs(ms);
+    // The current day can still get rows, so dates are compared without a time.
+    const isDate = timestamps.every(({ kind }) => kind === "date");
+    const text = isDate ? formatDate(Math.floor(local / DAY_MS)) : formatTimestamp({ ms: local, nanos });
+    return this.database.literal(text, { kind: "timestamp" });
   }
 
   /** Undefined if the row's timestamp is not a date, such as MySQL's zero date. Reading its value then rejects the row. */

@@ -51,6 +51,7 @@ async function read(
   const catalog = {
     table: () => Promise.resolve(undefined),
     charsets: () => Promise.resolve(charsets),
+    dependents: () => Promise.resolve([]),
     foreignKeys: () => Promise.resolve([]),
   };
   const stream = new ChangeStream({
@@ -69,7 +70,7 @@ async function read(
       { state: undefined, selection, catalog: { settledTable: catalog.table }, async *statementsAfter() {} },
       undefined,
     ),
-    settings: { flavor, usesGtids: true, lowersNames: false },
+    settings: { flavor, usesGtids: true, lowersNames: false, logsCascades: false },
     start,
   });
   async function* batches() {

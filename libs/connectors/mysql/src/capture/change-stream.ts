@@ -66,16 +66,10 @@ export class ChangeStream {
   private readonly warnedAtMs = new Map<string, number>();
 
   constructor(private readonly options: StreamOptions) {
-    const { context, selection, catalog, settings, start, history } = options;
+    const { context, settings, start, history } = options;
     this.schemaVersion = history.mark;
     this.progress = new BinlogProgress(start, settings);
-    this.tables = new MappedTables({
-      selection,
-      catalog,
-      flavor: settings.flavor,
-      history,
-      providesCascades: context.config["provide.cascade.metadata"],
-    });
+    this.tables = new MappedTables(options);
     this.endsTransactions = context.properties["transaction.boundary"]?.toLowerCase() === "connector";
   }
 
@@ -285,7 +279,11 @@ export class ChangeStream {
     return filter!.apply(table, changes).then((passed) => this.appendChanges(event, mapped, passed));
   }
 
-  private appendChanges(event: BinlogEvent, { table, cascades }: MappedTable, changes: readonly RowChange[]): void {
+  private appendChanges(
+    event: BinlogEvent,
+    { table, cascades, reportCascades }: MappedTable,
+    changes: readonly RowChange[],
+  ): void {
     const { selection, context } = this.options;
     const from = this.provenanceOf(event);
     const written = this.progress.rowsWritten(event);
@@ -296,6 +294,7 @@ export class ChangeStream {
         const start = this.out.length;
         appendChange(row < written ? [] : this.out, table, change, source);
         cascades?.announce(this.out, start, change, { areChecked: checksForeignKeys(event) });
+        if (reportCascades && checksForeignKeys(event)) reportCascades(change);
       } catch (error) {
         if (row >= written) table.reject(context, error, { source, row: change.after ?? change.before });
       }

@@ -5,17 +5,20 @@ import { type BinlogEvent, tableNumberOf } from "../binlog/events";
 import { rowReader } from "../binlog/row-reader";
 import { hasTypeDetails, NAMES_START, namesEnd, parseTableId, parseTableMap, type TableMap } from "../binlog/table-map";
 import type { RawRow, TableDefinition } from "../columns/definition";
-import type { Flavor } from "../config";
+import type { ReadContext } from "../config";
 import type { SchemaHistory } from "../history/schema-history";
 import type { ByteReader } from "../server/byte-reader";
-import type { TableCatalog } from "../server/catalog";
+import type { Dependent, TableCatalog } from "../server/catalog";
+import type { ServerSettings } from "../server/server-settings";
 import type { CapturedTable } from "./captured-table";
 import { Cascades } from "./cascades";
 import type { Selection } from "./selection";
+import { cascadeReporter } from "./unlogged-cascades";
 
 export interface MappedTable {
   readonly table: CapturedTable;
   readonly cascades: Cascades | undefined;
+  readonly reportCascades: ReturnType<typeof cascadeReporter>;
   readRow(this: void, reader: ByteReader): RawRow;
 }
 
@@ -34,14 +37,15 @@ export class MappedTables {
   private readonly byName = new Map<string, Known>();
   private readonly byNumber = new Map<number, MappedTable | null>();
   private readonly foreignKeys = new Map<string, readonly ForeignKey[]>();
+  private readonly dependents = new Map<string, readonly Dependent[]>();
 
   constructor(
     private readonly options: {
       selection: Selection;
       catalog: TableCatalog;
-      flavor: Flavor;
+      settings: Pick<ServerSettings, "flavor" | "logsCascades">;
       history: SchemaHistory;
-      providesCascades: boolean;
+      context: Pick<ReadContext, "config" | "properties" | "log">;
     },
   ) {}
 
@@ -68,17 +72,30 @@ export class MappedTables {
   forgetDefinitions(): void {
     this.byName.clear();
     this.foreignKeys.clear();
+    this.dependents.clear();
   }
 
   private async cascadesOf(definition: TableDefinition): Promise<Cascades | undefined> {
-    const { catalog, selection, providesCascades } = this.options;
+    const { catalog, selection, context } = this.options;
     const { namespace } = definition;
-    if (!providesCascades) return undefined;
+    if (!context.config["provide.cascade.metadata"]) return undefined;
     if (!this.foreignKeys.has(namespace)) this.foreignKeys.set(namespace, await catalog.foreignKeys(namespace));
     return Cascades.of(
       definition,
       this.foreignKeys.get(namespace)!.filter(({ table }) => selection.hasTable({ namespace, name: table })),
     );
+  }
+
+  private async cascadeReporterOf(definition: TableDefinition): Promise<MappedTable["reportCascades"]> {
+    const { catalog, selection, context, settings } = this.options;
+    const { namespace } = definition;
+    if (settings.logsCascades || context.properties["provide.cascade.metadata"] !== undefined) return undefined;
+    if (!this.dependents.has(namespace))
+      this.dependents.set(
+        namespace,
+        (await catalog.dependents(namespace)).filter((each) => selection.hasTable(each)),
+      );
+    return cascadeReporter(context, definition, this.dependents.get(namespace)!);
   }
 
   private async describe(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableDefinition> {
@@ -95,16 +112,21 @@ export class MappedTables {
   }
 
   private async load(name: string, event: BinlogEvent): Promise<void> {
-    const { selection, flavor } = this.options;
+    const { selection, settings } = this.options;
     const description = Buffer.from(event.body.subarray(NAMES_START));
     const id = parseTableId(event.body);
     let mapped: MappedTable | null = null;
     if (selection.hasTable(id)) {
-      const map = parseTableMap(event.body, flavor);
+      const map = parseTableMap(event.body, settings.flavor);
       const definition = await this.describe(id, map, event);
       const table = selection.table(definition, "binlog");
       const needed = definition.columns.map((column, index) => (table.needed.includes(index) ? column : undefined));
-      mapped = { table, cascades: await this.cascadesOf(definition), readRow: rowReader(map.columns, needed) };
+      mapped = {
+        table,
+        cascades: await this.cascadesOf(definition),
+        reportCascades: await this.cascadeReporterOf(definition),
+        readRow: rowReader(map.columns, needed),
+      };
     }
     if (this.byName.size >= KNOWN_TABLES_MAX) this.byName.clear();
     this.byName.set(name, { description, mapped });

@@ -1,6 +1,14 @@
-import { ChangeCapture, includedNames, type StatesContext, type TableId } from "@moldau/connectors-change-capture";
+import { reportIncident } from "@moldau/connect";
+import {
+  ChangeCapture,
+  includedNames,
+  qualifiedName,
+  tableTopic,
+  type StatesContext,
+  type TableId,
+} from "@moldau/connectors-change-capture";
 import type { TableDefinition } from "../columns/definition";
-import type { Origin } from "../columns/representations";
+import type { Modes, Origin } from "../columns/representations";
 import type { ConnectorContext, Flavor } from "../config";
 import { isSystemDatabase } from "../server/catalog";
 import { CapturedTable } from "./captured-table";
@@ -43,13 +51,26 @@ export function createSelection(
       );
     hasAdjusted = true;
   };
-  const modes = { ...config, onYearAdjusted };
+  const modesOf = (table: TableId): Modes => {
+    let isKnown = config["zero.date.handling.mode"] !== "report";
+    const onZeroDateReplaced = (column: string): void => {
+      if (isKnown || !log) return;
+      isKnown = true;
+      reportIncident(log, {
+        key: `zero-dates:${qualifiedName(table)}`,
+        message: `${qualifiedName(table)}.${column} has zero dates, which events replace with its default or the epoch, because it is NOT NULL.`,
+        repair: "Update those rows, or set zero.date.handling.mode to substitute. Then acknowledge the incident.",
+        topics: [tableTopic(config, table)],
+      });
+    };
+    return { ...config, onYearAdjusted, onZeroDateReplaced };
+  };
   return {
     capture,
     source,
     schemaChanges: config["include.schema.changes"] ? new SchemaChanges(source, { topic, sourcePartition }) : undefined,
     hasDatabase: (name) => !isSystemDatabase(name) && includesDatabase(name),
     hasTable: (id) => !isSystemDatabase(id.namespace) && capture.captures(id),
-    table: (definition, origin) => new CapturedTable(definition, { capture, modes, origin }),
+    table: (definition, origin) => new CapturedTable(definition, { capture, modes: modesOf(definition), origin }),
   };
 }

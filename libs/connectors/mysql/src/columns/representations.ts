@@ -30,7 +30,7 @@ export type Modes = Pick<
   | "binary.handling.mode"
   | "bigint.unsigned.handling.mode"
   | "enable.time.adjuster"
-> & { onYearAdjusted?(): void };
+> & { onYearAdjusted?(): void; onZeroDateReplaced?(column: string): void };
 
 /** Debezium writes the fraction of a TIMESTAMP with all its digits, except in snapshots. */
 export type Origin = "snapshot" | "binlog";
@@ -116,9 +116,13 @@ export function representationOf(column: ColumnDefinition, modes: Modes, origin:
   }
 
   const forZeroDate = column.nullable ? null : (defaultValue ?? epoch);
+  const substitute = (): Value => {
+    modes.onZeroDateReplaced?.(column.name);
+    return forZeroDate;
+  };
   return {
     schema: { ...schema, ...(column.nullable && { optional: true }), ...(defaultValue !== null && { defaultValue }) },
-    convert: forZeroDate === null || epoch === null ? convert : (raw) => convert(raw) ?? forZeroDate,
+    convert: forZeroDate === null || epoch === null ? convert : (raw) => convert(raw) ?? substitute(),
   };
 }
 

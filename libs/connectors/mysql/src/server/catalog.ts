@@ -17,6 +17,14 @@ export interface Charset {
   readonly bytesPerCharacterMax: number;
 }
 
+/** A table that a foreign key changes when `parent` changes. The rules are actions such as CASCADE or RESTRICT. */
+export interface Dependent extends TableId {
+  readonly parentNamespace: string;
+  readonly parent: string;
+  readonly onUpdate: string;
+  readonly onDelete: string;
+}
+
 /** What the reader of the binlog needs from the server. */
 export interface TableCatalog {
   /** Undefined if the table does not exist, or if the account has no privilege on it. */
@@ -24,6 +32,8 @@ export interface TableCatalog {
   /** By the id of a collation. */
   charsets(): Promise<ReadonlyMap<number, Charset>>;
   foreignKeys(database: string): Promise<ForeignKey[]>;
+  /** It lacks the columns of `foreignKeys`, but takes only one query. */
+  dependents(database: string): Promise<Dependent[]>;
 }
 
 export const SYSTEM_DATABASES: readonly string[] = ["mysql", "sys", "information_schema", "performance_schema"];
@@ -117,6 +127,16 @@ export class Catalog implements TableCatalog {
     for (const { name } of children)
       keys.push(...parseForeignKeys(name, { statement: await this.createStatement({ namespace, name }) }));
     return keys;
+  }
+
+  dependents(namespace: string): Promise<Dependent[]> {
+    return this.connection.query<Dependent>(
+      `SELECT CONSTRAINT_SCHEMA AS namespace, TABLE_NAME AS name, UNIQUE_CONSTRAINT_SCHEMA AS parentNamespace,
+         REFERENCED_TABLE_NAME AS parent, UPDATE_RULE AS onUpdate, DELETE_RULE AS onDelete
+       FROM information_schema.REFERENTIAL_CONSTRAINTS
+       WHERE CONSTRAINT_SCHEMA = ? AND CONCAT(UPDATE_RULE, DELETE_RULE) RLIKE 'CASCADE|SET'`,
+      [namespace],
+    );
   }
 
   async charsets(): Promise<ReadonlyMap<number, Charset>> {

@@ -7,6 +7,8 @@ export interface ServerSettings {
   readonly usesGtids: boolean;
   /** The server stores the names of tables in lower case, whatever a statement says. */
   readonly lowersNames: boolean;
+  /** From MySQL 9.6, the binlog has the cascading actions of foreign keys. */
+  readonly logsCascades: boolean;
   /** The global variables that the connector reads. One that the server lacks is absent. */
   readonly variables: Readonly<Record<string, string | undefined>>;
 }
@@ -23,7 +25,9 @@ export async function readSettings(connection: Connection): Promise<ServerSettin
   const variables = Object.fromEntries(rows.map((row) => [row.Variable_name!, row.Value]));
   const flavor = variables.version?.includes("MariaDB") ? "mariadb" : "mysql";
   const usesGtids = flavor === "mariadb" || variables.gtid_mode === "ON";
-  return { flavor, usesGtids, lowersNames: variables.lower_case_table_names === "1", variables };
+  const [major = 0, minor = 0] = variables.version!.split(".").map(Number);
+  const logsCascades = flavor === "mysql" && major * 100 + minor >= 906;
+  return { flavor, usesGtids, logsCascades, lowersNames: variables.lower_case_table_names === "1", variables };
 }
 
 /** @throws ConfigError with every setting that must change */

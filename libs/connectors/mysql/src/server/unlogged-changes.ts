@@ -2,7 +2,7 @@
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import type { Selection } from "../capture/selection";
 import type { ConnectorContext } from "../config";
-import { SYSTEM_DATABASES } from "./catalog";
+import { Catalog, SYSTEM_DATABASES } from "./catalog";
 import type { Connection } from "./connection";
 import { isRejection } from "./packets";
 import { binlogStatus } from "./positions";
@@ -50,16 +50,9 @@ export async function unloggedChanges(
     );
   }
 
-  if (context.properties["provide.cascade.metadata"] !== undefined) return warnings;
-  // From MySQL 9.6, the server logs the cascading actions of foreign keys.
-  const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
-  if (settings.flavor === "mysql" && major * 100 + minor >= 906) return warnings;
+  if (context.properties["provide.cascade.metadata"] !== undefined || settings.logsCascades) return warnings;
   for (const namespace of [...new Set(tables.map((table) => table.namespace))].slice(0, NAMES_MAX)) {
-    const children = await connection.query<TableId>(
-      `SELECT CONSTRAINT_SCHEMA AS namespace, TABLE_NAME AS name FROM information_schema.REFERENTIAL_CONSTRAINTS
-       WHERE CONSTRAINT_SCHEMA = ? AND CONCAT(UPDATE_RULE, DELETE_RULE) RLIKE 'CASCADE|SET'`,
-      [namespace],
-    );
+    const children = await new Catalog(connection, settings.flavor).dependents(namespace);
     about(
       children.filter((id) => selection.hasTable(id)).map(qualifiedName),
       "The server does not log the cascading actions of foreign keys, so the topics of these tables lack them. Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys",

@@ -107,9 +107,10 @@ async function report(
   }
   for (const warning of publicationWarnings(scope, publication, all)) scope.warnOnce(warning);
   const published = new Set(publication.tableOids);
+  const needsIdentities = ["u", "d"].some((op) => !publication.skipped.includes(op));
   reportRejectedUpdates(
     scope,
-    all.filter((table) => publication.hasAllTables && published.has(table.oid) && !table.hasReplicaIdentity),
+    all.filter((table) => needsIdentities && published.has(table.oid) && !table.hasReplicaIdentity),
   );
   const added = existing ? unpublishedTables(scope, existing, all).filter(({ oid }) => published.has(oid)) : [];
   const captured = capturedTables(scope, publication, all);
@@ -122,16 +123,16 @@ async function report(
   return added;
 }
 
-/** The default publication covers tables that the user has never named, and only the application sees its statements fail. */
-function reportRejectedUpdates({ context: { log, properties, state } }: TableScope, keyless: readonly TableId[]): void {
+/** Only the application sees its statements fail, and a table can lose its key after it was published. */
+function reportRejectedUpdates({ context: { log, state } }: TableScope, keyless: readonly TableId[]): void {
   const key = "rejected-updates";
-  const names = properties["publication.autocreate.mode"] === undefined ? listOf(keyless) : "";
+  const names = listOf(keyless);
   if (names === (state?.get(key) ?? "")) return;
   state?.set(key, names || null);
   if (names === "") return log.incidents?.resolve(key);
   log.incidents?.open({
     key,
-    message: `PostgreSQL rejects UPDATE and DELETE on ${names}, because the publication covers all tables, and these have no primary key.`,
+    message: `PostgreSQL rejects UPDATE and DELETE on ${names}, because the publication includes them, and they have no primary key.`,
     repair:
       "Run `ALTER TABLE … REPLICA IDENTITY FULL` for each. If they receive only inserts, acknowledge the incident.",
     topics: [],
