@@ -312,6 +312,17 @@ describe("leader epochs", () => {
     expect(disk.contentOf(FILE).toString()).toBe(TEXT);
   });
 
+  it("are not raised by the last batch of an unflushed segment, if the next batch has the former one", async () => {
+    const first = await written();
+    for (let i = COUNT; i <= 44; i++) await appendOne(first.log);
+    const disk = first.disk.crash("process");
+    flip(disk, fileOf(33), 10 * SIZE + 15);
+    const log = await reopened(disk);
+    await log.check();
+    expect(log.leaderEpochs.latest()?.epoch).toBe(0);
+    expect(log.damagedRanges).toEqual([{ from: 43, to: 44 }]);
+  });
+
   it.each([
     [1, 0, [{ from: COUNT, to: COUNT + 1 }]],
     [2, 85, []],

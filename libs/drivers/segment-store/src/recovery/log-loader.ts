@@ -105,7 +105,9 @@ export async function loadLog(environment: Environment, home: LogHome, request: 
   let wasRebuilt = false;
   if (!hasAllEpochs || epochs.isDisordered || !(await endMatchesEpochs(environment, log))) {
     const { found, refutesKnown } = await readBatchEpochs(environment, log);
-    wasRebuilt = refutesKnown || !hasAllEpochs;
+    // An epoch that recovery has taken from the last batch of a segment is no evidence against the next batch.
+    const unconfirmed = epochs.found.entries.slice(savedEpochCount).at(-1)?.epoch ?? -1;
+    wasRebuilt = refutesKnown || !hasAllEpochs || unconfirmed > (found.latest()?.epoch ?? Infinity);
     if (wasRebuilt) epochs.found = found;
     if (wasRebuilt && epochs.text !== undefined) {
       const path = join(request.path, LEADER_EPOCH_FILE);
