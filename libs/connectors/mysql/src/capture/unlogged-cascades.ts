@@ -24,7 +24,7 @@ export function cascadeReporter(
       unreported.delete(child);
       reportIncident(log, {
         key: `unlogged-cascades:${qualifiedName(child)}`,
-        message: `A change of ${qualifiedName(parent)} has set off a foreign key's action on ${qualifiedName(child)}. The server does not log that, so the topic may have outdated rows.`,
+        message: `A change of ${qualifiedName(parent)} may have triggered a foreign key's action on ${qualifiedName(child)}. The server does not log that, so the topic may have outdated rows.`,
         repair:
           "Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys. Check the copies with moldau connect verify, and acknowledge the incident.",
         topics: [tableTopic(config, child)],
