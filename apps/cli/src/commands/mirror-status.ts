@@ -100,6 +100,7 @@ class Samples {
     );
     if (mirror.topics.length === 0 || small.length === 0) return false;
     if (mirror.topics.some(({ state }) => state === "saving")) return false;
+    if (mirror.notes.some(({ isPending }) => isPending)) return false;
     return mirror.lagRecords === 0 || small.at(-1)!.atMs - small[0]!.atMs > 1000 * SMALL_LAG_SECONDS;
   }
 
@@ -168,6 +169,8 @@ async function wait(session: Session, samples: Samples, flags: Flags): Promise<v
     if (terminal.wallMs() - reportedMs >= REPORT_MS) {
       reportedMs = terminal.wallMs();
       for (const report of await samples.reportsOf(mirrors)) await terminal.notes.write(`${progressLine(report)}\n`);
+      for (const { isPending, message } of mirrors.flatMap(({ notes }) => notes))
+        if (isPending) await terminal.notes.write(`${message}\n`);
     }
     await terminal.sleep(WAIT_POLL_MS, interrupted);
   }

@@ -271,12 +271,13 @@ describe("status", () => {
     });
   });
 
-  it("--wait continues while topics are missing, the lag is unknown, or records are missing", async () => {
+  it("--wait continues while topics are missing, the lag is unknown, or records or offsets are missing", async () => {
     const states = [
       old({ topics: [] }),
       old({ lagRecords: null, lagSeconds: null }),
       behind(9),
       old({ lagRecords: 7 }),
+      old({ notes: [{ ...note("warning", "group", "Former members remain."), isPending: true }] }),
     ];
     const { status, out } = await moldau("mirror status old --wait --output json", [...states, old({ createdMs: 1 })]);
     expect([status, JSON.parse(out)]).toMatchObject([0, [{ createdMs: 1 }]]);

@@ -90,6 +90,8 @@ export interface MirrorNote {
   message: string;
   /** Records may have been lost or processed twice. The health check repeats such a note. */
   affectsData?: boolean;
+  /** Something is not copied yet, but will be without an administrator. */
+  isPending?: boolean;
 }
 
 export interface MirrorPreview {

@@ -23,7 +23,7 @@ export function uncopiedNotes(source: Source, failures: Failures): MirrorNote[] 
   return [
     ...noteAbout(fenced, WARNING, (list) => {
       return `The source has taken ${list} back. The offsets are copied again when the former members in this cluster have left or timed out.`;
-    }),
+    }).map((note) => ({ isPending: true, ...note })),
     ...failureNotes(source, others, { operation: "Describe", effect: "cannot be copied" }),
   ];
 }
