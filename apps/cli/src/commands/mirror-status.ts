@@ -169,8 +169,6 @@ async function wait(session: Session, samples: Samples, flags: Flags): Promise<v
     if (terminal.wallMs() - reportedMs >= REPORT_MS) {
       reportedMs = terminal.wallMs();
       for (const report of await samples.reportsOf(mirrors)) await terminal.notes.write(`${progressLine(report)}\n`);
-      for (const { isPending, message } of mirrors.flatMap(({ notes }) => notes))
-        if (isPending) await terminal.notes.write(`${message}\n`);
     }
     await terminal.sleep(WAIT_POLL_MS, interrupted);
   }

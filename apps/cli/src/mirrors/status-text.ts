@@ -86,7 +86,8 @@ export function progressLine(report: MirrorReport): string {
   const ofSource = mirror.notes.find(({ kind, level }) => kind === "source" && level === "problem");
   const [failure = hasEnded(mirror) ? undefined : ofSource?.message] = retriedFailuresOf(mirror).keys();
   const remarks = [progressText(report), stopped > 0 && `${stopped} stopped`, failure && `retrying: ${failure}`];
-  return printable([...words, ...remarks.filter(Boolean)].join("  "));
+  const pending = mirror.notes.filter(({ isPending }) => isPending).map(({ message }) => message);
+  return printable([...words, ...remarks.filter(Boolean), ...pending].join("  "));
 }
 
 function progressText({ mirror, shares, secondsLeft }: MirrorReport): string {
