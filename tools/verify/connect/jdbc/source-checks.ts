@@ -41,6 +41,21 @@ export const sourceChecks: Checks<Subject> = {
     }
   },
 
+  async "a column that is added during a poll is in the rows that have it"(db) {
+    await db.query("CREATE TABLE growing (id int PRIMARY KEY)");
+    const config = { mode: "incrementing", "incrementing.column.name": "id", "table.whitelist": "growing" };
+    const source = await open(db, { ...config, "poll.interval.ms": 1 });
+    const ids = Array.from({ length: 50 }, (_, id) => id);
+    const reading = source.take(ids.length);
+    for (const id of ids) {
+      await db.query(`ALTER TABLE growing ADD c${id} int`);
+      await db.query(`INSERT INTO growing (id, c${id}) VALUES (${id}, ${id})`);
+    }
+    const values = (await reading).map(({ value }, id) => (value as Struct)[`c${id}`]);
+    await source.close();
+    assert.deepEqual(values, ids);
+  },
+
   async "the source maps types, and follows new rows and columns"(db) {
     const [float, text, bytes] = db.isPostgres ? ["real", "text", "bytea"] : ["float", "text charset utf8mb4", "blob"];
     await db.query(

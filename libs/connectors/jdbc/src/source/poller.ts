@@ -52,12 +52,15 @@ export class Poller {
     const { database, sourcePartition } = this;
     const { config } = this.context;
     const layout = await this.currentLayout();
-    const names = layout.columns.map(({ name }) => database.quote(name)).join(", ");
-    const sql = `SELECT ${names} FROM ${this.origin.from}${this.clauses(layout, await this.upperBound(layout))}`;
+    const sql = `SELECT * FROM ${this.origin.from}${this.clauses(layout, await this.upperBound(layout))}`;
     const offsetAtStart = this.offset;
     let count = 0;
+    let isOutdated = false;
 
-    for await (const { rows } of database.select(sql, config["batch.max.rows"])) {
+    for await (const { columns, rows } of database.select(sql, config["batch.max.rows"])) {
+      // The table can be altered after its layout was read. The result is still read to its end, which frees the connection.
+      isOutdated ||= !isDeepStrictEqual(namesOf(columns), namesOf(layout.columns));
+      if (isOutdated) continue;
       count += rows.length;
       let batch: SourceItem[] = [];
       for (const row of rows) {
@@ -86,6 +89,7 @@ export class Poller {
       }
       if (batch.length > 0) yield batch;
     }
+    if (isOutdated) return yield* this.poll();
     if (!layout.incrementing && this.offset !== offsetAtStart) yield [{ sourcePartition, sourceOffset: this.offset }];
     // A query can be expensive, and its rows can appear for other reasons.
     if (config.mode === "bulk" || !this.origin.table) return;
@@ -188,6 +192,10 @@ export class Poller {
       return undefined;
     }
   }
+}
+
+function namesOf(columns: readonly Column[]): string[] {
+  return columns.map(({ name }) => name);
 }
 
 function isSameTime(a: Position, b: Position): boolean {
