@@ -48,7 +48,7 @@ export async function ensurePublication(
   }
   for (const warning of await unmatchedPatterns(scope, connection, { all, publication: existing }))
     scope.warnOnce(warning);
-  return report(scope, connection, { all, existing, readsAllRows });
+  return report(scope, connection, { all, existing, readsAllRows, isStart: true });
 }
 
 /** While a task streams. It adds new tables to a filtered publication, and returns them. */
@@ -96,7 +96,8 @@ async function report(
     all,
     existing,
     readsAllRows,
-  }: { all: readonly ListedTable[]; existing: Publication | undefined; readsAllRows?: boolean },
+    isStart = false,
+  }: { all: readonly ListedTable[]; existing: Publication | undefined; readsAllRows?: boolean; isStart?: boolean },
 ): Promise<TableId[]> {
   const publication = await findPublication(connection, scope.config);
   if (publication === undefined) {
@@ -111,6 +112,7 @@ async function report(
   reportRejectedUpdates(
     scope,
     all.filter((table) => needsIdentities && published.has(table.oid) && !table.hasReplicaIdentity),
+    { isStart },
   );
   const added = existing ? unpublishedTables(scope, existing, all).filter(({ oid }) => published.has(oid)) : [];
   const captured = capturedTables(scope, publication, all);
@@ -124,12 +126,18 @@ async function report(
 }
 
 /** Only the application sees its statements fail, and a table can lose its key after it was published. */
-function reportRejectedUpdates({ context: { log, state } }: TableScope, keyless: readonly TableId[]): void {
+function reportRejectedUpdates(
+  { context: { log, state } }: TableScope,
+  keyless: readonly TableId[],
+  { isStart }: { isStart: boolean },
+): void {
   const key = "rejected-updates";
   const names = listOf(keyless);
-  if (names === (state?.get(key) ?? "")) return;
-  state?.set(key, names || null);
-  if (names === "") return log.incidents?.resolve(key);
+  const hasChanged = names !== (state?.get(key) ?? "");
+  if (hasChanged) state?.set(key, names || null);
+  // The previous task may have stored the incident, and ended before it committed its state.
+  if (names === "" && (hasChanged || isStart)) log.incidents?.resolve(key);
+  if (names === "" || !hasChanged) return;
   log.incidents?.open({
     key,
     message: `PostgreSQL rejects UPDATE and DELETE on ${names}, because the publication includes them, and they have no primary key.`,
