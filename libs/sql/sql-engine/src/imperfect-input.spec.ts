@@ -33,6 +33,25 @@ it.each(["PROTOBUF", "PROTOBUF_NOSR"])("reports a time in %s that loses digits",
   expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("T has digits") as unknown }]);
 });
 
+it.each([
+  { type: "TIMESTAMP", value: 1000, warnings: 1 },
+  { type: "TIMESTAMP(6)", value: 1_000_001, warnings: 0 },
+  { type: "STRUCT<seconds BIGINT, nanos INT>", value: [1, 1000], warnings: 0 },
+])("reads a Protobuf time with a microsecond as $type", async ({ type, value, warnings }) => {
+  const bench = await shop();
+  const id = await bench.ports.registry.register("p-value", {
+    schemaType: "PROTOBUF",
+    schema:
+      'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp t = 1; }',
+  });
+  await bench.run(`
+    CREATE STREAM p (t ${type}) WITH (kafka_topic='p', partitions=1, value_format='PROTOBUF');
+    CREATE STREAM s WITH (value_format='JSON') AS SELECT t FROM p;`);
+  await send(bench, "p", null, Uint8Array.of(0, 0, 0, 0, id, 0, 0x0a, 5, 0x08, 1, 0x10, 0xe8, 0x07));
+  expect(await bench.rowsOf("S")).toEqual([[value]]);
+  expect(bench.log).toHaveLength(warnings);
+});
+
 it("marks the rows as lost that exceed the limits of a record", async () => {
   const bench = await shop(
     "CREATE TABLE c AS SELECT o.id, COUNT(*) FROM orders o JOIN returns r WITHIN 1 DAY GRACE PERIOD 0 DAYS ON o.id = r.id WINDOW HOPPING (SIZE 1000 SECONDS, ADVANCE BY 1 SECOND) GROUP BY o.id;",

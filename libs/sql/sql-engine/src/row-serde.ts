@@ -82,7 +82,7 @@ export function rowSerde(
     );
   const onCutTime = (field: string) =>
     warn?.(
-      `${abbreviate(field)} has digits after its milliseconds in topic ${source.topic}, which SQL drops. To read them, use moldau query.`,
+      `${abbreviate(field)} has digits in topic ${source.topic} that its type cuts. To keep them, declare it as a STRUCT, such as STRUCT<seconds BIGINT, nanos INT>${source.valueFormat.name === "PROTOBUF" ? ", or as TIMESTAMP(6) or TIME(6) for microseconds" : ""}.`,
     );
   const format = { ...formatOfRole(source, role), onFraction, onCutTime };
   if (columns.length === 0) return { serialize: () => null, deserialize: () => (role === "key" ? null : []) };

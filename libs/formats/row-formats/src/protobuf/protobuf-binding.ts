@@ -8,7 +8,7 @@ import {
   toJsonString,
 } from "@bufbuild/protobuf";
 import { reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
-import { excerpt, type Field, type Row, Types, ValueError } from "@moldau/rows";
+import { type DataType, excerpt, type Field, type Row, Types, ValueError } from "@moldau/rows";
 import { fieldParametersOf } from "@moldau/schema-codecs";
 import { arrayOf, type Binding, binding, entriesOf, Expansion, mapFields, required, targetOfField } from "../binding";
 import { indexOfField } from "../conversion";
@@ -20,7 +20,7 @@ export interface MessageOptions {
   readonly opensBoxes?: boolean;
   /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
   readonly isExact?: boolean;
-  /** Called while a time is read that has digits after its milliseconds. */
+  /** Called while a time is read that has more digits than its type. */
   readonly onCutTime?: ((field: string) => void) | undefined;
   /** The other fields of a message or an Avro record, at any depth, may be read as NULL, so that their values cannot make a record fail. */
   readonly columns?: readonly Field[] | undefined;
@@ -28,6 +28,11 @@ export interface MessageOptions {
   readonly reader?: DescMessage | undefined;
   /** Whether a field that only `reader` has is read as its zero value, unless it can be NULL. */
   readonly addsDefaults?: boolean;
+}
+
+interface FieldOptions extends MessageOptions {
+  /** The type of the field's column, or of that column's elements. */
+  readonly declared?: DataType | undefined;
 }
 
 /** Reads and writes a `ReflectMessage`. A message inside itself is a STRING that holds its JSON text. */
@@ -88,7 +93,7 @@ function structBinding(message: DescMessage, options: MessageOptions, expansion:
     isAdded: added.some((each) => each.field === field),
     ...fieldBinding(
       field,
-      { isExact, addsDefaults, opensBoxes, onCutTime, reader, columns: columns && columnsWithin(field, name, columns) },
+      { isExact, addsDefaults, opensBoxes, onCutTime, reader, ...(columns && declarationOf(field, name, columns)) },
       expansion,
     ),
   }));
@@ -116,11 +121,11 @@ function structBinding(message: DescMessage, options: MessageOptions, expansion:
   );
 }
 
-function columnsWithin({ fieldKind }: DescField, name: string, columns: readonly Field[]): MessageOptions["columns"] {
+function declarationOf({ fieldKind }: DescField, name: string, columns: readonly Field[]): FieldOptions {
   let target = targetOfField(Types.struct(columns), name);
   if (fieldKind === "list") target = target?.kind === "ARRAY" ? target.element : undefined;
   if (fieldKind === "map") target = target?.kind === "MAP" ? target.value : undefined;
-  return target?.kind === "STRUCT" ? target.fields : undefined;
+  return { declared: target, columns: target?.kind === "STRUCT" ? target.fields : undefined };
 }
 
 function setField(message: ReflectMessage, field: DescField, datum: unknown): void {
@@ -136,8 +141,8 @@ function setField(message: ReflectMessage, field: DescField, datum: unknown): vo
   }
 }
 
-function fieldBinding(field: DescField, options: MessageOptions, expansion: Expansion): Binding {
-  const { isExact = false } = options;
+function fieldBinding(field: DescField, options: FieldOptions, expansion: Expansion): Binding {
+  const { isExact = false, declared } = options;
   if (options.opensBoxes && field.message?.name.startsWith("ConnectBox") && field.message.fields.length === 1) {
     const { type, read, write } = messageBinding(field.message, options, expansion);
     if (type.kind === "STRUCT") {
@@ -152,6 +157,7 @@ function fieldBinding(field: DescField, options: MessageOptions, expansion: Expa
   const single = field.message
     ? (wellKnownBinding(field.message, () => fieldParametersOf(field), {
         isExact,
+        declared,
         onCut: () => options.onCutTime?.(field.name),
       }) ?? messageBinding(field.message, options, expansion))
     : field.enum

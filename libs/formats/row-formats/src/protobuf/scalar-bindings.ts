@@ -6,6 +6,7 @@ import {
   type DataType,
   Decimal,
   fromTwosComplement,
+  joinMicros,
   protobufDate,
   protobufTimeOfDay,
   protobufTimestamp,
@@ -13,6 +14,7 @@ import {
   Types,
   type Value,
   ValueError,
+  withMicros,
 } from "@moldau/rows";
 import { type Binding, binding, DEFAULT_PRECISION, plain } from "../binding";
 import { type Meaning, withMeaning } from "../meanings";
@@ -57,13 +59,13 @@ export function scalarBinding(scalar: ScalarType, isExact: boolean): Binding {
 }
 
 /**
- * Times are truncated to milliseconds; with `isExact` they are DECIMAL numbers of nanoseconds. `parameters` returns the options of the
- * field, which give a decimal its type.
+ * Times are truncated to milliseconds, unless they are declared with microseconds or as a STRUCT. With `isExact`, they are DECIMAL
+ * numbers of nanoseconds. `parameters` returns the options of the field, which give a decimal its type.
  */
 export function wellKnownBinding(
   message: DescMessage,
   parameters: () => ReadonlyMap<string, string>,
-  { isExact, onCut }: { isExact: boolean; onCut: () => void },
+  { isExact, declared, onCut }: { isExact: boolean; declared: DataType | undefined; onCut: () => void },
 ): Binding | undefined {
   const { typeName, fields } = message;
   const get = (datum: ReflectMessage) => fields.map((field) => datum.get(field) as unknown);
@@ -73,25 +75,27 @@ export function wellKnownBinding(
     return result;
   };
   const nanosAt = fields.findIndex(({ name }) => name === "nanos");
-  const time = (type: DataType, form: { join(...parts: number[]): number; split(value: number): unknown[] }) =>
-    binding(
-      type,
-      (datum: ReflectMessage) => {
-        const parts = get(datum).map(Number);
-        if (nanosAt >= 0 && parts[nanosAt]! % 1e6 !== 0) onCut();
-        return checkedInteger(type, form.join(...parts)) as number;
-      },
-      (value) => make(...form.split(value)),
-    );
+  const time = (type: DataType, form: { join(...parts: number[]): number; split(value: number): unknown[] }) => {
+    if (declared?.kind === "STRUCT") return undefined;
+    const hasMicros = nanosAt >= 0 && declared?.kind === withMicros(type).kind;
+    const read = (datum: ReflectMessage) => {
+      const parts = get(datum).map(Number);
+      const finerNanos = (parts[nanosAt] ?? 0) % 1e6;
+      if ((hasMicros ? finerNanos % 1e3 : finerNanos) !== 0) onCut();
+      const ms = checkedInteger(type, form.join(...parts)) as number;
+      return hasMicros ? joinMicros(ms, Math.floor(finerNanos / 1e3)) : ms;
+    };
+    return hasMicros
+      ? binding(withMicros(type), read, rejectWrite)
+      : binding(type, read, (value) => make(...form.split(value as number)));
+  };
   /** `units` are the nanoseconds of each field. */
   const nanoseconds = (meaning: Meaning, units: readonly bigint[]) =>
     binding(
       withMeaning(Types.decimal(30, 0), meaning),
       (datum: ReflectMessage) =>
         Decimal.of(get(datum).reduce<bigint>((sum, part, index) => sum + BigInt(part as number) * units[index]!, 0n)),
-      () => {
-        throw new ValueError("exact times can only be read");
-      },
+      rejectWrite,
     );
   if (/^google\.protobuf\.(?:Double|Float|U?Int\d\d|Bool|String|Bytes)Value$/.test(typeName)) {
     const inner = scalarBinding(fields[0]!.scalar!, isExact);
@@ -128,4 +132,8 @@ export function wellKnownBinding(
     default:
       return undefined;
   }
+}
+
+function rejectWrite(): never {
+  throw new ValueError("exact times can only be read");
 }
