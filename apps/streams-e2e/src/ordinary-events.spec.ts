@@ -99,6 +99,33 @@ test.each([
   expect(fixture.warningCodes()).toEqual(warnings);
 });
 
+test.each([
+  { partitions: 2, incidents: [] },
+  { partitions: 257, incidents: ["unmerged-input"] },
+])("a late record after $partitions upstream tasks opens $incidents", async ({ partitions, incidents }) => {
+  const app = `writers-${partitions}`;
+  await fixture.createTopics(partitions, `${app}.in`);
+  const topology = topologyOf((builder) =>
+    builder
+      .stream(`${app}.in`, text)
+      .repartition({ name: "all", partitions: 1 })
+      .groupByKey()
+      .windowedBy(TimeWindows.of({ sizeMs: 1000 }))
+      .count({ name: "counts" }),
+  );
+  const send = (ageMs: number) =>
+    fixture.producer.send({ topic: `${app}.in`, key: "k", value: "", timestampMs: Date.now() - ageMs });
+  await send(0);
+  const streams = await fixture.start(app, topology);
+  await eventually(async () => {
+    await send(DAY_MS);
+    return streams.status().droppedLate > 0;
+  }, true);
+  await streams.close();
+  const { workloads } = (await fixture.admin.describeWorkloads())!;
+  expect(workloads.find(({ name }) => name === app)!.incidents.map(({ key }) => key)).toEqual(incidents);
+});
+
 test("an idle window stays in its changelog, and an option closes it", async () => {
   await fixture.createTopics(1, "idle.in", "idle.out");
   const topology = topologyOf((builder) =>

@@ -130,7 +130,7 @@ export const postgresConfig = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether columns of other types are included, as the bytes of their text. Otherwise a warning names them.",
+      "Whether columns of other types are included, as the bytes of their text. Leaving one out is an incident unless this key is set.",
   },
   "unavailable.value.handling.mode": {
     type: "string",

@@ -11,6 +11,7 @@ const INCIDENTS: Partial<Record<StreamsWarning["code"], string>> = {
   OFFSET_RESET: "lost-input",
   MISPLACED_KEYS: "misplaced-keys",
   STATE_LOST: "lost-state",
+  UNMERGED_INPUT: "unmerged-input",
 };
 
 interface Application {

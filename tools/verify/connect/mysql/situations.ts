@@ -226,3 +226,36 @@ export async function checkIncidents(server: MysqlServer): Promise<string> {
   );
   return "a replaced zero date and a cascade, unless they were chosen";
 }
+
+export async function checkRepeatedRows(server: MysqlServer): Promise<string> {
+  await createDatabase(server, "cases", [
+    "CREATE TABLE keyed (id INT PRIMARY KEY) ENGINE = MyISAM",
+    "CREATE TABLE keyless (id INT) ENGINE = MyISAM",
+    "CREATE TABLE quiet (id INT) ENGINE = MyISAM",
+  ]);
+  const warnings: string[] = [];
+  const records = await withLocal(server, "cases", { warnings }, async (task) => {
+    // The first checkpoint follows the opening of the read view.
+    await takeRecords(task, 0);
+    await run(server, ["USE cases", "INSERT INTO keyed VALUES (1)", "INSERT INTO keyless VALUES (1)"]);
+    return takeRecords(task, 4);
+  });
+  assert.deepEqual(
+    records.map(summaryOf),
+    ["r keyed", "r keyless", "c keyed", "c keyless"].map((change) => `${change} {"id":1}`),
+  );
+  assert.match(warnings.filter((each) => each.includes("incident")).join("\n"), /^cases\.keyless has no key.*$/);
+  return "an incident only for the table that has changed and has no key";
+}
+
+export async function checkVersionedTable(server: MysqlServer): Promise<string> {
+  const offsets = await startWith(server, [
+    `CREATE TABLE t (id INT PRIMARY KEY, a INT, since TIMESTAMP(6) AS ROW START, till TIMESTAMP(6) AS ROW END,
+       PERIOD FOR SYSTEM_TIME (since, till)) WITH SYSTEM VERSIONING`,
+  ]);
+  await run(server, ["USE cases", "INSERT INTO t (id) VALUES (1)", "UPDATE t SET a = 1"]);
+  const warnings: string[] = [];
+  await readSome(server, 3, { offsets, warnings });
+  assert.match(warnings.join("\n"), /cases\.t is system-versioned.*incident/);
+  return "its history in the topic is an incident";
+}

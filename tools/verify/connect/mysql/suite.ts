@@ -11,6 +11,8 @@ import { checkRestarts } from "./restarts";
 import { serverOptions } from "./scenario";
 import {
   checkIncidents,
+  checkRepeatedRows,
+  checkVersionedTable,
   checkLostPosition,
   checkMinimalMetadata,
   checkRollbacks,
@@ -54,6 +56,8 @@ for (const flavor of flavors) {
     check("rollbacks", () => checkRollbacks(server()));
     check("minimal metadata", () => checkMinimalMetadata(server()));
     check("incidents", () => checkIncidents(server()));
+    check("repeated rows", () => checkRepeatedRows(server()));
+    if (flavor === "mariadb") check("versioned table", () => checkVersionedTable(server()));
     check("snapshot options", () => checkSnapshotOptions(server()));
     check("restarts, exactly once", () => checkRestarts(server(), {}));
     if (!includesLong) return;

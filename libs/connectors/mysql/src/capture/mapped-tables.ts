@@ -1,4 +1,5 @@
-import type { TableId } from "@moldau/connectors-change-capture";
+import { reportIncident } from "@moldau/connect";
+import { qualifiedName, type TableId, tableTopic } from "@moldau/connectors-change-capture";
 import type { ForeignKey } from "@moldau/connectors-kit";
 import { describeTable, hasColumnNames } from "../binlog/describe-table";
 import { type BinlogEvent, tableNumberOf } from "../binlog/events";
@@ -98,9 +99,20 @@ export class MappedTables {
     return cascadeReporter(context, definition, this.dependents.get(namespace)!);
   }
 
+  private reportVersioned(id: TableId): void {
+    const { log, config } = this.options.context;
+    reportIncident(log, {
+      key: `versioned-table:${qualifiedName(id)}`,
+      message: `${qualifiedName(id)} is system-versioned, so its history appears as inserts, and its deletes as updates.`,
+      repair: "Add it to table.exclude.list, correct its copies, and acknowledge the incident.",
+      topics: [tableTopic(config, id)],
+    });
+  }
+
   private async describe(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableDefinition> {
     const { catalog, history } = this.options;
     const [current, charsets] = [await catalog.table(id), await catalog.charsets()];
+    if (current?.isVersioned) this.reportVersioned(id);
     if (hasColumnNames(map)) return describeTable(id, { map, current, charsets });
     if (!hasTypeDetails(map)) return describeTable(id, { map, current: await history.unaltered(id, event), charsets });
     const definition = describeTable(id, { map: await history.complete(id, map, event), current, charsets });

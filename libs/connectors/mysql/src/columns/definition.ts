@@ -26,6 +26,8 @@ export interface TableDefinition extends TableId {
   readonly primaryKey: readonly string[];
   /** How many columns MariaDB has added for unique indexes on long values. Only the binlog shows them. */
   readonly hiddenColumns?: number | undefined;
+  /** Whether MariaDB keeps the history of its rows in it. Only the catalog shows that. */
+  readonly isVersioned?: boolean;
   readonly charset?: string | undefined;
 }
 

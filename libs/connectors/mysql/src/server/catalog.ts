@@ -73,8 +73,8 @@ export class Catalog implements TableCatalog {
          CHARACTER_SET_NAME AS charset, COLLATION_NAME AS collation, EXTRA AS extra, COLUMN_KEY AS \`key\`
        FROM information_schema.COLUMNS WHERE ${OF_TABLE} ORDER BY ORDINAL_POSITION`,
     );
-    const [table] = await select<{ collation: string | null; engine: string }>(
-      `SELECT TABLE_COLLATION AS collation, ENGINE AS engine FROM information_schema.TABLES WHERE ${OF_TABLE}`,
+    const [table] = await select<{ collation: string | null; engine: string; type: string }>(
+      `SELECT TABLE_COLLATION AS collation, ENGINE AS engine, TABLE_TYPE AS type FROM information_schema.TABLES WHERE ${OF_TABLE}`,
     );
     if (table === undefined || columns.length === 0) return undefined;
 
@@ -97,6 +97,7 @@ export class Catalog implements TableCatalog {
       columns: columns.map((column) => parseColumn(column, this.flavor)),
       primaryKey: [...indexes.values()].find(isKey) ?? marked,
       hiddenColumns: hashes.size,
+      ...(table.type === "SYSTEM VERSIONED" && { isVersioned: true }),
       charset: table.collation?.split("_")[0],
     };
   }

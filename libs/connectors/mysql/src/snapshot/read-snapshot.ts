@@ -18,6 +18,7 @@ import { quoteTable } from "../server/sql";
 import { KeyOrder } from "./key-order";
 import { ReadRowsFilter } from "./read-rows-filter";
 import { openReadView, type ReadView } from "./read-view";
+import { reportRepeatedChanges } from "./repeated-changes";
 import { snapshotProvenance, SnapshotRecords } from "./snapshot-records";
 import { selectStatement, tableRows } from "./table-rows";
 
@@ -54,6 +55,7 @@ export async function* readSnapshot(task: Task, interrupted?: Offset): AsyncGene
       }
       const after = compareTables(id, progress.table) === 0 && continuedOrder ? progress.key?.values : undefined;
       yield* readTable(task, { connection, id, after, records });
+      if (id.engine !== "InnoDB") await reportRepeatedChanges(task, id, view.position);
       selection.capture.states.noteRead(id, "all");
     }
     yield records.finish();

@@ -1,7 +1,7 @@
 // Converts the rows of one version of a table from text to values.
 import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, formatJson, type Schema, type Value } from "@moldau/connect";
-import { qualifiedName, type Row, type TableEvents, type TableId } from "@moldau/connectors-change-capture";
+import { qualifiedName, type Row, type TableEvents, type TableId, tableTopic } from "@moldau/connectors-change-capture";
 import { Placeholder } from "@moldau/connectors-kit";
 import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
@@ -132,6 +132,23 @@ export class CapturedTable {
     }
   }
 
+  private reportUnmapped({ name, typeName }: Pick<MappedColumn, "name" | "typeName">): void {
+    const { scope, table } = this;
+    const { log, properties } = scope.context;
+    const message = `The column ${name} of ${qualifiedName(table)} is left out, because its type ${typeName} has no mapping.`;
+    scope.warnOnce(`${message} Set include.unknown.datatypes to true to receive its text.`);
+    const isGenerated = table.current.columns.some((column) => column.name === name && column.isGenerated);
+    // A generated column holds no data of its own.
+    if (isGenerated || properties["include.unknown.datatypes"] !== undefined) return;
+    log.incidents?.open({
+      key: `omitted-columns:${qualifiedName(table)}`,
+      message,
+      repair:
+        "Set include.unknown.datatypes to true and take a snapshot of the table, or to false if such columns are not needed. Then acknowledge the incident.",
+      topics: [tableTopic(scope.config, table)],
+    });
+  }
+
   private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Row[number] {
     if (text === undefined && column.placeholder !== null) return undefined;
     if (column.schema.optional) return null;
@@ -155,12 +172,7 @@ export class CapturedTable {
     // Without one of its columns, a key would not be unique.
     if (config["include.unknown.datatypes"] || this.table.key.includes(name)) type ??= unknownType(config);
     if (type === undefined) {
-      if (capture.capturesColumn(this.table, name)) {
-        this.scope.warnOnce(
-          `The column ${name} of ${qualifiedName(this.table)} is left out, because its type ${typeName} has no mapping. ` +
-            "Set include.unknown.datatypes to true to receive its text.",
-        );
-      }
+      if (capture.capturesColumn(this.table, name)) this.reportUnmapped({ name, typeName });
       return undefined;
     }
     if (defaultExpression?.startsWith("nextval(")) typeName = SERIAL_NAMES.get(typeName) ?? typeName;

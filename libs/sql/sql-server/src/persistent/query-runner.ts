@@ -75,7 +75,7 @@ export class QueryRunner {
 
   onWarning({ code, applicationId, message }: StreamsWarning): void {
     const hosted = [...this.queries.values()].find(({ query }) => query.applicationId === applicationId);
-    if (code === "OFFSET_RESET" || code === "STATE_LOST") hosted?.onLoss(message);
+    if (code === "OFFSET_RESET" || code === "STATE_LOST" || code === "UNMERGED_INPUT") hosted?.onLoss(message);
     if (code === "TOPICS") hosted?.onTopicsChanged();
   }
 

@@ -27,6 +27,7 @@ export interface StreamsWarning {
    * - NO_TRANSACTIONS: with at-least-once, the cluster does not permit the transactions that keep changelogs consistent.
    * - UNKNOWN_OPTION: an option of a step, window or store has no effect.
    * - LATE_RECORD: a record has come after its grace period.
+   * - UNMERGED_INPUT: such a record was dropped, and its topic has too many writers to be merged by time.
    * - FUTURE_TIMESTAMP: a timestamp is too far ahead to advance stream time.
    * - WAITING: a task has waited a minute for an upstream task.
    * - MISPLACED_KEYS: joined topics were written with different partitioners.
@@ -44,6 +45,7 @@ export interface StreamsWarning {
     | "NO_TRANSACTIONS"
     | "UNKNOWN_OPTION"
     | "LATE_RECORD"
+    | "UNMERGED_INPUT"
     | "FUTURE_TIMESTAMP"
     | "WAITING"
     | "MISPLACED_KEYS"

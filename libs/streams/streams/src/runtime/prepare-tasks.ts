@@ -64,9 +64,10 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   await directory?.relocate(plan.subtopologies);
   await upstreamPrepared;
   links.add({ plan, options, partitionCounts: partitionCountsOf(topics) });
+  const progress = new ProgressWatch(links.orderOf(plan.applicationId), { ...context, samples });
   const time = {
-    progress: new ProgressWatch(links.orderOf(plan.applicationId), { ...context, samples }),
-    untimely: new UntimelyRecords(options, warn),
+    progress,
+    untimely: new UntimelyRecords(options, warn, (topic) => progress.order.beyondLimit.has(topic)),
     mergedBytesMax: settings.bufferBytesMax / 2,
   };
   const keyPlacement = new KeyPlacement(plan, partitionCountsOf(topics), (message) => warn("MISPLACED_KEYS", message));

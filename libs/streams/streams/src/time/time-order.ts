@@ -32,6 +32,8 @@ export interface TimeOrder {
   readonly awaited: ReadonlySet<number>;
   /** Those among them whose watermarks close windows in later tasks. */
   readonly feedingWindows: ReadonlySet<number>;
+  /** The topics that would be merged if fewer tasks wrote them. */
+  readonly beyondLimit: ReadonlySet<string>;
   /** What makes the order incomplete, and what to do about it. */
   readonly warnings: readonly string[];
 }
@@ -78,6 +80,7 @@ export class Chain {
     const eager = new Set<number>();
     const awaited = new Set<number>();
     const feedingWindows = new Set<number>();
+    const beyondLimit = new Set<string>();
     const warnings: string[] = [];
     // A writer that depends on its own output would wait for itself, so it is left out.
     const trace = (topic: string): Upstream[] => {
@@ -114,6 +117,7 @@ export class Chain {
       const all = trace(topic);
       const ids = all.flatMap(({ firstId, tasks }) => Array.from({ length: tasks }, (_, index) => firstId + index));
       if (ids.length <= limit) return void writers.set(topic, ids);
+      beyondLimit.add(topic);
       warnings.push(
         `${ids.length} tasks write ${topic}, but at most ${limit} can be merged by time. ` +
           "A backlog can therefore make records late. Use a longer grace period, or fewer partitions.",
@@ -154,6 +158,7 @@ export class Chain {
       eager,
       awaited,
       feedingWindows,
+      beyondLimit,
       warnings,
     };
   }

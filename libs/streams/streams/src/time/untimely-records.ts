@@ -23,6 +23,7 @@ export class UntimelyRecords {
   constructor(
     private readonly options: TopologyOptions,
     private readonly warn: (code: StreamsWarning["code"], message: string) => void,
+    private readonly hasTooManyWriters: (topic: string) => boolean,
   ) {}
 
   /** `write` adds a dead letter to the task's transaction. */
@@ -43,6 +44,7 @@ export class UntimelyRecords {
       waitsForClock: waitsForClock === true,
       onLate: (late) => {
         if (lateRecordTopic !== undefined) write(lateRecordTopic, failureOfLate(late));
+        else this.reportIfUnmerged(late);
         this.report(
           "LATE_RECORD",
           late,
@@ -67,6 +69,19 @@ export class UntimelyRecords {
         this.report("FUTURE_TIMESTAMP", ahead, () => `A record is ahead of time: ${describe(ahead)}. ${advice}`);
       },
     };
+  }
+
+  /** The grace period does not select this loss, because the application itself may have reordered the records. */
+  private reportIfUnmerged(late: UntimelyRecord): void {
+    const topic = late.record?.topic;
+    if (topic === undefined || !this.hasTooManyWriters(topic)) return;
+    this.report(
+      "UNMERGED_INPUT",
+      late,
+      () =>
+        `Step ${late.step} has dropped late records of ${topic}, which has too many writers to be merged by time. ` +
+        "Use a longer grace period, or fewer partitions.",
+    );
   }
 
   private report(code: StreamsWarning["code"], { step }: { step: string }, message: () => string): void {

@@ -1,0 +1,36 @@
+// Only InnoDB has read views. A snapshot of another engine can contain changes that the binlog then repeats.
+import { reportIncident } from "@moldau/connect";
+import { qualifiedName, type TableId, tableTopic } from "@moldau/connectors-change-capture";
+import { dumpBinlog, type DumpStart } from "../binlog/dump";
+import { comparePositions, EventType } from "../binlog/events";
+import { parseTableId } from "../binlog/table-map";
+import type { Task } from "../capture/task";
+import { compareTables } from "../server/catalog";
+import { endOfBinlog } from "../server/positions";
+
+/** For such a table that has just been read. If its records have keys, a repeated change leaves a copy equal. */
+export async function reportRepeatedChanges(task: Task, id: TableId, viewPosition: DumpStart): Promise<void> {
+  const { context, catalog, selection } = task;
+  const definition = await catalog.table(id);
+  if (definition === undefined || context.isDryRun || context.config["snapshot.mode"] === "initial_only") return;
+  const { isSkipped, layout } = selection.table(definition, "snapshot").events;
+  if (isSkipped || layout.keyFields.length > 0 || !(await hasChangedSince(task, id, viewPosition))) return;
+  reportIncident(context.log, {
+    key: `repeated-rows:${qualifiedName(id)}`,
+    message: `${qualifiedName(id)} has no key and does not use InnoDB, so the rows that changed during the snapshot can appear twice.`,
+    repair: "Remove the repeated rows from its copies, and acknowledge the incident.",
+    topics: [tableTopic(context.config, id)],
+  });
+}
+
+async function hasChangedSince({ context, connection, settings }: Task, id: TableId, start: DumpStart) {
+  const end = await endOfBinlog(connection, settings);
+  if (comparePositions(start, end) >= 0) return false;
+  for await (const events of dumpBinlog(context, { start, settings, follows: false })) {
+    for (const event of events) {
+      if (comparePositions(event, end) >= 0) return false;
+      if (event.type === EventType.tableMap && compareTables(parseTableId(event.body), id) === 0) return true;
+    }
+  }
+  return false;
+}
