@@ -1,4 +1,4 @@
-// Draws the first table of the performance page, so that each figure is written down only once.
+// Draws the single-process table of the performance page, so that each figure is written down only once.
 import { readPage } from "./markdown-files";
 
 const [WIDTH, TOP, ROW_HEIGHT] = [860, 58, 24];

@@ -1,4 +1,4 @@
-// npm run bench -- --connect: change capture beside Debezium. docs/reference/performance.md describes the method.
+// npm run bench -- --connect: change capture beside Debezium. ../README.md describes the method.
 import { existsSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import { parseArgs } from "node:util";

@@ -20,7 +20,7 @@ import {
   startDeployment,
 } from "./deployments";
 
-const usage = `Measures three brokers with TLS, SCRAM and ACLs under stock clients, beside Apache Kafka. Takes about 20 minutes.
+const usage = `Measures three brokers with TLS, SCRAM and ACLs under stock clients, beside Apache Kafka. Takes about 30 minutes.
 Four producers write keyed records of 1 KB to 100 partitions with three replicas, and a group of three reads them.
 
   --parts LIST       default: java,librdkafka,lz4,transactions,groups

@@ -37,8 +37,7 @@ export const clusterKinds: Record<string, ClusterKind> = {
         "--no-sql",
         "--no-connect",
       ];
-      // Apache Kafka has no limit for a clean stop either.
-      for (const setting of ["moldau.shutdown.timeout.ms=300000", ...config]) args.push("-o", setting);
+      for (const setting of config) args.push("-o", setting);
       const system = new Moldau("moldau", this.title, BROKERS.length, args, place, profiles);
       return { system, adminUrl: `http://127.0.0.1:${place.adminPort}` };
     },

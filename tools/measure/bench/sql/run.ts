@@ -1,4 +1,4 @@
-// npm run bench -- --sql: Moldau's SQL server beside Flink SQL. docs/reference/performance.md describes the method.
+// npm run bench -- --sql: Moldau's SQL server beside Flink SQL. ../README.md describes the method.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { cpus, loadavg, tmpdir } from "node:os";
 import { join, resolve } from "node:path";

@@ -1,4 +1,4 @@
-// npm run bench -- --streams: moldau/streams beside Kafka Streams. docs/reference/performance.md describes the method.
+// npm run bench -- --streams: moldau/streams beside Kafka Streams. ../README.md describes the method.
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
 import { join } from "node:path";
