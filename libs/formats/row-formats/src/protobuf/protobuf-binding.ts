@@ -125,7 +125,7 @@ function declarationOf({ fieldKind }: DescField, name: string, columns: readonly
   let target = targetOfField(Types.struct(columns), name);
   if (fieldKind === "list") target = target?.kind === "ARRAY" ? target.element : undefined;
   if (fieldKind === "map") target = target?.kind === "MAP" ? target.value : undefined;
-  return { declared: target, columns: target?.kind === "STRUCT" ? target.fields : undefined };
+  return { declared: target ?? undefined, columns: target?.kind === "STRUCT" ? target.fields : undefined };
 }
 
 function setField(message: ReflectMessage, field: DescField, datum: unknown): void {
