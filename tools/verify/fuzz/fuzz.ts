@@ -42,9 +42,11 @@ const BLOCK = 512;
  * with many fields, and arrays of one element.
  */
 const MEMORY_PER_BYTE = 256;
-/** Limits for the CPU time of a decoder: a fixed part and one per byte. Compiled code takes about a hundredth of it. */
+/** Limits for the CPU time of a decoder: a fixed part and one per byte. They apply to compiled code. */
 const CPU_MS_PER_FRAME = 0.5;
 const CPU_MS_PER_BYTE = 0.003;
+/** V8 compiles a decoder that has rarely run only after hundreds of calls. */
+const WARM_UP_CPU_MS = 2_000;
 
 /** Decodes frames until a decoder shows a fault or all are done. */
 export function fuzz({ seed, from, frames, progress }: FuzzOptions): FuzzReport {
@@ -101,11 +103,13 @@ function allowedMs({ bytes }: Made): number {
 
 /** Takes the shortest CPU time of several attempts, because garbage collection or compilation may have slowed some of them. */
 function isSlow(made: Made): boolean {
-  for (let attempt = 0; attempt < 20; attempt++) {
+  for (let attempt = 0, spentMs = 0; attempt < 20 || spentMs < WARM_UP_CPU_MS; attempt++) {
     const start = process.cpuUsage();
     decode(made);
     const { user, system } = process.cpuUsage(start);
-    if ((user + system) / 1000 <= allowedMs(made)) return false;
+    const cpuMs = (user + system) / 1000;
+    if (cpuMs <= allowedMs(made)) return false;
+    spentMs += cpuMs;
   }
   return true;
 }
