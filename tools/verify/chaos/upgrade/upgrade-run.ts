@@ -23,6 +23,8 @@ const stopTimeoutMs = 30_000;
 const readyTimeoutMs = 60_000;
 const inSyncTimeoutMs = 60_000;
 const settleMs = 1_000;
+/** The gateways of 0.1 and 0.2 can reorder pipelined batches, so docs/how-to/upgrade.md prescribes `max.in.flight=1`. */
+const reorderingRelease = /^(211cb3f|43dd64d)/;
 
 /** The replacement of one process. */
 interface Step extends Phase {
@@ -42,7 +44,7 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
   await startCluster(run, topics, { "segment.ms": "20000" });
   const raisesLevels = options.finalize && !(await hasShareGroups(cluster.bootstrap));
   const originMs = monotonicMs();
-  const fleet = startClients(run, originMs);
+  const fleet = startClients(run, from, originMs);
   let current = "none";
   const status = statusLines(fleet, cluster, say, () => current);
   await delay(5_000);
@@ -101,7 +103,7 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
   return judge(run, fleet, what, outcome, (events) => describeSteps(events, steps));
 }
 
-function startClients(run: Run, originMs: number): ClientFleet {
+function startClients(run: Run, from: string, originMs: number): ClientFleet {
   const { options, cluster, directory, slot, librdkafka, transactions, say } = run;
   const fleet = new ClientFleet({
     directory,
@@ -113,6 +115,7 @@ function startClients(run: Run, originMs: number): ClientFleet {
     originMs,
     rate: options.rate,
     group: "upgrade",
+    librdkafkaSettings: reorderingRelease.test(from) ? { "max.in.flight": 1 } : {},
     transactions,
     say,
   });
