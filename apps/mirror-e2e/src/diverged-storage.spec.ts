@@ -1,5 +1,5 @@
 // A return to standby, and a failback, of topics that have records in a bucket.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -146,4 +146,32 @@ test("a failback saves the records that only the bucket has, and keeps the topic
   await expectEqualReplicas("back");
   expect(await idOf("back")).toBe(id);
   expect(await target.read("back.unmirrored-1")).toEqual(["1:stranded"]);
+});
+
+test("waits for an open transaction and for the bucket, and reports only damage as a problem", async () => {
+  await mirrored("slow");
+  await target.failOver("slow");
+  await send(target, "slow", "delayed");
+  await moveToBucket("slow");
+  await using producer = createTransactionalProducer({ ...target.cluster.client, transactionalId: "slow" });
+  await producer.beginTransaction();
+  await producer.send({ topic: "slow", value: "aborted" });
+  const object = join(bucket, objectsWith("delayed")[0]!);
+  renameSync(object, `${object}.away`);
+  // A link to itself makes reads fail as in an outage.
+  symlinkSync(object, object, "junction");
+  async function expectNote(text: string, level: string): Promise<void> {
+    const { notes } = await target.untilStatus("slow", (status) => JSON.stringify(status.notes).includes(text));
+    expect(notes.filter(({ kind }) => kind === "topic")).toMatchObject([{ level }]);
+  }
+
+  await target.admin.mirror({ action: "standby", name: "slow" });
+  await expectNote("open transactions", "info");
+  await producer.abortTransaction();
+  await expectNote("cannot be read now", "info");
+  unlinkSync(object);
+  await expectNote("damaged", "problem");
+  renameSync(`${object}.away`, object);
+  await expectEqualReplicas("slow");
+  expect(await target.read("slow.unmirrored-1")).toEqual(["2:delayed"]);
 });

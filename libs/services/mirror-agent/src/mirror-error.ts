@@ -12,6 +12,11 @@ export class MirrorError extends Error {
   }
 }
 
+/** A state that normally ends without an administrator, such as an election or a download. */
+export function notYet(message: string): MirrorError {
+  return new MirrorError(message, KafkaError.LEADER_NOT_AVAILABLE);
+}
+
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

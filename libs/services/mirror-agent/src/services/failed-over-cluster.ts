@@ -1,5 +1,4 @@
 // Describes the topics and groups after a failover as a restore does, so that the same check applies to both.
-import { KafkaError } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import {
   belongsToSource,
@@ -31,7 +30,7 @@ import {
 import { localOffsetsOf } from "../groups/local-groups";
 import type { OffsetHistory } from "../groups/offset-history";
 import type { LocalCluster } from "../local-cluster";
-import { MirrorError } from "../mirror-error";
+import { notYet } from "../mirror-error";
 import { partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
 import { readHere, succeeded } from "../supervise/compare-logs";
@@ -104,8 +103,7 @@ async function* readCommitted(local: LocalCluster, topic: TopicImage): AsyncGene
     const undecided = new Map<number, TextRecord[][]>();
     for (let fetchOffset = logStartOffset; fetchOffset < highWatermark;) {
       const bytes = await readHere(local, partition, { fetchOffset, maxBytes: READ_BYTES });
-      if (bytes.length === 0)
-        throw new MirrorError(`${topic.name} cannot be read now`, KafkaError.LEADER_NOT_AVAILABLE);
+      if (bytes.length === 0) throw notYet(`${topic.name} cannot be read now`);
       for (const { header, position } of batchesOf(bytes)) {
         const { attributes, producerId } = header;
         fetchOffset = lastOffset(header) + 1;

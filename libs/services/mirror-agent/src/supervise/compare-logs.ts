@@ -4,7 +4,7 @@ import { isCopyOf } from "@moldau/mirror";
 import { type BatchHeader, HEADER_BYTES, readBatchHeader } from "@moldau/record-batch";
 import { calls } from "../calls";
 import type { LocalCluster, PartitionRef } from "../local-cluster";
-import { MirrorError } from "../mirror-error";
+import { MirrorError, notYet } from "../mirror-error";
 import type { NamedPartition } from "../mirrored-partitions";
 import type { Session } from "../session";
 import { type Source, SOURCE_TIMEOUT_MS, type SourcePartition } from "../source/source";
@@ -20,8 +20,9 @@ const NOTHING = new Uint8Array(0);
 /** @throws MirrorError with a retriable code */
 export function succeeded<T extends { errorCode: number }>(result: T | undefined): T {
   if (result?.errorCode === KafkaError.NONE) return result;
-  const message = `a leader has responded with ${kafkaErrorName(result?.errorCode ?? -1)}`;
-  throw new MirrorError(message, KafkaError.LEADER_NOT_AVAILABLE);
+  if (result?.errorCode === KafkaError.CORRUPT_MESSAGE)
+    throw new MirrorError("some of its records are damaged; run moldau cluster health", KafkaError.CORRUPT_MESSAGE);
+  throw notYet(`a leader has responded with ${kafkaErrorName(result?.errorCode ?? -1)}`);
 }
 
 /** At least one batch; none if the log does not have the offset. */

@@ -17,7 +17,7 @@ import { afterFetch, positionAt } from "@moldau/mirror";
 import { batchesOf, isControl, lastOffset } from "@moldau/record-batch";
 import { APPEND_BYTES_MAX, appendPieces } from "../copy/append-pieces";
 import type { PartitionRef } from "../local-cluster";
-import { MirrorError } from "../mirror-error";
+import { MirrorError, notYet } from "../mirror-error";
 import { partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
 import { differsAt, readAtSource, readHere, succeeded } from "./compare-logs";
@@ -27,6 +27,8 @@ import { truncateTopic } from "./truncate-topic";
 const TRUNCATED_PARTITIONS_MAX = 1_500;
 /** Services check every 5 seconds whether they are on a standby. */
 const SERVICE_STOP_MS = 12_000;
+/** A transaction with the default timeout of a minute has been aborted by then. */
+const TRANSACTION_END_MS = 90_000;
 /** The records may be only in the bucket. */
 const DOWNLOAD_MS = 2_000;
 const SAMPLE_BYTES = 64 * 1024;
@@ -111,14 +113,17 @@ function feedsLocalState({ local, mirror }: Session, { name }: TopicImage): bool
 }
 
 /** A service that has not noticed the freeze would start the connectors or queries that it finds in the copy. */
-function mayHaveRunningService({ local: { image, context } }: Session, { id, name }: TopicImage): boolean {
-  const isRecent = context.clock.nowMs() - (mirroredTopicOf(image, id)?.frozenMs ?? 0) < SERVICE_STOP_MS;
+function mayHaveRunningService(session: Session, topic: TopicImage): boolean {
   return (
-    isRecent &&
-    workloadsOf(image).some(
-      ({ kind, stateTopics }) => (kind === "sql" || kind === "connect") && stateTopics.includes(name),
+    frozenForMs(session, topic) < SERVICE_STOP_MS &&
+    workloadsOf(session.local.image).some(
+      ({ kind, stateTopics }) => (kind === "sql" || kind === "connect") && stateTopics.includes(topic.name),
     )
   );
+}
+
+function frozenForMs({ local: { image, context } }: Session, { id }: TopicImage): number {
+  return context.clock.nowMs() - (mirroredTopicOf(image, id)?.frozenMs ?? 0);
 }
 
 /** False if the ranges have only control records, as after a takeover without writes. */
@@ -167,7 +172,7 @@ async function lacksHistory({ local, source }: Session, { topic, atSource }: Fro
   for (const [i, partition] of partitions.entries()) {
     const [start, { logStartOffset }] = [starts[i]!, succeeded(states[i])];
     if (logStartOffset === 0) continue;
-    if (typeof start === "string") throw new MirrorError(start, KafkaError.LEADER_NOT_AVAILABLE);
+    if (typeof start === "string") throw notYet(start);
     if (logStartOffset <= start) continue;
     // The clusters delete expired segments at different times.
     const [last] = batchesOf(
@@ -187,11 +192,12 @@ async function unmirroredRanges(
   const partitions = partitionsOf(topic);
   const states = await local.describe(partitions);
   if (states.some(({ errorCode, highWatermark, logEndOffset }) => errorCode !== 0 || highWatermark < logEndOffset))
-    throw new MirrorError("some of its partitions have no leader, or records that are not committed yet");
-  if (states.some(({ lastStableOffset, highWatermark }) => lastStableOffset < highWatermark))
-    throw new MirrorError(
-      "it has open transactions, which have to end or time out. Those that moldau txn find-hanging lists never do; end them with moldau txn abort",
-    );
+    throw notYet("some of its partitions have no leader, or records that are not committed yet");
+  if (states.some(({ lastStableOffset, highWatermark }) => lastStableOffset < highWatermark)) {
+    const message =
+      "it has open transactions, which have to end or time out. Those that moldau txn find-hanging lists never do; end them with moldau txn abort";
+    throw frozenForMs(session, topic) < TRANSACTION_END_MS ? notYet(message) : new MirrorError(message);
+  }
   const askEnds = async (leaderId: number, own: typeof partitions) => {
     const asked = own.map(({ topicId, partition }) => {
       return { topicId, partition, currentLeaderEpoch: -1, leaderEpoch: handovers[partition]?.lastEpoch ?? -1 };
@@ -234,12 +240,12 @@ async function copyRange(
       maxWaitMs: DOWNLOAD_MS,
     });
     const outcome = afterFetch(position, { records, highWatermark: range.to, divergingOffset: -1 }, APPEND_BYTES_MAX);
-    if ("kind" in outcome || outcome.pieces.length === 0) throw new MirrorError("its records cannot be read now");
+    if ("kind" in outcome) throw new MirrorError(`its records cannot be saved: ${outcome.message}`);
+    if (outcome.pieces.length === 0) throw notYet("its records cannot be read now; they may be only in the bucket");
     const pieces = outcome.pieces.map((piece) => ({ ...piece, ...to }));
     for (const result of await appendPieces(local, name, pieces)) succeeded(result);
     position = outcome.position;
   }
   const [state] = await local.describe([{ ...to, awaitedOffset: position.endOffset, maxWaitMs: 2_000 }]);
-  if (succeeded(state).highWatermark < position.endOffset)
-    throw new MirrorError("the saved records are not committed yet");
+  if (succeeded(state).highWatermark < position.endOffset) throw notYet("the saved records are not committed yet");
 }

@@ -1,6 +1,6 @@
-import { KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
+import { NO_NODE, type NodeId, type Uuid } from "@moldau/base";
 import { isActive, mirroredTopicOf, type PartitionImage, type SourceTopic } from "@moldau/metadata";
-import { messageOf, MirrorError } from "../mirror-error";
+import { messageOf, notYet } from "../mirror-error";
 import type { Session } from "../session";
 import { succeeded } from "./compare-logs";
 
@@ -33,7 +33,7 @@ export async function truncateTopic(session: Session, topicId: Uuid, atSource: S
       .broker(nodeId)
       .describeMirrored(request, local.call())
       .catch((error: unknown) => {
-        throw new MirrorError(messageOf(error), KafkaError.LEADER_NOT_AVAILABLE);
+        throw notYet(messageOf(error));
       });
     for (const [i, { leader, partition }] of own.entries()) {
       const { logEndOffset } = succeeded(reply.partitions[i]);
