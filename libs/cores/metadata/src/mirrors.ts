@@ -30,12 +30,16 @@ export const MirrorResource = {
   source: "source:",
   notes: "notes:",
   topic: "topic:",
+  /** Lasts as long as its topic, also after the mirror is deleted. */
+  formerIds: "former-ids:",
   group: "group:",
   acl: "acl:",
 } as const;
 
 const MIRRORS = "mirrors";
 const PRODUCER_IDS = "producer-ids";
+/** A value has at most 32,767 bytes. */
+const FORMER_IDS_MAX = 1_000;
 
 type Configs = Pick<MetadataImage, "configs">;
 
@@ -255,6 +259,22 @@ export function mirroredTopicOf(image: Configs, topicId: Uuid): MirroredTopic | 
 
 export function mirroredTopicRecord(topicId: Uuid, topic: MirroredTopic): MetadataRecord {
   return valueRecord(MirrorResource.topic + topicId, "state", topic);
+}
+
+/** The ids that a topic had in this cluster before a mirror copied it again in full, oldest first. */
+export function formerIdsOf(image: Configs, topicId: Uuid): Uuid[] {
+  return json(image.configs(MIRROR_RESOURCE_TYPE, MirrorResource.formerIds + topicId).get("ids")) ?? [];
+}
+
+export function formerIdsRecord(topicId: Uuid, ids: readonly Uuid[]): MetadataRecord {
+  return valueRecord(MirrorResource.formerIds + topicId, "ids", ids.slice(-FORMER_IDS_MAX));
+}
+
+/** Removes what mirrors have stored about a topic that is being deleted. */
+export function forgetMirroredTopic(image: Configs, topicId: Uuid): MetadataRecord[] {
+  return [MirrorResource.topic, MirrorResource.formerIds].flatMap((prefix) =>
+    forgetMirrorResource(image, prefix + topicId),
+  );
 }
 
 export interface TopicOfMirror {

@@ -10,6 +10,8 @@ export const SERVICE_REPORT_TAG = 77_021;
 export const MIRROR_TAG = 77_022;
 /** StreamsGroupHeartbeat from a gateway in a cut-over: `true`, and the missing topics, which the gateway then creates. */
 export const MISSING_TOPICS_TAG = 77_023;
+/** Metadata: `true` in a request, and the former ids in each topic of the response that a mirror has replaced. */
+export const FORMER_TOPIC_IDS_TAG = 77_024;
 /** A `WorkloadChange` and `true`, or `{ action: "describe" }` and a `WorkloadsDescription`. */
 export const WORKLOADS_TAG = 77_070;
 

@@ -12,7 +12,10 @@ import {
   copiedConfigsOf,
   copiedConfigsRecords,
   emptyImage,
+  forgetMirroredTopic,
   forgetMirrorResource,
+  formerIdsOf,
+  formerIdsRecord,
   handoverRecord,
   hasRole,
   isReadOnly,
@@ -126,7 +129,7 @@ export function removeTopicRecords({ image, settings, nowMs }: MirrorContext, to
   const removal = record("RemoveTopicRecord", { topicId });
   return [
     ...retainDeletedTopics(image, [removal], { settings, nowMs }),
-    ...forgetMirrorResource(image, MirrorResource.topic + topicId),
+    ...forgetMirroredTopic(image, topicId),
     removal,
   ];
 }
@@ -185,11 +188,12 @@ function addTopic(context: MirrorContext, mirror: Mirror, { topic, replaces }: C
   const removal = removeTopicRecords(context, existing.id);
   const isCompacted = topic.configs["cleanup.policy"]?.includes("compact");
   const configs = { ...ownConfigs(image, topic.name, (key) => isTieringConfig(key) && !isCompacted), ...topic.configs };
+  const isSameTopic = mirrored?.sourceTopicId === topic.sourceTopicId;
   const created = newTopic(
     { ...context, image: applyRecords(image, removal, image).image },
     mirror,
     { ...topic, configs },
-    state,
+    { ...state, formerIds: isSameTopic ? [...formerIdsOf(image, existing.id), existing.id] : undefined },
   );
   return Array.isArray(created) ? [...removal, ...created] : created;
 }
@@ -198,7 +202,7 @@ function newTopic(
   context: MirrorContext,
   mirror: Mirror,
   { name, leaderEpochs, configs, replicationFactor }: SourceTopic,
-  origin: Pick<MirroredTopic, "sourceTopicId" | "savedFrom">,
+  { formerIds, ...origin }: Pick<MirroredTopic, "sourceTopicId" | "savedFrom"> & { formerIds?: Uuid[] | undefined },
 ): MirrorOutcome {
   const { image, settings, nowMs } = context;
   const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker")).length;
@@ -216,6 +220,7 @@ function newTopic(
   const { sourceClusterId } = mirror;
   return [
     ...records.map((each) => withEpochAbove(each, leaderEpochs)),
+    ...(formerIds ? [formerIdsRecord(topicId, formerIds)] : []),
     mirroredTopicRecord(topicId, {
       mirror: mirror.name,
       sourceClusterId,

@@ -1,11 +1,5 @@
 import { atOnce, KafkaError, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
-import {
-  forgetMirrorResource,
-  type MetadataImage,
-  type MetadataRecord,
-  MirrorResource,
-  record,
-} from "@moldau/metadata";
+import { forgetMirroredTopic, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import type { DeleteTopicsRequest } from "@moldau/protocol";
 import { type AdmitPartitions, type ApiError, apiError, type Decision, noError, quotaExceeded } from "../decision";
 import { AclOperation } from "@moldau/security";
@@ -103,7 +97,7 @@ export function* deleteTopicsInSteps(
     const isMirrored = mirroredTopicError(image, topic.id);
     if (isMirrored !== undefined) return { name: topic.name, topicId: topic.id, ...isMirrored };
     if (!admit(topic.partitions.length)) return { name: topic.name, topicId: topic.id, ...quotaExceeded };
-    for (const each of forgetMirrorResource(image, MirrorResource.topic + topic.id)) records.push(each);
+    for (const each of forgetMirroredTopic(image, topic.id)) records.push(each);
     records.push(record("RemoveTopicRecord", { topicId: topic.id }));
     return { name: topic.name, topicId: topic.id, ...noError };
   }

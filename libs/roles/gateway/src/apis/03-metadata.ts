@@ -5,8 +5,20 @@
  * one the topic. Topics that the client may not describe look alike, whether they exist or not. KIPs: 4, 430 (authorized operations), 516 (topic ids), 526, 1102 (rebootstrap).
  */
 import { KafkaError, topicNameProblem, ZERO_UUID } from "@moldau/base";
-import { GROUP_METADATA_TOPIC, isInternalTopic, type MetadataImage, type TopicImage } from "@moldau/metadata";
-import { type MetadataRequest, readMetadataRequest, writeMetadataResponse } from "@moldau/protocol";
+import {
+  formerIdsOf,
+  GROUP_METADATA_TOPIC,
+  isInternalTopic,
+  type MetadataImage,
+  type TopicImage,
+} from "@moldau/metadata";
+import {
+  FORMER_TOPIC_IDS_TAG,
+  jsonTag,
+  type MetadataRequest,
+  readMetadataRequest,
+  writeMetadataResponse,
+} from "@moldau/protocol";
 import { LoopTurn, mapInTurns } from "@moldau/host";
 import { AclOperation } from "@moldau/security";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
@@ -50,9 +62,13 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
   const encoded = encodedTopicsFor(call, image);
+  const wantsFormerIds = request.unknownTags?.some(({ tag }) => tag === FORMER_TOPIC_IDS_TAG);
   const describe = (topic: TopicImage) => {
     const operations = operationsOn(topic.name);
-    return encoded.of(topic, operations, () => describeTopic(image, endpoints, topic, operations));
+    const description = () => describeTopic(image, endpoints, topic, operations);
+    const formerIds = wantsFormerIds ? formerIdsOf(image, topic.id) : [];
+    if (formerIds.length === 0) return encoded.of(topic, operations, description);
+    return { ...description(), unknownTags: [jsonTag(FORMER_TOPIC_IDS_TAG, formerIds)] };
   };
   const brokers = listedBrokers(endpoints).map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
   const controllerId = controllerNodeId(gateway);

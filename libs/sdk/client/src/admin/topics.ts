@@ -1,4 +1,5 @@
 import { entriesOf, KafkaError } from "@moldau/base";
+import { FORMER_TOPIC_IDS_TAG, readJsonTag } from "@moldau/protocol";
 import type { Admin, TopicDescription } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -22,12 +23,13 @@ export function describeTopics(cluster: Cluster, names?: readonly string[]): Pro
     async () => {
       const { topics } = await cluster.metadata(names ?? null);
       const described: TopicDescription[] = [];
-      for (const { name, errorCode } of topics) {
+      for (const { name, errorCode, unknownTags } of topics) {
         if (name === null) continue;
         // When all topics are listed, those being created or deleted are skipped; a named topic is waited for.
         if (names !== undefined) check(`topic ${name}`, errorCode);
         const topic = cluster.topic(name);
-        if (topic !== undefined) described.push(topic);
+        const formerTopicIds = readJsonTag(unknownTags, FORMER_TOPIC_IDS_TAG) as string[] | undefined;
+        if (topic !== undefined) described.push(formerTopicIds ? { ...topic, formerTopicIds } : topic);
       }
       if (names === undefined) return described.sort((a, b) => (a.name < b.name ? -1 : 1));
       return names.map((name) => {

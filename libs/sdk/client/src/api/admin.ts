@@ -20,6 +20,8 @@ import type { StreamsGroupDescription } from "./streams-groups";
 export interface TopicDescription {
   name: string;
   topicId: string;
+  /** From `describeTopics`: the ids that the topic had before a mirror copied it again, with the same offsets. */
+  formerTopicIds?: string[];
   internal: boolean;
   partitions: {
     partition: number;

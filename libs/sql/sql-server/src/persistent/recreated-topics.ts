@@ -17,12 +17,11 @@ export async function topicIdsOf(admin: Admin, { sources, sink }: PersistentQuer
 /** A warning for each of those topics that is no longer the one that the query was created with. */
 export async function checkTopicIds(admin: Admin, query: StoredQuery): Promise<string[]> {
   const { topicIds, sources } = query;
-  const current = topicIds && (await topicIdsOf(admin, query));
   // In another cluster, the topics are copies.
-  if (current === undefined || current.clusterId !== topicIds?.clusterId) return [];
+  if (topicIds === undefined || (await admin.describeCluster()).clusterId !== topicIds.clusterId) return [];
   const original = new Map(topicIds.ids);
-  return current.ids.flatMap(([topic, id]) => {
-    if ((original.get(topic) ?? id) === id) return [];
+  return (await describeExisting(admin, [...original.keys()])).flatMap(({ topic, allIds }) => {
+    if (allIds.includes(original.get(topic)!)) return [];
     const effect = sources.some((source) => source.topic === topic)
       ? "the query's state still has the rows of the deleted topic"
       : "it lacks the rows that have not changed since";

@@ -9,6 +9,11 @@ import type { StoredQuery } from "../commands/service-state";
 /** Tasks commit metadata too, but reset tools do not. */
 const METADATA = "moldau-sql";
 
+interface ExistingTopic extends StartedInput {
+  /** Includes the ids that the topic had before a failback replaced it. */
+  readonly allIds: readonly string[];
+}
+
 /** The query cannot continue until an operator has set its offsets. */
 export class MissingOffsets extends Error {}
 
@@ -31,7 +36,7 @@ export async function commitStartOffsets(
     applicationId,
     partitions.map((at) => ({ ...at, offset: offsets.get(`${at.topic}-${at.partition}`)!, metadata: METADATA })),
   );
-  return inputs;
+  return inputs.map(({ allIds: _allIds, ...input }) => input);
 }
 
 /** Returns a warning if another program has changed the offsets of the query. @throws MissingOffsets */
@@ -56,8 +61,8 @@ export async function checkOffsets(admin: Admin, query: StoredQuery): Promise<st
     admin,
     incomplete.map(({ topic }) => topic),
   );
-  const lost = current.flatMap(({ topic, topicId }) =>
-    incomplete.some((each) => each.topicId === topicId) ? topic : [],
+  const lost = current.flatMap(({ topic, allIds }) =>
+    incomplete.some(({ topicId }) => allIds.includes(topicId)) ? topic : [],
   );
   if (lost.length === 0) return offsets.some(({ metadata }) => metadata === "") ? warning : undefined;
   throw new MissingOffsets(
@@ -67,7 +72,7 @@ export async function checkOffsets(admin: Admin, query: StoredQuery): Promise<st
   );
 }
 
-export async function describeExisting(admin: Admin, names: readonly string[]): Promise<StartedInput[]> {
+export async function describeExisting(admin: Admin, names: readonly string[]): Promise<ExistingTopic[]> {
   const none = (error: unknown) => {
     if (hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) return [];
     throw error;
@@ -75,9 +80,14 @@ export async function describeExisting(admin: Admin, names: readonly string[]): 
   return (await Promise.all(names.map((name) => describe(admin, [name]).catch(none)))).flat();
 }
 
-async function describe(admin: Admin, names: readonly string[]): Promise<StartedInput[]> {
+async function describe(admin: Admin, names: readonly string[]): Promise<ExistingTopic[]> {
   const topics = await admin.describeTopics(names);
-  return topics.map(({ name, topicId, partitions }) => ({ topic: name, topicId, partitions: partitions.length }));
+  return topics.map(({ name, topicId, formerTopicIds = [], partitions }) => ({
+    topic: name,
+    topicId,
+    allIds: [...formerTopicIds, topicId],
+    partitions: partitions.length,
+  }));
 }
 
 function partitionsOf({ topic, partitions }: StartedInput) {

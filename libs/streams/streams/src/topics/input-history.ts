@@ -4,7 +4,8 @@ import { createHash } from "node:crypto";
 import type { CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StorePlan, SubtopologyPlan, TopologyPlan } from "@moldau/topology";
 import type { Topics } from "./prepare-topics";
-import { type InputIdentity, readFacts, readManifest, type SourceEntry } from "./store-manifest";
+import { type InputIdentity, isOfEarlierTopic, readFacts, readManifest, type SourceEntry } from "./store-manifest";
+import { idsOf } from "./topic-ids";
 
 interface InputNotes {
   readonly topicId: string;
@@ -47,7 +48,9 @@ export class InputHistory {
       const known = earlier.get(topic);
       this.inputs.set(
         topic,
-        known?.topicId === topicId ? known : { topicId, initialPartitions: known ? 0 : partitions, committed: [] },
+        known && this.idsOf(topic).includes(known.topicId)
+          ? { ...known, topicId }
+          : { topicId, initialPartitions: known ? 0 : partitions, committed: [] },
       );
     }
   }
@@ -87,8 +90,7 @@ export class InputHistory {
 
   /** A commit that was under way when its topic was recreated. In another cluster, the topic is a copy and the offset is valid. */
   isOfDeletedTopic(at: Pick<CommittedOffset, "topic" | "offset" | "metadata">): boolean {
-    const input = readFacts(at)?.input;
-    return input?.clusterId === this.clusterId && input.topicId !== this.inputs.get(at.topic)!.topicId;
+    return isOfEarlierTopic(at, this.topics.get(at.topic)!, this.clusterId);
   }
 
   /** Returns whether that is news. */
@@ -134,7 +136,7 @@ export class InputHistory {
         const changelogs = fed.flatMap((store) => {
           if (store.changelog === undefined) return [];
           const { name } = store.changelog;
-          const hasContributed = wasCommitted && this.changelogIds.includes(this.topics.get(name)!.topicId);
+          const hasContributed = wasCommitted && this.idsOf(name).some((id) => this.changelogIds.includes(id));
           if (offsets.length === 0 || hasContributed || partition < (this.attested.get(topic) ?? 0))
             return this.partitionsOf(name);
           return !hasTaskCommit && own.includes(store) ? [{ topic: name, partition }] : [];
@@ -166,9 +168,12 @@ export class InputHistory {
   /** Only the commits of state that still exists count. */
   private learnSources(offsets: readonly CommittedOffset[]): void {
     this.attested.clear();
-    const existing = new Set([...this.topics.values()].map(({ topicId }) => topicId));
+    const existing = new Set([...this.topics.values()].flatMap(idsOf));
     const byHash = new Map(
-      [...this.inputs].map(([topic, input]) => [hashOf(topic), { topic, input, idHash: hashOf(input.topicId) }]),
+      [...this.inputs].map(([topic, input]) => [
+        hashOf(topic),
+        { topic, input, idHashes: this.idsOf(topic).map(hashOf) },
+      ]),
     );
     for (const { stores, sources } of offsets.flatMap((at) => readFacts(at) ?? [])) {
       const changelogIds = stores.map(({ topicId }) => topicId).filter((id) => existing.has(id));
@@ -176,12 +181,16 @@ export class InputHistory {
       for (const { nameHash, idHash, partitions } of sources) {
         const known = byHash.get(nameHash);
         if (known === undefined) continue;
-        if (known.idHash !== idHash) known.input.initialPartitions = 0;
+        if (!known.idHashes.includes(idHash)) known.input.initialPartitions = 0;
         else this.attested.set(known.topic, Math.max(partitions, this.attested.get(known.topic) ?? 0));
       }
     }
     for (const [topic, count] of this.attested)
       for (const at of this.partitionsOf(topic).slice(0, count)) this.noteCommit(at);
+  }
+
+  private idsOf(topic: string): string[] {
+    return idsOf(this.topics.get(topic)!);
   }
 
   private partitionsOf(topic: string): TopicPartitionName[] {

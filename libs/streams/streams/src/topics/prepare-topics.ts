@@ -104,7 +104,12 @@ export async function describeExisting(admin: Admin, names: readonly string[]): 
 
 async function describe(admin: Admin, names: readonly string[]): Promise<Topics> {
   const topics = names.length === 0 ? [] : await admin.describeTopics(names);
-  return new Map(topics.map(({ name, topicId, partitions }) => [name, { topicId, partitions: partitions.length }]));
+  return new Map(
+    topics.map(({ name, topicId, formerTopicIds, partitions }) => [
+      name,
+      { topicId, formerTopicIds, partitions: partitions.length },
+    ]),
+  );
 }
 
 async function describeWhenVisible(admin: Admin, names: readonly string[]): Promise<Topics> {
@@ -160,8 +165,9 @@ async function readClusterState(
   const topics = await describeExisting(admin, names);
   const manifest = committed.flatMap((at) =>
     readManifest(at.metadata).map((entry) => {
-      const copy = isCopied(at, clusterId) ? topics.get(`${prefix}${entry.store}-changelog`) : undefined;
-      return copy ? { ...entry, topicId: copy.topicId } : entry;
+      const changelog = topics.get(`${prefix}${entry.store}-changelog`);
+      const isCopy = changelog && (isCopied(at, clusterId) || changelog.formerTopicIds?.includes(entry.topicId));
+      return isCopy ? { ...entry, topicId: changelog.topicId } : entry;
     }),
   );
   return {

@@ -2,9 +2,9 @@
 import type { StreamsWarning } from "../api/status";
 import { StreamsRuntimeError } from "../errors";
 import type { StoreEntry } from "./store-manifest";
+import type { TopicIds } from "./topic-ids";
 
-export interface TopicFacts {
-  readonly topicId: string;
+export interface TopicFacts extends TopicIds {
   readonly partitions: number;
 }
 

@@ -6,6 +6,7 @@
 //   moldau.writer                                    -> see CommitFacts
 //   moldau.store NAME TOPIC-ID LAYOUT                -> the end of the changelog plus 1, or 0 if it is unknown
 //   moldau.source NAME-HASH ID-HASH                  -> see SourceEntry
+import { idsOf, type TopicIds } from "./topic-ids";
 
 export interface StoreEntry {
   readonly store: string;
@@ -87,13 +88,9 @@ export function readFacts({ offset, metadata }: Position): CommitFacts | undefin
 }
 
 /** Whether the offset was committed for a deleted topic with the same name. */
-export function isOfEarlierTopic(
-  position: Position,
-  { topicId }: { readonly topicId: string },
-  clusterId: string,
-): boolean {
+export function isOfEarlierTopic(position: Position, topic: TopicIds, clusterId: string): boolean {
   const input = readFacts(position)?.input;
-  return input?.clusterId === clusterId && input.topicId !== topicId;
+  return input?.clusterId === clusterId && !idsOf(topic).includes(input.topicId);
 }
 
 /** Whether the position was committed in another cluster. The topics are then copies with the same offsets, but with other ids. */
