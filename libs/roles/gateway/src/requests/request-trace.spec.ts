@@ -89,7 +89,9 @@ it("records what was slow or failed although it was not sampled, and nothing els
   expect(usual.tracing.recent()).toEqual([]);
   const slow = start({ sampled: false, tookMs: 1_100 });
   await slow.produce("");
-  const [call, request] = slow.tracing.recent();
+  // The minor spans are kept only if they take measurable time, which depends on the machine.
+  const [request] = slow.requests();
+  const call = slow.tracing.recent().find(({ kind }) => kind === "client");
   expect(request).toMatchObject({ name: "kafka.Produce", links: [] });
   expect(call).toMatchObject({ name: "broker call", parentSpanId: request!.spanId });
   expect([Math.round(call!.durationMs), call!.attributes["moldau.peer.node.id"]]).toEqual([1_100, 1]);
