@@ -158,7 +158,7 @@ export const EVENTS = {
   failback,
 } satisfies Record<string, LifeEvent>;
 
-export type EventName = keyof typeof EVENTS;
+type EventName = keyof typeof EVENTS;
 
 /** Two kills can be one step, such as `kill-sql+kill-broker`. The second then hits a shop that is still recovering. */
 export type Step = EventName | `${EventName}+${EventName}`;

@@ -12,7 +12,6 @@ import { EVENTS, eventsOf, lifeOf, type Step, STEPS } from "./events";
 import { install, installRelease, pack, packRelease } from "./installation";
 import type { Life, LifeEvent } from "./life";
 import { Machine } from "./machine";
-import { PENDING } from "./pending";
 import { Shop } from "./shop";
 import { Traffic } from "./traffic";
 
@@ -73,7 +72,6 @@ const opening: LifeEvent = {
 describeUnless(missing)("platform-test", () => {
   let life: Life;
   let hasEnded = false;
-  const observed = new Map<string, boolean>();
 
   beforeAll(async () => {
     console.log(`npm run platform-test -- ${names.join(" ")} --seed ${seed}`);
@@ -96,22 +94,17 @@ describeUnless(missing)("platform-test", () => {
   });
   afterAll(() => life.shop.close());
 
-  /** Declares a test, and the pending checks that follow it. */
   function step(name: string, soFar: readonly Step[], run: () => Promise<void>): void {
-    const pending = Object.entries(PENDING).filter(([, { after }]) => name.split("+").includes(after));
     test(name, async () => {
       if (hasEnded) throw new Error("not run, because an earlier event has failed");
       try {
         await run();
-        for (const [behavior, check] of pending) observed.set(behavior, await check.holds(life));
       } catch (error) {
         console.log(`${(error as Error).message}\nThe logs are in ${LOGS}.`);
         console.log(`Repeat it with: npm run platform-test -- ${[...soFar, "--seed", seed].join(" ")}`);
         throw error;
       }
     });
-    for (const [behavior] of pending)
-      test.failing(`pending: ${behavior}`, () => expect(observed.get(behavior)).toBe(true));
   }
 
   async function liveThrough(events: readonly LifeEvent[]): Promise<void> {
