@@ -16,7 +16,7 @@ export interface SchemaSource {
 
 /**
  * How a Protobuf record counts nested messages if the schema's text declares the entry message of a map. Confluent's
- * serializers count that message, and release 0.2 of Moldau did not.
+ * serializers count that message. The upgrade guide describes records that were written without counting it.
  */
 export type MessageIndexes = "with-map-entries" | "without-map-entries";
 
