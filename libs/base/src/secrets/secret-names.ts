@@ -6,11 +6,17 @@ const SECRET_KEY =
   /pass(?:word|wd|phrase)|secret|(?:pwd|token|credentials?|authorization|jaas\.config|user\.info|keystore\.key|key\.pem|(?:api|private)[._]?key)$/i;
 const PLUGIN_KEY =
   /passw|pwd|[._]pass$|credentials?\.json$|jaas|user\.info|authorization|(?:api|access|private|account|keystore|consumer|ssl|customer|license)[._-]?key$|keyfile/i;
+const SUSPECT_FIELD = /auth|key|token|secret|pass|sig|cookie|credential|session/i;
 const SUSPECT_KEY = /token|credential|auth|(?:^|\.)key\.id$/i;
 
 /** For a parameter of a URL, or a field of a request body. */
 export function isSecretField(name: string): boolean {
   return SECRET_FIELD.test(name);
+}
+
+/** For a header or a parameter of a request, whose value is only removed from an error message. */
+export function mayBeSecretField(name: string): boolean {
+  return SUSPECT_FIELD.test(name);
 }
 
 /** For a configuration key without a definition. Its value is also removed from records, so `message.key` must not match. */

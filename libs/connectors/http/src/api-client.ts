@@ -1,4 +1,5 @@
 // The connection to an HTTP API: TLS, timeouts and authentication.
+import { mayBeSecretField } from "@moldau/base";
 import { ConfigError, type ConfigOf, type Context, RetriableError, type RequestTrace } from "@moldau/connect";
 import {
   basicAuthorization,
@@ -83,7 +84,6 @@ const REQUIRED_KEYS = {
 const EXCERPT_LENGTH = 200;
 /** Enough for a long token that starts within the excerpt. */
 const SCANNED_BYTES = 32 << 10;
-const CREDENTIAL_NAME = /auth|key|token|secret|pass|sig|cookie|credential|session/i;
 
 export class ApiClient {
   private token: string | undefined;
@@ -203,7 +203,7 @@ export class ApiClient {
 /** The worker knows only whole settings as secrets, and neither one header of several nor a token from an issuer. */
 function credentialsOf({ headers = {}, url }: HttpRequest): string[] {
   return [...Object.entries(headers), ...url.searchParams].flatMap(
-    ([name, value]) => (CREDENTIAL_NAME.test(name) && value.replace(/^\w+ /, "")) || [],
+    ([name, value]) => (mayBeSecretField(name) && value.replace(/^\w+ /, "")) || [],
   );
 }
 

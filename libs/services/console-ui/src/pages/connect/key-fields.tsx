@@ -1,4 +1,5 @@
 // The fields of a connector's form, built from the definitions of its keys.
+import { isSecretPluginKey } from "@moldau/base";
 import type { ConnectorConfig, ConnectorKey } from "@moldau/console-api";
 import { useId, useRef, useState } from "preact/hooks";
 import { Badge, type Parent } from "../../parts/basics";
@@ -57,7 +58,7 @@ export function KeyFields({ keys, config, isNew, edit }: KeyFieldsProps) {
 }
 
 function undefinedKey(name: string): ConnectorKey {
-  const type = /password|secret|jaas\.config|user\.info/i.test(name) ? "password" : "string";
+  const type = isSecretPluginKey(name) ? "password" : "string";
   const absent = { documentation: "", group: null, defaultValue: null, isRequired: false };
   return { name, type, ...absent, isImportant: true, values: [], errors: [], warnings: [] };
 }
