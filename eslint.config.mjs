@@ -3,13 +3,13 @@ import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
-import { nameOf, rooms } from "./tools/build/workspace/packages.mjs";
+import { nameOf, packages } from "./tools/build/workspace/packages.mjs";
 import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
 // Further rules are in .oxlintrc.json. The allowed imports come from one table, tools/build/workspace/packages.json.
-const pure = rooms.filter(([, room]) => room.pure).map(([path]) => path);
-const forBrowsers = rooms.filter(([, room]) => room.browser).map(([path]) => path);
+const pure = packages.filter(([, declared]) => declared.pure).map(([path]) => path);
+const forBrowsers = packages.filter(([, declared]) => declared.browser).map(([path]) => path);
 
 /** The way of a produce and a fetch request through a process: nothing here may cost the collector more than it has to. */
 const hotPath = [
@@ -44,9 +44,9 @@ const hotPath = [
 const gone = hotPath.filter((path) => !existsSync(new URL(path, import.meta.url)));
 if (gone.length > 0) throw new Error(`eslint.config.mjs names files that do not exist: ${gone.join(", ")}`);
 
-const depConstraints = rooms.map(([path, room]) => ({
-  sourceTag: `room:${nameOf(path)}`,
-  onlyDependOnLibsWithTags: [nameOf(path), ...room.imports].map((name) => `room:${name}`),
+const depConstraints = packages.map(([path, declared]) => ({
+  sourceTag: `package:${nameOf(path)}`,
+  onlyDependOnLibsWithTags: [nameOf(path), ...declared.imports].map((name) => `package:${name}`),
 }));
 const moduleBoundaries = (allow) => ["error", { allowCircularSelfDependency: true, allow, depConstraints }];
 

@@ -167,12 +167,12 @@ function describe(packageName: string, types?: string): void {
 
 /** Folders of this repository's packages for Node, by name. */
 function workspaceFolders(): Map<string, string> {
-  const rooms = JSON.parse(readFileSync(join(root, "tools/build/workspace/packages.json"), "utf8")) as Record<
+  const packages = JSON.parse(readFileSync(join(root, "tools/build/workspace/packages.json"), "utf8")) as Record<
     string,
     { browser?: boolean }
   >;
-  const folders = Object.keys(rooms).filter(
-    (path) => !path.startsWith("$") && !rooms[path]!.browser && !path.endsWith("-e2e"),
+  const folders = Object.keys(packages).filter(
+    (path) => !path.startsWith("$") && !packages[path]!.browser && !path.endsWith("-e2e"),
   );
   return new Map(folders.map((folder) => [manifestOf(join(root, folder)).name, folder]));
 }

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { longSpecs } from "./long-specs.mjs";
-import { rooms } from "./packages.mjs";
+import { packages } from "./packages.mjs";
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const installStamp = join(root, "node_modules/.moldau-installed");
@@ -101,7 +101,7 @@ export function ensureBuilt() {
   const stamp = join(root, "apps/cli/dist/.bundled");
   const newest = Math.max(newestSource(join(root, "libs")), newestSource(join(root, "apps")));
   if (existsSync(stamp) && statSync(stamp).mtimeMs > newest) return;
-  const external = rooms.flatMap(([, { npm = [] }]) => npm);
+  const external = packages.flatMap(([, { npm = [] }]) => npm);
   const { buildSync } = createRequire(join(root, "package.json"))("esbuild");
   const read = (name) => JSON.parse(readFileSync(join(root, "tools/build/workspace", name), "utf8"));
   buildSync({

@@ -3,14 +3,14 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ensureInstalled } from "./bootstrap.mjs";
-import { rooms } from "./packages.mjs";
+import { packages } from "./packages.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 ensureInstalled();
 const { require: requireSource } = await import("tsx/cjs/api");
 const { hasCommit, releases } = requireSource("../../verify/releases/releases.ts", import.meta.url);
 const bin = (name) => join(root, "node_modules/.bin", name);
-const cores = rooms.filter(([, { pure }]) => pure).map(([path]) => path);
+const cores = packages.filter(([, { pure }]) => pure).map(([path]) => path);
 const steps = [
   ["derived files in step with packages.json", process.execPath, ["tools/build/workspace/sync.mjs", "--check"]],
   [

@@ -2,17 +2,17 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { referencesOf } from "./references.mjs";
-import { projectNameOf, rooms } from "./packages.mjs";
+import { projectNameOf, packages } from "./packages.mjs";
 
 const here = "tools/build/workspace";
 const { scripts } = JSON.parse(readFileSync(new URL("../../../package.json", import.meta.url), "utf8"));
-const roomAt = new Map(rooms);
+const packageAt = new Map(packages);
 
 /** Every project has a README; tools have no package.json. */
 export const createNodesV2 = [
   "{libs/*,libs/*/*,apps/*,tools/*/*}/README.md",
   (readmes, _options, { workspaceRoot }) => {
-    const paths = readmes.map(dirname).filter((path) => roomAt.has(path) || path.startsWith("tools/"));
+    const paths = readmes.map(dirname).filter((path) => packageAt.has(path) || path.startsWith("tools/"));
     const references = referencesOf(workspaceRoot, paths);
     return paths.map((path) => {
       const project = { name: projectNameOf(path), targets: targetsOf(workspaceRoot, path, references.get(path)) };

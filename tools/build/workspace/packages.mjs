@@ -1,10 +1,10 @@
-// The rooms of the house, by path, and how their packages are called.
+// The packages of the workspace, by path, and their names.
 import { readFileSync } from "node:fs";
 
-/** @type {[path: string, room: { layer: string, pure?: boolean, imports: string[], npm?: string[] }][]} */
-export const rooms = Object.entries(JSON.parse(readFileSync(new URL("packages.json", import.meta.url), "utf8"))).filter(
-  ([path]) => !path.startsWith("$"),
-);
+/** @type {[path: string, declared: { layer: string, pure?: boolean, imports: string[], npm?: string[] }][]} */
+export const packages = Object.entries(
+  JSON.parse(readFileSync(new URL("packages.json", import.meta.url), "utf8")),
+).filter(([path]) => !path.startsWith("$"));
 
 /** `raft` for libs/cores/raft, `roles-broker` for libs/roles/broker, `admin-kit` for libs/admin/kit, `app-cli` for apps/cli. */
 export function nameOf(path) {
@@ -19,6 +19,6 @@ export function projectNameOf(path) {
   // A suite and its support code can have the same name.
   if (top === "tools" && rest[0] === "support") return rest.join("-");
   // apps/sql and apps/connect have the names of libraries.
-  const isTaken = rooms.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
+  const isTaken = packages.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
   return top === "libs" || isTaken ? nameOf(path) : top === "apps" ? rest[0] : `tools-${rest[1]}`;
 }

@@ -2,10 +2,10 @@
 // manual that they check, and sources or test data that they reach by a relative path.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { nameOf, rooms } from "./packages.mjs";
+import { nameOf, packages } from "./packages.mjs";
 
 const isSpec = (file) => /\.spec\.(ts|mjs)$/.test(file);
-const packages = new Map(rooms.map(([path, room]) => [nameOf(path), { path, imports: room.imports }]));
+const byName = new Map(packages.map(([path, declared]) => [nameOf(path), { path, imports: declared.imports }]));
 const programs = ["app-standalone", "app-cli", "console-ui"];
 const ofProgram = /^apps\/[^/]+\/(bin|dist)\b/;
 const fromRoot = /^((libs|apps|tools|docs|deploy|proto)(\/|$)|[A-Z]+\.md$)/;
@@ -42,16 +42,16 @@ function outsideOf(root, specs, project) {
       }
     }
   }
-  const declared = withImports(rooms.filter(([path]) => path === project).map(([path]) => nameOf(path)));
+  const declared = withImports(packages.filter(([path]) => path === project).map(([path]) => nameOf(path)));
   for (const name of withImports(named)) {
-    if (!declared.has(name)) patterns.add(`${packages.get(name).path}/{src,bin}/**/!(*.spec).*`);
+    if (!declared.has(name)) patterns.add(`${byName.get(name).path}/{src,bin}/**/!(*.spec).*`);
   }
   return patterns;
 }
 
 function withImports(names) {
-  const all = new Set([...names].filter((name) => packages.has(name)));
-  for (const name of all) for (const imported of packages.get(name).imports) all.add(imported);
+  const all = new Set([...names].filter((name) => byName.has(name)));
+  for (const name of all) for (const imported of byName.get(name).imports) all.add(imported);
   return all;
 }
 

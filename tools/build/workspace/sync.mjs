@@ -1,18 +1,18 @@
-// Derives each room's package.json dependencies, nx tags, exports and tsconfig references from packages.json.
+// Derives the dependencies in each package.json, and the nx tags, exports and tsconfig references from packages.json.
 //   node tools/build/workspace/sync.mjs          writes
-//   node tools/build/workspace/sync.mjs --check  exits 1 and names the rooms that differ
+//   node tools/build/workspace/sync.mjs --check  exits 1 and names the packages that differ
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { mayImport } from "./layers.mjs";
-import { nameOf, projectNameOf, rooms } from "./packages.mjs";
+import { nameOf, projectNameOf, packages } from "./packages.mjs";
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const check = process.argv.includes("--check");
-const pathOf = new Map(rooms.map(([path]) => [nameOf(path), path]));
+const pathOf = new Map(packages.map(([path]) => [nameOf(path), path]));
 const { version, dependencies: native, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const versions = { ...devDependencies, ...native };
-const layerOf = new Map(rooms.map(([path, { layer }]) => [path, layer]));
+const layerOf = new Map(packages.map(([path, { layer }]) => [path, layer]));
 const placed = (path) => ({ path, layer: layerOf.get(path) });
 const stale = [];
 
@@ -26,19 +26,19 @@ function put(file, text) {
 }
 const json = (value) => `${JSON.stringify(value, null, 2)}\n`;
 
-for (const [path, room] of rooms) {
+for (const [path, declared] of packages) {
   const dir = join(root, path);
   const file = join(dir, "package.json");
   const old = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
   const dependencies = {};
-  for (const name of room.imports) {
-    if (!pathOf.has(name)) throw new Error(`packages.json: ${path} imports ${name}, which is no room`);
+  for (const name of declared.imports) {
+    if (!pathOf.has(name)) throw new Error(`packages.json: ${path} imports ${name}, which is not a package`);
     if (!mayImport(placed(path), placed(pathOf.get(name)))) {
       throw new Error(`packages.json: ${path} must not import ${name}; see the dependency rules in ARCHITECTURE.md`);
     }
     dependencies[`@moldau/${name}`] = "*";
   }
-  for (const name of room.npm ?? []) {
+  for (const name of declared.npm ?? []) {
     if (!versions[name])
       throw new Error(`packages.json: ${path} uses ${name}, which the root package.json does not pin`);
     dependencies[name] = versions[name];
@@ -51,9 +51,9 @@ for (const [path, room] of rooms) {
       private: true,
       license: "Apache-2.0",
       // Lets a bundle leave out the files of the package that it does not use.
-      ...(room.sideEffects === false ? { sideEffects: false } : {}),
+      ...(declared.sideEffects === false ? { sideEffects: false } : {}),
       ...(old.bin ? { bin: old.bin } : {}),
-      ...(path.startsWith("libs/") && !room.browser
+      ...(path.startsWith("libs/") && !declared.browser
         ? {
             exports: {
               ".": { "@moldau/source": "./src/index.ts", types: "./dist/index.d.ts", default: "./dist/index.js" },
@@ -62,25 +62,31 @@ for (const [path, room] of rooms) {
         : {}),
       nx: {
         name: projectNameOf(path),
-        tags: [`room:${nameOf(path)}`, `layer:${room.layer}`, ...(room.pure ? ["pure"] : [])],
+        tags: [`package:${nameOf(path)}`, `layer:${declared.layer}`, ...(declared.pure ? ["pure"] : [])],
       },
       dependencies: Object.fromEntries(Object.entries(dependencies).sort(([a], [b]) => (a < b ? -1 : 1))),
     }),
   );
-  if (room.specsOnly) continue;
+  if (declared.specsOnly) continue;
   put(
     join(dir, "tsconfig.json"),
     json({
-      extends: relative(dir, join(root, `tsconfig.${room.pure ? "pure" : room.browser ? "browser" : "base"}.json`)),
+      extends: relative(
+        dir,
+        join(root, `tsconfig.${declared.pure ? "pure" : declared.browser ? "browser" : "base"}.json`),
+      ),
       compilerOptions: { rootDir: "src", outDir: "dist", tsBuildInfoFile: "dist/.tsbuildinfo" },
       include: ["src"],
       exclude: ["src/**/*.spec.ts", "src/**/testing/**"],
-      references: room.imports.map((name) => ({ path: relative(dir, join(root, pathOf.get(name))) })),
+      references: declared.imports.map((name) => ({ path: relative(dir, join(root, pathOf.get(name))) })),
     }),
   );
 }
 // Editors and the linter find the project of a spec or a tool through the last reference.
-const projects = [...rooms.filter(([, room]) => !room.specsOnly).map(([path]) => path), "tsconfig.spec.json"];
+const projects = [
+  ...packages.filter(([, declared]) => !declared.specsOnly).map(([path]) => path),
+  "tsconfig.spec.json",
+];
 put(join(root, "tsconfig.json"), json({ files: [], references: projects.map((path) => ({ path })) }));
 // npm links only the workspaces that the root depends on: see tools/build/toolchain/README.md.
 put(
