@@ -29,6 +29,19 @@ it("has no relative link to a missing file or heading", () => {
   expect(broken).toEqual([]);
 });
 
+it("links from the manual only to files that the package has", () => {
+  const { files } = JSON.parse(readPage("package.json")) as { files: string[] };
+  const patterns = [...files, "README.md", "LICENSE"].map(
+    (entry) => new RegExp(`^${entry.replaceAll(".", "\\.").replaceAll("*", "[^/]+")}(/|$)`),
+  );
+  const outside = ["README.md", ...markdownFiles("docs/")].flatMap((file) =>
+    relativeLinksOf(readPage(file))
+      .filter((link) => !patterns.some((pattern) => pattern.test(resolveLink(file, link).target)))
+      .map((link) => `${file}: ${link}`),
+  );
+  expect(outside).toEqual([]);
+});
+
 it("lists every page of the manual in its index", () => {
   const index = "docs/README.md";
   const listed = new Set([index, ...relativeLinksOf(readPage(index)).map((link) => resolveLink(index, link).target)]);
