@@ -44,6 +44,15 @@ it("applies updates in the order of the calls, and lists an aborted transaction 
   expect([tail.read(1, 0), tail.read(7, 0), tail.read(2, TAIL_AGE_MS + 1)]).toEqual([undefined, undefined, undefined]);
 });
 
+it("adds the time in the gateway to the age of a sampled record, for each consumer", async () => {
+  const { tail, update } = subscribed();
+  const record = { offset: 0, traceparent: "t", appendParent: "", ageUs: 700 };
+  await update(0, { ...resultAt(1), sampled: { records: [record] } });
+  expect([0, 100, 400].map((nowMs) => tail.read(0, nowMs)!.sampled!.records)).toEqual(
+    [700, 100_700, 400_700].map((ageUs) => [{ ...record, ageUs }]),
+  );
+});
+
 it("serves nothing after a lost update, and frees its memory", async () => {
   const { tail, calls, memory, update } = subscribed();
   await update(0, resultAt(1));

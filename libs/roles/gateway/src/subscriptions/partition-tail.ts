@@ -95,9 +95,14 @@ export class PartitionTail {
     if (at < 0 || received[at]!.fromOffset !== fetchOffset || nowMs - received[at]!.receivedMs > TAIL_AGE_MS)
       return undefined;
     for (; at < received.length; at++) {
-      const { bytes, aborted, sampled } = received[at]!;
+      const { bytes, aborted, sampled, receivedMs } = received[at]!;
       result.records.push(bytes);
-      if (sampled !== undefined) (result.sampled ??= { records: [] }).records.push(...sampled.records);
+      if (sampled !== undefined) {
+        // The broker measured the ages when it sent the update.
+        const heldUs = Math.round(1_000 * (nowMs - receivedMs));
+        const { records } = (result.sampled ??= { records: [] });
+        for (const record of sampled.records) records.push({ ...record, ageUs: record.ageUs + heldUs });
+      }
       // A transaction is listed in each update that it overlaps.
       for (const transaction of aborted)
         if (transaction.firstOffset >= received[at]!.fromOffset || result.records.length === 1)
