@@ -7,7 +7,7 @@ import {
   createTransactionalProducer,
   type Producer,
 } from "@moldau/client";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, simulateDelay } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { type FetchedPartition, RawConsumer, type RawConsumerOptions } from "./testing/raw-consumer";
 
@@ -80,6 +80,25 @@ it("reads a record once for ten consumers of 30 partitions, and counts it for ea
   });
 });
 
+it("counts the fetches of a consumer that has paused a partition", async () => {
+  const topic = "paused";
+  await cluster.createTopics({ [topic]: { partitions: 2 } });
+  const consumer = consumerOf({ topic, partitions: 2, usesSession: false });
+  let fetches = 0;
+  const round = async () => {
+    fetches += consumer.positions.size;
+    await Promise.all([consumer.fetch(), producer.send({ topic, partition: 0, value: "v" }), simulateDelay(50)]);
+  };
+  const before = await subscribedFetches();
+  while ((await subscribedFetches()) === before) await round();
+  consumer.positions.delete(1);
+  // The gateway unsubscribes from the paused partition within two seconds.
+  for (let i = 0; i < 50; i++) await round();
+  await eventually(async () =>
+    expect(await metric("kafka_server_brokertopicmetrics_totalfetchrequests_total", topic)).toBe(fetches),
+  );
+});
+
 it.each([
   { seed: 1, usesSession: true, isolationLevel: 0 },
   { seed: 2, usesSession: true, isolationLevel: 1 },
@@ -131,16 +150,31 @@ it("does not serve deleted records", async () => {
   expect(await consumer.fetch()).toMatchObject([{ partitionIndex: 1, errorCode: KafkaError.OFFSET_OUT_OF_RANGE }]);
 });
 
+const denied = { errorCode: KafkaError.TOPIC_AUTHORIZATION_FAILED };
+
+/** Resolves when the gateway rejects reads of the topic. */
+async function allowOnlyWrites(topic: string): Promise<void> {
+  const resource = { resourceType: "topic", resourceName: topic, patternType: "literal" } as const;
+  const acl: Acl = { ...resource, principal: "User:*", host: "*", operation: "write", permission: "allow" };
+  await admin.createAcls([acl]);
+  const other = consumerOf({ topic, partitions: 1, usesSession: false });
+  await eventually(async () => expect(await other.fetch({ minBytes: 0 })).toMatchObject([denied]));
+}
+
 it("does not serve records after the permission is revoked", async () => {
   const consumer = await subscribedTo("revoked");
   await producer.send({ topic: "revoked", partition: 1, value: "secret" });
-  const topic = { resourceType: "topic", resourceName: "revoked", patternType: "literal" } as const;
-  const acl: Acl = { ...topic, principal: "User:*", host: "*", operation: "write", permission: "allow" };
-  await admin.createAcls([acl]);
-  const denied = { errorCode: KafkaError.TOPIC_AUTHORIZATION_FAILED };
-  const other = consumerOf({ topic: "revoked", partitions: 1, usesSession: false });
-  await eventually(async () => expect(await other.fetch({ minBytes: 0 })).toMatchObject([denied]));
+  await allowOnlyWrites("revoked");
   expect(await consumer.fetch()).toMatchObject([denied, denied]);
+});
+
+it("does not serve records if the permission is revoked during a wait", async () => {
+  const topic = "revoked-while-waiting";
+  const consumer = await subscribedTo(topic);
+  const fetching = consumer.fetch();
+  await allowOnlyWrites(topic);
+  await producer.send({ topic, partition: 1, value: "secret" });
+  expect(await fetching).toMatchObject([denied, denied]);
 });
 
 it("names the closest replica of a partition that another rack is subscribed to", async () => {

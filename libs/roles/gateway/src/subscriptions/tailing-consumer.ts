@@ -100,7 +100,7 @@ export class TailingConsumer implements TailReader {
       // A consumer that does not advance gets the same records again.
       if (sizeBytes === 0) this.#changed.delete(tail);
     }
-    for (const { tail, partitions } of this.topics.values()) tail.served.fetches += partitions;
+    this.#countFetch();
     return reads;
   }
 
@@ -114,6 +114,15 @@ export class TailingConsumer implements TailReader {
     for (const tail of this.#positions.keys()) this.#leave(tail);
     clearTimeout(this.#timer);
     this.#endWait();
+  }
+
+  #countFetch(): void {
+    for (const topic of this.topics.values()) {
+      // The consumer has stopped fetching that partition, and a tail that has ended no longer reports to the broker.
+      if (topic.tail.hasEnded)
+        for (const [tail, { topicName }] of this.#positions) this.topics.get(topicName)!.tail = tail;
+      topic.tail.served.fetches += topic.partitions;
+    }
   }
 
   #isReady(tail: PartitionTail): boolean {
