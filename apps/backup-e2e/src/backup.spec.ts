@@ -441,6 +441,18 @@ it("stops an application whose offsets are restored without its state", async ()
   expect(await topicsOf(target)).toContain("sums-stopped-by-restore");
 });
 
+it("restores the position of a redrive without the id of the saved topic", async () => {
+  const { save, load } = await scene("dlq.mails", 1);
+  const [saved] = await source.admin.describeTopics(["dlq.mails"]);
+  const position = { topic: "dlq.mails", partition: 0, offset: 1 };
+  await source.admin.commitOffsets("moldau-redrive:dlq.mails", [{ ...position, metadata: saved!.topicId }]);
+  await save();
+  await load();
+  expect(await target.admin.committedOffsets("moldau-redrive:dlq.mails")).toMatchObject([
+    { ...position, metadata: "" },
+  ]);
+});
+
 it("protects a topic from defaults of the target that keep fewer records", async () => {
   const { save, load } = await scene("inheriting", 1);
   await save();

@@ -82,6 +82,26 @@ it.concurrent("does not send the record that has a letter's offset in a restored
   expect(await arrived()).toEqual(["old job", "old job moldau.redrive.count=1"]);
 });
 
+it.concurrent("keeps its position in a mirror's copy, but not in a recreated topic", async () => {
+  const { topic, bury, run } = await topics("copied");
+  for (const value of ["a", "b"]) await bury("dead-letter.", value);
+  await run({ limit: 1 });
+  const groupId = `moldau-redrive:${topic}`;
+  const [stored] = await admin.committedOffsets(groupId);
+  const [described] = await admin.describeTopics([topic]);
+  const { clusterId } = await admin.describeCluster();
+  async function pendingWith(metadata: string) {
+    await admin.commitOffsets(groupId, [{ ...stored!, metadata }]);
+    return (await run({ dryRun: true })).sent;
+  }
+  const otherId = "kH8xr4K6S0aTSbZhoGa2fQ";
+  const ofOtherTopic = stored!.metadata.replace(described!.topicId, otherId);
+  expect(await pendingWith(ofOtherTopic.replace(clusterId, "other"))).toBe(1);
+  expect(await pendingWith(ofOtherTopic)).toBe(2);
+  // Release 0.4 stored only the topic's id.
+  expect([await pendingWith(described!.topicId), await pendingWith(otherId)]).toEqual([1, 2]);
+});
+
 it.concurrent("continues at the first record that was not acknowledged", async () => {
   const { topic, bury, run, arrived } = await topics("outage");
   for (const value of ["a", "b"]) await bury("dead-letter.", value);

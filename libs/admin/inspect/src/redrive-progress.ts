@@ -1,8 +1,10 @@
 // How far the dead letters of a topic have been sent back. The positions are the committed offsets of a consumer group
 // without members: one group for the whole topic, and one for each share group whose letters were sent back alone.
-// While a run works on a partition, the offset's metadata names the run, and the records that it is sending.
+// The offset's metadata has the ids of the topic and the cluster. While a run works on a partition, it also names the run, and the
+// records that it is sending.
 import { randomUUID } from "node:crypto";
 import type { Admin, TopicDescription } from "@moldau/client";
+import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import { partitionName } from "./offsets";
 
 /** A run that has stored nothing for this long counts as killed. Its last requests arrive in this time too. */
@@ -32,13 +34,16 @@ export interface Progress {
 
 /** Topic names have no colon, so the ids are unambiguous. */
 function progressGroupId(topic: string, shareGroupId?: string): string {
-  return `moldau-redrive:${topic}${shareGroupId === undefined ? "" : `:${shareGroupId}`}`;
+  return `${REDRIVE_GROUP_PREFIX}${topic}${shareGroupId === undefined ? "" : `:${shareGroupId}`}`;
 }
 
-/** The progress by partition. Offsets of an earlier topic with this name are ignored. */
+/**
+ * The progress by partition. Offsets of an earlier topic with this name are ignored. A mirror's copy of the topic has another id, but
+ * the same offsets.
+ */
 export async function readProgress(
   admin: Admin,
-  { name, topicId }: TopicDescription,
+  { name, topicId, formerTopicIds = [] }: TopicDescription,
   shareGroupId?: string,
 ): Promise<Map<number, Progress>> {
   const progress = new Map<number, Progress>();
@@ -46,10 +51,11 @@ export async function readProgress(
     progressGroupId(name, shareGroupId),
   )) {
     if (topic !== name) continue;
-    if (metadata === "" || metadata === topicId) progress.set(partition, { offset });
-    else if (metadata.startsWith(`${topicId} {`)) {
-      progress.set(partition, { ...(JSON.parse(metadata.slice(topicId.length)) as Partial<Progress>), offset });
-    }
+    const [, id = metadata, note = "{}"] = /^(\S+) (\{.*)$/.exec(metadata) ?? [];
+    const { clusterId, ...rest } = JSON.parse(note) as Partial<Progress> & { clusterId?: string };
+    const isCopied = async () => clusterId !== undefined && clusterId !== (await admin.describeCluster()).clusterId;
+    if (["", topicId, ...formerTopicIds].includes(id) || (await isCopied()))
+      progress.set(partition, { ...rest, offset });
   }
   return progress;
 }
@@ -57,6 +63,7 @@ export async function readProgress(
 /** A run's hold on the position of one partition. A run that finds another's name there stops. */
 export class Claim {
   readonly #run = randomUUID();
+  #clusterId: string | undefined;
 
   constructor(
     private readonly admin: Admin,
@@ -86,10 +93,11 @@ export class Claim {
     return (await readProgress(this.admin, topic, shareGroupId)).get(partition);
   }
 
-  #write({ offset, run, sending }: Progress): Promise<void> {
+  async #write({ offset, run, sending }: Progress): Promise<void> {
     const { topic, partition, shareGroupId } = this.at;
-    const note = run === undefined && sending === undefined ? "" : ` ${JSON.stringify({ run, sending })}`;
-    const position = { topic: topic.name, partition, offset, metadata: topic.topicId + note };
+    const clusterId = (this.#clusterId ??= (await this.admin.describeCluster()).clusterId);
+    const metadata = `${topic.topicId} ${JSON.stringify({ clusterId, run, sending })}`;
+    const position = { topic: topic.name, partition, offset, metadata };
     return this.admin.commitOffsets(progressGroupId(topic.name, shareGroupId), [position]);
   }
 

@@ -24,3 +24,6 @@ export const QUEUE_TOPIC_CONFIGS = {
   "retention.bytes": "-1",
   "cleanup.policy": "delete",
 };
+
+/** Begins the ids of the groups whose offsets show how far dead letters have been sent back. */
+export const REDRIVE_GROUP_PREFIX = "moldau-redrive:";

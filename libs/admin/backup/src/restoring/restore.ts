@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
+import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import type { ObjectStore } from "@moldau/object-store";
 import { type Findings, noteOf } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
@@ -171,9 +172,11 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
   await forEachAbortable(partitions, options, (partition, signal) => restorePartition(restoring, partition, signal));
 
   await forEachAbortable(groups, options, async ({ groupId, offsets }) => {
+    // A redrive ignores a position whose metadata has the id of another topic.
+    const isRedrive = groupId.startsWith(REDRIVE_GROUP_PREFIX);
     await restoring.admin.commitOffsets(
       groupId,
-      offsets.map((each) => ({ ...each, metadata: translations.get(each)!.metadata() })),
+      offsets.map((each) => ({ ...each, metadata: isRedrive ? "" : translations.get(each)!.metadata() })),
     );
     await shown(`the offsets of group ${groupId}`, options, async () => {
       const found = new Map((await restoring.admin.committedOffsets(groupId)).map((at) => [nameOf(at), at.offset]));
