@@ -35,6 +35,11 @@ it("goes on to the next node and stays there", async () => {
   ]);
 });
 
+it.each([{ type: "string" }, '"string"'])("names the form of the option schema if it gets %j", async (schema) => {
+  const serde = schemaSerde(clientOf(), { schema: schema as never });
+  await expect(serde.serialize("a", context)).rejects.toThrow("such as { schema: JSON.stringify(avro) }");
+});
+
 it("does not ask again with too little time for an answer", async () => {
   answer = () => [503, {}];
   const now = jest.spyOn(performance, "now").mockReturnValueOnce(0).mockReturnValueOnce(0).mockReturnValue(29_940);

@@ -111,6 +111,12 @@ export class RegistryClient {
    * context the references share.
    */
   async withReferences(schema: Schema, subject: string = ""): Promise<SchemaSource> {
+    if (typeof schema.schema !== "string") {
+      throw new CodecError(
+        "schema",
+        "a schema must be an object with its text, such as { schema: JSON.stringify(avro) }",
+      );
+    }
     const references: { name: string; schema: string }[] = [];
     const seen = new Set<string>();
     const follow = async (from: Schema, fromSubject: string): Promise<void> => {
