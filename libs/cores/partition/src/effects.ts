@@ -15,7 +15,7 @@ export interface Effects {
   committedBytes: number;
   /** The last stable offset has moved: read_committed consumers should read again. The number of bytes is not counted. */
   stableMoved: boolean;
-  /** All waiting readers should read again: the role, the epoch or the log's start has changed. */
+  /** All waiting readers should read again: the role, the epoch or the log's start has changed, or the high watermark has fallen. */
   wakeReaders: boolean;
   /** The high watermark has moved. */
   highWatermarkMoved: boolean;

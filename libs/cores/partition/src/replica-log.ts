@@ -111,7 +111,10 @@ export class ReplicaLog {
     this.writtenEnd = logEndOffset;
     this.readableEnd = logEndOffset;
     if (this.logStartOffset > logEndOffset) this.logStartOffset = logEndOffset;
-    if (this.highWatermark > logEndOffset) this.highWatermark = logEndOffset;
+    if (this.highWatermark > logEndOffset) {
+      this.highWatermark = logEndOffset;
+      this.#effects.current.wakeReaders = true;
+    }
     this.#uncommitted.clear();
     this.#fail(this.#writtenWaits, KafkaError.NOT_LEADER_OR_FOLLOWER);
     this.lastStableOffset = Math.min(this.lastStableOffset, this.highWatermark);
