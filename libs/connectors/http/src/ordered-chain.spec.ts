@@ -21,11 +21,13 @@ function setUp(api: {
   isNewestFirst?: boolean;
   hasLinks?: boolean;
   isVolatile?: boolean;
+  beforeRequest?: () => void;
 }) {
   const [items, read, incidents]: [Item[], number[], string[]] = [[], [], []];
   let requestCount = 0;
   const request = async (offset: string, url = "0") => {
     if (++requestCount > 5000) throw new Error("The source does not rest.");
+    api.beforeRequest?.();
     const all = items.filter(({ at }) => FILTERS[api.filter](at, Number(offset)));
     const end = Number(url) + PAGE_SIZE;
     const page = (api.isNewestFirst ? all.reverse() : all).slice(Number(url), end);
@@ -82,6 +84,41 @@ describe.each(["inclusive", "exclusive"] as const)("an %s filter", (filter) => {
       }
     }
   });
+
+  it.each([false, true])(
+    "gives each record once if bursts shift the pages (newest first: %s)",
+    async (isNewestFirst) => {
+      for (let seed = 1; seed <= 100; seed++) {
+        const random = new SeededRandom(seed);
+        let [time, bursts] = [0, 0];
+        const burst = (): void => {
+          for (let count = random.below(25); count > 0; count--) add(random.chance(0.1) ? ++time : time);
+        };
+        const beforeRequest = () => random.chance(0.3) && bursts-- > 0 && burst();
+        const { items, read, incidents, add, restart, poll } = setUp({
+          filter,
+          isNewestFirst,
+          hasLinks: true,
+          beforeRequest,
+        });
+        add(0, ++time);
+        await poll();
+        for (let round = 0; round < 6; round++) {
+          burst();
+          if (random.chance(0.3)) restart();
+          bursts = 2;
+          await poll();
+        }
+        bursts = 0;
+        await poll();
+        expect({ seed, incidents, read: read.toSorted((a, b) => a - b) }).toEqual({
+          seed,
+          incidents: [],
+          read: items.map(({ id }) => id),
+        });
+      }
+    },
+  );
 
   it("reports a page that one time fills, and continues after it", async () => {
     const { read, incidents, add, poll } = setUp({ filter });

@@ -33,6 +33,8 @@ export class OrderedChain {
   private isVolatile = false;
   /** What the offset means to an API with descending pages. */
   private direction: "since" | "before" | undefined;
+  /** A repeated request has confirmed that the pages go from old to new. */
+  private isAscending = false;
 
   constructor(
     private readonly api: ChainApi,
@@ -104,16 +106,14 @@ export class OrderedChain {
     let heldBytes = response.bytes;
     let direction = 0;
     for (let url = response.nextUrl, last = first.at(-1)!; ;) {
-      direction ||= last.rank.compare(first[0]!.rank);
+      direction ||= await this.directionOf(first, pages.at(-1)!.items, from);
       const isEnough = direction * compare(last, offset) > 0;
       if (isEnough || url === undefined || visited.has(url)) break;
       visited.add(url);
       const next = await this.api.request(from, url);
-      // New records shift the pages, so a record can be on two.
-      const earlier = new Set(pages.at(-1)!.items.map(({ fingerprint }) => fingerprint));
       const items = this.itemsOf(next) ?? [];
       if (items.length === 0) break;
-      pages.push({ items: items.filter(({ fingerprint }) => !earlier.has(fingerprint)), bytes: next.bytes });
+      pages.push({ items, bytes: next.bytes });
       [url, last] = [next.nextUrl, items.at(-1)!];
       for (heldBytes += next.bytes; heldBytes > BYTES_MAX && pages.length > 2; heldBytes -= pages.shift()!.bytes) {
         const needed =
@@ -126,8 +126,18 @@ export class OrderedChain {
           );
       }
     }
-    const items = pages.flatMap((page) => page.items);
+    const items = withoutRepeats(pages.map((page) => page.items));
     return (direction < 0 ? items.reverse() : items).sort((a, b) => a.rank.compare(b.rank));
+  }
+
+  /** Positive for pages from old to new, negative for the reverse, and zero while the pages do not show it. */
+  private async directionOf(first: readonly Item[], latest: readonly Item[], from: string): Promise<number> {
+    const within = latest.at(-1)!.rank.compare(latest[0]!.rank);
+    const across = latest[0]!.rank.compare(first[0]!.rank);
+    if (within !== 0 || across <= 0) return within || across;
+    // A burst also pushes newer records onto the later pages of a newest-first list. Its first page then has them too.
+    this.isAscending ||= !this.hasLater(await this.api.request(from), first[0]!.offset);
+    return this.isAscending ? 1 : 0;
   }
 
   private pageOf(items: readonly Item[], position: PagePosition): Page {
@@ -176,7 +186,7 @@ export class OrderedChain {
     if (!this.hasLater(await this.api.request(later), offset)) return undefined;
     // The later records may have just been added.
     const again = await this.api.request(from);
-    if (this.hasLater(again, offset) || again.values.length > items.length)
+    if (this.hasLater(again, offset) || again.values.length > items.length || again.nextUrl !== undefined)
       return { records: [], next: position, hasMore: true };
     if (items.length > 1)
       this.reportGap(
@@ -216,6 +226,12 @@ function compare({ rank }: Item, offset: string): number {
 
 function isDescending(items: readonly Item[]): boolean {
   return items[0]!.rank.compare(items.at(-1)!.rank) > 0;
+}
+
+/** New records shift the pages, so a record can be on several. Its last place is the one among its neighbors. */
+function withoutRepeats(pages: readonly (readonly Item[])[]): Item[] {
+  const lastPages = new Map(pages.flatMap((page) => page.map(({ fingerprint }) => [fingerprint, page] as const)));
+  return pages.flatMap((page) => page.filter(({ fingerprint }) => lastPages.get(fingerprint) === page));
 }
 
 function groupsOf(sorted: readonly Item[]): Item[][] {
