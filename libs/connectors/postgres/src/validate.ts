@@ -24,7 +24,7 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
     await Connection.use(context, "sql", async (connection) => {
       const server = await checkServer(connection, config);
       const publication = await findPublication(connection, config);
-      const all = await listTables(connection);
+      const all = await listTables(connection, config);
       const scope = createScope(context, server);
       const { capture } = scope;
       const tables = capturedTables(scope, publication, all);

@@ -4,6 +4,7 @@ import { findPostgres, PostgresServer } from "../../../support/connect/postgres-
 import { checkEach, describeUnless, includesLong } from "../../../support/suites";
 import { debeziumChecks } from "./debezium-checks";
 import { killChecks } from "./kill-checks";
+import { rejectionChecks } from "./rejection-checks";
 import { schemaChecks } from "./schema-checks";
 import { snapshotChecks } from "./snapshot-checks";
 import { streamChecks } from "./stream-checks";
@@ -19,7 +20,7 @@ describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", (
   });
   afterAll(() => server.stop());
 
-  checkEach({ ...snapshotChecks, ...streamChecks, ...schemaChecks }, () => server);
+  checkEach({ ...snapshotChecks, ...streamChecks, ...schemaChecks, ...rejectionChecks }, () => server);
   if (includesLong) {
     checkEach(killChecks, () => server);
     describeUnless(prepareJavaWorker({ debezium: true }))("beside Debezium", () =>
@@ -27,4 +28,14 @@ describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", (
     );
   }
   checkEach(validationChecks, () => server);
+});
+
+const { POSTGRESQL_18_BIN } = process.env;
+
+describeUnless(!POSTGRESQL_18_BIN && "POSTGRESQL_18_BIN is not set")("PostgreSQL 18", () => {
+  let server: PostgresServer;
+  beforeAll(async () => (server = await PostgresServer.start({}, POSTGRESQL_18_BIN)));
+  afterAll(() => server.stop());
+
+  checkEach(rejectionChecks, () => server);
 });

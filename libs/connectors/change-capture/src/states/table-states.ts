@@ -36,6 +36,7 @@ interface Entry {
   staleBecause?: string | undefined;
   /** Its incident ends with an acknowledgement, of which the task does not learn, so this lasts until the next snapshot. */
   hasSurplus?: true | undefined;
+  hasHistory?: true | undefined;
   /** A snapshot of the whole table has begun since the last suspicion. */
   isCovered?: true | undefined;
   /** New columns that no event has. `warnAtMs` is set if the older rows have values in one. */
@@ -65,6 +66,7 @@ export class TableStates {
   /** The tables that have no events, unless this task's snapshot finds rows in them. */
   private presumed = new Set<string>();
   private readonly skipped = new Set<string>();
+  private unstreamed: ReadonlyMap<string, string> = new Map();
 
   constructor(private readonly context: StatesContext) {
     this.entries = new Map(JSON.parse(context.state?.get(ENTRIES) ?? "[]") as [string, Entry][]);
@@ -133,6 +135,18 @@ export class TableStates {
     this.skipped.delete(qualifiedName(table));
   }
 
+  /** Sets the captured tables whose changes the database does not send, each with the reason. */
+  noteUnstreamed(reasonsByTable: ReadonlyMap<string, string>): void {
+    this.unstreamed = reasonsByTable;
+  }
+
+  /** Whether the table's events include its history. No snapshot repairs that. */
+  noteHistory(table: TableId, hasHistory: boolean): void {
+    const name = qualifiedName(table);
+    if (hasHistory !== (this.entries.get(name)?.hasHistory ?? false))
+      this.update(name, { hasHistory: hasHistory || undefined });
+  }
+
   /** Undefined if that is unknown. */
   hasEvents(table: TableId | string): boolean | undefined {
     const { state } = this.context;
@@ -149,7 +163,7 @@ export class TableStates {
     const name = nameOf(table);
     this.tables.delete(name);
     this.resolve(name);
-    this.update(name, { suspicion: undefined, hasSurplus: undefined, lacking: undefined });
+    this.update(name, { suspicion: undefined, hasSurplus: undefined, hasHistory: undefined, lacking: undefined });
   }
 
   noteDropped(table: TableId | string): void {
@@ -303,13 +317,15 @@ export class TableStates {
   }
 
   private statusOf(name: string): TableStatus {
-    const { suspicion, staleBecause, hasSurplus, lacking } = this.entries.get(name) ?? {};
+    const { suspicion, staleBecause, hasSurplus, hasHistory, lacking } = this.entries.get(name) ?? {};
     const rows = this.unread.get(name) ?? this.requested.get(name);
-    if (this.skipped.has(name)) return { name, state: "SKIPPED", detail: "It has no key." };
+    const omission = this.unstreamed.get(name) ?? (this.skipped.has(name) && "It has no key.");
+    if (omission) return { name, state: "SKIPPED", detail: omission };
     if (staleBecause)
       return { name, state: rows === undefined ? "STALE" : "REPAIRING", rows, detail: `${staleBecause}.` };
     if (rows !== undefined) return { name, state: "SNAPSHOTTING", rows };
     if (suspicion) return { name, state: "CHECKING", detail: `${suspicion.cause}.` };
+    if (hasHistory) return { name, state: "STALE", detail: "Its events include its history." };
     const details = [hasSurplus && "Rows have left the table without events.", lacking && lackingText(lacking.columns)];
     return { name, state: hasSurplus ? "STALE" : "IN_SYNC", detail: details.filter(Boolean).join(" ") || undefined };
   }

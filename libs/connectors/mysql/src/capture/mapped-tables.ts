@@ -1,4 +1,4 @@
-import { reportIncident } from "@moldau/connect";
+import { ConfigError, errorKindOf, reportIncident } from "@moldau/connect";
 import { qualifiedName, type TableId, tableTopic } from "@moldau/connectors-change-capture";
 import type { ForeignKey } from "@moldau/connectors-kit";
 import { describeTable, hasColumnNames } from "../binlog/describe-table";
@@ -110,12 +110,19 @@ export class MappedTables {
   }
 
   private async describe(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableDefinition> {
-    const { catalog, history } = this.options;
+    const { catalog, history, selection } = this.options;
     const [current, charsets] = [await catalog.table(id), await catalog.charsets()];
     if (current?.isVersioned) this.reportVersioned(id);
+    selection.capture.states.noteHistory(id, current?.isVersioned ?? false);
     if (hasColumnNames(map)) return describeTable(id, { map, current, charsets });
     if (!hasTypeDetails(map)) return describeTable(id, { map, current: await history.unaltered(id, event), charsets });
-    const definition = describeTable(id, { map: await history.complete(id, map, event), current, charsets });
+    const completed = await history.complete(id, map, event).catch((cause: unknown) => {
+      if (!current?.isVersioned || errorKindOf(cause) !== "config") throw cause;
+      // The catalog hides the columns of the period, so a new snapshot would not help.
+      const message = `${qualifiedName(id)} is system-versioned, which is not supported. Add it to table.exclude.list.`;
+      throw new ConfigError(message, { cause });
+    });
+    const definition = describeTable(id, { map: completed, current, charsets });
     // Without a primary key, the server chooses a unique index, and the history does not follow those.
     const isRequired = (name: string) => definition.columns.some((column) => column.name === name && !column.nullable);
     return definition.primaryKey.length === 0 && current?.primaryKey.every(isRequired)

@@ -20,6 +20,7 @@ import {
   publicationStatement,
   reportedTables,
 } from "./publication";
+import { type Rejection, REJECTIONS } from "./rejections";
 import { type ListedTable, listTables, rememberAncestors } from "./tables";
 
 const OPERATIONS: Readonly<Record<string, string>> = { c: "insert", u: "update", d: "delete", t: "truncate" };
@@ -35,7 +36,7 @@ export async function ensurePublication(
   connection: Connection,
   readsAllRows: boolean,
 ): Promise<TableId[]> {
-  const [all, existing] = [await listTables(connection), await findPublication(connection, scope.config)];
+  const [all, existing] = [await listTables(connection, scope.config), await findPublication(connection, scope.config)];
   const statement = publicationStatement(scope, existing, all);
   try {
     if (statement) await connection.query(statement);
@@ -54,11 +55,11 @@ export async function ensurePublication(
 /** While a task streams. It adds new tables to a filtered publication, and returns them. */
 export async function reviewPublication(scope: TableScope, connection: Connection): Promise<TableId[]> {
   const { config } = scope;
-  const [all, existing] = [await listTables(connection), await findPublication(connection, config)];
+  const [all, existing] = [await listTables(connection, config), await findPublication(connection, config)];
   if (existing && !existing.hasAllTables && config["publication.autocreate.mode"] === "filtered") {
-    // Publishing a table without a replica identity would make the application's updates fail.
+    // Publishing a table without a usable replica identity would make the application's updates fail.
     const tables = unpublishedTables(scope, existing, all).filter(
-      (each) => each.isLogged && each.isOwned && each.hasReplicaIdentity,
+      (each) => each.isLogged && each.isOwned && each.hasReplicaIdentity && !each.rejection,
     );
     try {
       // A statement that locks several tables could deadlock with a migration.
@@ -108,41 +109,75 @@ async function report(
   }
   for (const warning of publicationWarnings(scope, publication, all)) scope.warnOnce(warning);
   const published = new Set(publication.tableOids);
-  const needsIdentities = ["u", "d"].some((op) => !publication.skipped.includes(op));
-  reportRejectedUpdates(
-    scope,
-    all.filter((table) => needsIdentities && published.has(table.oid) && !table.hasReplicaIdentity),
-    { isStart },
-  );
+  reportRejectedUpdates(scope, rejectedUpdates(publication, all), { isStart });
   const added = existing ? unpublishedTables(scope, existing, all).filter(({ oid }) => published.has(oid)) : [];
   const captured = capturedTables(scope, publication, all);
   rememberAncestors(scope, all);
   scope.capture.states.list(captured);
-  for (const table of captured) if (isSkipped(scope.config, table)) scope.capture.states.noteSkipped(table);
+  noteUnstreamed(scope, publication, captured);
   const streamed = captured.filter(({ oid }) => published.has(oid));
   const settled = new Set(readsAllRows ? streamed : added);
   await reviewStorage(scope, connection, { all, streamed, settled, publishesAllTables: publication.hasAllTables });
   return added;
 }
 
+/** A table whose changes the server does not send is not in sync, even if the snapshot has read it. */
+function noteUnstreamed(scope: TableScope, publication: Publication, captured: readonly ListedTable[]): void {
+  const { config, capture } = scope;
+  const published = new Set(publication.tableOids);
+  const reasons = new Map<string, string>();
+  for (const table of captured) {
+    const { rejection, hasReplicaIdentity, isLogged } = table;
+    const name = qualifiedName(table);
+    if (!isSkipped(config, publication, table)) {
+      const cause = isLogged ? `The publication ${config["publication.name"]} lacks it` : "It is unlogged";
+      if (!published.has(table.oid)) reasons.set(name, `${cause}, so its changes have no events.`);
+    } else if (rejection === undefined || (rejection.cause === "no-key" && !hasReplicaIdentity))
+      capture.states.noteSkipped(table);
+    else {
+      const { subject, remedy } = REJECTIONS[rejection.cause];
+      const reason = `PostgreSQL would reject its updates, because ${qualifiedName(rejection.table)} has ${subject}. ${remedy}`;
+      reasons.set(name, reason);
+      scope.warnOnce(`${name} is not captured. ${reason}`);
+    }
+  }
+  capture.states.noteUnstreamed(reasons);
+}
+
+/** The published tables whose UPDATE and DELETE fail, as one text for each cause. */
+function rejectedUpdates(publication: Publication, all: readonly ListedTable[]): { message: string; remedy: string }[] {
+  if (["u", "d"].every((op) => publication.skipped.includes(op))) return [];
+  const published = new Set(publication.tableOids);
+  const tablesByCause = new Map<Rejection["cause"], TableId[]>();
+  for (const { oid, ancestorOids, isPartitioned, isLogged, rejection } of all) {
+    if (!rejection || isPartitioned || !isLogged || ![oid, ...ancestorOids].some((each) => published.has(each)))
+      continue;
+    if (!tablesByCause.get(rejection.cause)?.push(rejection.table))
+      tablesByCause.set(rejection.cause, [rejection.table]);
+  }
+  return [...tablesByCause].map(([cause, tables]) => ({
+    message: `PostgreSQL rejects UPDATE and DELETE on ${listOf(tables)}, because the publication includes them, and they have ${REJECTIONS[cause].subject}.`,
+    remedy: REJECTIONS[cause].remedy,
+  }));
+}
+
 /** Only the application sees its statements fail, and a table can lose its key after it was published. */
 function reportRejectedUpdates(
   { context: { log, state } }: TableScope,
-  keyless: readonly TableId[],
+  rejected: ReturnType<typeof rejectedUpdates>,
   { isStart }: { isStart: boolean },
 ): void {
   const key = "rejected-updates";
-  const names = listOf(keyless);
-  const hasChanged = names !== (state?.get(key) ?? "");
-  if (hasChanged) state?.set(key, names || null);
+  const message = rejected.map((each) => each.message).join(" ");
+  const hasChanged = message !== (state?.get(key) ?? "");
+  if (hasChanged) state?.set(key, message || null);
   // The previous task may have stored the incident, and ended before it committed its state.
-  if (names === "" && (hasChanged || isStart)) log.incidents?.resolve(key);
-  if (names === "" || !hasChanged) return;
+  if (message === "" && (hasChanged || isStart)) log.incidents?.resolve(key);
+  if (message === "" || !hasChanged) return;
   log.incidents?.open({
     key,
-    message: `PostgreSQL rejects UPDATE and DELETE on ${names}, because the publication includes them, and they have no primary key.`,
-    repair:
-      "Run `ALTER TABLE … REPLICA IDENTITY FULL` for each. If they receive only inserts, acknowledge the incident.",
+    message,
+    repair: `${rejected.map(({ remedy }) => remedy).join(" ")} If the tables receive only inserts, acknowledge the incident.`,
     topics: [],
   });
 }
@@ -150,7 +185,7 @@ function reportRejectedUpdates(
 function unpublishedTables(scope: TableScope, publication: Publication, all: readonly ListedTable[]): ListedTable[] {
   const published = new Set(publication.tableOids);
   return capturedTables(scope, publication, all).filter(
-    (table) => !published.has(table.oid) && !isSkipped(scope.config, table),
+    (table) => !published.has(table.oid) && !isSkipped(scope.config, publication, table),
   );
 }
 
@@ -179,7 +214,7 @@ export function publicationWarnings(
   all: readonly ListedTable[],
 ): string[] {
   const { config, capture } = scope;
-  const published = new Set(publication.tableOids);
+  const unpublished = unpublishedTables(scope, publication, all);
   const captured = capturedTables(scope, publication, all);
   const name = config["publication.name"];
   const about = (affected: readonly TableId[], text: string) =>
@@ -201,16 +236,20 @@ export function publicationWarnings(
         `The publication ${name} leaves out every ${OPERATIONS[op]}, so copies will differ. Change its publish option, or add ${op} to skipped.operations.`,
     ),
     ...about(
-      unpublishedTables(scope, publication, all),
+      unpublished.filter(({ isLogged }) => !isLogged),
+      "These tables are unlogged, so their changes are not captured until ALTER TABLE … SET LOGGED",
+    ),
+    ...about(
+      unpublished.filter(({ isLogged }) => isLogged),
       `The publication ${name} lacks these tables, so their changes are not captured until ALTER PUBLICATION adds them`,
     ),
     ...about(
       all.filter((table) => isFiltered && table.isPartitioned && !publication.isViaRoot && capture.captures(table)),
       "These tables are captured only through their partitions. Include those, or use publish.via.partition.root",
     ),
-    ...about(
-      all.filter((table) => published.has(table.oid) && !table.hasReplicaIdentity),
-      "PostgreSQL rejects UPDATE and DELETE on these published tables until they have a primary key or REPLICA IDENTITY FULL. A filtered publication with skip.tables.without.key leaves them out",
+    ...rejectedUpdates(publication, all).map(
+      ({ message, remedy }) =>
+        `${message} ${remedy} A new filtered publication with skip.tables.without.key leaves them out.`,
     ),
     ...about(
       captured.filter((table) => table.hasOtherIdentity),

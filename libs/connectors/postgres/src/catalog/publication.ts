@@ -59,9 +59,14 @@ export function capturedTables(
   return reportedTables(all, publication, config).filter((table) => capture.captures(table));
 }
 
-/** Publishing a table without a replica identity would make the application's updates fail. */
-export function isSkipped(config: PostgresConfig, table: ListedTable): boolean {
-  return config["skip.tables.without.key"] && !table.hasReplicaIdentity;
+/** Publishing a table without a usable replica identity would make the application's updates fail. */
+export function isSkipped(config: PostgresConfig, publication: Publication | undefined, table: ListedTable): boolean {
+  if (!config["skip.tables.without.key"]) return false;
+  if (!table.hasReplicaIdentity) return true;
+  // Once such a table is published, its inserts have events, and leaving out its older rows would spare nothing.
+  const choosesTables =
+    config["publication.autocreate.mode"] === "filtered" && config["snapshot.mode"] !== "initial_only";
+  return table.rejection !== undefined && choosesTables && !publication?.tableOids.includes(table.oid);
 }
 
 /** What a filtered publication names. A partitioned table replaces its partitions if all of them are captured. */
@@ -71,7 +76,7 @@ function wantedMembers(
   all: readonly ListedTable[],
 ): ListedTable[] {
   const captured = new Set(
-    capturedTables(scope, existing, all).filter((table) => table.isLogged && !isSkipped(scope.config, table)),
+    capturedTables(scope, existing, all).filter((table) => table.isLogged && !isSkipped(scope.config, existing, table)),
   );
   if (existing?.isViaRoot ?? scope.config["publish.via.partition.root"]) return [...captured];
   const ancestorsOf = (tables: readonly ListedTable[]) => new Set(tables.flatMap(({ ancestorOids }) => ancestorOids));
@@ -163,7 +168,7 @@ export function expectedPublication(
   const tables = hasAllTables
     ? reportedTables(all, existing, config)
     : mode === "filtered"
-      ? capturedTables(scope, existing, all).filter((table) => !isSkipped(config, table))
+      ? capturedTables(scope, existing, all).filter((table) => !isSkipped(config, existing, table))
       : [];
   return {
     memberOids: [],

@@ -1,8 +1,10 @@
 // Reads the definitions of tables from the system catalogs.
 import type { TableId } from "@moldau/connectors-change-capture";
+import type { PostgresConfig } from "../config";
 import type { Connection } from "../connection/connection";
 import { tableIdentifier } from "../connection/sql";
 import type { TableScope } from "../events/task-scope";
+import { type Rejection, REJECTION_CAUSE } from "./rejections";
 
 export interface ListedTable extends TableId {
   readonly oid: number;
@@ -12,8 +14,9 @@ export interface ListedTable extends TableId {
   /** Whether the role has SELECT permission, and no row security policy applies to it. */
   readonly isReadable: boolean;
   readonly isOwned: boolean;
-  /** Without one, the server rejects UPDATE and DELETE on a published table. */
   readonly hasReplicaIdentity: boolean;
+  /** Why the server rejects UPDATE and DELETE on the table while the connector's publication includes it. */
+  readonly rejection: Rejection | undefined;
   /** Its replica identity is an index that lacks a column of its primary key. */
   readonly hasOtherIdentity: boolean;
   readonly generatedColumns: readonly string[];
@@ -84,9 +87,10 @@ export function rememberAncestors({ context }: TableScope, all: readonly ListedT
 }
 
 /** All user tables, in the order of their OIDs. */
-export function listTables(connection: Connection): Promise<ListedTable[]> {
-  return connection.query(`
-    SELECT c.oid, nspname AS namespace, relname AS name, relkind = 'p' AS "isPartitioned",
+export async function listTables(connection: Connection, config: PostgresConfig): Promise<ListedTable[]> {
+  const rows = await connection.query<Omit<ListedTable, "rejection"> & { cause: Rejection["cause"] | null }>(
+    `
+    SELECT ${REJECTION_CAUSE} AS cause, c.oid, nspname AS namespace, relname AS name, relkind = 'p' AS "isPartitioned",
       relispartition AS "isPartition", relpersistence = 'p' AS "isLogged", pg_has_role(relowner, 'USAGE') AS "isOwned",
       has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT')
         AND NOT row_security_active(c.oid) AS "isReadable",
@@ -104,7 +108,13 @@ export function listTables(connection: Connection): Promise<ListedTable[]> {
       ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> c.oid) AS "ancestorOids"
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
     WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
-    ORDER BY c.oid`);
+    ORDER BY c.oid`,
+    [config["publication.name"]],
+  );
+  const rejections = new Map<number, Rejection>();
+  for (const { oid, ancestorOids, cause, namespace, name } of rows)
+    if (cause) for (const each of [oid, ...ancestorOids]) rejections.set(each, { cause, table: { namespace, name } });
+  return rows.map(({ cause: _, ...table }) => ({ ...table, rejection: rejections.get(table.oid) }));
 }
 
 /** A table that has been dropped has no columns. */

@@ -70,14 +70,15 @@ export class Snapshot {
     const [next] = await connection.query<{ txId: string }>('SELECT pg_snapshot_xmax(pg_current_snapshot()) AS "txId"');
     this.provenance = { ...this.provenance, txId: Number(next!.txId) };
 
-    const tables = reportedTables(
-      await listTables(connection),
-      await findPublication(connection, scope.config),
-      scope.config,
-    );
+    const all = await listTables(connection, scope.config);
+    const publication = await findPublication(connection, scope.config);
+    const tables = reportedTables(all, publication, scope.config);
     scope.capture.states.list(tables.filter((table) => scope.capture.captures(table)));
     const remaining = tables.filter(
-      (table) => table.oid >= progress.tableOid && scope.capture.snapshots(table) && !isSkipped(scope.config, table),
+      (table) =>
+        table.oid >= progress.tableOid &&
+        scope.capture.snapshots(table) &&
+        !isSkipped(scope.config, publication, table),
     );
     await this.lock(remaining.filter(({ isReadable }) => isReadable));
     for (const table of remaining) {

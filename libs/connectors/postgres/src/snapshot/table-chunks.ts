@@ -46,7 +46,7 @@ export class TableChunks implements ChunkSource<Lsn> {
     return capturedTables(
       this.scope,
       await findPublication(connection, this.scope.config),
-      await listTables(connection),
+      await listTables(connection, this.scope.config),
     );
   }
 
