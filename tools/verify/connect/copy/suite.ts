@@ -114,6 +114,49 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     ]);
   });
 
+  test("rows that share a key in the copy, and tables without events, are not called equal", async () => {
+    const [from, to] = [await database(postgres, "clocks"), await database(postgres, "zoneless")];
+    await from.query(`CREATE TABLE alarms (at timetz PRIMARY KEY); INSERT INTO alarms VALUES ('12:00+01'), ('11:00+00');
+      CREATE UNLOGGED TABLE cache (id int PRIMARY KEY); INSERT INTO cache VALUES (1)`);
+    const output = await copy(1, from.url, to.url);
+    assert.match(output, /public\.alarms +1 +0 different, 1 missing/);
+    assert.match(output, /public\.cache .*not copied: It is unlogged/);
+  });
+
+  test("a copy keeps FLOAT(M,D) unless it would round, and names the table that rejects a kept record", async () => {
+    const [from, to] = [await database(mariadb, "gauges"), await database(mariadb, "dials")];
+    const schema = `${SCHEMA}; ALTER TABLE orders ADD f float(7, 3), ADD d double(7, 2), ADD state enum('new')`;
+    await to.query(`${schema}, ADD coarse double(7, 1)`);
+    await from.query(
+      `${schema}, ADD coarse double; INSERT INTO orders (id, f, d, coarse) VALUES (1, 1234.567, 1.14, 0.25)`,
+    );
+    await copy(0, from.url, to.url);
+    await from.query("INSERT INTO orders (id, f, d) SELECT seq, seq / -7, seq / 7 FROM seq_2_to_99");
+    await copy(0, from.url, to.url);
+    const definition = JSON.stringify(await to.query("SHOW CREATE TABLE orders; USE dials"));
+    assert.match(definition, /`f` float\(7,3\).*`d` double\(7,2\).*`coarse` double DEFAULT/);
+
+    const migration = "ALTER TABLE orders MODIFY state enum('new', 'paid')";
+    await from.query(`${migration}; UPDATE orders SET state = 'paid' WHERE id = 1`);
+    assert.match(await copy(1, from.url, to.url), /The table orders rejects .* offset \d+ of .*column 'state'/);
+    await to.query(migration);
+    await api.call("POST", "/connectors/gauges-to-dials-sink/tasks/0/restart");
+    await api.untilRunning("gauges-to-dials-sink");
+    await copy(0, from.url, to.url);
+
+    await from.query(`ALTER TABLE tags ADD SYSTEM VERSIONING; SET GLOBAL binlog_row_metadata = FULL;
+      INSERT INTO tags VALUES (1); SET GLOBAL binlog_row_metadata = MINIMAL`);
+    await until(
+      "a table with its history is stale",
+      async () => (await statesOf("gauges-to-dials-source")).tags === "STALE",
+      WAIT,
+    );
+    await from.query("INSERT INTO tags VALUES (2)");
+    const failure = () => api.healthyStatus("gauges-to-dials-source").then(() => undefined, String);
+    assert.match(await until("the task fails without the names of columns", failure, WAIT), /tags is system-versioned/);
+    for (const side of ["source", "sink"]) await api.call("DELETE", `/connectors/gauges-to-dials-${side}`);
+  });
+
   test("a cascade compares text as the source does", async () => {
     const from = await database(mariadb, "codes");
     const targets = [await database(postgres, "exact_codes"), await database(mariadb, "loose_codes")];

@@ -36,3 +36,18 @@ it.each([40, 1 << 20])("names the rows that differ, with %d characters of memory
     ],
   });
 });
+
+it.each([
+  [true, { changing: 1, missing: 2 }, [{ kind: "missing", key: "shared", columns: [] }]],
+  [false, { changing: 0, missing: 0 }, []],
+])("counts the rows that share a key (one row for each key: %s)", async (hasOneRowPerKey, rows, differences) => {
+  const directory = mkdtempSync(join(tmpdir(), "row-files-"));
+  const files = new RowFiles(directory);
+  await files.add([table("shared", "a"), table("shared", "b"), table("shared", "c"), copy("shared", "c")]);
+  await files.add([table("moved", "a"), table("moved", "b"), copy("moved", "b"), { side: "event", key: "moved" }]);
+  expect(
+    await files
+      .compare(["a", "b"], () => undefined, { hasOneRowPerKey })
+      .finally(() => rmSync(directory, { recursive: true })),
+  ).toEqual({ rows: { equal: 2, different: 0, extra: 0, ...rows }, differences });
+});

@@ -23,6 +23,14 @@ export interface Entry {
 /** Replaces a short cell of the copy that stood for a value that was not known yet. */
 export type Settle = (cell: string | null, index: number) => string | null;
 
+export interface CompareOptions {
+  readonly settle?: Settle | undefined;
+  /** Of the table's rows that share a key, the copy can hold only one. A topic holds them all. */
+  readonly hasOneRowPerKey?: boolean;
+}
+
+type Sides = Partial<Record<Entry["side"], Entry>> & { readonly tableRows?: number };
+
 const FILES = 256;
 const DIFFERENCES_MAX = 100;
 /** A longer value is replaced with its digest, which is one character longer than this. */
@@ -70,7 +78,7 @@ export class RowFiles {
   async compare(
     columns: readonly string[],
     onProgress: (keys: number) => void,
-    settle: Settle = (cell) => cell,
+    { settle = (cell) => cell, hasOneRowPerKey = false }: CompareOptions = {},
   ): Promise<Pick<Verification, "rows" | "differences">> {
     await this.flush();
     const rows = { equal: 0, changing: 0, missing: 0, extra: 0, different: 0 };
@@ -78,7 +86,7 @@ export class RowFiles {
       wanted === found || wanted === shorten(settle(found, index));
     const differences: RowDifference[] = [];
     for await (const part of this.parts()) {
-      for (const [key, { table, copy, event }] of part) {
+      for (const [key, { table, copy, event, tableRows = 0 }] of part) {
         const [wanted, found] = [table?.cells, isBefore(copy?.place, this.truncation) ? undefined : copy?.cells];
         if (!wanted && !found) continue;
         const differing =
@@ -87,6 +95,10 @@ export class RowFiles {
         rows[event && kind !== "equal" ? "changing" : kind]++;
         if (!event && kind !== "equal" && differences.length < DIFFERENCES_MAX)
           differences.push({ kind, key, columns: differing });
+        if (!hasOneRowPerKey || tableRows < 2) continue;
+        rows[event ? "changing" : "missing"] += tableRows - 1;
+        if (!event && kind !== "missing" && differences.length < DIFFERENCES_MAX)
+          differences.push({ kind: "missing", key, columns: [] });
       }
       onProgress(part.size);
     }
@@ -98,14 +110,15 @@ export class RowFiles {
     for (const [index, { length }] of this.files.entries()) {
       const passes = Math.ceil(length / this.lengthMax);
       for (let pass = 0; pass < passes; pass++) {
-        const part = new Map<string, Partial<Record<Entry["side"], Entry>>>();
+        const part = new Map<string, Sides>();
         // In UTF-8, newer versions of Node.js would also end a line at U+2028.
         for await (const line of createInterface(createReadStream(this.pathOf(index), "latin1"))) {
           const entry = JSON.parse(Buffer.from(line, "latin1").toString()) as Entry;
           if (passes > 1 && digestOf(entry.key).readUInt32BE(1) % passes !== pass) continue;
           const sides = part.get(entry.key);
+          const tableRows = (sides?.tableRows ?? 0) + (entry.side === "table" ? 1 : 0);
           if (!isBefore(entry.place, sides?.[entry.side]?.place))
-            part.set(entry.key, { ...sides, [entry.side]: entry });
+            part.set(entry.key, { ...sides, [entry.side]: entry, tableRows });
         }
         yield part;
       }

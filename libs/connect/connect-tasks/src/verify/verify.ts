@@ -105,7 +105,10 @@ export async function compare(source: Connector, options: CompareOptions): Promi
   return {
     copy: copy.name,
     columns: copy.columns,
-    ...(await files.compare(copy.columns, counter("Comparing"), copy.settle)),
+    ...(await files.compare(copy.columns, counter("Comparing"), {
+      settle: copy.settle,
+      hasOneRowPerKey: sink !== undefined,
+    })),
   };
 }
 

@@ -40,7 +40,7 @@ export interface ColumnType {
   readonly range?: readonly [bigint, bigint] | undefined;
   /** The most characters of text. */
   readonly length?: number | undefined;
-  /** The digits after the second. */
+  /** The digits after the second, or after the point in MySQL's `FLOAT(M,D)` and `DOUBLE(M,D)`. */
   readonly digits?: number | undefined;
   readonly items?: ColumnType;
   /** The database's name for the type of an existing column, such as `hstore`. */

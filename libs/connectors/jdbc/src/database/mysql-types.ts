@@ -52,13 +52,13 @@ const INTEGER_BITS: Readonly<Record<string, number>> = { tinyint: 8, smallint: 1
 
 /** For `column_type` of `information_schema.columns`. It distinguishes only what the sink writes differently. */
 export function typeOfName(definition: string): ColumnType {
-  const [, name = "", size = 0, scale = 0] = /^(\w+)(?:\((\d+)(?:,(\d+))?\))?/.exec(definition)!;
+  const [, name = "", size = 0, scale] = /^(\w+)(?:\((\d+)(?:,(\d+))?\))?/.exec(definition)!;
   const bits = INTEGER_BITS[name];
   if (bits)
     return { kind: "int64", scale: 0, range: integerRange(bits, { isUnsigned: definition.includes("unsigned") }) };
   // As a string, the year 0 would mean 2000.
   if (name === "year") return { kind: "int64", scale: 0 };
-  if (name === "decimal") return { kind: "decimal", precision: Number(size), scale: Number(scale) };
+  if (name === "decimal") return { kind: "decimal", precision: Number(size), scale: Number(scale ?? 0) };
   if (name.endsWith("char")) return { kind: "string", length: Number(size) };
   if (/(blob|binary)$/.test(name)) return { kind: "bytes" };
   const kinds: Record<string, ColumnKind> = {
@@ -71,7 +71,8 @@ export function typeOfName(definition: string): ColumnType {
     datetime: "timestamp",
     json: "json",
   };
-  return { kind: kinds[name] ?? "string", digits: name.includes("time") ? Number(size) : undefined };
+  const digits = name.includes("time") ? size : scale;
+  return { kind: kinds[name] ?? "string", digits: digits === undefined ? undefined : Number(digits) };
 }
 
 /** By `enum_field_types`. An unsigned integer needs the second kind. */

@@ -80,14 +80,32 @@ function isWithin(value: bigint, [min, max]: readonly [bigint, bigint]): boolean
   return value >= min && value <= max;
 }
 
-function floatMisfit(cell: string, { type }: Origin, { kind }: ColumnType): Misfit | undefined {
-  if (type?.kind === "float32" || type?.kind === kind) return undefined;
+function floatMisfit(cell: string, { type }: Origin, { kind, digits }: ColumnType): Misfit | undefined {
   const double = Number(cell);
+  if (digits !== undefined) {
+    const rounded = roundings(double, digits);
+    // Capture reads FLOAT(M,D) as the double that equals the float, which has many more digits.
+    if (kind === "float32" && rounded.map(Math.fround).includes(double)) return undefined;
+    const round = type?.kind === "float32" ? Math.fround : Number;
+    if (!rounded.some((each) => round(each) === round(double)))
+      return new Misfit(
+        `The number has more than the column's ${digits} digits after the point.`,
+        { kind: "float64" },
+        true,
+      );
+  }
+  if (type?.kind === "float32" || type?.kind === kind) return undefined;
   const problem = "The number has more digits than the column's floating-point type.";
   if (!Number.isFinite(double) || Decimal.parse(String(double)).compare(Decimal.parse(cell)) !== 0)
     return new Misfit(problem, { kind: "decimal" }, true);
   const fits = kind === "float64" || shortestFloat(Math.fround(double)) === double;
   return fits ? undefined : new Misfit(problem, { kind: "float64" }, true);
+}
+
+/** The nearest double, and the one that MySQL stores. It adds the rounded fraction, so 1.14 becomes 1.1400000000000001. */
+function roundings(double: number, digits: number): number[] {
+  const whole = Math.floor(double);
+  return [Number(double.toFixed(digits)), whole + Math.round((double - whole) * 10 ** digits) / 10 ** digits];
 }
 
 function timeMisfit(cell: string, { type }: Origin, { kind, digits = 6 }: ColumnType): Misfit | undefined {

@@ -42,6 +42,8 @@ export class JdbcSinkTask implements SinkTask {
   private progress: ProgressTable | undefined;
   /** The rows come from a database that has checked their constraints. */
   private isCopy: boolean;
+  /** The changes of one table at which the last attempt has failed. */
+  private failed: readonly Change[] = [];
 
   constructor(
     private readonly context: SinkContext<ConnectionContext["config"]>,
@@ -131,8 +133,10 @@ export class JdbcSinkTask implements SinkTask {
   private async writeKept(options: { retriesWaiting: boolean }): Promise<void> {
     const due = this.order.due();
     await this.write(due.changes, { ...options, later: due.later }).catch((cause: Error) => {
+      if (errorKindOf(cause) !== "data") throw cause;
       // The worker would blame a record of the current batch.
-      throw errorKindOf(cause) === "data" ? new ConfigError(cause.message, { cause }) : cause;
+      const remedy = "When the cause is fixed, the task continues without skipping a record.";
+      throw new ConfigError(`${originOf(this.failed)}${cause.message} ${remedy}`, { cause });
     });
     due.release();
   }
@@ -184,6 +188,7 @@ export class JdbcSinkTask implements SinkTask {
     const mode = this.settings["insert.mode"];
     const waiting = this.waiting.copy();
     const unchecked = new Set<string>();
+    this.failed = [];
     for (const ofTable of byTable([...waiting.changes, ...changes])) {
       const name = ofTable[0]!.table;
       const table = target.table(name);
@@ -202,6 +207,7 @@ export class JdbcSinkTask implements SinkTask {
       cascades,
       waiting,
       onUnmatched: reports.unmatched,
+      onFailure: (changes) => (this.failed = changes),
     }).run(changes, sqlOf?.(cascades));
     onCommitted?.();
     this.waiting = waiting;
@@ -273,4 +279,13 @@ export class JdbcSinkTask implements SinkTask {
       throw error;
     }
   }
+}
+
+/** The start of an error's message. The database's own message often lacks the table. */
+function originOf(changes: readonly Change[]): string {
+  const [first] = changes;
+  if (first === undefined) return "";
+  const { topic, partition, offset } = first.position;
+  const record = changes.length === 1 ? "the record at" : `one of ${changes.length} records, which begin at`;
+  return `The table ${first.table} rejects ${record} offset ${offset} of ${topic}-${partition}. `;
 }

@@ -24,6 +24,8 @@ export interface TransactionOptions {
   /** Changes that are known to follow. */
   readonly later: readonly Change[];
   onUnmatched(this: void, problem: NonNullable<Statement["unmatched"]>["problem"], table: string): void;
+  /** These changes of one table include the cause of the error that ends the transaction. */
+  onFailure(this: void, changes: readonly Change[]): void;
 }
 
 export class Transaction {
@@ -63,7 +65,10 @@ export class Transaction {
     const tables = byTable(changes);
     for (const run of tables.some(([first]) => this.isBound(first!.table)) ? runsOf(changes) : tables) {
       await this.useChecksOf(run[0]!.table);
-      await (this.options.isolatesConflicts ? this.writeIsolating(run) : this.write(run));
+      await (this.options.isolatesConflicts ? this.writeIsolating(run) : this.write(run)).catch((error: unknown) => {
+        this.options.onFailure(run);
+        throw error;
+      });
     }
   }
 

@@ -53,8 +53,10 @@ export function comparerOf(
       const round = schema.type === "float32" ? Math.fround : Number;
       // MySQL returns a float with the digits of a double.
       const read = (number: number): number => (kind === "float32" ? shortestFloat(Math.fround(number)) : number);
+      // In a source, FLOAT(M,D) becomes the double that equals the float. A copy of that type holds exactly that float.
+      const isFloat = (number: number): boolean => column.digits !== undefined && Math.fround(number) === number;
       return {
-        ofValue: (value) => String(round(Number(value))),
+        ofValue: (value) => String(round(isFloat(Number(value)) ? read(Number(value)) : Number(value))),
         ofCell: (cell) => String(round(read(Number(textOf(cell))))),
       };
     }
