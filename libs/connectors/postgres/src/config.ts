@@ -118,6 +118,13 @@ export const postgresConfig = {
     importance: "low",
     documentation: "How `bit varying` columns are represented. Debezium's `bytes` lose the length of each value.",
   },
+  "timetz.handling.mode": {
+    type: "string",
+    values: ["utc", "offset"],
+    default: "utc",
+    importance: "low",
+    documentation: "Whether `timetz` values are converted to UTC, as in Debezium, or keep their offsets.",
+  },
   "money.fraction.digits": {
     type: "int",
     default: 2,

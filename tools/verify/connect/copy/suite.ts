@@ -114,13 +114,19 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     ]);
   });
 
-  test("rows that share a key in the copy, and tables without events, are not called equal", async () => {
+  test("a time keeps its offset, and a table without events is not called equal", async () => {
     const [from, to] = [await database(postgres, "clocks"), await database(postgres, "zoneless")];
     await from.query(`CREATE TABLE alarms (at timetz PRIMARY KEY); INSERT INTO alarms VALUES ('12:00+01'), ('11:00+00');
       CREATE UNLOGGED TABLE cache (id int PRIMARY KEY); INSERT INTO cache VALUES (1)`);
     const output = await copy(1, from.url, to.url);
-    assert.match(output, /public\.alarms +1 +0 different, 1 missing/);
-    assert.match(output, /public\.cache .*not copied: It is unlogged/);
+    assert.match(output, /public\.cache .*not copied: It is unlogged.*Equal: 1 of 2 tables/s);
+    assert.deepEqual(await to.query("SELECT at::text FROM alarms ORDER BY 1"), [
+      { at: "11:00:00+00" },
+      { at: "12:00:00+01" },
+    ]);
+    await from.query("DROP TABLE cache");
+    await to.query("UPDATE alarms SET at = '13:00+02' WHERE at = '12:00+01'");
+    assert.match(await copy(1, from.url, to.url), /public\.alarms .*1 missing, 1 extra/);
   });
 
   test("a copy keeps FLOAT(M,D) unless it would round, and names the table that rejects a kept record", async () => {

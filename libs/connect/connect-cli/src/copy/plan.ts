@@ -91,6 +91,7 @@ function postgresKeys({ database }: DatabaseUrl, name: string): Keys {
     "publish.via.partition.root": "true",
     "interval.handling.mode": "string",
     "varbit.handling.mode": "string",
+    "timetz.handling.mode": "offset",
     "include.unknown.datatypes": "true",
     "status.update.interval.ms": "2000",
   };

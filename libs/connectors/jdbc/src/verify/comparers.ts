@@ -4,6 +4,7 @@ import { comparableJson, comparableNumber, comparableText } from "@moldau/connec
 import {
   formatExactTime,
   formatExactTimestamp,
+  KEEPS_OFFSET,
   logicalText,
   type LogicalType,
   logicalTypeOf,
@@ -115,7 +116,7 @@ function logicalComparer(
       return { ...by(timestampOf), ofValue };
     }
     case "zonedTime":
-      return by(timeOf, schema);
+      return by(schema.parameters?.[KEEPS_OFFSET] ? offsetTimeOf : timeOf, schema);
     case "interval":
       return by((text) => text.replace(/(?<=[A-Z])0[A-Z]/g, "").replace(/T$/, ""));
     case "json":
@@ -144,6 +145,11 @@ function bitsOf(cell: Stored): string {
 
 function timeOf(text: string): string {
   return orAsItIs(text, () => formatExactTime(parseExactTime(text)));
+}
+
+function offsetTimeOf(text: string): string {
+  const [, clock = text, offset = ""] = /^([^Z+-]+)(.*)$/.exec(text) ?? [];
+  return timeOf(clock) + offset.replace(/(:00)+$/, "").replace(/^(Z|\+00)$/, "");
 }
 
 /** ISO 8601 has a year 0, and a sign before a year of five digits. */

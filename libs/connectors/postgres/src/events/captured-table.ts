@@ -175,6 +175,7 @@ export class CapturedTable {
       if (capture.capturesColumn(this.table, name)) this.reportUnmapped({ name, typeName });
       return undefined;
     }
+    if (type.kind === "timetz" && config["timetz.handling.mode"] === "utc") type = this.warningOfOffsets(name, type);
     if (defaultExpression?.startsWith("nextval(")) typeName = SERIAL_NAMES.get(typeName) ?? typeName;
     const fallback = defaultValue(type, defaultExpression);
     const schema = {
@@ -184,6 +185,15 @@ export class CapturedTable {
     };
     const placeholder = new Placeholder(config["unavailable.value.placeholder"]).in(schema);
     return { name, typeName, type, index, schema, placeholder };
+  }
+
+  private warningOfOffsets(column: string, type: ColumnType): ColumnType {
+    const warning = `The values of the column ${column} of ${qualifiedName(this.table)} are converted to UTC, and lose their offsets. To keep them, set timetz.handling.mode to offset.`;
+    const convert = (text: string) => {
+      if (!text.endsWith("+00")) this.scope.warnOnce(warning);
+      return type.convert(text);
+    };
+    return { ...type, convert };
   }
 
   private createEvents(): TableEvents {

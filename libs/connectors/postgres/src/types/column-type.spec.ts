@@ -53,6 +53,15 @@ describe("columnType", () => {
     expect(() => typeOf(name).convert(text)).toThrow(remedy);
   });
 
+  it("keeps the offsets of timetz if that is configured", () => {
+    const { convert } = typeOf("timetz", { "timetz.handling.mode": "offset" });
+    expect(["01:02:03.5+05:30", "23:00:00-02", "24:00:00+00"].map(convert)).toEqual([
+      "01:02:03.5+05:30",
+      "23:00:00-02:00",
+      "24:00:00Z",
+    ]);
+  });
+
   it("does not round money", () => {
     expect(() => typeOf("money", { "money.fraction.digits": "0" }).convert("$1.50")).toThrow(
       /money.fraction.digits to 2/,

@@ -44,7 +44,6 @@ const fixedTypes = new Map<string, Representation<string>>([
     oid: { schema: Schemas.int64(), convert: Number },
     float4: { schema: Schemas.float32(), convert: Number },
     float8: { schema: Schemas.float64(), convert: Number },
-    timetz: temporal.zonedTime,
     uuid: text(SemanticSchemas.uuid),
     json: text(SemanticSchemas.json),
     jsonb: text(SemanticSchemas.json),
@@ -110,6 +109,8 @@ function baseType(
       return temporal.date(timeMode);
     case "time":
       return temporal.time(timeMode, precision);
+    case "timetz":
+      return config["timetz.handling.mode"] === "utc" ? temporal.zonedTime : temporal.offsetTime;
     case "timestamp":
       return temporal.timestamp(timeMode, precision);
     case "timestamptz":

@@ -11,6 +11,7 @@ import {
   timestampType,
   timeType,
 } from "@moldau/connectors-change-capture";
+import { KEEPS_OFFSET } from "@moldau/rows";
 import { int64 } from "@moldau/rows";
 import type { PostgresConfig } from "../config";
 
@@ -69,6 +70,12 @@ export const zonedTime: Representation<string> = {
     const micros = (secondsAt(text, 0) - zoneSeconds(text)) * 1e6 + fractionAt(text, 8);
     return `${isoTime((micros + MICROS_PER_DAY) % MICROS_PER_DAY)}Z`;
   },
+};
+
+/** Times with different offsets are different values, even at the same instant. */
+export const offsetTime: Representation<string> = {
+  schema: { ...SemanticSchemas.zonedTime, parameters: { [KEEPS_OFFSET]: "true" } },
+  convert: (text) => text.replace(/\+00$/, "Z").replace(/[+-]\d\d$/, "$&:00"),
 };
 
 export function interval(mode: PostgresConfig["interval.handling.mode"]): Representation<string> {

@@ -42,6 +42,8 @@ export type LogicalType =
 
 /** The schema parameter that holds an Avro logical type for which Connect has no name. */
 export const AVRO_LOGICAL_TYPE = "avro.logical.type";
+/** The parameter of a ZonedTime whose offset is a part of its value. */
+export const KEEPS_OFFSET = "moldau.keeps.offset";
 
 /** PostgreSQL's limit for the digits on either side of the point. */
 const SCALE_MAX = 131_072;
