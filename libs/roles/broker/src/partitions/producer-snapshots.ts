@@ -18,10 +18,18 @@ export interface ProducerStateOwner {
 export async function loadProducers(hosted: ProducerStateOwner, nowMs: number): Promise<void> {
   const { log, replica } = hosted;
   const end = log.logEndOffset;
-  const snapshot = await log.latestProducerSnapshot(end);
+  const latest = await log.latestProducerSnapshot(end);
+  // Without every batch after it, a snapshot has outdated sequences, and transactions that would never end. The replay therefore
+  // includes batches below the log start offset. Source for a snapshot whose batches are gone: ProducerStateManager.truncateAndReload.
+  const isOutdated =
+    latest && !log.config.tiered && latest.offset < Math.min(log.firstSegmentOffset, log.logStartOffset);
+  const snapshot = isOutdated ? undefined : latest;
   replica.importProducers(snapshot?.entries ?? [], nowMs);
   // Records below the local start of a tiered log still exist, so their producers and transactions count.
-  const from = Math.max(snapshot?.offset ?? 0, log.config.tiered ? log.firstSegmentOffset : log.logStartOffset);
+  const from = Math.max(
+    snapshot?.offset ?? 0,
+    snapshot || log.config.tiered ? log.firstSegmentOffset : log.logStartOffset,
+  );
   // A log that never had a batch needs no snapshot, as in Kafka: thousands of idle partitions would each write an empty one.
   hosted.snapshots.noteLoaded(snapshot?.offset ?? (end === 0 ? 0 : -1));
   if (from >= end) return;

@@ -1,4 +1,4 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import { eventually, quietPeriod } from "@moldau/e2e-support";
@@ -109,6 +109,42 @@ describe("one broker", () => {
     committed.sort();
     await check();
   });
+
+  it.each(["kept", "deleted"])(
+    "has no hanging transaction after a kill if its purged marker is in a %s segment",
+    async (kind) => {
+      await cluster.stop();
+      cluster = new TestCluster({ ...unverified, "log.retention.check.interval.ms": "50" });
+      await cluster.startBroker(1);
+      const topic = cluster.createTopic("repartition", 1, [1], kind === "deleted" ? { "segment.bytes": "100" } : {});
+      const folderIn = (directories: readonly string[]) => join(directories[0]!, "repartition-0");
+      const folder = folderIn(cluster.nodes.get(1)!.directories);
+      const producer = new Producer(7, topic);
+      await producer.write("open in the snapshot");
+      await cluster.stopBroker(1);
+      const snapshotName = "00000000000000000001.snapshot";
+      const snapshot = readFileSync(join(folder, snapshotName));
+      await cluster.startBroker(1);
+      await producer.write("after the snapshot");
+      expect(await producer.end(true)).toBe("NONE");
+      await new Producer(8, topic).end(true);
+      const partitions = [{ topicId: topic, partition: 0, offset: 4 }];
+      await cluster.broker(1).deleteRecords({ timeoutMs: 10_000, partitions }, noContext);
+      if (kind === "deleted")
+        await eventually(() => expect(readdirSync(folder).filter((name) => /0[012]\.log$/.test(name))).toEqual([]));
+
+      const killed = cluster.crashImage(1);
+      for (const name of readdirSync(folderIn(killed)).filter((each) => each.endsWith(".snapshot")))
+        rmSync(join(folderIn(killed), name));
+      writeFileSync(join(folderIn(killed), snapshotName), snapshot);
+      await cluster.stopBroker(1);
+      await cluster.startBroker(1, killed);
+      expect(await latest(1, topic, 1)).toBe(4);
+      expect(await producer.write("next")).toBe(4);
+      expect(await producer.end(true)).toBe("NONE");
+      expect((await consumeCommitted(cluster, 1, topic, { from: 4 })).values).toEqual(["next"]);
+    },
+  );
 
   it("makes a read_committed consumer wait for the end of a transaction, not for its records", async () => {
     await cluster.startBroker(1);
