@@ -37,6 +37,7 @@ async function reopened(): Promise<PartitionReplica> {
   const log = {
     config: {},
     firstSegmentOffset: 0,
+    retainedOffset: 0,
     logStartOffset: 0,
     logEndOffset: 2,
     latestProducerSnapshot: () => Promise.resolve({ offset: 1, entries: [snapshotEntry] }),

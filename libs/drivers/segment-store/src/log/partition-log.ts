@@ -120,6 +120,13 @@ export class PartitionLog {
     return this.#log.segments.first.baseOffset;
   }
 
+  /** From here up to the log start offset, the files still have every batch, as far as is known. No repair restores earlier ones. */
+  get retainedOffset(): number {
+    const { logStartOffset } = this;
+    const damage = damageOf(this.#log.segments.all).findLast(({ from }) => from < logStartOffset);
+    return Math.min(damage?.to ?? this.firstSegmentOffset, logStartOffset);
+  }
+
   /** Base offset of the segment that `offset` belongs to. */
   segmentOffsetOf(offset: number): number {
     const { all } = this.#log.segments;

@@ -21,8 +21,7 @@ export async function loadProducers(hosted: ProducerStateOwner, nowMs: number): 
   const latest = await log.latestProducerSnapshot(end);
   // Without every batch after it, a snapshot has outdated sequences, and transactions that would never end. The replay therefore
   // includes batches below the log start offset. Source for a snapshot whose batches are gone: ProducerStateManager.truncateAndReload.
-  const isOutdated =
-    latest && !log.config.tiered && latest.offset < Math.min(log.firstSegmentOffset, log.logStartOffset);
+  const isOutdated = latest && !log.config.tiered && latest.offset < log.retainedOffset;
   const snapshot = isOutdated ? undefined : latest;
   replica.importProducers(snapshot?.entries ?? [], nowMs);
   // Records below the local start of a tiered log still exist, so their producers and transactions count.

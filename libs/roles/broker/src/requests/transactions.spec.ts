@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import { eventually, quietPeriod } from "@moldau/e2e-support";
+import { batchesOf } from "@moldau/record-batch";
 import { noContext, readOf, TestCluster } from "../testing/test-cluster";
 import { appendTo, consumeCommitted, endTransaction, transactionalBatch } from "../testing/transactional";
 
@@ -110,7 +111,7 @@ describe("one broker", () => {
     await check();
   });
 
-  it.each(["kept", "deleted"])(
+  it.each(["kept", "deleted", "corrupt"])(
     "has no hanging transaction after a kill if its purged marker is in a %s segment",
     async (kind) => {
       await cluster.stop();
@@ -137,6 +138,13 @@ describe("one broker", () => {
       for (const name of readdirSync(folderIn(killed)).filter((each) => each.endsWith(".snapshot")))
         rmSync(join(folderIn(killed), name));
       writeFileSync(join(folderIn(killed), snapshotName), snapshot);
+      if (kind === "corrupt") {
+        const file = join(folderIn(killed), "00000000000000000000.log");
+        const bytes = readFileSync(file);
+        const [, , marker] = batchesOf(bytes);
+        bytes[marker!.position + marker!.header.sizeBytes - 1]! ^= 1;
+        writeFileSync(file, bytes);
+      }
       await cluster.stopBroker(1);
       await cluster.startBroker(1, killed);
       expect(await latest(1, topic, 1)).toBe(4);
