@@ -180,6 +180,17 @@ describe("a changed file", () => {
     expect(problems).toEqual([]);
   });
 
+  it("does not bring back the settings that an update is replacing", async () => {
+    const location = join(folder, "during-update.pem");
+    writeFileSync(location, textOf(await issue("server")));
+    const values = { "ssl.keystore.location": location, "ssl.truststore.certificates": authority.certificate };
+    const credentials = await load(values);
+    const stricter: Record<string, string> = { ...values, "ssl.client.auth": "required" };
+    // The watcher of the files calls `update` without settings.
+    await Promise.all([credentials.update(tlsSettingsOf((key) => stricter[key])), credentials.update()]);
+    expect(credentials.clientAuth).toBe("required");
+  });
+
   it("must have the names of the old one if the broker's keys say so", async () => {
     const location = join(folder, "names.pem");
     const values = {

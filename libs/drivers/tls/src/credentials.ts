@@ -96,8 +96,10 @@ export class Credentials {
    * Uses other settings from now on, or the same ones with what their files contain now. Rejects with a TlsError, and changes nothing, if
    * they cannot be used.
    */
-  update(settings: TlsSettings = this.loaded.settings): Promise<void> {
+  update(newSettings?: TlsSettings): Promise<void> {
     const done = this.work.then(async () => {
+      // An earlier update in the queue may have replaced the settings.
+      const settings = newSettings ?? this.loaded.settings;
       const digest = await digestOf(settings);
       if (digest === this.loaded.digest) return;
       const next = await this.successor(settings, digest);
