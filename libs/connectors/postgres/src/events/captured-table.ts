@@ -168,14 +168,15 @@ export class CapturedTable {
     const { config, capture, moneyScale } = this.scope;
     const { name, typeOid, defaultExpression } = column;
     let typeName = types.get(typeOid)?.name ?? "unknown";
-    let type = columnType({ config, types, moneyScale }, typeOid, column.typeModifier);
+    const lostOffsets = `The values of the column ${name} of ${qualifiedName(this.table)} are converted to UTC, and lose their offsets. To keep them, set timetz.handling.mode to offset.`;
+    const onOffsetLost = () => this.scope.warnOnce(lostOffsets);
+    let type = columnType({ config, types, moneyScale, onOffsetLost }, typeOid, column.typeModifier);
     // Without one of its columns, a key would not be unique.
     if (config["include.unknown.datatypes"] || this.table.key.includes(name)) type ??= unknownType(config);
     if (type === undefined) {
       if (capture.capturesColumn(this.table, name)) this.reportUnmapped({ name, typeName });
       return undefined;
     }
-    if (type.kind === "timetz" && config["timetz.handling.mode"] === "utc") type = this.warningOfOffsets(name, type);
     if (defaultExpression?.startsWith("nextval(")) typeName = SERIAL_NAMES.get(typeName) ?? typeName;
     const fallback = defaultValue(type, defaultExpression);
     const schema = {
@@ -185,15 +186,6 @@ export class CapturedTable {
     };
     const placeholder = new Placeholder(config["unavailable.value.placeholder"]).in(schema);
     return { name, typeName, type, index, schema, placeholder };
-  }
-
-  private warningOfOffsets(column: string, type: ColumnType): ColumnType {
-    const warning = `The values of the column ${column} of ${qualifiedName(this.table)} are converted to UTC, and lose their offsets. To keep them, set timetz.handling.mode to offset.`;
-    const convert = (text: string) => {
-      if (!text.endsWith("+00")) this.scope.warnOnce(warning);
-      return type.convert(text);
-    };
-    return { ...type, convert };
   }
 
   private createEvents(): TableEvents {

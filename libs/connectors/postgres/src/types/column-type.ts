@@ -21,6 +21,8 @@ export interface TypeContext {
   readonly config: PostgresConfig;
   readonly types: CatalogTypes;
   readonly moneyScale: number;
+  /** Called for each `timetz` that loses its offset, also within an array. */
+  readonly onOffsetLost?: () => void;
 }
 
 const text = (schema: Schema): Representation<string> => ({ schema, convert: (value) => value });
@@ -84,7 +86,7 @@ export function unknownType(config: PostgresConfig): ColumnType {
 }
 
 function baseType(
-  { config, moneyScale }: TypeContext,
+  { config, moneyScale, onOffsetLost }: TypeContext,
   name: string,
   modifier: number,
 ): Representation<string> | undefined {
@@ -110,7 +112,7 @@ function baseType(
     case "time":
       return temporal.time(timeMode, precision);
     case "timetz":
-      return config["timetz.handling.mode"] === "utc" ? temporal.zonedTime : temporal.offsetTime;
+      return config["timetz.handling.mode"] === "utc" ? temporal.zonedTime(onOffsetLost) : temporal.offsetTime;
     case "timestamp":
       return temporal.timestamp(timeMode, precision);
     case "timestamptz":

@@ -64,13 +64,17 @@ export function zonedTimestamp(precision: number): Representation<string> {
 }
 
 /** In UTC. */
-export const zonedTime: Representation<string> = {
-  schema: SemanticSchemas.zonedTime,
-  convert(text) {
-    const micros = (secondsAt(text, 0) - zoneSeconds(text)) * 1e6 + fractionAt(text, 8);
-    return `${isoTime((micros + MICROS_PER_DAY) % MICROS_PER_DAY)}Z`;
-  },
-};
+export function zonedTime(onOffsetLost?: () => void): Representation<string> {
+  return {
+    schema: SemanticSchemas.zonedTime,
+    convert(text) {
+      const offsetSeconds = zoneSeconds(text);
+      if (offsetSeconds !== 0) onOffsetLost?.();
+      const micros = (secondsAt(text, 0) - offsetSeconds) * 1e6 + fractionAt(text, 8);
+      return `${isoTime((micros + MICROS_PER_DAY) % MICROS_PER_DAY)}Z`;
+    },
+  };
+}
 
 /** Times with different offsets are different values, even at the same instant. */
 export const offsetTime: Representation<string> = {
