@@ -1,4 +1,5 @@
 // npm run bench -- against: this checkout beside a release or another checkout. Prints figures, asserts nothing.
+import { rmSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { releases } from "../../verify/releases/releases";
 import { dir, type Part, placesFrom, runParts, say } from "./parts";
@@ -6,9 +7,15 @@ import { amountsOf } from "./plan";
 import { kinds, systemName } from "./systems/catalog";
 import { Moldau, moldauProgram } from "./systems/moldau";
 import { programOf } from "./systems/other-checkout";
-import { compared, type Run, Trials } from "./trials";
+import { compared, type Run, type Series, Trials } from "./trials";
 import { consume, FilledTopic } from "./workloads/consume";
 import { base, produce } from "./workloads/produce";
+
+interface Side {
+  readonly name: string;
+  readonly program: string;
+  readonly series: Series;
+}
 
 const usage = `Usage: npm run bench -- against [COMMIT | DIRECTORY] [options]
 
@@ -20,7 +27,8 @@ Compares this checkout with a commit, or with another checkout that is built. Th
                        consume     one process
                        gateway     produce through a standalone gateway
                        replicated  produce to three brokers with three replicas
-  --rounds N         default 5
+  --starts N         how often both are started; each time, the other one goes first (default 2)
+  --rounds N         for each start (default 5)
   --warm-up-seconds N
                      the most for each system (default 30)
   --smoke            every part briefly, to test the benchmark itself
@@ -30,6 +38,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     parts: { type: "string", default: "produce,records" },
+    starts: { type: "string", default: "2" },
     rounds: { type: "string", default: "5" },
     "warm-up-seconds": { type: "string", default: "30" },
     smoke: { type: "boolean", default: false },
@@ -41,31 +50,39 @@ const { values, positionals } = parseArgs({
 const reference = positionals[0] ?? releases.at(-1)!;
 const amounts = values.smoke ? amountsOf.smoke : amountsOf.table;
 const trials = new Trials({ amounts, rounds: values.smoke ? 1 : Number(values.rounds), say });
+const starts = values.smoke ? 1 : Number(values.starts);
 const warmUpMs = values.smoke ? 0 : 1_000 * Number(values["warm-up-seconds"]);
 const placeOf = placesFrom(values.port);
-const systems = new Map<string, Moldau>();
+let launched = 0;
 
 function part(title: string, kind: "one" | "ports" | "self", run: Run, cpu = "cpuUsPerRecord"): Part {
   const brokers = kind === "self" ? 3 : 1;
-  const warm = async (side: string, program: string) => {
-    const name = `${side}-${systemName(kind, brokers)}`;
-    if (!systems.has(name)) {
-      systems.set(
-        name,
-        new Moldau(name, name, brokers, kinds[kind].args, placeOf(name, systems.size), undefined, program),
-      );
-    }
-    const bench = await trials.warm(systems.get(name)!, warmUpMs);
+  const warm = async ({ name: side, program }: Side, slot: number) => {
+    const name = `${side}-${systemName(kind, brokers)}-${++launched}`;
+    const system = new Moldau(name, name, brokers, kinds[kind].args, placeOf(name, slot), undefined, program);
+    const bench = await trials.warm(system, warmUpMs);
     await run(bench);
     return bench;
   };
+  /** The rounds of one start share what its compilers decided, and the order of the systems affects their speed. */
+  const measureStart = async (first: Side, second: Side) => {
+    const benches = [await warm(first, 0), await warm(second, 1)] as const;
+    const [ofFirst, ofSecond] = await trials.inTurn(benches, run);
+    first.series.push(...ofFirst);
+    second.series.push(...ofSecond);
+    for (const { system } of benches) {
+      await system.stop();
+      rmSync(system.dir, { recursive: true });
+    }
+  };
   return {
     async measure() {
-      const referenceProgram = programOf(reference, dir, say);
-      const [ours, theirs] = await trials.inTurn(
-        [await warm("this", moldauProgram), await warm("reference", referenceProgram)],
-        run,
-      );
+      const [ours, theirs]: [Series, Series] = [[], []];
+      const own = { name: "this", program: moldauProgram, series: ours };
+      const other = { name: "reference", program: programOf(reference, dir, say), series: theirs };
+      for (let start = 0; start < starts; start++) {
+        await (start % 2 === 0 ? measureStart(own, other) : measureStart(other, own));
+      }
       const unit = cpu === "cpuUsPerRecord" ? "CPU µs per record" : "CPU-s/GB";
       return [
         compared(`${title}, MB/s, to ${reference}`, "mbPerSecond", { ours, theirs }, "≥ 1"),
