@@ -78,7 +78,7 @@ export const mysqlConfig = {
     default: "report",
     importance: "low",
     documentation:
-      "A zero date in a `NOT NULL` column becomes the column's default or the epoch. `report` also opens an incident.",
+      "A zero date becomes null, or in a `NOT NULL` column the default or the epoch. `report` also logs a warning or opens an incident.",
   },
   "include.schema.changes": {
     type: "boolean",

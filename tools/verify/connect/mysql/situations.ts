@@ -227,6 +227,21 @@ export async function checkIncidents(server: MysqlServer): Promise<string> {
   return "a replaced zero date and a cascade, unless they were chosen";
 }
 
+export async function checkNullableZeroDates(server: MysqlServer): Promise<string> {
+  const offsets = await startWith(server, ["CREATE TABLE t (id INT PRIMARY KEY, born DATE)"]);
+  await run(server, [
+    "USE cases",
+    "INSERT IGNORE INTO t VALUES (1, '0000-00-00'), (2, '0000-00-00'), (3, '1985-00-00')",
+  ]);
+  const warnings: string[] = [];
+  await readSome(server, 3, { offsets, warnings });
+  assert.match(
+    warnings.join("\n"),
+    /^cases\.t\.born has zero dates.*substitute\.\n.*month or day is zero.*incident\.$/,
+  );
+  return "a zero date is one warning, and a partial date is an incident";
+}
+
 export async function checkRepeatedRows(server: MysqlServer): Promise<string> {
   await createDatabase(server, "cases", [
     "CREATE TABLE keyed (id INT PRIMARY KEY) ENGINE = MyISAM",

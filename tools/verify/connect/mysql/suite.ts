@@ -11,6 +11,7 @@ import { checkRestarts } from "./restarts";
 import { serverOptions } from "./scenario";
 import {
   checkIncidents,
+  checkNullableZeroDates,
   checkRepeatedRows,
   checkVersionedTable,
   checkLostPosition,
@@ -56,6 +57,7 @@ for (const flavor of flavors) {
     check("rollbacks", () => checkRollbacks(server()));
     check("minimal metadata", () => checkMinimalMetadata(server()));
     check("incidents", () => checkIncidents(server()));
+    check("zero dates in nullable columns", () => checkNullableZeroDates(server()));
     check("repeated rows", () => checkRepeatedRows(server()));
     if (flavor === "mariadb") check("versioned table", () => checkVersionedTable(server()));
     check("snapshot options", () => checkSnapshotOptions(server()));

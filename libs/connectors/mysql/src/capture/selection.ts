@@ -1,8 +1,6 @@
-import { reportIncident } from "@moldau/connect";
 import {
   ChangeCapture,
   includedNames,
-  qualifiedName,
   tableTopic,
   type StatesContext,
   type TableId,
@@ -14,6 +12,7 @@ import { isSystemDatabase } from "../server/catalog";
 import { CapturedTable } from "./captured-table";
 import { SchemaChanges } from "./schema-changes";
 import { SourceInfo } from "./source-info";
+import { zeroDateReporter } from "./zero-dates";
 
 /** What the configuration captures, and the records that it becomes. */
 export interface Selection {
@@ -52,17 +51,8 @@ export function createSelection(
     hasAdjusted = true;
   };
   const modesOf = (table: TableId): Modes => {
-    let isKnown = config["zero.date.handling.mode"] !== "report";
-    const onZeroDateReplaced = (column: string): void => {
-      if (isKnown || !log) return;
-      isKnown = true;
-      reportIncident(log, {
-        key: `zero-dates:${qualifiedName(table)}`,
-        message: `${qualifiedName(table)}.${column} has zero dates, which events replace with its default or the epoch, because it is NOT NULL.`,
-        repair: "Update those rows, or set zero.date.handling.mode to substitute. Then acknowledge the incident.",
-        topics: [tableTopic(config, table)],
-      });
-    };
+    const isReported = log && config["zero.date.handling.mode"] === "report";
+    const onZeroDateReplaced = isReported ? zeroDateReporter(log, table, tableTopic(config, table)) : undefined;
     return { ...config, onYearAdjusted, onZeroDateReplaced };
   };
   return {

@@ -17,9 +17,12 @@ function columnOf(
 ) {
   const row = { name: "c", type, nullable, default: constant, charset: null, collation: null, extra: "" };
   const column = parseColumn(row, flavor);
-  const { schema, convert } = representationOf(column, modes, "snapshot");
+  const replacements: string[] = [];
+  const onZeroDateReplaced = (_column: string, replacement: string) => void replacements.push(replacement);
+  const { schema, convert } = representationOf(column, { ...modes, onZeroDateReplaced }, "snapshot");
   return {
     schema,
+    replacements,
     valueOf: (text: string) => convert(textReader(column)(Buffer.from(text), 0, Buffer.byteLength(text))),
   };
 }
@@ -52,6 +55,19 @@ test.each([
 test("a zero date in a column without nulls becomes the default, or the epoch", () => {
   expect(columnOf("date", { nullable: "NO", constant: "1970-01-03" }).valueOf("0000-00-00")).toBe(2);
   expect(columnOf("date", { nullable: "NO" }).valueOf("0000-00-00")).toBe(0);
+});
+
+test.each([
+  ["date", "NO", "0000-00-00", ["default"]],
+  ["date", "YES", "0000-00-00", ["null"]],
+  ["timestamp", "YES", "0000-00-00 00:00:00", ["null"]],
+  ["date", "YES", "1985-00-00", ["partial"]],
+  ["datetime", "YES", "0000-00-00 12:30:00", ["partial"]],
+  ["date", "YES", "1970-01-01", []],
+])("%s, nullable %s: %s is reported as %j", (type, nullable, text, expected) => {
+  const { valueOf, replacements } = columnOf(type, { nullable, constant: "0000-00-00" });
+  valueOf(text);
+  expect(replacements).toEqual(expected);
 });
 
 test("a value that its schema cannot hold is an error", () => {

@@ -30,7 +30,13 @@ export type Modes = Pick<
   | "binary.handling.mode"
   | "bigint.unsigned.handling.mode"
   | "enable.time.adjuster"
-> & { onYearAdjusted?(): void; onZeroDateReplaced?(column: string): void };
+> & {
+  onYearAdjusted?(): void;
+  onZeroDateReplaced?: ((column: string, replacement: ZeroDateReplacement) => void) | undefined;
+};
+
+/** `partial`: null replaces a date of which some parts are known, such as `1985-00-00`. */
+export type ZeroDateReplacement = "default" | "null" | "partial";
 
 /** Debezium writes the fraction of a TIMESTAMP with all its digits, except in snapshots. */
 export type Origin = "snapshot" | "binlog";
@@ -115,14 +121,14 @@ export function representationOf(column: ColumnDefinition, modes: Modes, origin:
     }
   }
 
-  const forZeroDate = column.nullable ? null : (defaultValue ?? epoch);
-  const substitute = (): Value => {
-    modes.onZeroDateReplaced?.(column.name);
-    return forZeroDate;
+  const substitute = (raw: RawValue): Value => {
+    const isPartial = kind !== "timestamp" && hasParts(raw as LocalDateTime);
+    modes.onZeroDateReplaced?.(column.name, !column.nullable ? "default" : isPartial ? "partial" : "null");
+    return column.nullable ? null : (defaultValue ?? epoch);
   };
   return {
     schema: { ...schema, ...(column.nullable && { optional: true }), ...(defaultValue !== null && { defaultValue }) },
-    convert: forZeroDate === null || epoch === null ? convert : (raw) => convert(raw) ?? substitute(),
+    convert: epoch === null ? convert : (raw) => convert(raw) ?? substitute(raw),
   };
 }
 
@@ -146,6 +152,10 @@ function integerType({ type, unsigned }: ColumnDefinition, modes: Modes): Repres
 
 function isZero({ month, day }: LocalDateTime): boolean {
   return month === 0 || day === 0;
+}
+
+function hasParts({ year, month, day, micros }: LocalDateTime): boolean {
+  return year + month + day + micros > 0;
 }
 
 function daysOf({ year, month, day }: LocalDateTime, modes: Modes): number {
