@@ -14,7 +14,7 @@ export interface DocumentOptions {
 /** What the conversion of a document has found out about the mapping. */
 export interface Fit {
   /** Each path is a list of names. */
-  readonly missing: { readonly path: readonly string[]; readonly mapping: Mapping }[];
+  readonly missing: { readonly path: readonly string[]; readonly mapping: Mapping; readonly hasDefault?: boolean }[];
   readonly losses: { readonly field: string; readonly type: string; readonly loss: Loss }[];
 }
 
@@ -77,7 +77,8 @@ export function documentOf(
       const wanted = schema && !ignoresSchema ? mappingOfSchema(schema, logical) : mappingOfNumber(scalar);
       // Where a template maps only some fields, the cluster recognizes timestamps in the other strings.
       const isRecognized = !logical && index?.properties && typeof value === "string" && ISO_TIMESTAMP.test(value);
-      if (wanted && !isRecognized) fit.missing.push({ path, mapping: wanted });
+      const hasDefault = (schema?.defaultValue ?? null) !== null;
+      if (wanted && !isRecognized) fit.missing.push({ path, mapping: wanted, ...(hasDefault && { hasDefault }) });
     }
     if (value === null || path.length === 0) return value;
     // With schema.ignore, a logical type counts only for a field that is mapped as a date.

@@ -6,7 +6,7 @@ import { DAY_MS, logicalText, type LogicalType, NANOS_PER_UNIT, shortestFloat, s
 export interface Mapping {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, Mapping>>;
-  readonly fields?: Readonly<Record<string, object>>;
+  readonly fields?: Readonly<Record<string, { readonly type?: string; readonly [option: string]: unknown }>>;
   readonly dynamic?: string | boolean;
   readonly dynamic_templates?: readonly Record<string, { readonly match_mapping_type?: unknown }>[];
   readonly enabled?: boolean;
@@ -23,7 +23,7 @@ export interface Scalar {
 /**
  * How queries see a value that does not match its field. The document's source has the value in each case.
  * - meaning: as a bare number, as text or as an object.
- * - digits: as the nearest floating-point number.
+ * - digits: as the nearest floating-point number, or in whole milliseconds.
  * - fraction: as an integer.
  */
 export type Loss = "meaning" | "digits" | "fraction";
@@ -100,7 +100,10 @@ export function valueFor(field: Mapping, scalar: Scalar): { value: Value; loss?:
     case "date":
     case "timestamp":
     case "instant":
-      if (field.type?.startsWith("date")) return { value: dateFor(field, scalar, logical) };
+      if (field.type?.startsWith("date")) {
+        const date = dateFor(field, scalar, logical);
+        return { value: date, loss: lossOfDate(field, scalar, { asMillis: typeof date !== "string" }) };
+      }
       return { value: field.type === "text" ? inferableValueOf(scalar) : encodedValueOf(scalar), loss: "meaning" };
     case "time":
     case "bits":
@@ -126,6 +129,18 @@ function dateFor(
   }
   if (logical.kind === "date") return logicalText(logical, value);
   return takesText && typeof value !== "string" ? logicalText(logical, value) : value;
+}
+
+function lossOfDate(
+  { type, fields = {} }: Mapping,
+  { value, logical }: Scalar,
+  { asMillis }: { asMillis: boolean },
+): Loss | undefined {
+  if ((logical?.kind !== "timestamp" && logical?.kind !== "instant") || logical.digits === 3) return undefined;
+  const hasNanos = type === "date_nanos" || Object.values(fields).some((subfield) => subfield.type === "date_nanos");
+  if (hasNanos && !asMillis) return undefined;
+  if (!/\.\d{3}\d*[1-9]/.test(typeof value === "string" ? value : logicalText(logical, value))) return undefined;
+  return asMillis ? "fraction" : "digits";
 }
 
 function lossOfNumber({ type }: Mapping, value: Value): Loss | undefined {

@@ -83,6 +83,22 @@ export class Indices {
     return true;
   }
 
+  /** A new column gives older rows its default without events. Call it before the first document with that field is written. */
+  async reviewDefaults({ target: { name }, fit, action, hasOwnId }: Operation): Promise<void> {
+    if (hasOwnId || action === "create" || !this.known.get(name)?.mapping?.properties) return;
+    for (const field of fit.missing.flatMap(({ path, hasDefault }) => (hasDefault ? path.join(".") : []))) {
+      if (this.done.has(`${name} ${field} default`)) continue;
+      const body = JSON.stringify({ query: { bool: { must_not: { exists: { field } } } } });
+      const path = `${encodeURIComponent(name)}/_count`;
+      const response = await this.client.send<{ count?: number }>({ method: "POST", path, body });
+      this.done.set(`${name} ${field} default`, true);
+      if (!response.failure && !response.body.count) continue;
+      this.log.warn(
+        `Older documents of the index ${name} ${response.failure ? "may " : ""}lack the new field ${field}, so queries do not see its default in them. For a captured table, run moldau connect snapshot.`,
+      );
+    }
+  }
+
   /** For a document that was written. */
   reportLosses({ target: { name }, fit }: Operation): void {
     for (const { field, type, loss } of fit.losses) {

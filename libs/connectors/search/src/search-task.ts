@@ -175,9 +175,9 @@ export class SearchTask implements SinkTask {
       await this.indices.open(operation.target);
       operation = this.operationOf(record);
     }
-    return operation?.fit.missing.length && (await this.indices.extend(operation))
-      ? this.operationOf(record)
-      : operation;
+    if (!operation?.fit.missing.length) return operation;
+    await this.indices.reviewDefaults(operation);
+    return (await this.indices.extend(operation)) ? this.operationOf(record) : operation;
   }
 
   /** Checks the types that the cluster has chosen for the fields that were left to it. */

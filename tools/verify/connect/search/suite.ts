@@ -114,6 +114,24 @@ async function checkEarlierMapping(): Promise<void> {
   console.log("  an existing index keeps its types, with a warning for each that loses meaning");
 }
 
+async function checkMigrations(): Promise<void> {
+  const at = (unit: string) => Schemas.int64({ name: `io.debezium.time.${unit}Timestamp` });
+  const tier = Schemas.int32({ defaultValue: 5 });
+  const warnings: string[] = [];
+  const sink = await open({}, { onLog: (_, message) => warnings.push(message) });
+  const put = async (fields: Parameters<typeof Schemas.struct>[0], value: Record<string, number>) => {
+    await sink.put([{ topic: "migrated", key: value.at!, valueSchema: Schemas.struct(fields), value }]);
+    await documentsOf("migrated");
+  };
+  await put({ at: at(""), first: tier }, { at: 1, first: 5 });
+  await put({ at: at("Micro"), first: tier, plain: Schemas.int32() }, { at: 2000, first: 5, plain: 1 });
+  assert.equal(warnings.join(), "");
+  await put({ at: at("Micro"), first: tier, tier }, { at: 2001, first: 5, tier: 5 });
+  await sink.close();
+  assert.match(warnings.join("\n"), /^Older documents .* lack the new field tier,.*\nThe field at .* round .*$/);
+  console.log("  a new field with a default, and microseconds in a field of milliseconds, each get a warning");
+}
+
 async function checkUpserts(): Promise<void> {
   const sink = await open({ ...DELETES, "write.method": "upsert" });
   const history = [
@@ -264,6 +282,7 @@ describeUnless(!findOpenSearch() && "opensearch is not on PATH")("OpenSearch", (
   test("overtaken keys", () => checkOvertaken(server));
   test("added partitions", () => checkAddedPartitions(server));
   test("earlier mapping", checkEarlierMapping);
+  test("migrations", checkMigrations);
   test("upserts", checkUpserts);
   test("mappings", checkMappings);
   test("bad documents", checkBadDocuments);
