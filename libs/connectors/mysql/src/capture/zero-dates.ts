@@ -9,23 +9,25 @@ const CAUSES: Readonly<Record<ZeroDateReplacement, string>> = {
   null: "zero dates, which events replace with null",
 };
 
-/** Reports a table's replaced dates once. `0000-00-00` and null both mean that there is no date, so that is only a warning. */
+/** Reports the replaced dates of each column once. `0000-00-00` and null both mean that there is no date, so that is only a warning. */
 export function zeroDateReporter(
   log: Log,
   table: TableId,
   topic: string,
 ): (column: string, replacement: ZeroDateReplacement) => void {
-  let [hasWarning, hasIncident] = [false, false];
+  const reported = { default: new Set<string>(), partial: new Set<string>(), null: new Set<string>() };
+  const losses: string[] = [];
   return (column, replacement) => {
-    if (replacement === "null" ? hasWarning : hasIncident) return;
-    const message = `${qualifiedName(table)}.${column} has ${CAUSES[replacement]}.`;
-    if (replacement === "null") {
-      hasWarning = true;
-      log.warn(`${message} ${REMEDY}`);
-    } else {
-      hasIncident = true;
-      const repair = `${REMEDY} Then acknowledge the incident.`;
-      reportIncident(log, { key: `zero-dates:${qualifiedName(table)}`, message, repair, topics: [topic] });
-    }
+    if (reported[replacement].has(column)) return;
+    reported[replacement].add(column);
+    const sentence = `${qualifiedName(table)}.${column} has ${CAUSES[replacement]}.`;
+    if (replacement === "null") return log.warn(`${sentence} ${REMEDY}`);
+    losses.push(sentence);
+    reportIncident(log, {
+      key: `zero-dates:${qualifiedName(table)}`,
+      message: losses.join(" "),
+      repair: `${REMEDY} Then acknowledge the incident.`,
+      topics: [topic],
+    });
   };
 }
