@@ -87,6 +87,28 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     assert.deepEqual(await incidentsOf("shop"), []);
   });
 
+  test("partitions that leave between two reviews are repaired, and one that stays attached in the copy is an incident", async () => {
+    const [from, to] = [await database(postgres, "parts"), await database(postgres, "whole")];
+    const schema = (name: string) => `CREATE TABLE ${name} (id int PRIMARY KEY) PARTITION BY RANGE (id);
+      CREATE TABLE ${name}_1 PARTITION OF ${name} FOR VALUES FROM (0) TO (10)`;
+    const names = ["returns", "passes", "stays"];
+    await to.query(schema("stays"));
+    for (const name of names) await from.query(`${schema(name)}; INSERT INTO ${name} VALUES (1), (2)`);
+    await copy(0, from.url, to.url);
+    await from.query(`ALTER TABLE returns DETACH PARTITION returns_1; UPDATE returns_1 SET id = 3 WHERE id = 1;
+      ALTER TABLE returns ATTACH PARTITION returns_1 FOR VALUES FROM (0) TO (10);
+      CREATE TABLE passes_2 PARTITION OF passes DEFAULT; INSERT INTO passes VALUES (3), (11); DROP TABLE passes_2;
+      ALTER TABLE stays DETACH PARTITION stays_1`);
+    for (const sql of ["returns", "passes"].map((name) => `SELECT id FROM ${name} ORDER BY 1`))
+      await until(sql, async () => isDeepStrictEqual(await to.query(sql), await from.query(sql)), WAIT);
+    const expected = ["attached-partition:public.stays_1"];
+    await until("the incident", async () => isDeepStrictEqual(await incidentsOf("parts"), expected), WAIT);
+    await to.query("ALTER TABLE stays DETACH PARTITION stays_1");
+    await api.call("POST", "/connectors/parts-to-whole-source/snapshot", { tables: ["public.stays_1"] });
+    await until("its rows", async () => ((await to.query("SELECT FROM stays_1")) as []).length > 0, WAIT);
+    assert.match(await copy(0, from.url, to.url), /Equal: 4 of 4 tables/);
+  });
+
   test("cascades and statements of MariaDB reach a copy in PostgreSQL that has no foreign keys", async () => {
     const [from, to] = [await database(mariadb, "store"), await database(postgres, "lake")];
     await from.query(`${SCHEMA}; ${ROWS}`);

@@ -21,8 +21,10 @@ const partitioned = { ...postgres, publication: "filtered", trait: "partitioned"
 export const FOCUSES: Readonly<Record<string, Focus>> = {
   "deferrable-key": { ...postgres, trait: "deferrable" },
   "large-values": { ...postgres, types: /generate_series/ },
-  "new-partition": { ...partitioned, migration: /PARTITION OF/ },
-  "attached-partition": { ...partitioned, isViaRoot: true, migration: /ATTACH/ },
+  "new-partition": { ...partitioned, migration: /^(?!.*DROP).*PARTITION OF/s },
+  "attached-partition": { ...partitioned, isViaRoot: true, migration: /ghost.*ATTACH/s },
+  "returned-partition": { ...partitioned, isViaRoot: true, migration: /DETACH/ },
+  "brief-partition": { ...partitioned, isViaRoot: true, migration: /PARTITION OF.*DROP/s },
   rewrite: { ...postgres, publication: "filtered", migration: /USING secret/ },
   "dropped-default": { ...postgres, migration: /DEFAULT 5;.*INSERT/ },
   "new-default": { ...postgres, migration: /^[^;]* ADD [^;]*DEFAULT[^;]*;INSERT/ },

@@ -46,6 +46,7 @@ export class Scenario {
   private readonly format: (typeof FORMATS)[number];
   /** PostgreSQL's publication, or MySQL's binlog_row_metadata. `partial` has a column list and a row filter. */
   private readonly setting: "all_tables" | "filtered" | "partial" | "MINIMAL" | "FULL";
+  private readonly isViaRoot: boolean | undefined;
   private marks = 0;
 
   constructor(
@@ -70,7 +71,7 @@ export class Scenario {
       return matching.length > 0 ? matching : all;
     };
     const types = { ...dialect.types, key: focused(key), all: focused(dialect.types.all) };
-    const isViaRoot = focus ? focus.isViaRoot : dialect.isPostgres && !release && orDefault(dice.oneIn(3), false);
+    this.isViaRoot = focus ? focus.isViaRoot : dialect.isPostgres && !release && orDefault(dice.oneIn(3), false);
     this.workload = new Workload(
       { ...dialect, traits, publishesAllTables: this.setting === "all_tables", types },
       dice,
@@ -80,7 +81,7 @@ export class Scenario {
       "topic.prefix": "p",
       "table.exclude.list": ".*ghost.*",
       ...orDefault<Config>({ "skipped.operations": "none", "incremental.snapshot.chunk.size": 4 }, {}),
-      ...(isViaRoot && { "publish.via.partition.root": true }),
+      ...(this.isViaRoot && { "publish.via.partition.root": true }),
       ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
     };
     const isExactlyOnce = orDefault(!dice.oneIn(3), false);
@@ -164,7 +165,7 @@ export class Scenario {
       await this.compare(table, task.records, excuses).catch(async (error: Error) => {
         if (error.name !== "DataError" || !table.mayBeStale) throw error;
         if (!excuses.keepsOldRows)
-          await this.compare(table, compacted(task.records.filter((each) => tableOf(each) === table.name)), excuses);
+          await this.compare(table, compacted(this.recordsOf(table.name, task.records)), excuses);
       });
     }
     return isStale || excuses.keepsOldRows || lacking.length > 0;
@@ -173,7 +174,7 @@ export class Scenario {
   /** `verify` must find no difference between the events of a snapshot and the copy that equals their table. */
   private async verify({ name }: Table, all: readonly SourceRecord[]): Promise<void> {
     const { debeziumSink } = this.options.subject;
-    const records = compacted(all.filter((record) => tableOf(record) === name)) as SinkRecord[];
+    const records = compacted(this.recordsOf(name, all)) as SinkRecord[];
     if (records.length === 0) return;
     const validate: typeof debeziumSink.validate = async (context) => {
       const copy = await debeziumSink.openCopy!(
@@ -198,7 +199,7 @@ export class Scenario {
     if (/generated columns? .*left out/.test(warning)) return hasRun("CREATE TABLE .* STORED");
     const incomplete = /^Some events of \w+\.([a-z\d]+)\w* have a placeholder/.exec(warning)?.[1];
     if (incomplete) return hasRun(`UPDATE ${incomplete}`) && hasRun(".*generate_series");
-    const migrated = /^(?:Changed rows|The key or the query) of \w+\.([a-z\d]+)/.exec(warning)?.[1];
+    const migrated = /^(?:Changed rows|The key(?: or the query)?) of \w+\.([a-z\d]+)/.exec(warning)?.[1];
     if (migrated) return hasRun(`DROP TABLE ${migrated}(_p\\d+)?|ALTER TABLE ${migrated} RENAME`);
     return [NAMED_TABLE, SURPLUS].some((pattern) => pattern.test(warning));
   }
@@ -211,6 +212,11 @@ export class Scenario {
       .flatMap(({ detail = "" }) => /new columns: (.*)\./.exec(detail)?.[1]!.split(", ") ?? []);
     const rows = records.map((record) => (record.value as { after?: object } | null)?.after ?? {});
     return this.workload.namesOf(table).filter((name) => announced.includes(name) && !rows.some((row) => name in row));
+  }
+
+  /** Through the root, a partition has a topic of its own only while it is detached. */
+  private recordsOf(name: string, all: readonly SourceRecord[]): SourceRecord[] {
+    return all.filter((record) => (this.isViaRoot ? record.topic.endsWith(`.${name}`) : tableOf(record) === name));
   }
 
   private sourceOf(subject: Subject): SourceConnector {
@@ -315,6 +321,11 @@ export class Scenario {
       if (dice.oneIn(8)) await this.crash();
     }
     await this.catchUp();
+    // The stream can show a migration after the snapshot has begun. A comparison then ends the incident.
+    for (let rounds = 0; rounds < 3 && task.incidents.size > 0; rounds++) {
+      await task.comparison?.();
+      await this.catchUp();
+    }
     for (const { name } of tables)
       assert.ok(
         !task.incidents.has(`stale-rows:${this.dialect.namespace}.${name}`),
@@ -353,7 +364,7 @@ export class Scenario {
   ): Promise<void> {
     const { dialect } = this;
     const { name } = table;
-    const records = all.filter((record) => tableOf(record) === name);
+    const records = this.recordsOf(name, all);
     await dialect.query(
       "copy",
       `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter((each) => !each.isAdded && !lacking.includes(each.name)) })}`,

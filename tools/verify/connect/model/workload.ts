@@ -109,6 +109,7 @@ export class Workload {
       return [`DROP TABLE ${table.name}_p${first}`];
     }
     if (kind === 1) return this.silentRewrite(table);
+    if (this.dice.oneIn(2)) return this.partitionRoundTrip(table);
     // A loaded table becomes a partition. The filters leave out its first name.
     const value = String(++this.counter);
     const [loaded, name] = [`ghost${value}`, `${table.name}_p${value}`];
@@ -119,6 +120,19 @@ export class Workload {
       `ALTER TABLE ${loaded} RENAME TO ${name}`,
       `ALTER TABLE ${table.name} ATTACH PARTITION ${name} FOR VALUES IN (${value})`,
     ];
+  }
+
+  /** Afterwards, the table has the same partitions as before. */
+  private partitionRoundTrip(table: Table): string[] {
+    const [type, first] = table.secondKey!;
+    const partition = `${table.name}_p${first}`;
+    if (this.dice.oneIn(2))
+      return [
+        `ALTER TABLE ${table.name} DETACH PARTITION ${partition}; UPDATE ${partition} SET secret = secret + 1;
+          ALTER TABLE ${table.name} ATTACH PARTITION ${partition} FOR VALUES IN (${first})`,
+      ];
+    const brief: Table = { ...table, secondKey: [type] };
+    return [`${this.newPartition(brief)}; ${this.insert(brief, 3)}; DROP TABLE ${table.name}_p${brief.secondKey![1]}`];
   }
 
   private harmlessMigration(table: Table): string[] {

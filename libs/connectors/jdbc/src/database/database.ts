@@ -76,6 +76,8 @@ export interface Ties {
   readonly hasForeignKeys: boolean;
   /** Triggers that do not fire while foreign keys are not checked. */
   readonly hasTriggers: boolean;
+  /** In PostgreSQL, the OID of the table, followed by those of the tables of which it is a partition. */
+  readonly lineage?: readonly string[];
 }
 
 type Constraint = "unique" | "foreign key" | "not null";

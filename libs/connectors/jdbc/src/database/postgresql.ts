@@ -189,7 +189,13 @@ class Postgresql implements Database {
         ARRAY(
           SELECT json_build_object('name', relname, 'isPrimary', indisprimary, 'columns', ${namesOf("indrelid", "indkey[:indnkeyatts - 1]")})
           FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indrelid = t AND indisunique
-        ) AS "uniqueIndexes"
+        ) AS "uniqueIndexes",
+        ARRAY(
+          WITH RECURSIVE up (id) AS (
+            SELECT t::oid UNION ALL
+            SELECT inhparent FROM up JOIN pg_inherits ON inhrelid = id JOIN pg_class c ON c.oid = id WHERE relispartition
+          ) SELECT id::text FROM up
+        ) AS lineage
       FROM to_regclass(${this.literal(quoteTable(this, table))}) t`);
     return ties!;
   }

@@ -2,6 +2,7 @@
 import { type Incident, reportIncident, type TaskContext } from "@moldau/connect";
 import { type Change, isFromMysql, type Skip } from "./changes";
 import type { WaitingRows } from "./constraints/waiting-rows";
+import type { Overlap } from "./overlaps";
 import type { TargetTable } from "./target-table";
 
 const REPEAT_MS = 600_000;
@@ -52,6 +53,14 @@ export class Reports {
       key: `rounded-values:${column}`,
       message: `The database rounds values of ${column}. ${message}`,
       repair: "Widen the column or set auto.evolve, write the rows again, and acknowledge the incident.",
+    });
+  }
+
+  overlap({ table, partition }: Overlap): void {
+    this.open({
+      key: `attached-partition:${partition}`,
+      message: `${partition} is a partition of ${table} in the copy, but has its own events, so either table can differ from the source.`,
+      repair: `If the source has detached ${partition}, detach it in the copy too, and take a snapshot of it. Then acknowledge the incident.`,
     });
   }
 

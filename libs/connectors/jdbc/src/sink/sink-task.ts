@@ -17,6 +17,7 @@ import { ForeignKeys } from "./constraints/foreign-keys";
 import { type NewChanges, ProgressTable } from "./constraints/progress-table";
 import { SourceOrder } from "./constraints/source-order";
 import { WaitingRows } from "./constraints/waiting-rows";
+import { Overlaps } from "./overlaps";
 import { MODE_REMEDY, PERMISSION_REMEDY, Reports } from "./reports";
 import { ColumnError, namingColumn } from "./statements";
 import { Target } from "./target";
@@ -33,6 +34,7 @@ export class JdbcSinkTask implements SinkTask {
   private readonly reports: Reports;
   private readonly foreignKeys: ForeignKeys;
   private readonly order = new SourceOrder();
+  private readonly overlaps = new Overlaps();
   /** For each assigned partition, the end of the records that `put` has accepted. */
   private readonly accepted = new Map<string, PartitionOffset | undefined>();
   /** A record that is kept after its `put` can no longer go to the dead-letter topic. */
@@ -195,6 +197,8 @@ export class JdbcSinkTask implements SinkTask {
       for (const change of ofTable) if (!table.fits(change)) await table.adapt(change);
       reports.review(table, ofTable, { mayOverwrite: mode === "upsert" && !isCopy });
       if (this.upsertsEvents(ofTable)) reports.checkedByCopy(name, table);
+      const overlap = ofTable.some(({ event }) => event) && (await this.overlaps.note(target, name));
+      if (overlap) reports.overlap(overlap);
       if (isCopy && (await this.ignoresForeignKeys(target, name))) unchecked.add(name);
     }
     const cascades = await foreignKeys.cascadesOf(target, isCopy ? changes : []);

@@ -2,8 +2,13 @@
 import type { Connection } from "../connection/connection";
 
 export interface TableStorage {
-  /** By OID, the table itself or its partitions. A rewrite and a truncation change `fileNumber`; of those, only ALTER TABLE changes `toastOid`. */
-  readonly parts: Readonly<Record<string, readonly [name: string, fileNumber: number, toastOid: number]>>;
+  /**
+   * By OID, the table itself or its partitions. A rewrite and a truncation change `fileNumber`; of those, only ALTER TABLE changes `toastOid`.
+   * `attachments` lists the transactions that have attached it and its ancestors.
+   */
+  readonly parts: Readonly<
+    Record<string, readonly [name: string, fileNumber: number, toastOid: number, attachments?: string]>
+  >;
   /** By `attnum`. `version` is the transaction that last altered the column. */
   readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
   /** By OID, the labels of the enums in its columns. */
@@ -43,7 +48,10 @@ export function describeStorage(
     `SELECT c.oid, creation.xmin::text AS creation,
        (WITH RECURSIVE tree (oid) AS (
           SELECT c.oid UNION ALL SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = tree.oid WHERE c.relkind = 'p'
-        ) SELECT coalesce(json_object_agg(oid, json_build_array(relname, relfilenode::int8, reltoastrelid::int8)), '{}')
+        ) SELECT coalesce(json_object_agg(oid, json_build_array(relname, relfilenode::int8, reltoastrelid::int8, (
+            SELECT coalesce(string_agg(i.xmin::text, ',' ORDER BY inhrelid), '') FROM pg_inherits i
+            WHERE inhrelid = ANY (ARRAY(SELECT relid::oid FROM pg_partition_ancestors(tree.oid)))
+          ))), '{}')
           FROM tree JOIN pg_class USING (oid) WHERE relkind = 'r') AS parts,
        (SELECT coalesce(json_object_agg(attnum, json_build_array(attname, xmin::text) ORDER BY attnum), '{}')
         FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,

@@ -16,11 +16,17 @@ const altered = { ...plain.columns, 2: ["n", "8"] } as const;
 const arrival = { oid: 10, hasRows: true, isAttached: false, isPublishedLater: false };
 const grown = { ...root, parts: { ...root.parts, 12: ["t_2", 12, 5] } } as const;
 
+const attachedBy = (transaction: string, oid = 11) => ({
+  ...plain,
+  parts: { [oid]: ["t_1", oid, 5, transaction] as const },
+});
+
 const compared = (changes: Partial<Comparison>): Comparison => ({
   name: "t",
   now: plain,
   known: plain,
   filled: [],
+  changedParts: {},
   wasSkipped: false,
   publishesAllTables: true,
   ...changes,
@@ -35,6 +41,8 @@ test.each<[string, Partial<Comparison>]>([
   ["a new partition", { known: root, now: grown, filled: [{ ...arrival, oid: 12 }] }],
   ["an attached table whose rows were published", { known: undefined, filled: [{ ...arrival, isAttached: true }] }],
   ["an empty table that joins the filters", { known: undefined, wasSkipped: true }],
+  ["a change in a new partition", { known: root, now: grown, changedParts: { 12: "t_2" } }],
+  ["the return of a partition that is published by itself", { known: attachedBy("8", 10), now: attachedBy("9", 10) }],
 ])("%s is not reported", (_, changes) => {
   expect(causeOf(changes)).toBeUndefined();
 });
@@ -57,6 +65,13 @@ test.each<[string, Partial<Comparison>]>([
   ["value new of an enum", { now: { ...plain, labels: { 3: "fresh" } } }],
   ["publication was altered", { now: { ...plain, memberships: ["6:14"] } }],
   ["t_2 has left t", { known: grown, now: root }],
+  ["t_3 has left t", { known: root, now: root, changedParts: { 13: "t_3" } }],
+  ["t_1 was detached and attached", { known: attachedBy("8"), now: attachedBy("9") }],
+  [
+    "t_1 was detached and attached",
+    { known: attachedBy("8", 10), now: attachedBy("9", 10), publishesAllTables: false },
+  ],
+  ["its columns id, n were altered", { now: { ...plain, parts: rewritten, columns: { ...altered, 1: ["id", "8"] } } }],
   ["t_1 was rewritten or truncated", { known: root, now: { ...root, parts: { 11: ["t_1", 21, 5] } } }],
 ])("the cause has the words %j (%#)", (words, changes) => {
   expect(causeOf(changes)).toContain(words);

@@ -30,12 +30,24 @@ const TABLES = "storage:tables";
 const NEWEST = "storage:newest";
 /** The tables after that OID whose changes the filters have left out. */
 const SKIPPED = "storage:skipped";
+/** The tables and partitions that have had changes although the previous review lacked them. They may be gone at the next one. */
+const UNREVIEWED = "storage:unreviewed";
+
+type Identified = TableId & { readonly oid: number };
+
+interface Unreviewed {
+  readonly oid: number;
+  readonly name: string;
+  /** Set for a partition that is published through this table. */
+  readonly tableOid?: number;
+}
 
 export async function reviewStorage(scope: TableScope, connection: Connection, review: Review): Promise<void> {
   const { config } = scope;
   const [{ state }, { states }] = [scope.context, scope.capture];
   if (state === undefined) return;
   const newest = read<number>(state, NEWEST);
+  const unreviewed = read<Unreviewed[]>(state, UNREVIEWED) ?? [];
   const streamed = new Map(review.streamed.map((table) => [table.oid, table]));
   const tables = (await describeStorage(connection, [...streamed.keys()], config["publication.name"])).map((now) => ({
     now,
@@ -53,6 +65,9 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
       now,
       known,
       filled: arrivals.filter(({ oid, hasRows }) => hasRows && oid in now.parts),
+      changedParts: Object.fromEntries(
+        unreviewed.flatMap(({ oid, name, tableOid }) => (tableOid === now.oid ? [[oid, name]] : [])),
+      ),
       wasSkipped: now.oid <= newest! || skipped.includes(now.oid),
       publishesAllTables: review.publishesAllTables,
     };
@@ -69,6 +84,10 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     state.set(`storage:${oid}`, null);
     forgetWritten(scope, oid);
   }
+  for (const { oid, name } of unreviewed.filter(({ oid, tableOid }) => !tableOid && !existing.has(oid))) {
+    states.noteDropped(name);
+    forgetWritten(scope, oid);
+  }
   for (const { now, known } of newest === undefined ? [] : tables) {
     const name = qualifiedName(streamed.get(now.oid)!);
     if (!known && Number(state.get(`name:${name}`) ?? now.oid) !== now.oid) states.suspect(name, replacement(name));
@@ -81,10 +100,24 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
   state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
   if (skipped.length > 0) state.set(SKIPPED, null);
+  if (unreviewed.length > 0) state.set(UNREVIEWED, null);
+}
+
+/** Call it for the first change of a table, and of each partition that is published through it. */
+export function noteChanged({ context: { state } }: TableScope, table: Identified, partition?: Identified): void {
+  if (state === undefined) return;
+  const known = read<KnownStorage>(state, `storage:${table.oid}`);
+  if (partition ? known?.parts[partition.oid] : known) return;
+  const entry: Unreviewed = partition
+    ? { oid: partition.oid, name: partition.name, tableOid: table.oid }
+    : { oid: table.oid, name: qualifiedName(table) };
+  const entries = read<Unreviewed[]>(state, UNREVIEWED) ?? [];
+  if (!entries.some(({ oid, tableOid }) => oid === entry.oid && tableOid === entry.tableOid))
+    state.set(UNREVIEWED, JSON.stringify([...entries, entry]));
 }
 
 /** Call it for a change that the filters leave out, if its table has had no events. A rename can bring it into the filters. */
-export function noteSkipped({ context, capture }: TableScope, table: TableId & { readonly oid: number }): void {
+export function noteSkipped({ context, capture }: TableScope, table: Identified): void {
   const { state } = context;
   if (state === undefined) return;
   const known = read<KnownStorage>(state, `storage:${table.oid}`);
@@ -104,6 +137,8 @@ export interface Comparison {
   readonly known: KnownStorage | undefined;
   /** Its new parts that have rows. */
   readonly filled: readonly Arrival[];
+  /** By OID, the names of the partitions that have had changes although the previous review lacked them. */
+  readonly changedParts: Readonly<Record<string, string>>;
   /** If `known` is undefined, whether the table has existed outside the filters or the publication. */
   readonly wasSkipped: boolean;
   readonly publishesAllTables: boolean;
@@ -137,10 +172,12 @@ function causeOfArrival({ name, now, known, filled, wasSkipped, publishesAllTabl
 }
 
 function causeOfRemoval(comparison: Comparison): string | undefined {
-  const { name, now, known } = comparison;
+  const { name, now, known, changedParts } = comparison;
   if (known && known.name !== name) return `${known.name} was renamed to ${name}`;
-  const removed = Object.entries(known?.parts ?? {}).find(([oid]) => !(oid in now.parts));
-  if (removed) return `The partition ${removed[1][0]} has left ${name}`;
+  const removed = Object.keys({ ...known?.parts, ...changedParts }).find((oid) => !(oid in now.parts));
+  if (removed) return `The partition ${known?.parts[removed]?.[0] ?? changedParts[removed]} has left ${name}`;
+  const returned = reattachedPart(comparison);
+  if (returned) return `The partition ${now.parts[returned]![0]} was detached and attached again`;
   if (known && !known.memberships.some((each) => now.memberships.includes(each)))
     return `The publication was altered or recreated, so it may have left out changes of ${name}`;
   // The server does not publish the truncation of a partition through its root.
@@ -149,16 +186,24 @@ function causeOfRemoval(comparison: Comparison): string | undefined {
   return `The partition ${now.parts[oid]![0]} was rewritten or truncated`;
 }
 
+/** A detached partition has no events, unless it is published by itself. */
+function reattachedPart({ now, known, publishesAllTables }: Comparison): string | undefined {
+  if (now.oid in now.parts && (publishesAllTables || now.isNamed)) return undefined;
+  return Object.entries(now.parts).find(
+    ([oid, [, , , current]]) => (known?.parts[oid]?.[3] ?? current) !== current,
+  )?.[0];
+}
+
 /** VACUUM FULL, CLUSTER and TRUNCATE replace the file too, but alter no column. */
 function causeOfRewrite(comparison: Comparison): string | undefined {
   const { name, now, known } = comparison;
   if (rewrittenPart(comparison) === undefined) return undefined;
-  const altered = Object.entries(now.columns).find(
-    ([number, [, version]]) => version !== (known ? known.columns[number]?.[1] : now.creation),
+  const altered = Object.entries(now.columns).flatMap(([number, [column, version]]) =>
+    version === (known ? known.columns[number]?.[1] : now.creation) ? [] : column,
   );
-  if (altered)
-    return `${name} was rewritten and its column ${altered[1][0]} was altered, which may have changed its values`;
-  return undefined;
+  if (altered.length === 0) return undefined;
+  const subject = altered.length === 1 ? `column ${altered[0]} was` : `columns ${altered.join(", ")} were`;
+  return `${name} was rewritten and its ${subject} altered, which may have changed its values`;
 }
 
 /** The first file of a table has the table's OID as its number. */

@@ -27,6 +27,8 @@ export interface RowChange {
   /** Whether `before` has only the columns of the replica identity. */
   readonly isKeyOnly: boolean;
   readonly after: Tuple | undefined;
+  /** If `relation` is a partitioned table, the partition with the row. The server names it only for its first change. */
+  readonly partition?: Relation | undefined;
   /** Set by `reselect`: the row no longer has this key, so its unchanged large values could not be read. */
   readonly isSuperseded?: boolean;
   /** Set by `reselect`: the row that has the deferrable key which this change gave up. */
@@ -76,6 +78,8 @@ const IDENTITIES = { d: "default", n: "nothing", f: "full", i: "index" } as cons
 
 export class PgoutputDecoder {
   private readonly relations = new Map<number, Relation>();
+  /** The descriptions since the last change. */
+  private described: Relation[] = [];
   private bytes: Buffer = Buffer.alloc(0);
   private at = 0;
   /** The message with one character for each byte. */
@@ -127,7 +131,16 @@ export class PgoutputDecoder {
     const before = tag === "N" ? undefined : this.tuple();
     if (before && kind === "UPDATE") this.at++;
     const after = kind === "DELETE" ? undefined : this.tuple(before);
-    return { kind, lsn, ordinal: this.nextOrdinal(lsn), relation, before, isKeyOnly: tag === "K", after };
+    const partition = this.partitionOf(relation);
+    return { kind, lsn, ordinal: this.nextOrdinal(lsn), relation, before, isKeyOnly: tag === "K", after, partition };
+  }
+
+  /** The server describes a partition directly after the table through which it is published (maybe_send_schema in pgoutput.c). */
+  private partitionOf(relation: Relation): Relation | undefined {
+    const { described } = this;
+    if (described.length === 0) return undefined;
+    this.described = [];
+    return described.at(-2) === relation ? described.at(-1) : undefined;
   }
 
   /** An unchanged TOAST value is taken from `before`, if that contains it. */
@@ -161,6 +174,7 @@ export class PgoutputDecoder {
     const length = this.uint32();
     // The options are CASCADE and RESTART IDENTITY.
     this.at++;
+    this.described = [];
     const relations: Relation[] = [];
     while (relations.length < length) relations.push(this.relation());
     return { kind: "TRUNCATE", lsn, ordinal: this.nextOrdinal(lsn), relations };
@@ -182,7 +196,9 @@ export class PgoutputDecoder {
       typeOid: this.uint32(),
       typeModifier: this.uint32() | 0,
     }));
-    this.relations.set(oid, { oid, namespace, name, replicaIdentity, columns });
+    const relation = { oid, namespace, name, replicaIdentity, columns };
+    this.relations.set(oid, relation);
+    this.described.push(relation);
   }
 
   private relation(): Relation {

@@ -4,6 +4,7 @@ import { ancestorsOf, describeTable } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
 import type { CapturedTable } from "../events/captured-table";
 import { noteUncaptured, noteVersion } from "../events/migrations";
+import { noteChanged } from "../events/storage-review";
 import type { TaskScope } from "../events/task-scope";
 import { noteWritten } from "../events/written-tables";
 import type { Relation, RowChange, WalMessage } from "./pgoutput";
@@ -39,7 +40,9 @@ export class StreamTables {
         if (table && message.after && !this.written.has(table)) {
           this.written.add(table);
           noteWritten(this.scope, table);
+          noteChanged(this.scope, message.relation);
         }
+        if (table && message.partition) noteChanged(this.scope, message.relation, message.partition);
         if (table && needsLookup(this.scope, table, message)) incomplete.push(message);
       } else if (message.kind === "BEGIN") {
         this.side.received(message.txId);
