@@ -14,22 +14,26 @@ export interface Overlap {
 export class Overlaps {
   /** By OID, the tables that have received change events. */
   private readonly tables = new BoundedMap<string, string>(TABLES_MAX);
-  /** By OID, the last of its partitions that has received any. */
-  private readonly partitions = new BoundedMap<string, string>(TABLES_MAX);
+  /** By OID, those of its partitions that have received any, until they are reported. */
+  private readonly partitions = new BoundedMap<string, Set<string>>(TABLES_MAX);
 
   /** Call it for a described table that receives change events. */
-  async note(target: Target, name: string): Promise<Overlap | undefined> {
+  async note(target: Target, name: string): Promise<Overlap[]> {
     const [own, ...ancestors] = target.table(name).ties.lineage ?? [];
-    if (own === undefined) return undefined;
+    if (own === undefined) return [];
     this.tables.set(own, name);
-    for (const oid of ancestors) this.partitions.set(oid, name);
-    const oid = [own, ...ancestors].find((each) => this.tables.has(each) && this.partitions.has(each));
-    if (oid === undefined) return undefined;
-    const overlap = { table: this.tables.get(oid)!, partition: this.partitions.get(oid)! };
-    this.partitions.delete(oid);
-    // It may have been detached meanwhile.
-    const partition = target.table(overlap.partition);
-    await partition.describe();
-    return partition.ties.lineage?.includes(oid) ? overlap : undefined;
+    for (const oid of ancestors) this.partitions.set(oid, (this.partitions.get(oid) ?? new Set<string>()).add(name));
+    const overlaps: Overlap[] = [];
+    for (const oid of [own, ...ancestors]) {
+      const table = this.tables.get(oid);
+      if (table === undefined) continue;
+      for (const partition of this.partitions.get(oid) ?? []) {
+        // It may have been detached meanwhile.
+        await target.table(partition).describe();
+        if (target.table(partition).ties.lineage?.includes(oid)) overlaps.push({ table, partition });
+      }
+      this.partitions.delete(oid);
+    }
+    return overlaps;
   }
 }

@@ -197,8 +197,8 @@ export class JdbcSinkTask implements SinkTask {
       for (const change of ofTable) if (!table.fits(change)) await table.adapt(change);
       reports.review(table, ofTable, { mayOverwrite: mode === "upsert" && !isCopy });
       if (this.upsertsEvents(ofTable)) reports.checkedByCopy(name, table);
-      const overlap = ofTable.some(({ event }) => event) && (await this.overlaps.note(target, name));
-      if (overlap) reports.overlap(overlap);
+      if (ofTable.some(({ event }) => event))
+        for (const overlap of await this.overlaps.note(target, name)) reports.overlap(overlap);
       if (isCopy && (await this.ignoresForeignKeys(target, name))) unchecked.add(name);
     }
     const cascades = await foreignKeys.cascadesOf(target, isCopy ? changes : []);
