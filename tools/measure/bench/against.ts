@@ -57,22 +57,26 @@ let launched = 0;
 
 function part(title: string, kind: "one" | "ports" | "self", run: Run, cpu = "cpuUsPerRecord"): Part {
   const brokers = kind === "self" ? 3 : 1;
-  const warm = async ({ name: side, program }: Side, slot: number) => {
+  const running: Moldau[] = [];
+  const warm = async ({ name: side, program }: Side) => {
     const name = `${side}-${systemName(kind, brokers)}-${++launched}`;
-    const system = new Moldau(name, name, brokers, kinds[kind].args, placeOf(name, slot), undefined, program);
+    const system = new Moldau(name, name, brokers, kinds[kind].args, placeOf(name, running.length), undefined, program);
+    running.push(system);
     const bench = await trials.warm(system, warmUpMs);
     await run(bench);
     return bench;
   };
   /** The rounds of one start share what its compilers decided, and the order of the systems affects their speed. */
   const measureStart = async (first: Side, second: Side) => {
-    const benches = [await warm(first, 0), await warm(second, 1)] as const;
-    const [ofFirst, ofSecond] = await trials.inTurn(benches, run);
-    first.series.push(...ofFirst);
-    second.series.push(...ofSecond);
-    for (const { system } of benches) {
-      await system.stop();
-      rmSync(system.dir, { recursive: true });
+    try {
+      const [ofFirst, ofSecond] = await trials.inTurn([await warm(first), await warm(second)], run);
+      first.series.push(...ofFirst);
+      second.series.push(...ofSecond);
+    } finally {
+      for (const system of running.splice(0)) {
+        await system.stop();
+        rmSync(system.dir, { recursive: true, force: true });
+      }
     }
   };
   return {
