@@ -1,5 +1,5 @@
 import { recordedMessages, recordedTransaction } from "../testing/recorded-transaction";
-import { PgoutputDecoder } from "./pgoutput";
+import { PgoutputDecoder, type RowChange } from "./pgoutput";
 
 describe("PgoutputDecoder", () => {
   it("decodes a transaction of a real server", () => {
@@ -14,6 +14,21 @@ describe("PgoutputDecoder", () => {
       { kind: "TRUNCATE", relations: [{ namespace: "public", name: "t" }] },
       { kind: "COMMIT", lsn: 0x152afe8 },
     ]);
+  });
+
+  it("names the partition that the server describes between a table and its change", () => {
+    const [table, insert] = [recordedMessages[1]!.bytes, recordedMessages[2]!.bytes];
+    const other = Buffer.from(table);
+    other.writeUInt32BE(7, 1);
+    const partitionsIn = (...messages: Buffer[]) => {
+      const decoder = new PgoutputDecoder();
+      return messages
+        .flatMap((bytes) => (decoder.decode(bytes, 0, 1) as RowChange | undefined) ?? [])
+        .map(({ partition }) => partition?.oid);
+    };
+    expect(partitionsIn(table, other, insert, insert)).toEqual([7, undefined]);
+    expect(partitionsIn(other, table, insert)).toEqual([undefined]);
+    expect(partitionsIn(table, insert, other, insert)).toEqual([undefined, undefined]);
   });
 
   it("rejects every truncated message", () => {
