@@ -1,15 +1,28 @@
 import { CONFLICTING_DEFAULTS, usesFormerDefault } from "./compatibility";
 
-const isFormer = (value: string | undefined) => usesFormerDefault("pushQueryStart", { MOLDAU_COMPATIBILITY: value });
+const selected = (value: string | undefined, own?: string) =>
+  (["pushQueryStart", "incidentStatus"] as const).filter((row) =>
+    usesFormerDefault(row, { MOLDAU_COMPATIBILITY: value }, own),
+  );
 
-it("selects the former defaults only for 0.3", () => {
-  expect([undefined, "", "0.3", "0.3 "].map(isFormer)).toEqual([false, false, true, true]);
+it.each([
+  [undefined, []],
+  ["", []],
+  ["0.5", []],
+  ["0.4", ["incidentStatus"]],
+  ["0.3 ", ["pushQueryStart", "incidentStatus"]],
+])("selects the defaults of the release %j", (value, rows) => {
+  expect(selected(value)).toEqual(rows);
 });
 
-it.each(["0.4", "3", "true"])("rejects the value %s with the remedy", (value) => {
-  expect(() => isFormer(value)).toThrow(`MOLDAU_COMPATIBILITY is "${value}", but its only value is 0.3; unset it`);
+it("prefers the release of a stored workload", () => {
+  expect([selected(undefined, "0.4"), selected("0.4", "0.5")]).toEqual([["incidentStatus"], []]);
 });
 
-it("never grows, because a later change of behavior keeps its default", () => {
-  expect(Object.keys(CONFLICTING_DEFAULTS)).toHaveLength(4);
+it.each(["0.2", "3", "true"])("rejects the value %s with the remedy", (value) => {
+  expect(() => selected(value)).toThrow(`MOLDAU_COMPATIBILITY is "${value}", but must be one of 0.3, 0.4, 0.5; unset`);
+});
+
+it("has no row for a change after 0.5, because such a change keeps its default", () => {
+  expect(new Set(Object.values(CONFLICTING_DEFAULTS).map(({ release }) => release))).toEqual(new Set(["0.3", "0.4"]));
 });

@@ -1,13 +1,17 @@
-// Releases 0.3 and 0.4 conflict in four defaults, so that no single behavior suits the programs of both. This table never grows: a
-// later change of behavior gets an option of its own, and keeps the default.
+// Releases 0.4 and 0.5 each changed defaults, so that no single behavior suits the programs of all releases. This table gets no row
+// for a later release: a change of behavior gets an option of its own, and keeps the default.
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
 const VARIABLE = "MOLDAU_COMPATIBILITY";
 
-/** The upgrade guide prints this table. `former` is the behavior of release 0.3, and `readers` are the processes that decide. */
+/** The values of the variable. The last one selects the current defaults. */
+export const COMPATIBILITY_RELEASES = ["0.3", "0.4", "0.5"] as const;
+
+/** The upgrade guide prints this table. `former` is the behavior up to and including `release`, and `readers` are the processes that decide. */
 export const CONFLICTING_DEFAULTS = {
   nullInPullQueries: {
+    release: "0.3",
     subject: "NULL in a pull query or in `INSERT … VALUES`",
     current: "A comparison or `||` with NULL is NULL, and so is an aggregate of too few values.",
     former:
@@ -15,38 +19,57 @@ export const CONFLICTING_DEFAULTS = {
     readers: "SQL servers",
   },
   pushQueryStart: {
+    release: "0.3",
     subject: "A push query on a table, without `auto.offset.reset`",
     current: "It starts with the table's rows.",
     former: "It returns only later changes.",
     readers: "SQL servers",
   },
   futureTimestamps: {
+    release: "0.3",
     subject: "A timestamp far in the future, without `futureMsMax`",
     current: "It closes no window.",
     former: "It advances stream time, and closes windows.",
     readers: "Streams applications, SQL servers",
   },
   failedWorkloadStatus: {
+    release: "0.3",
     subject: "`moldau cluster health` and `moldau doctor` with a failed connector or other workload",
     current: "They exit with status 1.",
     former: "The failure does not change the exit status.",
     readers: "The `moldau` command",
   },
+  incidentStatus: {
+    release: "0.4",
+    subject: "`moldau cluster health` and `moldau doctor` with an open incident",
+    current: "They exit with status 1.",
+    former: "The incident is a warning.",
+    readers: "The `moldau` command",
+  },
 } as const;
+
+export type ConflictingDefault = keyof typeof CONFLICTING_DEFAULTS;
 
 /** Why the value of `MOLDAU_COMPATIBILITY` is invalid; undefined if it is valid, empty or not set. */
 export function compatibilityProblem(env: Variables): string | undefined {
   const value = env[VARIABLE]?.trim();
-  if (!value || value === "0.3") return undefined;
-  return `${VARIABLE} is ${JSON.stringify(value)}, but its only value is 0.3; unset it for the defaults of 0.4 and later`;
+  if (!value || COMPATIBILITY_RELEASES.some((release) => release === value)) return undefined;
+  return `${VARIABLE} is ${JSON.stringify(value)}, but must be one of ${COMPATIBILITY_RELEASES.join(", ")}; unset it for the current defaults`;
 }
 
 /**
- * Whether the environment selects the behavior of release 0.3 for a row of the table.
+ * Whether the environment selects the former behavior for a row of the table. A release selects its own rows and those of later
+ * releases. `own` is the release of a stored workload, which takes precedence.
  * @throws RangeError if the variable is invalid
  */
-export function usesFormerDefault(row: keyof typeof CONFLICTING_DEFAULTS, env: Variables): boolean {
+export function usesFormerDefault(row: ConflictingDefault, env: Variables, own?: string): boolean {
   const problem = compatibilityProblem(env);
   if (problem) throw new RangeError(problem);
-  return row in CONFLICTING_DEFAULTS && Boolean(env[VARIABLE]?.trim());
+  const selected = COMPATIBILITY_RELEASES.findIndex((release) => release === (own ?? env[VARIABLE])?.trim());
+  return selected >= 0 && selected <= COMPATIBILITY_RELEASES.indexOf(CONFLICTING_DEFAULTS[row].release);
+}
+
+/** The assignment that restores the former behavior, for the message of an error that the current one causes. */
+export function formerDefaultSetting(row: ConflictingDefault): string {
+  return `${VARIABLE}=${CONFLICTING_DEFAULTS[row].release}`;
 }

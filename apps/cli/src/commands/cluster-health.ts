@@ -14,6 +14,7 @@ import {
   usageError,
   wholeNumber,
 } from "@moldau/admin-kit";
+import { noteIncidentStatus } from "../cluster/incident-status";
 import { storageLine } from "../cluster/storage-text";
 
 interface Options {
@@ -64,13 +65,15 @@ async function run(session: Session, options: Options): Promise<void> {
   // A failed connector must not hold up a rolling restart.
   const coversAll = options.wait === undefined && !usesFormerDefault("failedWorkloadStatus", session.terminal.env);
   const { wait, node: nodes, require: services, scope = coversAll ? "all" : "cluster" } = options;
-  const ask = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services }));
+  const toleratesIncidents = usesFormerDefault("incidentStatus", session.terminal.env);
+  const ask = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services, toleratesIncidents }));
   const health = await (wait === undefined ? ask() : untilHealthy(session, ask, wait * 1000));
   await session.print({
     data: health,
     text: () => textOf(health) + (options.checks ? `\n\n${checksText(health)}` : ""),
   });
   if (scope === "cluster" ? !isAsGoodAsKnown(health) : health.status !== "healthy") session.exitCode = 1;
+  if (scope === "all") await noteIncidentStatus(session, health);
 }
 
 /** Waiting brings no permissions, and the state of the partitions needs none. */

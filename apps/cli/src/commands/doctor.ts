@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import { brokerLocations, CliError, collect, examples, type Session } from "@moldau/admin-kit";
 import { connectionFindings } from "../cluster/connection-findings";
 import { diagnose, type DoctorFacts, type Finding } from "../cluster/doctor";
+import { noteIncidentStatus } from "../cluster/incident-status";
 import { readProcessFacts } from "../cluster/process-facts";
 
 export function doctor(program: Command, session: Session): void {
@@ -36,7 +37,9 @@ async function run(session: Session, adminPorts: readonly string[]): Promise<voi
   const findings = await examineConnections(session);
   // Without a connection, nothing else can be asked.
   if (findings.some(({ level }) => level !== "error")) {
-    findings.push(...diagnose(await session.withAdmin((admin) => examine(session, admin, adminPorts))));
+    const facts = await session.withAdmin((admin) => examine(session, admin, adminPorts));
+    findings.push(...diagnose(facts));
+    await noteIncidentStatus(session, facts.health);
   }
   if (findings.some(({ level }) => level === "error")) session.exitCode = 1;
   await session.print({ data: findings, text: () => findings.map(lineOf).join("\n") });
@@ -102,7 +105,10 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     }),
   );
   return {
-    health: assessHealth(facts, { toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env) }),
+    health: assessHealth(facts, {
+      toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env),
+      toleratesIncidents: usesFormerDefault("incidentStatus", terminal.env),
+    }),
     bootstrap,
     nodes,
     // The leader's own entry has the current time of its clock.

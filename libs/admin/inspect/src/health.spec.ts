@@ -29,6 +29,20 @@ it("finds no problem in a healthy cluster", () => {
   expect(after({})).toEqual({ status: "healthy", problems: [] });
 });
 
+it("can tolerate incidents without tolerating a failed connector", () => {
+  const findings = (["incidents", "connectors"] as const).map((check) => ({
+    check,
+    level: "degraded",
+    message: check,
+  }));
+  const facts = { ...well, pipeline: { findings, counts: {} } } as HealthFacts;
+  expect(assessHealth(facts).problems).toEqual(["incidents", "connectors"]);
+  expect(assessHealth(facts, { toleratesIncidents: true })).toMatchObject({
+    problems: ["connectors"],
+    warnings: ["incidents"],
+  });
+});
+
 it("reports a full disk as unhealthy", () => {
   expect(
     after({

@@ -34,6 +34,8 @@ export interface HealthOptions {
   scope?: "all" | "cluster" | undefined;
   /** Findings about the pipeline and about processes are only warnings, as in release 0.3. */
   toleratesWorkloads?: boolean | undefined;
+  /** Open incidents are only warnings, as in release 0.4. */
+  toleratesIncidents?: boolean | undefined;
   /** These must be running, in either scope. */
   nodes?: readonly number[] | undefined;
   services?: readonly ServiceKind[] | undefined;
@@ -66,7 +68,9 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...replicaFindings(facts),
     ...balancerFindings(facts.balancer),
     ...findingsOfMirrors(facts),
-    ...(facts.pipeline?.findings ?? []).map((each) => (options.toleratesWorkloads ? tolerated(each) : each)),
+    ...(facts.pipeline?.findings ?? []).map((each) =>
+      options.toleratesWorkloads || (options.toleratesIncidents && each.check === "incidents") ? tolerated(each) : each,
+    ),
   ];
   const isInScope = ({ check }: HealthFinding) =>
     options.scope !== "cluster" || options.services?.includes(check as ServiceKind);

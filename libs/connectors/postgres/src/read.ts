@@ -63,7 +63,7 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
     if (!isNew) readAddedTables(scope, added, snapshots);
     return { slot, plan };
   });
-  if (plan.warning) reportMissedChanges(context.log, plan.warning);
+  if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
 
   const resumed = plan.kind === "continue" ? plan.from : undefined;
   if (resumed && !plan.takesSnapshot) {

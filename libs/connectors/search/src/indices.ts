@@ -107,7 +107,7 @@ export class Indices {
       const repair = "Write to a new index, and reset the connector's offsets.";
       if (loss === "fraction") {
         const message = `${subject}, so queries and sums ignore the fractions of its values.`;
-        reportIncident(this.log, { key: `mapping:${name}:${field}`, message, repair });
+        reportIncident(this.log, { key: `mapping:${name}:${field}`, ifChanged: true, message, repair });
       } else if (loss === "meaning")
         this.log.warn(`${subject}, so queries do not see the type of its values. ${repair}`);
       else this.log.warn(`${subject}, so ranges and sums round some of its values. The documents keep all digits.`);

@@ -71,7 +71,7 @@ function apply(
     case "stop":
       return before?.target === "running" ? { ...before, target: "stopped" } : before;
     case "open-incident":
-      return { ...record, incidents: withIncident(incidents, change.incident) };
+      return { ...record, incidents: withIncident(incidents, change.incident, change.ifChanged) };
     case "resolve":
       return before && { ...before, incidents: incidents.filter((each) => !isMeant(each)) };
     case "acknowledge":
@@ -98,14 +98,19 @@ function copyOver(before: WorkloadRecord | undefined, original: WorkloadRecord):
 }
 
 /** An open incident keeps its first report, so a repeated loss causes no further writes. */
-function withIncident(incidents: Incident[], { key, message, repair, topics, atMs }: Incident): Incident[] {
+function withIncident(
+  incidents: Incident[],
+  { key, message, repair, topics, atMs }: Incident,
+  ifChanged = false,
+): Incident[] {
+  const cut = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
   const known = incidents.find((each) => each.key === key);
-  if (known && (!known.isAcknowledged || known.atMs === atMs)) return incidents;
+  const isRepeated = known?.atMs === atMs || (ifChanged && known?.message === cut(message));
+  if (known && (!known.isAcknowledged || isRepeated)) return incidents;
   const others = incidents.filter((each) => each !== known);
   const kept = others.length < WORKLOAD_LIMITS.incidents ? others : openIncidentsOf({ incidents: others });
   if (kept.length >= WORKLOAD_LIMITS.incidents && key !== OVERFLOW.key)
     return withIncident(kept, { ...OVERFLOW, atMs });
-  const cut = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
   return [...kept, { key, message: cut(message), repair: cut(repair), topics, atMs }];
 }
 

@@ -46,12 +46,17 @@ class Reporter implements WorkloadReporter {
     });
   }
 
-  openIncident(given: Parameters<WorkloadReporter["openIncident"]>[0]): void {
+  openIncident(...[given, options]: Parameters<WorkloadReporter["openIncident"]>): void {
     const [key, message, repair] = [cut(given.key), cut(given.message), cut(given.repair)];
     const waiting = [...this.unsent.values()].filter(({ action }) => action === "open-incident");
     if (waiting.length > WORKLOAD_LIMITS.incidents || waiting.includes(this.unsent.get(key)!)) return;
     const incident = { key, message, repair, topics: given.topics, atMs: Date.now() };
-    this.add(key, { action: "open-incident", workload: this.options.workload, incident });
+    this.add(key, {
+      action: "open-incident",
+      workload: this.options.workload,
+      incident,
+      ifChanged: options?.ifChanged,
+    });
   }
 
   resolveIncident(key: string): void {

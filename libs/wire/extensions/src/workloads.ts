@@ -84,7 +84,12 @@ export type WorkloadChange = { workload: WorkloadId } & (
       ifAbsent?: boolean | undefined;
     }
   | { action: "stop" }
-  | { action: "open-incident"; incident: Incident }
+  | {
+      action: "open-incident";
+      incident: Incident;
+      /** Keeps an acknowledged incident with the same message closed. It suits a cause that every start finds again. */
+      ifChanged?: boolean | undefined;
+    }
   /** The damage was repaired. Without a key, this applies to all incidents. */
   | { action: "resolve"; key?: string | undefined }
   /** The damage is accepted. */

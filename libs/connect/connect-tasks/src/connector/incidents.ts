@@ -11,10 +11,10 @@ export function storeIncidents({ name, common, scope }: Connector): WorkloadRepo
   });
   scope.own({ close: () => reporter.close({ isClean: true }) });
   log.incidents = {
-    open({ key, message, repair, topics }) {
+    open({ key, message, repair, topics, ifChanged }) {
       // A transform may route the records to other topics.
       const affected = common.transforms.length === 0 ? topics?.slice() : undefined;
-      reporter.openIncident({ key, message: redact(message), repair: redact(repair), topics: affected });
+      reporter.openIncident({ key, message: redact(message), repair: redact(repair), topics: affected }, { ifChanged });
     },
     resolve: (key) => reporter.resolveIncident(key),
   };

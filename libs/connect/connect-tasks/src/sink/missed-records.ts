@@ -11,6 +11,7 @@ export function reportReset({ name, scope, clients }: Connector, lost: Partition
   if (nextOffset > offset) {
     return reportIncident(scope.log, {
       key: `missed-records:${topic}`,
+      ifChanged: true,
       message: `The sink has missed offsets ${offset} to ${nextOffset - 1} of ${partition}, because retention or a deletion removed its next record.`,
       repair: `Produce the records again; for change capture, \`moldau connect snapshot\` does that. Raise the retention of ${topic}, and run \`moldau workload acknowledge ${shellWord(name)}\`.`,
     });
@@ -19,6 +20,7 @@ export function reportReset({ name, scope, clients }: Connector, lost: Partition
   if (clients.consumer.offsetReset === "earliest") return scope.log.warn(message);
   reportIncident(scope.log, {
     key: `missed-records:${topic}`,
+    ifChanged: true,
     message,
     repair: `To write the earlier records, stop the connector and move it back with \`moldau connect offsets ${shellWord(name)} --set\`.`,
   });

@@ -17,6 +17,11 @@ export interface Incident {
   readonly repair: string;
   /** The topics whose readers are affected. The default is all that the connector writes. */
   readonly topics?: readonly string[] | undefined;
+  /**
+   * Keeps the incident closed if it was acknowledged with the same message. Set it if the message identifies a cause that each
+   * start of the task finds again, such as a column or a range of offsets.
+   */
+  readonly ifChanged?: boolean | undefined;
 }
 
 /** What the worker's operator allows. A caller of the REST API chooses a connector's paths and hosts. */

@@ -9,9 +9,9 @@ export function snapshotCommand({ connectorName }: { connectorName: string }, ta
 }
 
 /** For a part of the database's log that capture has missed. No snapshot repairs it, because deletions are missing too. */
-export function reportMissedChanges(log: Log, message: string): void {
+export function reportMissedChanges(log: Log, message: string, options?: Pick<Incident, "ifChanged">): void {
   const repair = "Find the rows that differ with moldau connect verify, correct them, and acknowledge the incident.";
-  reportIncident(log, { key: "missed-changes", message, repair });
+  reportIncident(log, { key: "missed-changes", message, repair, ...options });
 }
 
 /** For rows that have left a table without events. A snapshot does not remove them from a copy. */

@@ -59,6 +59,7 @@ export class Reports {
   overlap({ table, partition }: Overlap): void {
     this.open({
       key: `attached-partition:${partition}`,
+      ifChanged: true,
       message: `${partition} is a partition of ${table} in the copy, but has its own events, so either table can differ from the source.`,
       repair: `If the source has detached ${partition}, detach it in the copy too, and take a snapshot of it. Then acknowledge the incident.`,
     });

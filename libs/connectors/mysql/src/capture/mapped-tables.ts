@@ -103,6 +103,7 @@ export class MappedTables {
     const { log, config } = this.options.context;
     reportIncident(log, {
       key: `versioned-table:${qualifiedName(id)}`,
+      ifChanged: true,
       message: `${qualifiedName(id)} is system-versioned, so its history appears as inserts, and its deletes as updates.`,
       repair: "Add it to table.exclude.list, correct its copies, and acknowledge the incident.",
       topics: [tableTopic(config, id)],

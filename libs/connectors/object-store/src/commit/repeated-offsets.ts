@@ -32,7 +32,12 @@ export async function reviewRepetition(sink: Surroundings, commit: Commit, first
   const repair = `To write them again, stop the connector, remove their files, and run \`${resetCommand(sink)}\`.`;
   if (!last || (await sink.store.exists(last.file)))
     return sink.log.warn(`${message} That is expected after a crash. ${repair}`);
-  reportIncident(sink.log, { key: rewoundKey(first), message: `${message} Their last file is gone.`, repair });
+  reportIncident(sink.log, {
+    key: rewoundKey(first),
+    ifChanged: true,
+    message: `${message} Their last file is gone.`,
+    repair,
+  });
 }
 
 /** For each record before the end of the commit. @throws ConfigError */

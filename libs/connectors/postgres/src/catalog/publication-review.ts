@@ -176,6 +176,7 @@ function reportRejectedUpdates(
   if (message === "" || !hasChanged) return;
   log.incidents?.open({
     key,
+    ifChanged: true,
     message,
     repair: `${rejected.map(({ remedy }) => remedy).join(" ")} If the tables receive only inserts, acknowledge the incident.`,
     topics: [],

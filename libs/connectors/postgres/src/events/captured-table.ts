@@ -43,6 +43,8 @@ export class CapturedTable {
   readonly keyIndexes: readonly number[];
   readonly usedIndexes: ReadonlySet<number>;
   readonly columns: readonly MappedColumn[];
+  /** A sentence for each column with data that records lack. */
+  private readonly omissions: string[] = [];
 
   constructor(
     private readonly scope: TableScope,
@@ -58,6 +60,7 @@ export class CapturedTable {
     this.columns = this.columns.filter(({ index }) => this.usedIndexes.has(index));
     this.events = this.createEvents();
     this.warnOfLosses();
+    this.reportOmissions();
   }
 
   /**
@@ -132,17 +135,24 @@ export class CapturedTable {
     }
   }
 
-  private reportUnmapped({ name, typeName }: Pick<MappedColumn, "name" | "typeName">): void {
+  private noteUnmapped({ name, typeName }: Pick<MappedColumn, "name" | "typeName">): void {
     const { scope, table } = this;
-    const { log, properties } = scope.context;
     const message = `The column ${name} of ${qualifiedName(table)} is left out, because its type ${typeName} has no mapping.`;
     scope.warnOnce(`${message} Set include.unknown.datatypes to true to receive its text.`);
     const isGenerated = table.current.columns.some((column) => column.name === name && column.isGenerated);
     // A generated column holds no data of its own.
-    if (isGenerated || properties["include.unknown.datatypes"] !== undefined) return;
+    if (!isGenerated) this.omissions.push(message);
+  }
+
+  /** One message names all columns, so that only another column opens the acknowledged incident again. */
+  private reportOmissions(): void {
+    const { scope, table, omissions } = this;
+    const { log, properties } = scope.context;
+    if (omissions.length === 0 || properties["include.unknown.datatypes"] !== undefined) return;
     log.incidents?.open({
       key: `omitted-columns:${qualifiedName(table)}`,
-      message,
+      ifChanged: true,
+      message: omissions.join(" "),
       repair:
         "Set include.unknown.datatypes to true and take a snapshot of the table, or to false if such columns are not needed. Then acknowledge the incident.",
       topics: [tableTopic(scope.config, table)],
@@ -174,7 +184,7 @@ export class CapturedTable {
     // Without one of its columns, a key would not be unique.
     if (config["include.unknown.datatypes"] || this.table.key.includes(name)) type ??= unknownType(config);
     if (type === undefined) {
-      if (capture.capturesColumn(this.table, name)) this.reportUnmapped({ name, typeName });
+      if (capture.capturesColumn(this.table, name)) this.noteUnmapped({ name, typeName });
       return undefined;
     }
     if (defaultExpression?.startsWith("nextval(")) typeName = SERIAL_NAMES.get(typeName) ?? typeName;

@@ -43,6 +43,19 @@ it("keeps an incident until it is resolved or acknowledged, and opens it again i
   expect(openKeys()).toEqual(["a"]);
 });
 
+it("keeps an acknowledged incident closed if a restart finds the same cause", () => {
+  const found = (message: string, atMs: number): WorkloadChange => ({
+    action: "open-incident",
+    workload,
+    incident: { key: "a", atMs, message: message + ".".repeat(5_000), repair: "r" },
+    ifChanged: true,
+  });
+  store([found("one column", 1), { action: "acknowledge", workload }]);
+  expect(store(found("one column", 2)).writes).toBe(0);
+  store(found("two columns", 3));
+  expect(openKeys()).toEqual(["a"]);
+});
+
 it("combines the incidents above the limit", () => {
   store(Array.from({ length: 150 }, (_, i) => open(`${i}`)));
   expect(openKeys().slice(99)).toEqual(["99", "further-incidents"]);

@@ -91,7 +91,7 @@ export const isWorkloadChange = anyOf(
     target: oneOf([undefined, "running", "stopped"]),
     ifAbsent: flag,
   }),
-  change(["open-incident"], { incident }),
+  change(["open-incident"], { incident, ifChanged: flag }),
   change(["resolve", "acknowledge"], { key: optional(name) }),
   change(["stop", "retire", "remove"]),
   change(["end"], { deletedTopics: texts }),

@@ -24,7 +24,11 @@ export interface WorkloadReporterOptions {
 export interface WorkloadReporter {
   /** Declares that the workload should be running. With `ifAbsent`, it keeps the topics of an existing record. */
   declare(declaration: WorkloadDeclaration, options?: { ifAbsent?: boolean }): void;
-  openIncident(incident: Pick<Incident, "key" | "message" | "repair" | "topics">): void;
+  /** With `ifChanged`, an acknowledged incident stays closed if its message is the same. */
+  openIncident(
+    incident: Pick<Incident, "key" | "message" | "repair" | "topics">,
+    options?: { ifChanged?: boolean | undefined },
+  ): void;
   /** Call it when the damage has been repaired. */
   resolveIncident(key: string): void;
   /** Waits a few seconds at most for unsent incidents. Call it before a commit that would hide their cause. */
