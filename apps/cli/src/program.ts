@@ -18,6 +18,7 @@ import { configCommands } from "./commands/config";
 import { connectWorker } from "./commands/connect-worker";
 import { consume } from "./commands/consume";
 import { doctor } from "./commands/doctor";
+import { explain } from "./commands/explain";
 import { groupDelete } from "./commands/group-delete";
 import { groupDescribe } from "./commands/group-describe";
 import { groupList } from "./commands/group-list";
@@ -150,6 +151,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   mirrorCommands(program, session);
   workloadCommands(program, session);
   doctor(program, session);
+  explain(program, session);
   trace(program, session);
   const schema = program
     .command("schema")

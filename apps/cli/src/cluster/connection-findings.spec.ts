@@ -1,10 +1,10 @@
+import { inProperties } from "@moldau/admin-kit";
+import { connectionFindings } from "@moldau/health";
 import { FakeClientError } from "../testing/fake-cluster";
-import { connectionFindings } from "./connection-findings";
-
 const nowMs = Date.UTC(2026, 0, 1);
 const tls = { protocol: "TLSv1.3", subject: "kafka", issuer: "Example CA", expiresAtMs: nowMs + 100 * 86_400_000 };
 const find = (report: Partial<Parameters<typeof connectionFindings>[0][number]>, user?: string) =>
-  connectionFindings([{ address: "a:1", error: null, ...report }], { user, nowMs });
+  connectionFindings([{ address: "a:1", error: null, ...report }], { user, nowMs, reword: inProperties });
 
 it("warns before a certificate expires", () => {
   expect(find({ tls }, "alice")).toEqual([
@@ -34,6 +34,6 @@ it.each([
   ["a:1 refused it; check the password", "a:1 refused it", "check the password"],
 ])("%s: cause and remedy, in the words of properties files", (said, message, fix) => {
   expect(find({ error: new FakeClientError(58, said) })).toEqual([
-    { check: "connection", level: "error", message, fix },
+    { check: "connection", level: "error", message, fix, id: "connection-failed" },
   ]);
 });

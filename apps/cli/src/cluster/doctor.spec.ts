@@ -1,11 +1,19 @@
-import { assessHealth } from "@moldau/inspect";
-import { diagnose as diagnoseAll, type DoctorFacts as AllFacts } from "./doctor";
+import { placementProblem } from "@moldau/admin-kit";
+import type { BrokerLocation } from "@moldau/base";
+import { assessHealth, diagnose as diagnoseAll, type DoctorFacts as AllFacts } from "@moldau/health";
 
-type DoctorFacts = Omit<AllFacts, "health">;
+type DoctorFacts = Omit<AllFacts, "health" | "placementProblem"> & { locations: BrokerLocation[] };
 
 const running = [1, 2, 3].map((nodeId) => ({ nodeId, roles: ["broker"], state: "up" as const }));
 const diagnose = (facts: DoctorFacts) =>
-  diagnoseAll({ ...facts, health: assessHealth({ ...facts, nodes: running, controllerId: 1, quorum: undefined }) });
+  diagnoseAll({
+    ...facts,
+    placementProblem: placementProblem(
+      facts.topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ topic: name, ...each }))),
+      facts.locations,
+    ),
+    health: assessHealth({ ...facts, nodes: running, controllerId: 1, quorum: undefined }),
+  });
 
 const onMachines = (machines: string) => [...machines].map((machine, i) => ({ nodeId: i + 1, rack: null, machine }));
 const well: DoctorFacts = {
@@ -115,6 +123,7 @@ it("finds replicas on one machine only if another machine could hold them", () =
   expect(found({ locations: onMachines("aabb") })).toEqual([]);
   expect(diagnose({ ...well, locations: onMachines("aabc") })).toContainEqual({
     check: "placement",
+    id: "unsafe-placement",
     level: "warning",
     message: expect.stringContaining("orders-0 (brokers 1 and 2 share machine a)"),
     fix: "moldau rebalance apply",

@@ -1,5 +1,5 @@
 import { adminUrl, askAdminPort } from "../admin-port";
-import type { ProcessFacts } from "./doctor";
+import type { ProcessFacts } from "@moldau/health";
 
 const TIMEOUT_MS = 3_000;
 

@@ -1,5 +1,5 @@
 import { usesFormerDefault } from "@moldau/base";
-import { SERVICE_KINDS, type ServiceKind } from "@moldau/extensions";
+import { type HealthFinding, SERVICE_KINDS, type ServiceKind } from "@moldau/extensions";
 import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
 import { type Command, Option } from "commander";
 import {
@@ -14,8 +14,10 @@ import {
   usageError,
   wholeNumber,
 } from "@moldau/admin-kit";
+import { foldKinds } from "@moldau/health";
 import { noteIncidentStatus } from "../cluster/incident-status";
 import { storageLine } from "../cluster/storage-text";
+import { pointToExplain } from "./explain";
 
 interface Options {
   wait?: number;
@@ -49,6 +51,7 @@ export function clusterHealth(parent: Command, session: Session): void {
         ["moldau cluster health", "status and problems"],
         ["moldau cluster health --wait 600 --node 2", "after restarting node 2, before restarting the next node"],
         ["moldau cluster health --output json | jq -r .status", "healthy, degraded, unhealthy or unknown"],
+        ["moldau explain partitions-offline", "the cause and the remedy of a problem; JSON has the id of each"],
       ]),
     )
     .action((options: Options) => run(session, options));
@@ -72,6 +75,7 @@ async function run(session: Session, options: Options): Promise<void> {
     data: health,
     text: () => textOf(health) + (options.checks ? `\n\n${checksText(health)}` : ""),
   });
+  await pointToExplain(session, findingsOf(health, [...health.problems, ...health.warnings]));
   if (scope === "cluster" ? !isAsGoodAsKnown(health) : health.status !== "healthy") session.exitCode = 1;
   if (scope === "all") await noteIncidentStatus(session, health);
 }
@@ -80,6 +84,11 @@ async function run(session: Session, options: Options): Promise<void> {
 function isAsGoodAsKnown(health: Health): boolean {
   const denials = messagesAt(health, "denied");
   return health.problems.every((problem) => denials.has(problem));
+}
+
+function findingsOf({ checks }: Health, messages: readonly string[]): HealthFinding[] {
+  const byMessage = new Map(checks.flatMap(({ findings }) => findings.map((each) => [each.message, each] as const)));
+  return messages.map((message) => byMessage.get(message)!);
 }
 
 function messagesAt({ checks }: Health, wanted: "denied" | "unsupported"): Set<string> {
@@ -134,8 +143,8 @@ function textOf(health: Health): string {
     ["Under-replicated", health.underReplicatedPartitions.length],
     ["Reassigning", health.reassigningPartitions.length],
     ...(health.tieredStorage ? ([["Tiered storage", storageLine(health.tieredStorage)]] as const) : []),
-    ...health.problems.map((problem) => ["Problem", problem] as const),
-    ...health.warnings.map((warning) => ["Warning", warning] as const),
+    ...foldKinds(findingsOf(health, health.problems)).map(({ message }) => ["Problem", message] as const),
+    ...foldKinds(findingsOf(health, health.warnings)).map(({ message }) => ["Warning", message] as const),
     ...[...messagesAt(health, "unsupported")].map((reason) => ["Unknown", reason] as const),
   ]);
 }

@@ -1,5 +1,5 @@
 import { CliError, collect, examples, fields, type Session, table } from "@moldau/admin-kit";
-import { partitionStorageOf, type PartitionStorage, storageProblemsOf, totalStorageOf } from "@moldau/inspect";
+import { partitionStorageOf, type PartitionStorage, storageFindings, totalStorageOf } from "@moldau/inspect";
 import type { Command } from "commander";
 import { adminUrl, askAdminPort } from "../admin-port";
 import { STORAGE_COLUMNS, storageCells, storageLine } from "../cluster/storage-text";
@@ -39,7 +39,7 @@ async function run(session: Session, adminPorts: readonly string[]): Promise<voi
     total: totalStorageOf(partitions),
     topics: topicsOf(partitions),
     requests: requestsIn((await Promise.all(adminPorts.map(metricsOf))).join("\n")),
-    problems: storageProblemsOf(logDirs),
+    problems: storageFindings(logDirs).map(({ message }) => message),
   };
   const text = async (): Promise<string> => {
     if (partitions.length === 0) return "No partition uses tiered storage.";

@@ -2,11 +2,21 @@ import { formatAddress, usesFormerDefault } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { assessHealth, readHealthFacts } from "@moldau/inspect";
 import type { Command } from "commander";
-import { brokerLocations, CliError, collect, examples, type Session } from "@moldau/admin-kit";
-import { connectionFindings } from "../cluster/connection-findings";
-import { diagnose, type DoctorFacts, type Finding } from "../cluster/doctor";
+import {
+  brokerLocations,
+  CliError,
+  collect,
+  examples,
+  inProperties,
+  placementProblem,
+  type Session,
+} from "@moldau/admin-kit";
+import { connectionFindings, diagnose, type DoctorFacts, foldKinds } from "@moldau/health";
+import type { Diagnosis } from "@moldau/problems";
 import { noteIncidentStatus } from "../cluster/incident-status";
 import { readProcessFacts } from "../cluster/process-facts";
+import { storageLine } from "../cluster/storage-text";
+import { pointToExplain } from "./explain";
 
 export function doctor(program: Command, session: Session): void {
   program
@@ -42,25 +52,30 @@ async function run(session: Session, adminPorts: readonly string[]): Promise<voi
     await noteIncidentStatus(session, facts.health);
   }
   if (findings.some(({ level }) => level === "error")) session.exitCode = 1;
-  await session.print({ data: findings, text: () => findings.map(lineOf).join("\n") });
+  await session.print({ data: findings, text: () => foldKinds(findings).map(lineOf).join("\n") });
+  await pointToExplain(session, findings);
 }
 
-async function examineConnections(session: Session): Promise<Finding[]> {
+async function examineConnections(session: Session): Promise<Diagnosis[]> {
   const client = await session.connect();
   const options = await session.clientOptions();
   const { sasl } = options;
   const user = sasl && ("username" in sasl ? sasl.username : "the token's owner");
-  return connectionFindings(await client.examineConnections(options), { user, nowMs: session.terminal.wallMs() });
+  return connectionFindings(await client.examineConnections(options), {
+    user,
+    nowMs: session.terminal.wallMs(),
+    reword: inProperties,
+  });
 }
 
-const marks: Readonly<Record<Finding["level"], string>> = {
+const marks: Readonly<Record<Diagnosis["level"], string>> = {
   ok: "ok      ",
   warning: "WARNING ",
   error: "ERROR   ",
   skipped: "skipped ",
 };
 
-function lineOf({ check, level, message, fix }: Finding): string {
+function lineOf({ check, level, message, fix }: Diagnosis): string {
   const indent = " ".repeat(marks.ok.length);
   return `${marks[level]}${check}: ${message}${fix === undefined ? "" : `\n${indent}-> ${fix}`}`;
 }
@@ -104,11 +119,14 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
       if (value) minInSync.set(name, Number(value));
     }),
   );
+  const health = assessHealth(facts, {
+    toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env),
+    toleratesIncidents: usesFormerDefault("incidentStatus", terminal.env),
+  });
+  const partitions = topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ topic: name, ...each })));
   return {
-    health: assessHealth(facts, {
-      toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env),
-      toleratesIncidents: usesFormerDefault("incidentStatus", terminal.env),
-    }),
+    health,
+    storageSummary: health.tieredStorage && storageLine(health.tieredStorage),
     bootstrap,
     nodes,
     // The leader's own entry has the current time of its clock.
@@ -116,7 +134,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     logDirs,
     topics,
     minInSync,
-    locations,
+    placementProblem: placementProblem(partitions, locations),
     brokers: logDirs?.filter(({ dirs }) => dirs.length > 0).length ?? cluster.nodes.length,
     voters: (quorum?.voters ?? []).flatMap(({ id, endpoints: [at] }) =>
       at === undefined ? [] : { id, host: at.host },

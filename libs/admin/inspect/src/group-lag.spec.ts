@@ -1,6 +1,6 @@
 import type { Admin, GroupDescription, TopicDescription } from "@moldau/client";
+import { partitionName, type TopicPartition } from "@moldau/health";
 import { readGroupLag } from "./group-lag";
-import { partitionName, type TopicPartition } from "./offsets";
 
 interface Log {
   leader: number;

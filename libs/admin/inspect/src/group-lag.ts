@@ -1,5 +1,6 @@
 import type { Admin, CommittedOffset, GroupDescription } from "@moldau/client";
-import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
+import { partitionName, type TopicPartition } from "@moldau/health";
+import { endOffsetsWhereKnown, firstOffsetsWhereKnown } from "./offsets";
 
 export interface PartitionLag extends TopicPartition {
   /** Null if nothing was committed. */

@@ -1,45 +1,11 @@
 // The requests behind the health checks. A request that fails becomes a finding, so that it never looks like a passed check.
 import { hasCode, KafkaError } from "@moldau/base";
-import {
-  type BalancerStatus,
-  HEALTH_CHECKS,
-  type HealthCheckName,
-  type HealthFinding,
-  type MirrorStatus,
-  type PipelineDescription,
-  type ReplicaComparison,
-} from "@moldau/extensions";
-import type { Admin, BrokerLogDirs, ClusterNode, TopicDescription } from "@moldau/client";
+import { HEALTH_CHECKS, type HealthCheckName, type HealthFinding, type MirrorStatus } from "@moldau/extensions";
+import type { Admin, BrokerLogDirs, TopicDescription } from "@moldau/client";
 import { withinOrThrow } from "@moldau/timers";
-import { findingsFor } from "./health-checks";
-import { findStuckDeadLetters, type StuckDeadLetters } from "./stuck-dead-letters";
-
-export interface HealthFacts {
-  nodes: readonly Pick<ClusterNode, "nodeId" | "roles" | "state">[];
-  controllerId: number;
-  quorum:
-    | {
-        leaderId: number;
-        highWatermark: number;
-        voters: readonly { id: number; logEndOffset: number; lastFetchTimestamp?: number }[];
-      }
-    | undefined;
-  topics: readonly TopicDescription[];
-  /** Undefined where the cluster is too old to report it. */
-  reassigning?: readonly { topic: string; partition: number; adding: readonly number[] }[];
-  /** By topic; only for topics with replicas out of sync. */
-  minInSync: ReadonlyMap<string, number>;
-  logDirs?: readonly BrokerLogDirs[];
-  stuckDeadLetters?: readonly StuckDeadLetters[];
-  replicas?: ReplicaComparison | undefined;
-  balancer?: BalancerStatus | undefined;
-  /** An error if the cluster has mirrors, but has not described them. */
-  mirrors?: readonly MirrorStatus[] | Error;
-  /** What the cluster has found itself. */
-  pipeline?: Pick<PipelineDescription, "findings" | "counts" | "hiddenPartitions"> | undefined;
-  /** The checks whose requests have failed, or are not supported. */
-  gaps?: readonly HealthFinding[];
-}
+import { assessHealth, type Health, type HealthFacts, type HealthOptions } from "@moldau/health";
+import { findingsFor } from "@moldau/problems";
+import { findStuckDeadLetters } from "./stuck-dead-letters";
 
 /** A broker that was just killed is still listed, and must not delay the verdict for long. */
 const BROKER_WAIT_MS = 4_000;
@@ -48,24 +14,25 @@ const DETAILS_WAIT_MS = 2_000;
 /** Kafka's protocol has no requests for these checks. */
 const PIPELINE_CHECKS = HEALTH_CHECKS.slice(HEALTH_CHECKS.indexOf("processes"));
 
-export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
+/** Asks a cluster for the facts and assesses them. */
+export async function examineHealth(admin: Admin, options?: HealthOptions): Promise<Health> {
+  return assessHealth(await readHealthFacts(admin), options);
+}
+
+export async function readHealthFacts(admin: Admin): Promise<HealthFacts & { topics: TopicDescription[] }> {
   const gaps: HealthFinding[] = [];
   const noteGap = (checks: readonly HealthCheckName[], what: string) => (error: Error) => {
-    if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED))
-      gaps.push(...findingsFor(checks, "denied", "this user is not authorized to describe the cluster"));
-    else {
-      const level = hasCode(error, KafkaError.UNSUPPORTED_VERSION) ? "unsupported" : "unreachable";
-      gaps.push(...findingsFor(checks, level, `${what}: ${error.message}`));
-    }
+    const failure = { what, error: error.message };
+    if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) gaps.push(...findingsFor(checks, "check-denied", {}));
+    else if (hasCode(error, KafkaError.UNSUPPORTED_VERSION))
+      gaps.push(...findingsFor(checks, "check-unsupported", { failure }));
+    else gaps.push(...findingsFor(checks, "check-failed", failure));
     return undefined;
   };
   // A connection serves its requests in order, so those that wait for a lost controller come last.
   const topics = await admin.describeTopics();
-  const pipeline = await admin.describePipeline().catch(noteGap(PIPELINE_CHECKS, "the pipeline cannot be examined"));
-  if (pipeline === undefined && gaps.length === 0)
-    gaps.push(
-      ...findingsFor(PIPELINE_CHECKS, "unsupported", "this cluster does not report on its processes and pipelines"),
-    );
+  const pipeline = await admin.describePipeline().catch(noteGap(PIPELINE_CHECKS, "the pipeline"));
+  if (pipeline === undefined && gaps.length === 0) gaps.push(...findingsFor(PIPELINE_CHECKS, "check-unsupported", {}));
   const mirrors = pipeline?.counts.mirrors ? await readMirrors(admin) : [];
   const lacking = topics.filter((topic) => topic.partitions.some(({ isr, replicas }) => isr.length < replicas.length));
   const values = await admin
@@ -79,7 +46,7 @@ export async function readHealthFacts(admin: Admin): Promise<HealthFacts> {
   const logDirs = await Promise.all(
     brokers.map(({ nodeId }) =>
       responseWithin(BROKER_WAIT_MS, admin.describeLogDirs([nodeId])).catch(
-        noteGap(["disks", "bucket"], `the disks of broker ${nodeId} cannot be examined`),
+        noteGap(["disks", "bucket"], `the disks of broker ${nodeId}`),
       ),
     ),
   );

@@ -1,22 +1,29 @@
-export { type DeadLetterOrigin, deadLetterOrigin } from "./dead-letter";
-export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
-export { assessHealth, checksOfSilentCluster, examineHealth, type Health, type HealthOptions } from "./health";
-export { fixOf } from "./health-checks";
-export { logDirsOf, readHealthFacts } from "./health-facts";
-export { readHotKeys } from "./hot-keys";
 export {
-  type CopiedShares,
+  assessHealth,
+  checksOfSilentCluster,
   hasEnded,
+  type Health,
+  type HealthOptions,
   isBehind,
   isMirrored,
-  type MirrorSample,
-  readCopiedShares,
+  mirrorFindings,
+  partitionName,
+  type PartitionStorage,
+  partitionStorageOf,
   retriedFailuresOf,
-  secondsToCatchUp,
   SMALL_LAG_SECONDS,
   stoppedPartitionsOf,
-} from "./mirror-progress";
-export { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
+  type StorageFigures,
+  storageFindings,
+  type TopicPartition,
+  totalStorageOf,
+} from "@moldau/health";
+export { type DeadLetterOrigin, deadLetterOrigin } from "./dead-letter";
+export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
+export { examineHealth, logDirsOf, readHealthFacts } from "./health-facts";
+export { readHotKeys } from "./hot-keys";
+export { type CopiedShares, type MirrorSample, readCopiedShares, secondsToCatchUp } from "./mirror-progress";
+export { endOffsetsWhereKnown, firstOffsetsWhereKnown } from "./offsets";
 export {
   type DeadLetterSummary,
   deadLetterTopicOf,
@@ -44,11 +51,3 @@ export {
   tracesOf,
   workMs,
 } from "./trace";
-export {
-  type PartitionStorage,
-  partitionStorageOf,
-  type StorageFigures,
-  storageProblemsOf,
-  totalStorageOf,
-} from "./tiered-storage";
-export { mirrorFindings } from "./mirror-findings";

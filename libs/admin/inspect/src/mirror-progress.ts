@@ -1,10 +1,8 @@
 // How far a mirror is from its source. The cluster reports only the present lag, so an estimate needs two samples.
-import type { MirroredTopicStatus, MirrorStatus, MirrorStop } from "@moldau/extensions";
+import type { MirroredTopicStatus, MirrorStatus } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
-import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName, type TopicPartition } from "./offsets";
-
-/** A mirror that keeps up with its source stays below this lag. */
-export const SMALL_LAG_SECONDS = 2;
+import { partitionName, isBehind, isMirrored } from "@moldau/health";
+import { endOffsetsWhereKnown, firstOffsetsWhereKnown } from "./offsets";
 
 type Lag = Pick<MirrorStatus, "lagRecords" | "lagSeconds">;
 
@@ -17,39 +15,6 @@ export interface MirrorSample {
 export interface CopiedShares {
   mirror: number | null;
   topics: ReadonlyMap<string, number>;
-}
-
-export function hasEnded({ phase }: Pick<MirrorStatus, "phase">): boolean {
-  return phase === "promoted" || phase === "failed-over";
-}
-
-export function isMirrored({ state }: Pick<MirroredTopicStatus, "state">): boolean {
-  return state === "copying" || state === "saving";
-}
-
-export function isBehind({ lagRecords, lagSeconds }: Lag): boolean {
-  return (lagRecords ?? 0) > 0 && (lagSeconds ?? Infinity) > SMALL_LAG_SECONDS;
-}
-
-export function stoppedPartitionsOf({ topics }: MirrorStatus): (TopicPartition & MirrorStop)[] {
-  return topics
-    .filter(isMirrored)
-    .flatMap(({ name, partitions }) =>
-      partitions.flatMap(({ partition, stop }) => (stop ? [{ topic: name, partition, ...stop }] : [])),
-    );
-}
-
-/** The partitions whose failure the mirror retries, by failure. A source that is down gives all of them the same one. */
-export function retriedFailuresOf({ topics }: MirrorStatus): Map<string, string[]> {
-  const failures = new Map<string, string[]>();
-  for (const { name, partitions } of topics.filter(isMirrored)) {
-    for (const { partition, problem, stop } of partitions) {
-      if (!problem || stop) continue;
-      if (!failures.has(problem)) failures.set(problem, []);
-      failures.get(problem)!.push(partitionName({ topic: name, partition }));
-    }
-  }
-  return failures;
 }
 
 /** Null unless the lag has shrunk between the samples. */

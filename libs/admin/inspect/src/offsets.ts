@@ -1,14 +1,5 @@
 import type { Admin } from "@moldau/client";
-
-export interface TopicPartition {
-  topic: string;
-  partition: number;
-}
-
-/** Kafka's usual name of a partition, also the key in the client's maps. */
-export function partitionName({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
-}
+import type { TopicPartition } from "@moldau/health";
 
 /** End offsets by partition name; empty if the request fails, since they are only additional information. */
 export async function endOffsetsWhereKnown(

@@ -1,7 +1,7 @@
 // A share group as a job queue: its members, and how many jobs wait, run and have failed.
 import { KafkaError } from "@moldau/base";
 import type { Admin, ShareGroupDescription, SharePartitionOffsets } from "@moldau/client";
-import { partitionName, type TopicPartition } from "./offsets";
+import { partitionName, type TopicPartition } from "@moldau/health";
 import { pendingRanges } from "./redrive-progress";
 
 /** Figures that the cluster does not report are null. Apache Kafka reports only the lag. */

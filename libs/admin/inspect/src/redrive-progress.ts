@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import type { Admin, TopicDescription } from "@moldau/client";
 import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
-import { partitionName } from "./offsets";
+import { partitionName } from "@moldau/health";
 
 /** A run that has stored nothing for this long counts as killed. Its last requests arrive in this time too. */
 const SETTLE_MS = 2_000;

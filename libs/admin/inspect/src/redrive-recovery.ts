@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import { hasCode, KafkaError } from "@moldau/base";
 import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import type { Admin, IncomingRecord } from "@moldau/client";
+import { partitionName } from "@moldau/health";
 import { deadLetterOrigin, REDRIVE_HEADER } from "./dead-letter";
-import { partitionName } from "./offsets";
 import { RedriveError, type Sending } from "./redrive-progress";
 import { LetterRestorer, type RecordContent } from "./restore-letter";
 

@@ -6,8 +6,8 @@
 import { hasCode, KafkaError, partitionOfKey } from "@moldau/base";
 import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import type { Admin, IncomingRecord, OutgoingRecord, RecordSink, TopicDescription } from "@moldau/client";
+import { partitionName } from "@moldau/health";
 import { deadLetterOrigin, needsConnector, REDRIVE_HEADER, redrivesOf } from "./dead-letter";
-import { partitionName } from "./offsets";
 import { Claim, type PendingRange, pendingRanges, readProgress, RedriveError, type Sending } from "./redrive-progress";
 import { findSent, recordsIn } from "./redrive-recovery";
 import { LetterRestorer } from "./restore-letter";

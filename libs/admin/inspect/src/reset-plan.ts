@@ -1,6 +1,6 @@
 // Computes new offsets of a group, partition by partition.
 import type { Admin } from "@moldau/client";
-import { partitionName, type TopicPartition } from "./offsets";
+import { partitionName, type TopicPartition } from "@moldau/health";
 
 export type ResetTarget =
   | { kind: "earliest" }

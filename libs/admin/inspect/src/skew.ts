@@ -1,6 +1,6 @@
 // How a topic's records are spread over its partitions. It needs only offsets, so it works against any Kafka.
 import type { Admin, TopicDescription } from "@moldau/client";
-import { partitionName } from "./offsets";
+import { partitionName } from "@moldau/health";
 
 export const SKEW_PERIOD_MS = 3_600_000;
 

@@ -1,12 +1,6 @@
 // Finds share groups whose dead letters cannot be written. Moldau keeps such records until their topic accepts them.
 import type { Admin, TopicDescription } from "@moldau/client";
-
-export interface StuckDeadLetters {
-  groupId: string;
-  records: number;
-  /** The cause and its remedy. */
-  reason: string;
-}
+import type { StuckDeadLetters } from "@moldau/health";
 
 const STATE_TOPIC = "__share_group_state";
 

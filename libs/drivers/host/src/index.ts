@@ -3,13 +3,7 @@ export { type Access, openAccess } from "@moldau/security";
 export { type AccessParts, configuredAclPolicy, createAccess } from "./access";
 export { auditedNames, type AuditEvent, type AuditLog } from "@moldau/telemetry";
 export { type ConsoleMount, type LoadConsole, mountConsole } from "./console/mount-console";
-export {
-  type ClientFlow,
-  type GatheredFacts,
-  type GroupFacts,
-  mergeFacts,
-  type ServiceSighting,
-} from "./console/pipeline-facts";
+export type { ClientFlow, GatheredFacts, GroupFacts, ServiceSighting } from "@moldau/health";
 export { followDynamicConfig } from "./follow-dynamic-config";
 export { type HostOptions, type NodeSpec, type RunningHost, startHost, systemEnvironment } from "./host";
 export { LoopTurn, mapInTurns } from "./loop-turn";

@@ -5,7 +5,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { Peers, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
-import type { FactExchange } from "./console/pipeline-facts";
+import type { FactExchange } from "./console/fact-exchange";
 import type { NodeMarkers } from "./registration/node-markers";
 import type { SharedPort } from "./shared-port";
 import type { AuditLog, Telemetry } from "@moldau/telemetry";

@@ -1,16 +1,19 @@
-export { type Findings, listed, noteOf, printable, type Rebuild, rebuildsText, type Workload } from "./findings";
-export type { LoadSql } from "./queries";
 export {
   ALWAYS,
+  type Findings,
+  isConnectorConfig,
+  listed,
   NEVER,
+  noteOf,
   overlapOf,
   type Period,
-  type RestoredCluster,
+  printable,
+  type Rebuild,
+  rebuildsText,
   type RestoredGroup,
   type RestoredTopic,
+  schemaOf,
   type TextRecord,
-  textRecordOf,
-} from "./restored-cluster";
-export { reviewWorkloads } from "./review";
-export { schemaOf } from "./schema-ids";
-export { isConnectorConfig } from "./service-topics";
+  type Workload,
+} from "@moldau/health";
+export { type LoadSql, type RestoredCluster, reviewWorkloads, textRecordOf } from "./review";

@@ -1,7 +1,7 @@
-import type { WorkloadRecord } from "@moldau/extensions";
-import { noteOf } from "./findings";
-import { ALWAYS, type RestoredGroup, type RestoredTopic, type TextRecord } from "./restored-cluster";
-import { reviewWorkloads } from "./review";
+import { ALWAYS, noteOf, type RestoredGroup, type RestoredTopic, type TextRecord } from "@moldau/health";
+import { type RestoredCluster, reviewWorkloads } from "./review";
+
+type WorkloadRecord = RestoredCluster["records"][number];
 
 type TopicDraft = Partial<RestoredTopic> & { records?: TextRecord[] };
 

@@ -1,30 +1,38 @@
-import { hasStateTopicName, STOPPED_BY_RESTORE } from "@moldau/extensions";
-import { reviewApplications } from "./applications";
-import { reviewConnectors } from "./connectors";
-import type { Findings } from "./findings";
-import { type LoadSql, reviewQueries } from "./queries";
-import type { RestoredCluster } from "./restored-cluster";
-import { skipSchemaIds } from "./schema-ids";
-import { findServiceTopics } from "./service-topics";
+import {
+  type Findings,
+  type RestoredContents,
+  type RestoredQueries,
+  reviewRestore,
+  type TextRecord,
+} from "@moldau/health";
+
+export interface RestoredCluster extends RestoredContents {
+  /** The committed records of a compacted topic, partition by partition. */
+  read(topic: string): AsyncIterable<TextRecord>;
+}
+
+/** An app supplies the reader of SQL's command topic, so that no role depends on SQL. A string tells why it failed. */
+export type LoadSql = () => Promise<{ readRestoredQueries(records: readonly TextRecord[]): RestoredQueries | string }>;
 
 /** Only reads. The restore must write the findings' records and markers before any service can use the topics. */
 export async function reviewWorkloads(cluster: RestoredCluster, loadSql?: LoadSql): Promise<Findings> {
-  const findings: Findings = { workloads: [], rebuilds: [], notes: [], appends: new Map(), markers: [] };
-  const services = await findServiceTopics(cluster);
-  const ofServices = new Set(Object.values(services).flat());
-  const dataTopics = [...cluster.topics.values()].filter(
-    ({ name }) =>
-      !ofServices.has(name) &&
-      !hasStateTopicName(name) &&
-      !name.endsWith(STOPPED_BY_RESTORE) &&
-      !name.endsWith("ksql_processing_log"),
-  );
-  for (const topic of services.schemas) await skipSchemaIds(cluster, topic, findings);
-  const reviewed = new Set<string>();
-  for (const topic of services.commands) {
-    for (const applicationId of await reviewQueries(cluster, { topic, loadSql }, findings)) reviewed.add(applicationId);
+  const review = reviewRestore(cluster);
+  for (;;) {
+    const { done, value: read } = review.next();
+    if (done) return read;
+    if (read.kind === "queries")
+      read.receive((await loadSql?.())?.readRestoredQueries(read.records) ?? "cannot be read by this program");
+    else for await (const record of cluster.read(read.topic)) if (read.visit(record) === "stop") break;
   }
-  reviewApplications(cluster, { reviewed, dataTopics }, findings);
-  await reviewConnectors(cluster, { services, dataTopics }, findings);
-  return findings;
+}
+
+const decoder = new TextDecoder();
+
+export function textRecordOf(record: {
+  key: Uint8Array | null;
+  value: Uint8Array | null;
+  timestampMs?: number;
+}): TextRecord {
+  const { key, value, timestampMs } = record;
+  return { key: decoder.decode(key ?? undefined), value: value && decoder.decode(value), timestampMs };
 }

@@ -1,5 +1,3 @@
-import { STOPPED_BY_RESTORE } from "./service-topics";
-
 /**
  * The checks that `moldau cluster health`, `moldau doctor`, the console and the alerts share. Each has an entry in
  * docs/operations/monitoring.md, and each alert names one in its label `check`.
@@ -56,6 +54,8 @@ export interface HealthFinding {
   message: string;
   /** The message says what to do, if anything, and the general remedy of the check does not apply. */
   isSelfContained?: boolean;
+  /** The problem in the catalog of `moldau explain`. Nodes of release 0.5 and earlier report none. */
+  id?: string;
 }
 
 export interface HealthCheck {
@@ -65,32 +65,4 @@ export interface HealthCheck {
   /** The worst finding, or what was checked. */
   summary: string;
   findings: HealthFinding[];
-}
-
-const CERTIFICATE_DAYS_MIN = 14;
-
-/** `holder` completes "the certificate of". */
-export function certificateFindings(
-  days: number,
-  { holder, subject }: Record<"holder" | "subject", string>,
-): HealthFinding[] {
-  if (!(days < CERTIFICATE_DAYS_MIN)) return [];
-  const message = `the certificate of ${holder} ${days < 0 ? "has expired" : `expires in ${days.toFixed(1)} days`}`;
-  return [{ check: "certificates", level: days < 0 ? "degraded" : "warning", subject, message }];
-}
-
-/** As in marker.ts of the package `backup`, which is too large to load for a name. */
-const RESTORE_MARKER = "moldau-restore-unfinished-";
-
-/** A restore marks its unfinished work with topics. */
-export function* restoreFindings(topics: Iterable<string>): Generator<HealthFinding> {
-  for (const subject of topics) {
-    const finding = (message: string): HealthFinding => ({ check: "restore", level: "degraded", subject, message });
-    if (subject.startsWith(RESTORE_MARKER))
-      yield finding(`a restore is unfinished (topic ${subject}); moldau restore resumes it`);
-    if (subject.endsWith(STOPPED_BY_RESTORE))
-      yield finding(
-        `a restore has stopped a streams application; reset it, or delete the topic ${subject} to accept its state`,
-      );
-  }
 }

@@ -81,7 +81,7 @@ export const recoveryMutants: readonly Mutant[] = [
   {
     name: "restore-reuses-schema-ids",
     ...recovery,
-    file: "libs/drivers/workloads/src/schema-ids.ts",
+    file: "libs/cores/health/src/restore/schema-ids.ts",
     find: "const ID_MARGIN = 100_000;",
     replace: "const ID_MARGIN = 0;",
     breaks: ["wrong-schema"],

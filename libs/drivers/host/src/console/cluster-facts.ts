@@ -6,14 +6,8 @@ import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import type { KnownNode, ProcessReport } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import { noContext, type Peers } from "@moldau/rpc";
-import { differingSettings } from "./common-settings";
-import {
-  type FactExchange,
-  type FactSource,
-  type GatheredFacts,
-  mergeFacts,
-  type PipelineFacts,
-} from "./pipeline-facts";
+import { differingSettings, type GatheredFacts, mergeFacts, type PipelineFacts } from "@moldau/health";
+import type { FactExchange, FactSource } from "./fact-exchange";
 
 /** The facts of one process. Without node ids, they are only a part, and do not stand in for a response. */
 export interface ProcessPart {

@@ -1,6 +1,7 @@
 import { loadConfig } from "@moldau/config";
 import { aclPolicyRecord, imageOf } from "@moldau/metadata";
-import { differingSettings, settingDigests } from "./common-settings";
+import { differingSettings } from "@moldau/health";
+import { settingDigests } from "./common-settings";
 
 const secured = { "authorizer.class.name": "kafka.security.authorizer.AclAuthorizer", "super.users": "User:b; User:a" };
 const policy = aclPolicyRecord({ superUsers: ["User:a", "User:b"], opensUncovered: false });

@@ -1,13 +1,11 @@
 // The static settings on which nodes must agree, because a client would otherwise be treated differently by each of them.
 import { createHash } from "node:crypto";
 import type { NodeId } from "@moldau/base";
-import type { HealthFinding } from "@moldau/extensions";
 import { type Config, listenerSecurity } from "@moldau/config";
 import { type MetadataImage, storedAclPolicy } from "@moldau/metadata";
+import type { SettingDigest } from "@moldau/health";
 import { aclSettingsOf, configuredAclPolicy } from "../access";
 import { parseListeners } from "../parse-listeners";
-
-export type SettingDigest = [nodeId: NodeId, key: string, digest: string];
 
 /** The roles that read each key. */
 const READERS: Readonly<Record<string, readonly string[]>> = {
@@ -57,17 +55,4 @@ function listenerOverrides(config: Config): [string, unknown][] {
       return [`${key} of listener ${name}`, value === config.string(key) ? null : value];
     }),
   );
-}
-
-/** These are warnings, because values differ during every rolling change. */
-export function differingSettings(digests: readonly SettingDigest[]): HealthFinding[] {
-  return [...new Set(digests.map(([, key]) => key))].flatMap((key): HealthFinding[] => {
-    const nodes = new Map<string, NodeId[]>();
-    for (const [nodeId, , digest] of digests.filter((each) => each[1] === key).sort(([a], [b]) => a - b))
-      nodes.set(digest, [...(nodes.get(digest) ?? []), nodeId]);
-    if (nodes.size < 2) return [];
-    const groups = [...nodes.values()].map((ids) => `${ids.length > 1 ? "nodes" : "node"} ${ids.join(", ")}`);
-    const message = `${key} differs between ${groups.join(" and ")}; set the same value on all of them`;
-    return [{ check: "processes", level: "warning", subject: key, message }];
-  });
 }

@@ -1,9 +1,10 @@
 import { join } from "node:path";
-import { countText, KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
+import { KafkaError, NO_NODE, type NodeId, type Uuid } from "@moldau/base";
 import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { isDemoted, type MetadataImage } from "@moldau/metadata";
 import { type LogStore, parsePartitionDirectory } from "@moldau/segment-store";
+import { finding } from "@moldau/problems";
 
 const CALL_TIMEOUT_MS = 2_000;
 
@@ -75,10 +76,7 @@ export class StrayLogs {
     }
     if (paths.length === 0) return [];
     this.#mayExist = true;
-    const message =
-      `broker ${nodeId} keeps ${countText(paths.length, "stray log")} whose records may exist nowhere else, ` +
-      `such as ${paths[0]}; delete the directories that end in -stray if you do not need them`;
-    return [{ check: "disks", level: "warning", subject: String(nodeId), message, isSelfContained: true }];
+    return [finding("stray-logs", { subject: String(nodeId), paths })];
   }
 
   async #compare(image: MetadataImage, leader: NodeId, strays: readonly Stray[]): Promise<void> {

@@ -3,6 +3,7 @@ import type { Endpoint } from "@moldau/contracts";
 import { advertisedEndpoints, type RoleContext } from "@moldau/host";
 import type { Connection, KafkaServer } from "@moldau/net";
 import { closedPortMarker } from "@moldau/metadata";
+import { finding } from "@moldau/problems";
 import { type GatewayPolicy, nodeOfName } from "../advertise";
 import type { ClientListeners } from "./client-listeners";
 import type { SharedListener } from "./listener-policies";
@@ -56,15 +57,7 @@ export function nodeAddresses(
   );
   const subject = String(context.nodeId);
   context.facts?.provide(() => ({
-    findings: ports.problems().map((problem) => {
-      return {
-        check: "gateways",
-        level: "warning",
-        subject,
-        message: `at gateway ${subject}, ${problem}`,
-        isSelfContained: true,
-      };
-    }),
+    findings: ports.problems().map((problem) => finding("gateway-port-unavailable", { subject, problem })),
   }));
   return {
     policy: { kind, listener: listener.name, own, pool },

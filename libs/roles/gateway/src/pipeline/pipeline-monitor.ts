@@ -1,13 +1,10 @@
-import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import type { GaugeReading } from "@moldau/telemetry";
+import { examinePipeline, mirrorProblemReadings, type Pipeline, workloadFindings } from "@moldau/health";
+import { finding } from "@moldau/problems";
 import { ClientTraffic } from "./client-traffic";
-import { examinePipeline, type Pipeline } from "./examine-pipeline";
-import { mirrorProblemReadings } from "./mirror-problems";
 import { ServiceReports } from "./service-reports";
-import { workloadFindings } from "./workload-findings";
-
 /** Bounds how often callers can make all processes compute their facts. */
 const REUSE_MS = 500;
 /** Prometheus treats a series as stale after the same time. */
@@ -36,8 +33,7 @@ export class PipelineMonitor {
       const nowMs = clock.monotonicMs();
       const overflowing = this.traffic.isOverflowing(nowMs) ? [nodeId] : [];
       const { message, atMs } = this.unstored;
-      const findings: HealthFinding[] =
-        nowMs - atMs < UNSTORED_KEEP_MS ? [{ check: "processes", level: "warning", subject: "", message }] : [];
+      const findings = nowMs - atMs < UNSTORED_KEEP_MS ? [finding("workload-unstored", { message })] : [];
       return { flows: this.traffic.flows(nowMs), overflowing, findings };
     });
     facts?.preserve(() => this.services.sightings(clock.monotonicMs()));
@@ -91,10 +87,11 @@ export class PipelineMonitor {
 }
 
 function readingsOf({ findings, stages, troubled }: Pipeline, image: MetadataImage): GaugeReading[] {
-  const all = [...findings, ...troubled.flatMap((record) => workloadFindings(record, image))];
-  const series = [
-    ...all.map(({ check, subject, level }) => [check, subject, level]),
-    ...stages.flatMap(({ check, view, level }) => (check && level ? [[check, view.name, level]] : [])),
+  const all = [
+    ...findings,
+    ...troubled.flatMap((record) => workloadFindings(record, image)),
+    ...stages.flatMap((stage) => stage.finding ?? []),
   ];
+  const series = all.map(({ check, subject, level }) => [check, subject, level]);
   return [...new Map(series.map((labels): [string, GaugeReading] => [labels.join(), [labels, 1]])).values()];
 }

@@ -1,5 +1,5 @@
 import type { ServiceReport, WorkloadRecord, WorkloadReport } from "@moldau/extensions";
-import { type ClientFlow, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/host";
+import { type ClientFlow, examinePipeline, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/health";
 import {
   ConfigResourceType,
   emptyImage,
@@ -13,7 +13,6 @@ import {
 } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
 import { isServiceReport } from "../workloads/request-rules";
-import { examinePipeline } from "./examine-pipeline";
 import { ServiceReports } from "./service-reports";
 import { visiblePipeline } from "./visible-pipeline";
 

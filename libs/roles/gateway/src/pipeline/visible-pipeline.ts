@@ -3,22 +3,12 @@
 import { HEALTH_CHECKS, type HealthFinding, type PipelineDescription, type PipelineStage } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { type Access, AclOperation, CLUSTER_NAME, type Requester } from "@moldau/security";
+import { type Pipeline, type Stage, workloadFindings } from "@moldau/health";
+import { finding, findingsFor } from "@moldau/problems";
 import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
 import { type May, permissionsOf } from "../workloads/permitted";
 import { visibleWorkload } from "../workloads/visible-workloads";
-import type { Pipeline } from "./examine-pipeline";
-import type { Stage } from "./stage";
-import { workloadFindings } from "./workload-findings";
-
 const { DESCRIBE, READ, ALTER } = AclOperation;
-const DENIED = "this user is not authorized to describe the cluster";
-const HIDDEN_RESTORE: HealthFinding = {
-  check: "restore",
-  level: "degraded",
-  subject: "",
-  message: "a restore has left work unfinished",
-};
-
 interface Caller {
   requester: Requester;
   access: Pick<Access, "allows">;
@@ -30,18 +20,20 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
   const { describesCluster } = permissions;
   const findings = describesCluster
     ? pipeline.findings.map((each) =>
-        each.check === "restore" && !permissions.describesTopic(each.subject) ? HIDDEN_RESTORE : each,
+        each.check === "restore" && !permissions.describesTopic(each.subject)
+          ? finding("restore-unfinished", {})
+          : each,
       )
-    : HEALTH_CHECKS.map((check): HealthFinding => ({ check, level: "denied", subject: "", message: DENIED }));
+    : findingsFor(HEALTH_CHECKS, "check-denied", {});
   const stages: PipelineStage[] = [];
   for (const stage of pipeline.stages) {
-    const { check, level } = stage;
-    if (!caller.wantsStages && level === undefined) continue;
+    const found = stage.finding;
+    if (!caller.wantsStages && found === undefined) continue;
     const view = permissions.maySee(stage) ? permissions.viewOf(stage) : undefined;
     if (view && caller.wantsStages) stages.push(view);
-    if (check === undefined || level === undefined) continue;
-    if (view) findings.push({ check, level, subject: view.name, message: view.problem! });
-    else if (describesCluster) findings.push({ check, level, subject: "", message: anonymousProblem(stage.view) });
+    if (found === undefined) continue;
+    if (view) findings.push({ ...found, message: view.problem! });
+    else if (describesCluster) findings.push(anonymousProblem(found, stage.view));
   }
   for (const record of pipeline.troubled) {
     const visible = visibleWorkload(record, permissions.may);
@@ -58,13 +50,14 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
 }
 
 function anonymousFinding({ check, level }: HealthFinding): HealthFinding {
-  const problem = check === "incidents" ? "an open incident" : "a state topic with too few replicas";
-  return { check, level, subject: "", message: `a workload that this user may not describe has ${problem}` };
+  const predicate = check === "incidents" ? "has an open incident" : "has a state topic with too few replicas";
+  return { ...finding("hidden-problem", { check, kind: "workload", predicate }), level };
 }
 
-function anonymousProblem({ kind, state }: PipelineStage): string {
+function anonymousProblem({ check, level }: HealthFinding, { kind, state }: PipelineStage): HealthFinding {
   const predicate = state === "failed" ? "has failed" : state === "unknown" ? "is not reported" : `is ${state}`;
-  return `a ${kind === "streams" ? "streams application" : kind} that this user may not describe ${predicate}`;
+  const title = kind === "streams" ? "streams application" : kind;
+  return { ...finding("hidden-problem", { check, kind: title, predicate }), level };
 }
 
 /** Every caller learns this much, because a rolling restart that continues too early loses data. */

@@ -8,8 +8,8 @@ import {
   type WorkloadReport,
 } from "@moldau/extensions";
 import { type Access, AclOperation, type AclResourceType, type Requester } from "@moldau/security";
+import { declarationOfService, declarationOfWorkload } from "@moldau/health";
 import { GROUP, TOPIC } from "../requests/authorization";
-import { declarationOfService, declarationOfWorkload } from "./reported-workloads";
 
 const { READ, WRITE } = AclOperation;
 

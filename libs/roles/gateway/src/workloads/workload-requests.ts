@@ -5,12 +5,12 @@ import { auditedNames, storeWorkloadChanges } from "@moldau/host";
 import { ConfigResourceType, isDeletedQueue, workloadAfter, workloadOf, workloadsOf } from "@moldau/metadata";
 import { jsonTag, SERVICE_REPORT_TAG, WORKLOADS_TAG } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
+import { changesOfReport } from "@moldau/health";
 import type { Gateway } from "../gateway";
 import { REPORT_BYTES_MAX } from "../pipeline/service-reports";
 import { CLUSTER_DENIED, GROUP, mayUseCluster } from "../requests/authorization";
 import type { Call } from "../requests/call";
 import { type May, permissionsOf, permittedDeclaration, permittedIncident, permittedReport } from "./permitted";
-import { changesOfReport } from "./reported-workloads";
 import { isServiceReport, isWorkloadChange, isWorkloadQuery } from "./request-rules";
 import { visibleWorkloads } from "./visible-workloads";
 

@@ -1,0 +1,65 @@
+// The checks that need only Kafka's protocol, and therefore also work with Apache Kafka.
+import type { HealthFinding } from "@moldau/extensions";
+import { finding } from "@moldau/problems";
+import type { ClusterFigures } from "./cluster-figures";
+import type { HealthFacts } from "./health-facts";
+import { restoreFindings } from "./restore-findings";
+import { storageFindings } from "./tiered-storage";
+
+/** A controller that the leader has not heard from for so long is down or disconnected. */
+const SILENT_MS = 5000;
+/** The threshold of the alert MoldauDiskAlmostFull. */
+const FREE_SHARE_MIN = 0.15;
+
+/** What makes the cluster unavailable. */
+export function* outages(facts: HealthFacts, figures: ClusterFigures): Generator<HealthFinding> {
+  const { roles, quorum, offlinePartitions: offline, underMinIsrPartitions: underMinIsr, fullLogDirs } = figures;
+  if (roles["broker"] === undefined) yield finding("role-missing", { role: "broker" });
+  if (roles["coordinator"] === undefined && facts.nodes.some((node) => node.roles.includes("coordinator")))
+    yield finding("no-coordinator", {});
+  if (facts.controllerId < 0 && !(quorum && quorum.leaderId >= 0)) yield finding("no-active-controller", {});
+  if (quorum && quorum.leaderId < 0) yield finding("no-quorum-leader", {});
+  if (offline.length > 0) yield finding("partitions-offline", { names: offline });
+  if (facts.pipeline?.hiddenPartitions === "offline") yield finding("hidden-partitions-offline", {});
+  if (underMinIsr.length > 0) yield finding("partitions-below-min-isr", { names: underMinIsr });
+  if (fullLogDirs.length > 0) yield finding("disk-full", { dirs: fullLogDirs });
+}
+
+/** What leaves the cluster available, but with less redundancy or with unfinished work. */
+export function* weaknesses(facts: HealthFacts, figures: ClusterFigures): Generator<HealthFinding> {
+  const { roles, quorum, underReplicatedPartitions: lacking } = figures;
+  const hosts = new Set(facts.topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)));
+  const missing = [...hosts].filter((id) => !roles["broker"]?.includes(id)).sort((a, b) => a - b);
+  if (missing.length > 0) yield finding("brokers-down", { ids: missing });
+  if (lacking.length > 0) yield finding("partitions-under-replicated", { names: lacking });
+  if (facts.pipeline?.hiddenPartitions === "under-replicated") yield finding("hidden-partitions-under-replicated", {});
+  yield* storageFindings(facts.logDirs ?? []);
+  const silent =
+    quorum?.voters.filter(({ behind, silentMs }) => behind < 0 || silentMs > SILENT_MS).map(({ id }) => id) ?? [];
+  if (silent.length > 0) yield finding("controllers-silent", { ids: silent });
+  for (const { groupId, records, reason } of facts.stuckDeadLetters ?? [])
+    yield finding("dead-letters-waiting", { subject: groupId, records, reason });
+  yield* restoreFindings(facts.topics.map(({ name }) => name));
+}
+
+export function* diskFindings({ logDirs = [] }: HealthFacts): Generator<HealthFinding> {
+  for (const { brokerId, dirs } of logDirs) {
+    for (const { path, error, totalBytes, usableBytes } of dirs) {
+      const dir = { path, brokerId, subject: String(brokerId) };
+      const share = usableBytes / totalBytes;
+      if (error !== null) yield finding("disk-offline", { error: error.message, ...dir });
+      else if (totalBytes <= 0) yield finding("disk-space-unknown", dir);
+      else if (share > 0 && share < FREE_SHARE_MIN) yield finding("disk-almost-full", { share, ...dir });
+    }
+  }
+}
+
+/** A cluster that does not judge hidden partitions itself still reveals them in its log directories. */
+export function* hiddenTopicFindings({ pipeline, logDirs = [], topics, nodes }: HealthFacts): Generator<HealthFinding> {
+  if (pipeline !== undefined) return;
+  const visible = new Set(topics.map(({ name }) => name));
+  const replicas = logDirs.flatMap(({ dirs }) => dirs.flatMap((dir) => dir.replicas));
+  if (replicas.every(({ topic }) => visible.has(topic))) return;
+  const lacksBroker = nodes.some(({ state, roles }) => state === "down" && roles.includes("broker"));
+  yield finding(lacksBroker ? "hidden-topics-at-risk" : "hidden-topics", {});
+}

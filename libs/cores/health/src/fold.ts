@@ -1,0 +1,28 @@
+import { listed } from "@moldau/problems";
+
+/** Up to so many problems of one kind get a line each. */
+const LINES_MAX = 3;
+
+interface Reported {
+  id?: string | undefined;
+  level: string;
+  subject?: string;
+  message: string;
+}
+
+/** For people: replaces many problems of one kind and level by the first, which then names the others. */
+export function foldKinds<T extends Reported>(problems: readonly T[]): T[] {
+  const kinds = new Map<string | T, T[]>();
+  const kindOf = (each: T) => (each.id === undefined ? each : `${each.id} ${each.level}`);
+  for (const each of problems) if (!kinds.get(kindOf(each))?.push(each)) kinds.set(kindOf(each), [each]);
+  return problems.flatMap((each) => {
+    const kind = kinds.get(kindOf(each))!;
+    if (kind.length <= LINES_MAX) return each;
+    if (each !== kind[0]) return [];
+    const subjects = new Set(kind.flatMap(({ subject }) => (subject && subject !== each.subject ? subject : [])));
+    // Users choose these names, and an administrator's terminal prints them.
+    const others = subjects.size > 0 ? `, for ${listed([...subjects]).replace(/\p{Cc}/gu, " ")}` : "";
+    const more = `and ${kind.length - 1} more of this kind${others}; --output json lists them`;
+    return { ...each, message: `${each.message} (${more})` };
+  });
+}

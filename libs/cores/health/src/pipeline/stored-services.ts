@@ -1,0 +1,69 @@
+// Reports are kept only in memory. For a service that no longer reports, its stored record stands in, and decides
+// whether it is missed.
+import {
+  isRunBy,
+  SERVICE_REPORT_INTERVAL_MS,
+  SERVICE_TITLES,
+  type ServiceKind,
+  type ServiceReport,
+  type WorkloadRecord,
+} from "@moldau/extensions";
+import type { ServiceSighting } from "./pipeline-facts";
+/** A process that has not reported for so long is lost. */
+export const SILENT_MS = 5 * SERVICE_REPORT_INTERVAL_MS;
+/** After the start of a whole cluster, its services need some time too. */
+const START_MS = 4 * SILENT_MS;
+
+interface Surroundings {
+  records: readonly WorkloadRecord[];
+  /** False for the copy in a mirror, whose service waits for a takeover. */
+  hasTopic: (name: string) => boolean;
+  /** For how long this gateway has been receiving reports. */
+  uptimeMs: number;
+}
+
+export function isReporting({ report, ageMs }: ServiceSighting): boolean {
+  return !report.isStopped && ageMs <= SILENT_MS;
+}
+
+/** `absent`: the records of services that need no stage, with those of their workloads. */
+export function withStoredServices(
+  seen: readonly ServiceSighting[],
+  { records, hasTopic, uptimeMs }: Surroundings,
+): { sightings: ServiceSighting[]; absent: WorkloadRecord[] } {
+  const sightings = new Set(seen);
+  const absent: WorkloadRecord[] = [];
+  for (const service of records.filter(({ kind }) => kind in SERVICE_TITLES)) {
+    const { kind, name, target, stateTopics, isStandalone } = service;
+    const own = seen.filter(({ report }) => report.kind === kind && report.groupId === name);
+    if (own.some(isReporting)) continue;
+    const workloads = records.filter((each) => isRunBy(each, { service }) && !each.hasEnded);
+    const isDeleted = stateTopics.length > 0 && !stateTopics.some(hasTopic);
+    // A cluster starts its built-in services only if they have work.
+    const hasWork = workloads.some((each) => each.target === "running");
+    const isMissed = target === "running" ? (hasWork || isStandalone) && uptimeMs >= START_MS : hasWork;
+    if (target === "retired" || isDeleted || (own.length === 0 && !isMissed)) {
+      for (const each of own) sightings.delete(each);
+      absent.push(service, ...workloads);
+    } else if (own.length === 0) {
+      sightings.add({ report: reportOf(service, workloads), ageMs: uptimeMs, knownMs: uptimeMs });
+    }
+  }
+  return { sightings: [...sightings], absent };
+}
+
+function reportOf(service: WorkloadRecord, workloads: readonly WorkloadRecord[]): ServiceReport {
+  return {
+    kind: service.kind as ServiceKind,
+    groupId: service.name,
+    groups: service.groups,
+    instance: service.name,
+    clientId: "",
+    internalTopics: service.stateTopics,
+    isStopped: service.target === "stopped",
+    workloads: workloads.map(({ name, target, groups, inputs: reads, outputs: writes, isPartial }) => {
+      const state = target === "running" ? "running" : "paused";
+      return { name, detail: "", state, groupId: groups[0], groups, reads, writes, isPartial, rate: 0, errors: 0 };
+    }),
+  };
+}

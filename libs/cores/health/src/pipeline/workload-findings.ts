@@ -1,0 +1,46 @@
+// The findings that follow from the record of a workload alone.
+import {
+  type HealthFinding,
+  openIncidentsOf,
+  repairOf,
+  WORKLOAD_TITLES,
+  type WorkloadRecord,
+} from "@moldau/extensions";
+import { isActive, type MetadataImage } from "@moldau/metadata";
+import { finding } from "@moldau/problems";
+import { groupBy } from "./stage";
+
+export function workloadFindings(record: WorkloadRecord, image: MetadataImage): HealthFinding[] {
+  const subject = record.name;
+  const title = `${WORKLOAD_TITLES[record.kind]} ${subject}`;
+  const incidents = openIncidentsOf(record).map((incident) =>
+    finding("incident-open", { subject, title, message: incident.message, repair: repairOf(record, incident) }),
+  );
+  const lacking = [...groupBy(lackingReplicas(record, image), ({ replicas }) => String(replicas)).values()].map(
+    (topics) =>
+      finding("state-topics-lack-replicas", { subject, title, names: topics.map(({ topic }) => topic), ...topics[0]! }),
+  );
+  return [...incidents, ...lacking].map((each) => ({ ...each, message: printable(each.message) }));
+}
+
+/** A topic that was created while the cluster had fewer brokers keeps its replicas. */
+function lackingReplicas(record: WorkloadRecord, { topicsByName, brokers }: MetadataImage) {
+  if (record.target === "retired" || record.stateTopics.length === 0) return [];
+  const replicasOf = (topic: string) =>
+    topicsByName
+      .get(topic)
+      ?.partitions.reduce((least, { replicas, adding }) => Math.min(least, replicas.length - adding.length), Infinity);
+  const ofInputs = record.inputs.flatMap((topic) => replicasOf(topic) ?? []);
+  const wanted = Math.min(
+    record.replicationFactor ?? ofInputs.sort((a, b) => a - b)[0] ?? 1,
+    [...brokers.values()].filter((node) => isActive(node) && node.roles.includes("broker")).length,
+  );
+  return record.stateTopics
+    .map((topic) => ({ topic, wanted, replicas: replicasOf(topic) ?? wanted }))
+    .filter(({ replicas }) => replicas < wanted);
+}
+
+/** Any user can write these texts, and an administrator's terminal prints them. */
+function printable(text: string): string {
+  return text.replace(/\p{Cc}/gu, " ");
+}

@@ -1,0 +1,53 @@
+import { ConnectConfigKey, hasStateTopicName } from "@moldau/extensions";
+import { type Reading, scan } from "./reading";
+import { fieldsOf, type RestoredContents, type RestoredTopic, type TextRecord } from "./restored-cluster";
+
+export type ServiceTopics = Record<"schemas" | "commands" | "configs" | "offsets" | "statuses", string[]>;
+
+/** A topic of a service has a characteristic record among its first ones. */
+const RECORDS_MAX = 1000;
+export const COMMAND_TOPIC = /^_moldau-sql-(.*)-commands$/;
+
+export function* findServiceTopics(cluster: RestoredContents): Reading<ServiceTopics> {
+  const found: ServiceTopics = { schemas: [], commands: [], configs: [], offsets: [], statuses: [] };
+  const declared = new Map(
+    cluster.records.flatMap(({ stateTopics, contents = [] }) =>
+      contents.map((kind, i) => [stateTopics[i], kind] as const),
+    ),
+  );
+  for (const topic of cluster.topics.values()) {
+    if (!topic.isCompacted || !topic.isCopied) continue;
+    const kind = declared.get(topic.name) ?? (yield* guessContents(topic));
+    if (kind && Object.hasOwn(found, kind)) found[kind as keyof ServiceTopics].push(topic.name);
+  }
+  return found;
+}
+
+/** For the services of other vendors and of earlier releases. */
+function* guessContents(topic: RestoredTopic): Reading<keyof ServiceTopics | undefined> {
+  const { name, partitions } = topic;
+  if (hasStateTopicName(name)) return undefined;
+  // The ids of this topic may be in use although none of its records was uploaded.
+  if (name === "_schemas") return "schemas";
+  if (COMMAND_TOPIC.test(name)) return "commands";
+  let count = 0;
+  let kind = undefined as keyof ServiceTopics | undefined;
+  yield* scan(name, (record) => {
+    kind = kindOfRecord(record);
+    // Deleted connectors leave such records.
+    const isOfConnect = Object.values(ConnectConfigKey).some((prefix) => record.key.startsWith(prefix));
+    return kind || (!isOfConnect && ++count === RECORDS_MAX) ? "stop" : undefined;
+  });
+  return partitions === 1 || kind === "offsets" || kind === "statuses" ? kind : undefined;
+}
+
+export function isConnectorConfig({ key, value }: TextRecord): boolean {
+  return key.startsWith(ConnectConfigKey.connector) && "connector.class" in Object(fieldsOf(value).properties);
+}
+
+function kindOfRecord({ key, value }: TextRecord): keyof ServiceTopics | undefined {
+  if (key.includes('"keytype"') && fieldsOf(key).keytype === "SCHEMA") return "schemas";
+  if (isConnectorConfig({ key, value })) return "configs";
+  if (/^status-(connector|task)-/.test(key) && "worker_id" in fieldsOf(value)) return "statuses";
+  return key.startsWith('["') && typeof fieldsOf(key)[1] === "object" ? "offsets" : undefined;
+}

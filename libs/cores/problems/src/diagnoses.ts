@@ -1,0 +1,37 @@
+import { DOCTOR_PROBLEMS } from "./declarations/doctor";
+import type { Declaration, FactsOf, Text } from "./problem";
+
+/** A problem that only `moldau doctor` finds. */
+export interface DoctorProblem extends Declaration {
+  readonly check: string;
+  readonly level: "warning" | "error";
+  /** As for a `HealthProblem`. */
+  readonly mildIf?: string;
+  readonly text: Text;
+  /** The line that follows the message; empty if there is none. */
+  readonly fix: Text;
+}
+
+/** A line of `moldau doctor`. */
+export interface Diagnosis {
+  check: string;
+  /** `skipped`: the check was not possible, for the reason in `message`. */
+  level: "ok" | "warning" | "error" | "skipped";
+  message: string;
+  fix?: string;
+  /** For `moldau explain`. */
+  id?: string | undefined;
+}
+
+type Problems = typeof DOCTOR_PROBLEMS;
+export type DoctorProblemId = keyof Problems;
+
+export function diagnosis<Id extends DoctorProblemId>(
+  id: Id,
+  facts: FactsOf<Problems[Id]["text"]> &
+    FactsOf<Problems[Id]["fix"]> & { isMild?: Problems[Id] extends { mildIf: string } ? boolean : never },
+): Diagnosis {
+  const problem: DoctorProblem = DOCTOR_PROBLEMS[id];
+  const [message, fix] = [problem.text(facts as never), problem.fix(facts as never)];
+  return { check: problem.check, level: facts.isMild ? "warning" : problem.level, message, ...(fix && { fix }), id };
+}

@@ -1,0 +1,45 @@
+import type { HealthCheckName, HealthFinding } from "@moldau/extensions";
+import { CLUSTER_PROBLEMS } from "./declarations/cluster";
+import { MIRROR_PROBLEMS } from "./declarations/mirrors";
+import { PIPELINE_PROBLEMS } from "./declarations/pipeline";
+import { STORAGE_PROBLEMS } from "./declarations/storage";
+import type { Declaration, FactsOf, Text } from "./problem";
+
+/** A problem that the health checks find. */
+export interface HealthProblem extends Declaration {
+  /** The checks that can report it. The first is the default. Empty if it can affect any check. */
+  readonly checks: readonly HealthCheckName[];
+  readonly level: HealthFinding["level"];
+  /** Completes "It is only a warning if". The raising code then passes `isMild`. */
+  readonly mildIf?: string;
+  /** The message names its remedy, so `moldau doctor` does not add that of the check. */
+  readonly isSelfContained?: true;
+  readonly text: Text;
+}
+
+export const HEALTH_PROBLEMS = { ...CLUSTER_PROBLEMS, ...STORAGE_PROBLEMS, ...PIPELINE_PROBLEMS, ...MIRROR_PROBLEMS };
+
+type Problems = typeof HEALTH_PROBLEMS;
+export type HealthProblemId = keyof Problems;
+
+export type FindingFacts<Id extends HealthProblemId> = FactsOf<Problems[Id]["text"]> & {
+  subject?: string;
+  check?: HealthCheckName;
+  isMild?: Problems[Id] extends { mildIf: string } ? boolean : never;
+};
+
+export function finding<Id extends HealthProblemId>(id: Id, facts: FindingFacts<Id>): HealthFinding {
+  const { checks, level, isSelfContained, text }: HealthProblem = HEALTH_PROBLEMS[id];
+  const { check = checks[0] ?? "processes", subject = "", isMild } = facts;
+  const found = { check, level: isMild ? "warning" : level, subject, message: text(facts as never), id };
+  return isSelfContained ? { ...found, isSelfContained } : found;
+}
+
+/** The same finding for each of the checks. */
+export function findingsFor<Id extends HealthProblemId>(
+  checks: readonly HealthCheckName[],
+  id: Id,
+  facts: FindingFacts<Id>,
+): HealthFinding[] {
+  return checks.map((check) => ({ ...finding(id, facts), check }));
+}

@@ -1,0 +1,11 @@
+import type { GatheredFacts, PipelineFacts, ServiceSighting } from "@moldau/health";
+
+export type FactSource = () => Partial<PipelineFacts> | Promise<Partial<PipelineFacts>>;
+
+/** How roles contribute their facts, and how a gateway obtains those of the whole cluster. */
+export interface FactExchange {
+  provide(source: FactSource): void;
+  /** Like `provide`, for facts that must outlast this process. */
+  preserve(services: () => ServiceSighting[]): void;
+  gather(): Promise<GatheredFacts>;
+}
