@@ -1,21 +1,12 @@
 // Whether ACLs apply is a property of the cluster, so that a node whose configuration lacks the authorizer does not open it.
-import { BALANCER_RESOURCE_TYPE } from "./balancer-intent";
 import type { MetadataImage } from "./image";
-import { type MetadataRecord, record } from "./records";
-
-/** The values of `super.users` and `allow.everyone.if.no.acl.found`. */
-export interface AclPolicy {
-  readonly superUsers: readonly string[];
-  readonly opensUncovered: boolean;
-}
-
-/** Every release applies records of the balancer's resource type, and no client can read or change them. */
-const KEY = { resourceType: BALANCER_RESOURCE_TYPE, resourceName: "security", name: "acls" };
+import type { MetadataRecord } from "./records";
+import type { AclPolicy } from "./stored/schemas";
+import { storedDocuments } from "./stored/stored-documents";
 
 /** The controllers' policy; undefined if they have no authorizer. */
 export function storedAclPolicy(image: Pick<MetadataImage, "configs">): AclPolicy | undefined {
-  const text = image.configs(KEY.resourceType, KEY.resourceName).get(KEY.name);
-  return text === undefined ? undefined : (JSON.parse(text) as AclPolicy);
+  return storedDocuments.security.aclPolicy.read(image);
 }
 
 export function isSameAclPolicy(a: AclPolicy | undefined, b: AclPolicy | undefined): boolean {
@@ -23,5 +14,5 @@ export function isSameAclPolicy(a: AclPolicy | undefined, b: AclPolicy | undefin
 }
 
 export function aclPolicyRecord(policy: AclPolicy | undefined): MetadataRecord {
-  return record("ConfigRecord", { value: policy === undefined ? null : JSON.stringify(policy), ...KEY });
+  return storedDocuments.security.aclPolicy.record(policy);
 }

@@ -1,5 +1,6 @@
 import type { MetadataImage } from "./image";
-import { type MetadataRecord, record } from "./records";
+import type { MetadataRecord } from "./records";
+import { storedDocuments } from "./stored/stored-documents";
 
 /**
  * The cluster's right to write to its bucket for tiered storage. The bucket stores the same two values, and a restore replaces
@@ -12,44 +13,39 @@ export interface BucketClaim {
   readonly id: string;
 }
 
-/**
- * The claim is stored as the configuration of a resource type that Kafka does not have. Nodes of every release apply such
- * records, and no request can read or change them.
- */
-export const BUCKET_RESOURCE_TYPE = 100;
+const { bucket } = storedDocuments;
 
 /** Undefined until the active controller has chosen a claim. */
 export function bucketClaimOf(image: Pick<MetadataImage, "configs">): BucketClaim | undefined {
-  const values = image.configs(BUCKET_RESOURCE_TYPE, "");
-  const id = values.get("id");
-  return id === undefined ? undefined : { generation: Number(values.get("generation")), id };
+  const id = bucket.claimId.read(image);
+  return id === undefined ? undefined : { generation: bucket.generation.read(image)!, id };
 }
 
 export function bucketClaimRecords({ generation, id }: BucketClaim): MetadataRecord[] {
-  return [bucketRecord("generation", String(generation)), bucketRecord("id", id)];
+  return [bucket.generation.record(generation), bucket.claimId.record(id)];
 }
 
 /** The URL of the bucket that has the cluster's state. Undefined until the first upload has succeeded. */
 export function bucketLocationOf(image: Pick<MetadataImage, "configs">): string | undefined {
-  return image.configs(BUCKET_RESOURCE_TYPE, "").get("location");
+  return bucket.location.read(image);
 }
 
 export function bucketLocationRecord(location: string): MetadataRecord {
-  return bucketRecord("location", location);
+  return bucket.location.record(location);
 }
 
 /** Whether a restore has written only a part of the metadata. */
 export function isRestoring(image: Pick<MetadataImage, "configs">): boolean {
-  return image.configs(BUCKET_RESOURCE_TYPE, "").has("restoring");
+  return bucket.restoring.read(image) ?? false;
 }
 
 export function restoringRecord(isRunning: boolean): MetadataRecord {
-  return bucketRecord("restoring", isRunning ? "true" : null);
+  return bucket.restoring.record(isRunning || undefined);
 }
 
 /** Marks the cluster of a read-only restore. Its claim exists only in its overlay. */
 export function readOnlyRestoreRecord(): MetadataRecord {
-  return bucketRecord("read-only", "true");
+  return bucket.readOnly.record(true);
 }
 
 /**
@@ -60,13 +56,9 @@ export function overlayMismatch(
   image: Pick<MetadataImage, "configs">,
   { hasOverlay }: { hasOverlay: boolean },
 ): string | undefined {
-  const values = image.configs(BUCKET_RESOURCE_TYPE, "");
-  if (!values.has("id") || values.has("read-only") === hasOverlay) return undefined;
+  const isReadOnly = bucket.readOnly.read(image) ?? false;
+  if (bucketClaimOf(image) === undefined || isReadOnly === hasOverlay) return undefined;
   return hasOverlay
     ? "this cluster owns its bucket; use --read-only and moldau.remote.storage.overlay.url only for a restore on empty disks"
     : "this cluster is a read-only restore; set moldau.remote.storage.overlay.url on all of its brokers and controllers";
-}
-
-export function bucketRecord(name: string, value: string | null): MetadataRecord {
-  return record("ConfigRecord", { resourceType: BUCKET_RESOURCE_TYPE, resourceName: "", name, value });
 }

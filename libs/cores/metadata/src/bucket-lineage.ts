@@ -2,9 +2,11 @@
  * Recognizes metadata that is older than the bucket, as on a file-level backup. Offsets alone cannot, because the older
  * log grows again. So each active controller records a random id for its term, and the bucket stores the latest one.
  */
-import { BUCKET_RESOURCE_TYPE, bucketClaimOf, bucketRecord } from "./bucket-claim";
+import { bucketClaimOf } from "./bucket-claim";
 import type { MetadataImage } from "./image";
 import type { MetadataRecord } from "./records";
+import type { BucketTerm } from "./stored/schemas";
+import { storedDocuments } from "./stored/stored-documents";
 
 /** The metadata that a state in the bucket was made of. Earlier releases store no term. */
 export interface BucketPosition {
@@ -14,13 +16,12 @@ export interface BucketPosition {
 }
 
 type Image = Pick<MetadataImage, "configs" | "offset">;
-/** The id of a term, and the last offset before it. */
-type Term = readonly [id: string, previousOffset: number];
 
+const { bucket } = storedDocuments;
 const TERMS_KEPT = 32;
 
-function termsOf(image: Image): Term[] {
-  return JSON.parse(image.configs(BUCKET_RESOURCE_TYPE, "").get("terms") ?? "[]") as Term[];
+function termsOf(image: Image): readonly BucketTerm[] {
+  return bucket.terms.read(image) ?? [];
 }
 
 export function bucketTermOf(image: Image): string | undefined {
@@ -28,17 +29,16 @@ export function bucketTermOf(image: Image): string | undefined {
 }
 
 export function bucketTermRecord(image: Image, id: string): MetadataRecord {
-  return bucketRecord("terms", JSON.stringify([...termsOf(image), [id, image.offset]].slice(-TERMS_KEPT)));
+  return bucket.terms.record([...termsOf(image), [id, image.offset] as const].slice(-TERMS_KEPT));
 }
 
 /** The offset at which a controller found the bucket ahead. It keeps repeated starts from outgrowing the bucket. */
 export function outdatedAtOf(image: Image): number | undefined {
-  const value = image.configs(BUCKET_RESOURCE_TYPE, "").get("outdatedAt");
-  return value === undefined ? undefined : Number(value);
+  return bucket.outdatedAt.read(image);
 }
 
 export function outdatedAtRecord(offset: number | undefined): MetadataRecord {
-  return bucketRecord("outdatedAt", offset === undefined ? null : String(offset));
+  return bucket.outdatedAt.record(offset);
 }
 
 /** Whether the bucket has metadata changes that `image` lacks. */

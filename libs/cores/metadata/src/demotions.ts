@@ -1,8 +1,9 @@
 // A demoted replica leads only while no other eligible replica can. Its broker names it in every heartbeat while the cause lasts.
 import { type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
-import { BALANCER_RESOURCE_TYPE, partitionKey } from "./balancer-intent";
+import { partitionKey } from "./balancer-intent";
 import type { MetadataImage, PartitionImage } from "./image";
-import { type MetadataRecord, record } from "./records";
+import type { MetadataRecord } from "./records";
+import { storedDocuments } from "./stored/stored-documents";
 
 export interface Demotions {
   /** All replicas in these directories are demoted. */
@@ -13,24 +14,18 @@ export interface Demotions {
 
 type Image = Pick<MetadataImage, "configs" | "brokers">;
 
-/** Demotions are stored like the balancer's state, which every release can read: one key for each directory or partition. */
-function resourceOf(nodeId: NodeId): string {
-  return `demotions-${nodeId}`;
-}
-
 function storedFor(image: Image, nodeId: NodeId): ReadonlyMap<string, string> {
-  return image.configs(BALANCER_RESOURCE_TYPE, resourceOf(nodeId));
+  return storedDocuments.demotions.values(image, nodeId);
 }
 
 /** The records that replace a broker's demotions; none if they are unchanged. */
 export function demotionRecords(image: Image, nodeId: NodeId, demotions: Demotions | undefined): MetadataRecord[] {
   const stored = storedFor(image, nodeId);
   const wanted = new Set(demotions?.fullLogDirs.concat(demotions.partitions));
-  const set = (name: string, value: string | null) =>
-    record("ConfigRecord", { resourceType: BALANCER_RESOURCE_TYPE, resourceName: resourceOf(nodeId), name, value });
+  const { demoted } = storedDocuments.demotions;
   return [
-    ...[...stored.keys()].filter((name) => !wanted.has(name)).map((name) => set(name, null)),
-    ...[...wanted].filter((name) => !stored.has(name)).map((name) => set(name, "true")),
+    ...[...stored.keys()].filter((name) => !wanted.has(name)).map((name) => demoted.record(undefined, nodeId, name)),
+    ...[...wanted].filter((name) => !stored.has(name)).map((name) => demoted.record(true, nodeId, name)),
   ];
 }
 

@@ -1,36 +1,14 @@
 // A pool is a set of standalone gateways that send clients only to each other. Its clients are divided into shares, by client id
 // and host. A route is the traffic of one share with one broker, and belongs to one gateway: by a hash, or by the pool's plan.
-import type { NodeId } from "@moldau/base";
-import { BALANCER_RESOURCE_TYPE } from "./balancer-intent";
 import type { MetadataImage, NodeRegistration } from "./image";
-import { longValue, longValueRecords } from "./long-values";
 import { EPHEMERAL_MARKER, poolMarker, poolOf, SELF_MARKER } from "./markers";
 import type { MetadataRecord } from "./records";
+import type { ClientPlan, Route } from "./stored/schemas";
+import { storedDocuments } from "./stored/stored-documents";
 
 export const LOAD_REPORT_INTERVAL_MS = 3_000;
 
-export interface Route {
-  readonly share: number;
-  readonly brokerId: NodeId;
-}
-
-/** The controller's corrections to the hash. They are metadata, because all gateways must give a client the same addresses. */
-export interface ClientPlan {
-  /** The gateways of routes, by `routeKey`. */
-  readonly pins: Readonly<Record<string, NodeId>>;
-  /** Shares with too many clients for one gateway, such as those behind one NAT address. Each client stays where it is connected. */
-  readonly crowds: readonly number[];
-  /** Differs from plan to plan. Gateways carry out `sheds` and `crowdMove` once. */
-  readonly round: number;
-  /** By gateway: the fraction of its connections that it sends away. They are those of `crowdMove`, or else of a load balancer. */
-  readonly sheds: Readonly<Record<NodeId, number>>;
-  readonly crowdMove?: (Route & { readonly gatewayId: NodeId }) | undefined;
-}
-
 export const NO_CLIENT_PLAN: ClientPlan = { pins: {}, crowds: [], round: -1, sheds: {} };
-
-/** Every release applies records of the balancer's resource type. */
-const RESOURCE = { type: BALANCER_RESOURCE_TYPE, name: "gateway-pools" };
 
 export function routeKey({ share, brokerId }: Route): string {
   return `${share}/${brokerId}`;
@@ -38,16 +16,16 @@ export function routeKey({ share, brokerId }: Route): string {
 
 /** The stored form of all plans. It is the same object until a plan changes. */
 export function storedClientPlans(image: Pick<MetadataImage, "configs">): ReadonlyMap<string, string> {
-  return image.configs(RESOURCE.type, RESOURCE.name);
+  return storedDocuments.gatewayPools.values(image);
 }
 
 export function clientPlanOf(image: Pick<MetadataImage, "configs" | "brokers">, pool: string): ClientPlan {
-  const plan = longValue<ClientPlan>(storedClientPlans(image), poolMarker(pool));
+  const plan = storedDocuments.gatewayPools.plan.read(image, poolMarker(pool));
   return plan !== undefined && followsPlans(image, pool) ? plan : NO_CLIENT_PLAN;
 }
 
 export function clientPlanRecords(image: MetadataImage, pool: string, plan: ClientPlan | undefined): MetadataRecord[] {
-  return longValueRecords(image, RESOURCE, poolMarker(pool), plan);
+  return storedDocuments.gatewayPools.plan.records(image, plan, poolMarker(pool));
 }
 
 /** False while the pool has a gateway of an earlier release. */

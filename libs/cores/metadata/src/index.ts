@@ -32,6 +32,8 @@ export { commitPreparedChange } from "./prepared-change";
 export { type ShardMove, shardMoves } from "./shard-moves";
 export { byShareStateOwner, type SharePartitionId, shareStateKey, shareStateOwner } from "./share-state-route";
 export * from "./sibling-nodes";
+export type * from "./stored/schemas";
+export * from "./stored/stored-documents";
 export { recordsOf } from "./snapshot";
 export {
   BROKERS_ONLY_MARKER,

@@ -9,7 +9,8 @@ import type {
   MirrorSource,
   MirrorStop,
 } from "@moldau/extensions";
-import type { Mirror, MirrorAcl, MirrorTask } from "./mirrors";
+import type { MirrorTask } from "./mirrors";
+import type { Mirror, MirrorAcl } from "./stored/schemas";
 
 /** A topic as the source has it. */
 export interface SourceTopic {

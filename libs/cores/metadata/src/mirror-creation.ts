@@ -1,7 +1,8 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { MIRROR_FEATURE } from "./features";
 import type { MetadataImage } from "./image";
-import { isFollowing, type Mirror, mirrorsOf } from "./mirrors";
+import { isFollowing, mirrorsOf } from "./mirrors";
+import type { Mirror } from "./stored/schemas";
 
 /** Why the controller would reject this mirror. It accepts the repetition of a creation. */
 export function mirrorCreationError(

@@ -1,6 +1,7 @@
 // What gateways and coordinators conclude from the state of a mirrored group.
 import type { MetadataImage } from "./image";
-import { isFollowing, type Mirror, type MirroredGroup, mirroredGroupOf, mirrorsOf } from "./mirrors";
+import { isFollowing, mirroredGroupOf, mirrorsOf } from "./mirrors";
+import type { Mirror, MirroredGroup } from "./stored/schemas";
 import { workloadOf } from "./workloads";
 
 type Configs = Pick<MetadataImage, "configs">;

@@ -1,11 +1,11 @@
 /**
- * Deleted topics whose objects stay in the bucket for a grace period. Each is stored like the bucket's claim, under its
- * topic id. Brokers delete the objects once the controller has removed this entry.
+ * Deleted topics whose objects stay in the bucket for a grace period. Brokers delete the objects once the controller has
+ * removed the topic's entry.
  */
 import type { NodeId, Uuid } from "@moldau/base";
-import { BUCKET_RESOURCE_TYPE } from "./bucket-claim";
 import type { MetadataImage } from "./image";
-import { type MetadataRecord, record } from "./records";
+import type { MetadataRecord } from "./records";
+import { storedDocuments } from "./stored/stored-documents";
 
 export interface RetainedTopic {
   readonly id: Uuid;
@@ -21,32 +21,27 @@ export interface RetainedTopic {
   readonly configs: ReadonlyMap<string, string>;
 }
 
-const CONFIG_PREFIX = "config.";
+const stored = storedDocuments.retainedTopic;
 
 export function isRetainedTopic(image: MetadataImage, topicId: Uuid): boolean {
-  return image.configs(BUCKET_RESOURCE_TYPE, topicId).size > 0;
+  return stored.values(image, topicId).size > 0;
 }
 
 export function retainedTopicsOf(image: MetadataImage): RetainedTopic[] {
-  const resources = [...image.configuredResources()].filter(
-    ({ type, name }) => type === BUCKET_RESOURCE_TYPE && image.configs(type, name).has("deletedMs"),
-  );
-  return resources.map(({ name: id }) => {
-    const values = image.configs(BUCKET_RESOURCE_TYPE, id);
-    const partitions = Array.from(
-      { length: Number(values.get("partitions")) },
-      (_, partition) => JSON.parse(values.get(String(partition))!) as { leader: NodeId; replicas: NodeId[] },
-    );
-    const configs = [...values].filter(([key]) => key.startsWith(CONFIG_PREFIX));
+  return stored.ids(image).flatMap((id) => {
+    const deletedMs = stored.deletedMs.read(image, id);
+    if (deletedMs === undefined) return [];
+    const length = stored.partitionCount.read(image, id)!;
+    const partitions = Array.from({ length }, (_, partition) => stored.partition.read(image, id, partition)!);
     return {
       id,
-      name: values.get("name")!,
-      deletedMs: Number(values.get("deletedMs")),
-      retentionMs: Number(values.get("retentionMs")),
-      leaderEpoch: Number(values.get("leaderEpoch")),
+      name: stored.name.read(image, id)!,
+      deletedMs,
+      retentionMs: stored.retentionMs.read(image, id)!,
+      leaderEpoch: stored.leaderEpoch.read(image, id)!,
       replicas: partitions.map(({ replicas }) => replicas),
       leaders: partitions.map(({ leader }) => leader),
-      configs: new Map(configs.map(([key, value]) => [key.slice(CONFIG_PREFIX.length), value])),
+      configs: stored.config.all(image, id),
     };
   });
 }
@@ -55,22 +50,16 @@ export function retainedTopicsOf(image: MetadataImage): RetainedTopic[] {
 export function retainTopicRecords(topic: RetainedTopic): MetadataRecord[] {
   const { id, leaders } = topic;
   return [
-    valueRecord(id, "name", topic.name),
-    valueRecord(id, "retentionMs", String(topic.retentionMs)),
-    valueRecord(id, "leaderEpoch", String(topic.leaderEpoch)),
-    valueRecord(id, "partitions", String(leaders.length)),
-    ...topic.replicas.map((replicas, at) =>
-      valueRecord(id, String(at), JSON.stringify({ leader: leaders[at], replicas })),
-    ),
-    ...[...topic.configs].map(([key, value]) => valueRecord(id, CONFIG_PREFIX + key, value)),
-    valueRecord(id, "deletedMs", String(topic.deletedMs)),
+    stored.name.record(topic.name, id),
+    stored.retentionMs.record(topic.retentionMs, id),
+    stored.leaderEpoch.record(topic.leaderEpoch, id),
+    stored.partitionCount.record(leaders.length, id),
+    ...topic.replicas.map((replicas, at) => stored.partition.record({ leader: leaders[at]!, replicas }, id, at)),
+    ...[...topic.configs].map(([key, value]) => stored.config.record(value, id, key)),
+    stored.deletedMs.record(topic.deletedMs, id),
   ];
 }
 
 export function releaseTopicRecords(image: MetadataImage, topicId: Uuid): MetadataRecord[] {
-  return [...image.configs(BUCKET_RESOURCE_TYPE, topicId).keys()].map((name) => valueRecord(topicId, name, null));
-}
-
-function valueRecord(resourceName: Uuid, name: string, value: string | null): MetadataRecord {
-  return record("ConfigRecord", { resourceType: BUCKET_RESOURCE_TYPE, resourceName, name, value });
+  return stored.removal(image, topicId);
 }

@@ -1,34 +1,18 @@
-/**
- * The records of workloads. Each is the configuration of a resource whose type Kafka does not have. Every release keeps
- * such resources in its snapshots without interpreting them, so they need no feature level, and survive a rollback.
- */
 import { openIncidentsOf, type WorkloadId, workloadKeyOf, type WorkloadRecord } from "@moldau/extensions";
 import type { MetadataImage } from "./image";
-import { longValue, longValueRecords } from "./long-values";
 import type { MetadataRecord } from "./records";
+import { storedDocuments } from "./stored/stored-documents";
 
-export const WORKLOAD_RESOURCE_TYPE = 103;
-
-const KEY = "record";
-const parsed = new WeakMap<object, WorkloadRecord | undefined>();
-
-function recordAt(image: Pick<MetadataImage, "configs">, resourceName: string): WorkloadRecord | undefined {
-  const values = image.configs(WORKLOAD_RESOURCE_TYPE, resourceName);
-  if (!parsed.has(values)) parsed.set(values, longValue(values, KEY));
-  return parsed.get(values);
-}
+const { workload } = storedDocuments;
 
 /** The result is the same object until the record changes, and must not be modified. */
 export function workloadOf(image: Pick<MetadataImage, "configs">, id: WorkloadId): WorkloadRecord | undefined {
-  return recordAt(image, workloadKeyOf(id));
+  return workload.record.readShared(image, workloadKeyOf(id));
 }
 
 /** The cost grows with all configured resources. */
 export function workloadsOf(image: MetadataImage): WorkloadRecord[] {
-  const records: WorkloadRecord[] = [];
-  for (const { type, name } of image.configuredResources())
-    if (type === WORKLOAD_RESOURCE_TYPE) records.push(recordAt(image, name)!);
-  return records;
+  return workload.ids(image).map((key) => workload.record.readShared(image, key)!);
 }
 
 /** Replaces the record of a workload. Undefined removes it. */
@@ -37,7 +21,7 @@ export function storeWorkload(
   id: WorkloadId,
   next: WorkloadRecord | undefined,
 ): MetadataRecord[] {
-  return longValueRecords(image, { type: WORKLOAD_RESOURCE_TYPE, name: workloadKeyOf(id) }, KEY, next);
+  return workload.record.records(image, next, workloadKeyOf(id));
 }
 
 /** No request deletes a queue as a whole. It is gone with its topics, and returns if one of them is recreated. */

@@ -6,7 +6,6 @@ export * from "./group-states";
 export * from "./job-states";
 export * from "./placement";
 export * from "./promotion-checks";
-export * from "./read-request";
 export * from "./selection";
 export * from "./source-watch";
 export * from "./topic-configs";

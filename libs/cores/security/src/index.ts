@@ -1,5 +1,6 @@
 export { type Access, AclsUnknown, NODE_PRINCIPAL, openAccess, type Requester } from "./access";
 export { AclAccess, type AclRules, type Denial } from "./acl-access";
+export { aclCheck } from "./acl-check";
 export * from "./acl-codes";
 export { type AclBinding, type AclFilter, aclProblem, filterProblem, matchesFilter } from "./acl-filter";
 export { AclIndex, WILDCARD_PRINCIPAL, type Verdict, WILDCARD } from "./acl-index";

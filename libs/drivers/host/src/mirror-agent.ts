@@ -1,7 +1,7 @@
 // The contract between a gateway and the agent that runs its part of the mirrors. The agent is a Kafka client, which a
 // role must not import, so the app supplies it.
 import type { KafkaErrorCode, Uuid } from "@moldau/base";
-import type { MirrorResponse } from "@moldau/extensions";
+import type { MirrorRequest, MirrorResponse } from "@moldau/extensions";
 import type { AppendResult } from "@moldau/contracts";
 import type { RoleContext } from "./role";
 
@@ -53,7 +53,7 @@ export interface MirroredGroups {
 
 export interface MirrorAgent {
   /** Handles an administrator's request, which the gateway has authorized but not validated. */
-  handle(request: unknown): Promise<MirrorOutcome>;
+  handle(request: MirrorRequest): Promise<MirrorOutcome>;
   /** Writes batches to their sources. A result without an error means that the batch is committed here too. */
   forward(writes: readonly ForwardedWrite[], options: ForwardOptions): Promise<AppendResult[]>;
   /** During a cut-over: creates a topic at the source, and its copy. Undefined if this cluster has to create it itself. */

@@ -3,18 +3,15 @@ import { join } from "node:path";
 import { Command } from "commander";
 import {
   applyRecords,
-  BALANCER_RESOURCE_TYPE,
-  BUCKET_RESOURCE_TYPE,
   emptyImage,
   imageOf,
   isOwnFeature,
   type MetadataImage,
   type MetadataRecord,
-  MIRROR_RESOURCE_TYPE,
   readMetadataRecord,
+  recordPolicyOf,
   recordsOf,
   unpackEntry,
-  WORKLOAD_RESOURCE_TYPE,
 } from "@moldau/metadata";
 import type { Output } from "./dump/dump-command";
 import { OfflineError } from "./errors";
@@ -36,10 +33,7 @@ export function kafkaSnapshotOf(image: MetadataImage, nowMs: number): Uint8Array
 }
 
 function isOwn(record: MetadataRecord): boolean {
-  if (record.name === "ConfigRecord")
-    return [BUCKET_RESOURCE_TYPE, BALANCER_RESOURCE_TYPE, MIRROR_RESOURCE_TYPE, WORKLOAD_RESOURCE_TYPE].includes(
-      record.value.resourceType,
-    );
+  if (record.name === "ConfigRecord") return recordPolicyOf(record.value) !== undefined;
   return OWN_RECORDS.has(record.name) || (record.name === "FeatureLevelRecord" && isOwnFeature(record.value.name));
 }
 

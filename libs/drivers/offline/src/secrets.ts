@@ -1,9 +1,9 @@
 import { isSecretKey } from "@moldau/config";
 import {
   ConfigResourceType,
-  isMirrorSource,
   type MetadataRecord,
   readMetadataRecord,
+  recordPolicyOf,
   writeMetadataRecord,
 } from "@moldau/metadata";
 import type { FieldJson } from "@moldau/protocol";
@@ -48,6 +48,7 @@ interface ConfigFields {
 
 function isSecretConfig(fields: ConfigFields): boolean {
   return (
-    isMirrorSource(fields) || (fields.resourceType === ConfigResourceType.BROKER && isSecretKey(fields.name ?? ""))
+    recordPolicyOf(fields)?.readers === "nodes" ||
+    (fields.resourceType === ConfigResourceType.BROKER && isSecretKey(fields.name ?? ""))
   );
 }

@@ -1,17 +1,15 @@
 import { KafkaError, type KafkaErrorCode, NO_NODE, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import {
-  BUCKET_RESOURCE_TYPE,
   ConfigResourceType,
   isActive,
   isReadOnly,
   LeaderRecoveryState,
   type MetadataDelta,
   type MetadataImage,
-  MIRROR_RESOURCE_TYPE,
   mirroredTopicOf,
-  MirrorResource,
   type PartitionImage,
+  storedDocuments,
 } from "@moldau/metadata";
 import {
   LogPacer,
@@ -131,11 +129,11 @@ export class MetadataApplier {
     }
     for (const { type, name } of delta.configs) {
       if (type === TOPIC) this.#configure(image.topicsByName.get(name)?.id);
-      if (type === MIRROR_RESOURCE_TYPE && name.startsWith(MirrorResource.topic))
-        this.#configure(name.slice(MirrorResource.topic.length));
+      const mirroredId = storedDocuments.mirroredTopic.idOf({ type, name });
+      if (mirroredId !== undefined) this.#configure(mirroredId);
     }
     // The grace period of a deleted topic may have ended.
-    if (delta.configs.some(({ type, name }) => type === BUCKET_RESOURCE_TYPE && name !== ""))
+    if (delta.configs.some((resource) => storedDocuments.retainedTopic.idOf(resource)))
       this.#options.tiering.noteDeletedTopic();
     if (delta.configs.some(({ type }) => type === BROKER)) {
       this.#options.throttles.configure();

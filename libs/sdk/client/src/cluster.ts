@@ -1,7 +1,7 @@
 // A client's view of its cluster: nodes, topics with their leaders, coordinators, and the connections to them.
 import { setMaxListeners } from "node:events";
 import { fakeTimersProblem, formatAddress, KafkaError, type Uuid } from "@moldau/base";
-import { FORMER_TOPIC_IDS_TAG, jsonTag, type MetadataResponse } from "@moldau/protocol";
+import { callTag, type MetadataResponse } from "@moldau/protocol";
 import type { ClientOptions, ConnectionHooks, SaslOptions } from "./api";
 import { type Call, calls, type RequestFor } from "./calls";
 import { check, isClientError, KafkaClientError, refused } from "./client-error";
@@ -377,7 +377,7 @@ export class Cluster {
       topics: topics === null ? (version === 0 ? [] : null) : topics.map((name) => ({ name })),
       // Older versions always create missing topics.
       allowAutoTopicCreation: version >= 4 ? autoCreate : true,
-      unknownTags: version >= 10 ? [jsonTag(FORMER_TOPIC_IDS_TAG, true)] : [],
+      unknownTags: version >= 10 ? [callTag("formerTopicIds", true)] : [],
     }));
     if (topics === null) this.topics.clear();
     this.remember(answer);

@@ -1,5 +1,6 @@
 import type { Uuid } from "@moldau/base";
 import type { AppendResult } from "@moldau/contracts";
+import type { MirrorRequest } from "@moldau/extensions";
 import type {
   ForwardedWrite,
   ForwardOptions,
@@ -70,7 +71,7 @@ class Agent implements MirrorAgent {
     }
   }
 
-  handle(request: unknown): Promise<MirrorOutcome> {
+  handle(request: MirrorRequest): Promise<MirrorOutcome> {
     return handleRequest(this.local, request);
   }
 

@@ -1,4 +1,6 @@
 export * from "./balancer-status";
+export type { ExtensionCall, NeededAcl } from "./calls/call";
+export * from "./calls/extension-calls";
 export * from "./connect-records";
 export * from "./health-checks";
 export * from "./job-queues";
@@ -7,6 +9,8 @@ export * from "./mirror-properties";
 export * from "./mirrors";
 export { isOutage, OUTAGE_RETRY_MS } from "./outage";
 export * from "./pipeline";
+export type { RebalanceSummary } from "./rebalance-summary";
+export type { RegisteredNode } from "./registered-node";
 export type * from "./replica-comparison";
 export { isServiceTopic, STOPPED_BY_RESTORE } from "./service-topics";
 export * from "./state-topics";

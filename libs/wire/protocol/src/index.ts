@@ -1,5 +1,6 @@
 export type { ApiDescriptor } from "./api-descriptor";
 export * from "./coordinator-record";
+export * from "./extension-tags";
 export * from "./generated";
 export * from "./headers";
 export type { Draft } from "./message";
@@ -16,12 +17,5 @@ export {
   UNLIMITED,
 } from "./read-budget";
 export * from "./reader";
-export * from "./nodes-tag";
-export * from "./pipeline-tags";
-export * from "./rebalance-tag";
-export * from "./trace-tag";
 export type { KeyedRecordCodec, MetadataRecordCodec } from "./record-codecs";
 export * from "./writer";
-export * from "./data-loss-tag";
-export * from "./balancer-tags";
-export * from "./replicas-tag";

@@ -2,12 +2,12 @@ import { KafkaError } from "@moldau/base";
 import {
   firstOwnProducerId,
   MIRROR_FEATURE,
-  MIRROR_RESOURCE_TYPE,
   type MirrorChange,
   mirroredTopicOf,
   mirrorsOf,
   mirrorSourceOf,
   record,
+  storedDocuments,
 } from "@moldau/metadata";
 import { World } from "../testing/world";
 import { changeMirror } from "./change-mirror";
@@ -104,6 +104,6 @@ it("repeats a failover without a second seal, and leaves only the topic when it 
   };
   change({ kind: "own-topic", topicId: local().id, handovers: [handover] });
   change({ kind: "delete", deletesTopics: true });
-  const stored = [...world.image.configuredResources()].filter(({ type }) => type === MIRROR_RESOURCE_TYPE);
+  const stored = [...world.image.configuredResources()].filter(({ type }) => type === storedDocuments.mirrors.type);
   expect([local().name, stored.map(({ name }) => name)]).toEqual(["t", ["producer-ids"]]);
 });

@@ -2,7 +2,6 @@ import {
   aclsOfMirror,
   firstOwnProducerId,
   firstOwnProducerIdRecord,
-  forgetMirrorResource,
   groupsOfMirror,
   isReadOnly,
   type MetadataRecord,
@@ -12,10 +11,10 @@ import {
   mirroredAclRecord,
   mirroredGroupRecord,
   mirrorRecord,
-  MirrorResource,
   mirrorsOf,
   mirrorSourceRecords,
   record,
+  storedDocuments,
   topicsOfMirror,
 } from "@moldau/metadata";
 import { type MirrorContext, type MirrorOutcome, rejected } from "./mirror-decision";
@@ -100,12 +99,12 @@ export function deleteMirror(context: MirrorContext, mirror: Mirror, command: Co
     ...topics.flatMap(({ topic, mirrored }) =>
       isReadOnly(mirrored)
         ? removeTopicRecords(context, topic.id)
-        : forgetMirrorResource(image, MirrorResource.topic + topic.id),
+        : storedDocuments.mirroredTopic.removal(image, topic.id),
     ),
     ...[...groupsOfMirror(image, name).keys()].map((groupId) => mirroredGroupRecord({ name, groupId }, undefined)),
     ...aclsOfMirror(image, name).map((aclId) => mirroredAclRecord({ name, aclId }, undefined)),
-    ...forgetMirrorResource(image, MirrorResource.notes + name),
-    ...forgetMirrorResource(image, MirrorResource.source + name),
+    ...storedDocuments.mirrorNotes.removal(image, name),
+    ...storedDocuments.mirrorSource.removal(image, name),
     mirrorRecord(name, undefined),
   ];
 }

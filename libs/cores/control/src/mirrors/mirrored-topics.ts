@@ -13,7 +13,6 @@ import {
   copiedConfigsRecords,
   emptyImage,
   forgetMirroredTopic,
-  forgetMirrorResource,
   formerIdsOf,
   formerIdsRecord,
   handoverRecord,
@@ -25,13 +24,13 @@ import {
   type MirroredTopic,
   mirroredTopicOf,
   mirroredTopicRecord,
-  MirrorResource,
   mirrorStopOf,
   mirrorStopRecord,
   type MirrorTopicChange,
   partitionChangesOf,
   record,
   type SourceTopic,
+  storedDocuments,
   type TopicImage,
   type TopicOfMirror,
   topicsOfMirror,
@@ -279,7 +278,7 @@ function freezeTopic(context: MirrorContext, mirror: Mirror, change: Change<"fre
   // The present settings count as copied, so that those which the source has removed are removed here too.
   const configs = ownConfigs(image, image.topicsById.get(topicId)!.name, (key) => !isStorageConfig(key));
   return [
-    ...forgetMirrorResource(image, MirrorResource.topic + topicId),
+    ...storedDocuments.mirroredTopic.removal(image, topicId),
     ...copiedConfigsRecords(emptyImage(), topicId, configs),
     mirroredTopicRecord(topicId, {
       mirror: name,

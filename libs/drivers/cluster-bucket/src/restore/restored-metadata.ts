@@ -6,16 +6,15 @@ import {
   copiedWorkload,
   emptyImage,
   firstOwnProducerId,
-  isMirrorSource,
   isOwnProducerId,
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
   type PartitionImage,
   record,
+  recordPolicyOf,
   recordsOf,
   storeWorkload,
-  WORKLOAD_RESOURCE_TYPE,
   workloadsOf,
 } from "@moldau/metadata";
 import { BucketError } from "../bucket-error";
@@ -107,10 +106,10 @@ export function restoredMetadata(
       }
       case "ConfigRecord": {
         const { resourceType, resourceName, name } = each.value;
-        if (resourceType === WORKLOAD_RESOURCE_TYPE) break;
+        if (recordPolicyOf(each.value)?.inBucket === "source") break;
         const isOfOneBroker = resourceType === ConfigResourceType.BROKER && resourceName !== "";
         if (isOfOneBroker && !keepsPlacement) notes.add(`The dynamic settings of broker ${resourceName} were skipped.`);
-        else if (!THROTTLED_REPLICAS.test(name) && !isMirrorSource(each.value)) records.push(each);
+        else if (!THROTTLED_REPLICAS.test(name)) records.push(each);
         break;
       }
       default:

@@ -1,9 +1,9 @@
-import { BALANCER_RESOURCE_TYPE, type MetadataDelta, type TopicDelta } from "@moldau/metadata";
+import { type MetadataDelta, storedPolicyOf, type TopicDelta } from "@moldau/metadata";
 
 /** Whether a restore would miss this change. Leaders, in-sync replicas, nodes and blocks of producer ids are not restored. */
 export function isLasting(delta: MetadataDelta): boolean {
   return (
-    delta.configs.some(({ type }) => type !== BALANCER_RESOURCE_TYPE) ||
+    delta.configs.some((resource) => storedPolicyOf(resource)?.inBucket !== "nothing") ||
     delta.featuresChanged ||
     delta.clientQuotasChanged ||
     delta.aclsChanged ||

@@ -2,16 +2,14 @@
 import { createHash } from "node:crypto";
 import { isSecretKey, seal, type Sealed, unseal } from "@moldau/config";
 import {
-  BALANCER_RESOURCE_TYPE,
-  BUCKET_RESOURCE_TYPE,
   type BucketClaim,
   bucketTermOf,
   ConfigResourceType,
-  isMirrorSource,
   type MetadataImage,
   type MetadataRecord,
   packEntry,
   readMetadataRecord,
+  recordPolicyOf,
   recordsOf,
   unpackEntry,
   writeMetadataRecord,
@@ -191,14 +189,13 @@ async function decodeRecords(name: string, entry: Uint8Array): Promise<MetadataR
 
 /** Nodes register again, and a restored cluster has its own claim. It does inherit the deleted topics. */
 function isState({ name, value }: MetadataRecord): boolean {
-  // A restore resumes no moves, and its brokers are new.
-  if (name === "ConfigRecord" && value.resourceType === BALANCER_RESOURCE_TYPE) return false;
-  if (name === "ConfigRecord") return value.resourceType !== BUCKET_RESOURCE_TYPE || value.resourceName !== "";
+  const inBucket = name === "ConfigRecord" && recordPolicyOf(value)?.inBucket;
+  if (inBucket === "nothing" || inBucket === "position") return false;
   return name !== "RegisterBrokerRecord" && name !== "NodeRolesRecord";
 }
 
 function hasCredentials({ name, value }: MetadataRecord): boolean {
-  if (name === "ConfigRecord" && isMirrorSource(value)) return true;
+  if (name === "ConfigRecord" && recordPolicyOf(value)?.readers === "nodes") return true;
   if (name === "ConfigRecord") return value.resourceType === ConfigResourceType.BROKER && isSecretKey(value.name);
   return name === "UserScramCredentialRecord" || name === "DelegationTokenRecord";
 }

@@ -2,34 +2,29 @@
  * AlterPartitionReassignments, versions 0–1: changes the replicas of partitions, or cancels such a change (KIP-455, KIP-860).
  * With Moldau's tag, it decommissions a broker instead.
  */
-import { KafkaError } from "@moldau/base";
-import { alterPartitionReassignmentsInSteps as decideReassignments, apiError, noError } from "@moldau/control";
+import { alterPartitionReassignmentsInSteps as decideReassignments, noError } from "@moldau/control";
 import { partitionKey } from "@moldau/metadata";
 import {
-  DECOMMISSION_TAG,
-  jsonTag,
-  readDecommissionTag,
   readAlterPartitionReassignmentsRequest,
+  receiveCall,
+  responseTag,
   writeAlterPartitionReassignmentsResponse,
 } from "@moldau/protocol";
-import { AclOperation } from "@moldau/security";
+import { aclCheck, AclOperation } from "@moldau/security";
 import { controllerApi } from "./controller-api";
 
 export const alterPartitionReassignments = controllerApi({
   read: readAlterPartitionReassignmentsRequest,
   write: writeAlterPartitionReassignmentsResponse,
   needs: AclOperation.ALTER,
-  async answer(request, { queue, settings, balancer }) {
+  async answer(request, { queue, settings, balancer, access }, _version, client) {
     const active = balancer.active();
-    const decommission = readDecommissionTag(request.unknownTags);
-    if (decommission === null) {
-      const message = "A decommission needs a broker id from 0 to 2147483647, and the action start, check or cancel.";
-      return { response: apiError(KafkaError.INVALID_REQUEST, message), offset: undefined };
-    }
+    const decommission = receiveCall("decommission", request.unknownTags, aclCheck(access, client));
+    if (decommission?.error) return { response: decommission.error, offset: undefined };
     if (decommission !== undefined) {
-      const { reply, offset } = await active.decommission(decommission);
+      const { reply, offset } = await active.decommission(decommission.request);
       return {
-        response: "errorCode" in reply ? reply : { unknownTags: [jsonTag(DECOMMISSION_TAG, reply)], ...noError },
+        response: "errorCode" in reply ? reply : { unknownTags: [responseTag("decommission", reply)], ...noError },
         offset,
       };
     }

@@ -3,7 +3,7 @@
  * if the node has the only complete replica of a partition.
  */
 import { unregisterNodeInSteps } from "@moldau/control";
-import { dataLossAccepted, readUnregisterBrokerRequest, writeUnregisterBrokerResponse } from "@moldau/protocol";
+import { readUnregisterBrokerRequest, receiveCall, writeUnregisterBrokerResponse } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import { controllerApi } from "./controller-api";
 
@@ -12,7 +12,7 @@ export const unregisterBroker = controllerApi({
   write: writeUnregisterBrokerResponse,
   needs: AclOperation.ALTER,
   async answer({ brokerId, unknownTags }, { queue, settings }) {
-    const acceptDataLoss = unknownTags?.some(({ tag }) => tag === dataLossAccepted.tag);
+    const acceptDataLoss = receiveCall("acceptDataLoss", unknownTags)?.request;
     const { reply, offset } = await queue.decide((image) =>
       unregisterNodeInSteps(image, settings, brokerId, { acceptDataLoss }),
     );

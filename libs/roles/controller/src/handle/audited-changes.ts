@@ -18,7 +18,7 @@ import {
   type Draft,
   type ElectLeadersResponse,
   type IncrementalAlterConfigsResponse,
-  readDecommissionTag,
+  receiveCall,
   type UnregisterBrokerRequest,
   type UnregisterControllerRequest,
   type UpdateFeaturesRequest,
@@ -96,7 +96,8 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
       { responses }: Draft<AlterPartitionReassignmentsResponse>,
       { unknownTags }: AlterPartitionReassignmentsRequest,
     ) => {
-      const decommission = readDecommissionTag(unknownTags);
+      // The handler has already authorized it.
+      const decommission = receiveCall("decommission", unknownTags, () => true)?.request;
       if (decommission) return [`${decommission.action} the decommission of broker ${decommission.brokerId}`];
       return (responses ?? []).map(({ name }) => name!);
     },

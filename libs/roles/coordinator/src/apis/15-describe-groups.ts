@@ -8,9 +8,9 @@ import { KafkaError } from "@moldau/base";
 import type { DescribedGroup } from "@moldau/groups";
 import {
   readDescribeGroupsRequest,
-  rebalancesTag,
+  receiveCall,
+  responseTag,
   type TaggedField,
-  wantsRebalances,
   writeDescribeGroupsResponse,
 } from "@moldau/protocol";
 import {
@@ -28,7 +28,7 @@ export const describeGroups: ApiHandler = async (call, context, signal) => {
   const { shards, rebalances, clock } = context;
   const body = decode(call, readDescribeGroupsRequest);
   const tags = (groupId: string): TaggedField[] =>
-    wantsRebalances(body.unknownTags) ? [rebalancesTag(rebalances.of(groupId))] : [];
+    receiveCall("rebalances", body.unknownTags)?.request ? [responseTag("rebalances", rebalances.of(groupId))] : [];
   const groups = await mapInTurns(clock, new Set(body.groups), async (groupId): Promise<DescribedGroup> => {
     if (!mayUseGroup(call, context, DESCRIBE, groupId)) return { groupId, errorCode: GROUP_AUTHORIZATION_FAILED };
     const answer = await shards.ask(groupId, "describe", { groupId }, signal);

@@ -7,8 +7,8 @@ import { KafkaError } from "@moldau/base";
 import type { DescribedConsumerGroup } from "@moldau/groups";
 import {
   readConsumerGroupDescribeRequest,
-  rebalancesTag,
-  wantsRebalances,
+  receiveCall,
+  responseTag,
   writeConsumerGroupDescribeResponse,
 } from "@moldau/protocol";
 import {
@@ -41,7 +41,9 @@ export const consumerGroupDescribe: ApiHandler = async (call, context, signal) =
       return { groupId, errorCode: TOPIC_AUTHORIZATION_FAILED, errorMessage };
     }
     const authorizedOperations = groupOperations(call, context, groupId, body.includeAuthorizedOperations);
-    const unknownTags = wantsRebalances(body.unknownTags) ? [rebalancesTag(rebalances.of(groupId))] : [];
+    const unknownTags = receiveCall("rebalances", body.unknownTags)?.request
+      ? [responseTag("rebalances", rebalances.of(groupId))]
+      : [];
     return { ...answer.reply, authorizedOperations, unknownTags };
   });
   return encodeInTurns(call, clock, writeConsumerGroupDescribeResponse, { groups }, ["groups", "members"]);

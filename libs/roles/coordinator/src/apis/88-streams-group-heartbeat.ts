@@ -6,9 +6,9 @@ import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base"
 import { shortenText, StatusCode, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
 import {
-  jsonTag,
-  MISSING_TOPICS_TAG,
   readStreamsGroupHeartbeatRequest,
+  receiveCall,
+  responseTag,
   writeStreamsGroupHeartbeatResponse,
 } from "@moldau/protocol";
 import { creatableTopicOf, createStreamsTopics } from "../groups/create-streams-topics";
@@ -48,9 +48,9 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   if ("refused" in answer) return reject(answer.refused, answer.message);
   const { missingTopics = [], ...response } = answer.reply;
   const wanted = missingTopics.map(creatableTopicOf);
-  if (wanted.length > 0 && body.unknownTags?.some(({ tag }) => tag === MISSING_TOPICS_TAG))
+  if (wanted.length > 0 && receiveCall("missingTopics", body.unknownTags)?.request)
     return encode(call, writeStreamsGroupHeartbeatResponse, {
-      unknownTags: [jsonTag(MISSING_TOPICS_TAG, wanted)],
+      unknownTags: [responseTag("missingTopics", wanted)],
       ...response,
     });
   const failure = missingTopics.length === 0 ? undefined : await createStreamsTopics(call, context, wanted);

@@ -1,6 +1,6 @@
 import { BoundedMap } from "@moldau/base";
+import type { RebalanceSummary } from "@moldau/extensions";
 import type { GroupEvent } from "@moldau/groups";
-import type { RebalanceSummary } from "@moldau/protocol";
 
 const REBALANCES_KEPT = 5;
 const MEMBERS_KEPT = 20;

@@ -13,10 +13,10 @@ import {
   type TopicImage,
 } from "@moldau/metadata";
 import {
-  FORMER_TOPIC_IDS_TAG,
-  jsonTag,
   type MetadataRequest,
   readMetadataRequest,
+  receiveCall,
+  responseTag,
   writeMetadataResponse,
 } from "@moldau/protocol";
 import { LoopTurn, mapInTurns } from "@moldau/host";
@@ -62,13 +62,13 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     request.includeTopicAuthorizedOperations ? topicOperations(call, gateway, name) : noOperations;
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
   const encoded = encodedTopicsFor(call, image);
-  const wantsFormerIds = request.unknownTags?.some(({ tag }) => tag === FORMER_TOPIC_IDS_TAG);
+  const wantsFormerIds = receiveCall("formerTopicIds", request.unknownTags)?.request;
   const describe = (topic: TopicImage) => {
     const operations = operationsOn(topic.name);
     const description = () => describeTopic(image, endpoints, topic, operations);
     const formerIds = wantsFormerIds ? formerIdsOf(image, topic.id) : [];
     if (formerIds.length === 0) return encoded.of(topic, operations, description);
-    return { ...description(), unknownTags: [jsonTag(FORMER_TOPIC_IDS_TAG, formerIds)] };
+    return { ...description(), unknownTags: [responseTag("formerTopicIds", formerIds)] };
   };
   const brokers = listedBrokers(endpoints).map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack }));
   const controllerId = controllerNodeId(gateway);

@@ -1,43 +1,51 @@
 /**
- * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. Moldau's
- * own client can ask for the nodes of all roles, which needs Describe on the cluster, and for the pipeline with its
- * health, and manage mirrors. Workloads declare themselves and report their state, which needs Read on their group.
+ * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. It also
+ * carries the extension calls for nodes, the pipeline, mirrors and workloads.
  * KIPs: 700, 919, 1073.
  */
 import { KafkaError } from "@moldau/base";
+import type { CallName, CallRequest, RegisteredNode } from "@moldau/extensions";
 import {
-  jsonTag,
-  MIRROR_TAG,
-  nodesTag,
-  PIPELINE_TAG,
+  type DescribeClusterResponse,
+  type Draft,
   readDescribeClusterRequest,
-  readJsonTag,
-  type RegisteredNode,
-  SERVICE_REPORT_TAG,
-  wantsNodes,
-  WORKLOADS_TAG,
+  receiveCall,
+  responseTag,
+  type TaggedField,
   writeDescribeClusterResponse,
 } from "@moldau/protocol";
-import { AclOperation } from "@moldau/security";
-import { mayUseCluster } from "../requests/authorization";
+import { aclCheck } from "@moldau/security";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
-import { handleMirrorRequest, MIRROR_REQUEST_BYTES_MAX } from "../mirrors/mirror-requests";
-import { REPORT_BYTES_MAX } from "../pipeline/service-reports";
+import { handleMirrorRequest } from "../mirrors/mirror-requests";
 import { visiblePipeline } from "../pipeline/visible-pipeline";
 import { handleServiceReport, handleWorkloadRequest } from "../workloads/workload-requests";
 import { controllerNodeId } from "./03-metadata";
 
 const brokersEndpoint = 1;
 const controllersEndpoint = 2;
-const QUERY_BYTES_MAX = 1024;
-const TAGGED_REQUESTS = [
-  { tag: SERVICE_REPORT_TAG, bytesMax: REPORT_BYTES_MAX, handle: handleServiceReport },
-  { tag: WORKLOADS_TAG, bytesMax: REPORT_BYTES_MAX, handle: handleWorkloadRequest },
-  { tag: MIRROR_TAG, bytesMax: MIRROR_REQUEST_BYTES_MAX, handle: handleMirrorRequest },
+
+type Fields = Draft<DescribeClusterResponse>;
+
+/** The calls whose response replaces the description of the cluster. */
+const calls = [
+  served("serviceReport", handleServiceReport),
+  served("workloads", handleWorkloadRequest),
+  served("mirror", handleMirrorRequest),
+  served("pipeline", describePipeline),
 ];
+
+function served<Name extends CallName>(
+  name: Name,
+  handle: (call: Call, gateway: Gateway, request: CallRequest<Name>) => Promise<Fields>,
+) {
+  return (call: Call, gateway: Gateway, tags: TaggedField[] | undefined): Promise<Fields> | undefined => {
+    const received = receiveCall(name, tags, aclCheck(gateway.access, call.requester));
+    return received && (received.error ? Promise.resolve(received.error) : handle(call, gateway, received.request));
+  };
+}
 
 export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | Promise<ResponseFrame> {
   const request = decode(call, readDescribeClusterRequest);
@@ -56,17 +64,13 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
       endpointType: brokersEndpoint,
     });
   }
-  for (const { tag, bytesMax, handle } of TAGGED_REQUESTS) {
-    const tagged = readJsonTag(request.unknownTags, tag, bytesMax);
-    if (tagged !== undefined)
-      return handle(call, gateway, tagged).then((fields) => encodeResponse(call, writeDescribeClusterResponse, fields));
+  for (const serve of calls) {
+    const response = serve(call, gateway, request.unknownTags);
+    if (response) return response.then((fields) => encodeResponse(call, writeDescribeClusterResponse, fields));
   }
-  const query = readJsonTag(request.unknownTags, PIPELINE_TAG, QUERY_BYTES_MAX) as { stages?: unknown } | undefined;
-  if (query) return describePipeline(call, gateway, query.stages === true);
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
-  const hasNodes =
-    wantsNodes(request.unknownTags) && mayUseCluster(call, gateway, AclOperation.DESCRIBE, { quiet: true });
+  const hasNodes = receiveCall("nodes", request.unknownTags, aclCheck(gateway.access, call.requester))?.request;
   return encodeResponse(call, writeDescribeClusterResponse, {
     errorCode: 0,
     endpointType: brokersEndpoint,
@@ -79,17 +83,19 @@ export function describeCluster(call: Call, gateway: Gateway): ResponseFrame | P
     clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
       ? clusterOperations(call, gateway)
       : noOperations,
-    unknownTags: hasNodes ? [nodesTag(registeredNodes(call, gateway))] : [],
+    unknownTags: hasNodes ? [responseTag("nodes", registeredNodes(call, gateway))] : [],
   });
 }
 
-async function describePipeline(call: Call, gateway: Gateway, wantsStages: boolean): Promise<ResponseFrame> {
+async function describePipeline(
+  call: Call,
+  gateway: Gateway,
+  { stages: wantsStages }: CallRequest<"pipeline">,
+): Promise<Fields> {
   const pipeline = await gateway.pipeline.examine();
   const { image, access } = gateway;
   const visible = pipeline && visiblePipeline(pipeline, image, { requester: call.requester, access, wantsStages });
-  return encodeResponse(call, writeDescribeClusterResponse, {
-    unknownTags: visible ? [jsonTag(PIPELINE_TAG, visible)] : [],
-  });
+  return { unknownTags: visible ? [responseTag("pipeline", visible)] : [] };
 }
 
 function registeredNodes({ listener }: Call, { image }: Gateway): RegisteredNode[] {

@@ -1,37 +1,29 @@
 import { KafkaError } from "@moldau/base";
+import type { MirrorRequest } from "@moldau/extensions";
 import { auditedNames } from "@moldau/host";
 import { isReadOnly, mirroredTopicOf, mirrorsOf } from "@moldau/metadata";
-import { jsonTag, MIRROR_TAG } from "@moldau/protocol";
+import { responseTag } from "@moldau/protocol";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
-import { CLUSTER_DENIED, mayUseCluster, TOPIC } from "../requests/authorization";
+import { TOPIC } from "../requests/authorization";
 import type { Call } from "../requests/call";
 
-/** A request may contain key stores. */
-export const MIRROR_REQUEST_BYTES_MAX = 1024 * 1024;
-
-/**
- * Handles a `MirrorRequest`, and returns the fields of the DescribeCluster response. Descriptions need Describe on the
- * cluster. Everything else needs Alter, also a preview, because it makes the gateway connect to an address.
- */
-export async function handleMirrorRequest(call: Call, gateway: Gateway, request: unknown) {
-  const { action, name, topic } = (request ?? {}) as { action?: unknown; name?: unknown; topic?: unknown };
-  if (action === "check")
-    return { unknownTags: [jsonTag(MIRROR_TAG, { mirrors: [], heldBy: holderOf(call, gateway, topic) })] };
-  const isRead = action === "describe";
-  if (!mayUseCluster(call, gateway, isRead ? AclOperation.DESCRIBE : AclOperation.ALTER)) {
-    const errorMessage = `This needs the ${isRead ? "Describe" : "Alter"} permission on the cluster.`;
-    return { errorCode: CLUSTER_DENIED, errorMessage };
+/** Returns the fields of the DescribeCluster response. */
+export async function handleMirrorRequest(call: Call, gateway: Gateway, request: MirrorRequest) {
+  const { action, name } = request;
+  if (action === "check") {
+    const heldBy = holderOf(call, gateway, request.topic);
+    return { unknownTags: [responseTag("mirror", heldBy === undefined ? { mirrors: [] } : { mirrors: [], heldBy })] };
   }
-  if (isRead && name === undefined && mirrorsOf(gateway.image).size === 0)
-    return { unknownTags: [jsonTag(MIRROR_TAG, { mirrors: [] })] };
+  if (action === "describe" && name === undefined && mirrorsOf(gateway.image).size === 0)
+    return { unknownTags: [responseTag("mirror", { mirrors: [] })] };
   const agent = await gateway.mirrors.agent().catch((error: Error) => error);
   if (agent instanceof Error) return { errorCode: KafkaError.BROKER_NOT_AVAILABLE, errorMessage: agent.message };
   const outcome = await agent.handle(request);
   if (!("response" in outcome)) return outcome;
-  if (!isRead && action !== "preview") {
+  if (action !== "describe" && action !== "preview") {
     const { principal, host } = call.requester;
-    const names = auditedNames([`${action as string} ${name as string}`]);
+    const names = auditedNames([`${action} ${request.name}`]);
     gateway.context.audit?.write({
       event: "change",
       principal,
@@ -41,12 +33,12 @@ export async function handleMirrorRequest(call: Call, gateway: Gateway, request:
       ...names,
     });
   }
-  return { unknownTags: [jsonTag(MIRROR_TAG, outcome.response)] };
+  return { unknownTags: [responseTag("mirror", outcome.response)] };
 }
 
 /** The mirror for whose takeover a service with its state in this topic has to wait. */
-function holderOf({ requester }: Call, { image, access }: Gateway, name: unknown): string | undefined {
-  const topic = image.topicsByName.get(name as string);
+function holderOf({ requester }: Call, { image, access }: Gateway, name: string): string | undefined {
+  const topic = image.topicsByName.get(name);
   const mirrored = topic && mirroredTopicOf(image, topic.id);
   if (!mirrored || !access.allows(requester, AclOperation.DESCRIBE, TOPIC, topic.name, { quiet: true }))
     return undefined;

@@ -1,12 +1,11 @@
 import { KafkaError } from "@moldau/base";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
 import {
+  callTag,
   type CreateTopicsRequest,
   type Draft,
-  jsonTag,
-  MISSING_TOPICS_TAG,
   Reader,
-  readJsonTag,
+  readResponseTag,
   readStreamsGroupHeartbeatResponse,
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
@@ -33,13 +32,13 @@ export async function streamsHeartbeatInCutover(
   const writer = new Writer();
   writeStreamsGroupHeartbeatRequest(
     writer,
-    { ...request, unknownTags: [jsonTag(MISSING_TOPICS_TAG, true)] },
+    { ...request, unknownTags: [callTag("missingTopics", true)] },
     call.version,
   );
   const reply = await askCoordinator(call, gateway, route.ownerId, kafkaCall(call, writer.toBytes()));
   if (reply.error !== undefined) return { errorCode: reply.error, status: [] };
   const { unknownTags, ...response } = readStreamsGroupHeartbeatResponse(new Reader(reply.body), call.version);
-  const topics = readJsonTag(unknownTags, MISSING_TOPICS_TAG) as CreateTopicsRequest["topics"] | undefined;
+  const topics = readResponseTag("missingTopics", unknownTags) as CreateTopicsRequest["topics"] | undefined;
   if (!topics) return response;
   const created = await createTopicsInCutover(call, gateway, { topics, timeoutMs: CREATE_MS, validateOnly: false });
   const failure = created.topics?.find(({ errorCode }) => errorCode && errorCode !== KafkaError.TOPIC_ALREADY_EXISTS);

@@ -1,4 +1,4 @@
-import type { ServiceReport, WorkloadRecord, WorkloadReport } from "@moldau/extensions";
+import { extensionCalls, type ServiceReport, type WorkloadRecord, type WorkloadReport } from "@moldau/extensions";
 import { type ClientFlow, examinePipeline, type GatheredFacts, type GroupFacts, mergeFacts } from "@moldau/health";
 import {
   ConfigResourceType,
@@ -12,7 +12,6 @@ import {
   storeWorkload,
 } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
-import { isServiceReport } from "../workloads/request-rules";
 import { ServiceReports } from "./service-reports";
 import { visiblePipeline } from "./visible-pipeline";
 
@@ -338,7 +337,8 @@ it("keeps the newest report of a process, and bounds their number", () => {
 });
 
 it("rejects malformed reports, but not the fields of a later release", () => {
-  const isValid = (change: object) => isServiceReport(Object.assign(worker().report, change));
+  const isValid = (change: object) =>
+    "request" in extensionCalls.serviceReport.read(Object.assign(worker().report, change))!;
   expect(isValid({ later: ["x"] })).toBe(true);
   expect(
     [{ kind: "x" }, { workloads: [null] }, { workloads: [{}] }, { groupId: 1 }, { later: [[1]] }].filter(isValid),

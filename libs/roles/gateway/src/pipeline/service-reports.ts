@@ -1,11 +1,10 @@
 // The last report of each process of the HTTP services. A process reports to any one gateway, and gateways adopt each
 // other's reports whenever they examine the cluster.
-import type { ServiceReport } from "@moldau/extensions";
+import { extensionCalls, type ServiceReport } from "@moldau/extensions";
 import type { ServiceSighting } from "@moldau/host";
 import { SILENT_MS } from "@moldau/health";
 
-export const REPORT_BYTES_MAX = 2 * 1024 * 1024;
-const TOTAL_BYTES_MAX = 8 * REPORT_BYTES_MAX;
+const TOTAL_BYTES_MAX = 8 * extensionCalls.serviceReport.bytesMax;
 const INSTANCES_MAX = 1_000;
 const KEEP_MS = 24 * 3_600_000;
 

@@ -1,54 +1,35 @@
 // The requests that read and change workload records. Each function returns the fields of a DescribeCluster response.
 import { KafkaError } from "@moldau/base";
-import { guardingGroupOf, type WorkloadChange } from "@moldau/extensions";
+import { ADMINISTRATOR_ACTIONS, type CallRequest, type ServiceReport, type WorkloadChange } from "@moldau/extensions";
 import { auditedNames, storeWorkloadChanges } from "@moldau/host";
 import { ConfigResourceType, isDeletedQueue, workloadAfter, workloadOf, workloadsOf } from "@moldau/metadata";
-import { jsonTag, SERVICE_REPORT_TAG, WORKLOADS_TAG } from "@moldau/protocol";
-import { AclOperation } from "@moldau/security";
+import { responseTag } from "@moldau/protocol";
 import { changesOfReport } from "@moldau/health";
 import type { Gateway } from "../gateway";
-import { REPORT_BYTES_MAX } from "../pipeline/service-reports";
-import { CLUSTER_DENIED, GROUP, mayUseCluster } from "../requests/authorization";
 import type { Call } from "../requests/call";
 import { type May, permissionsOf, permittedDeclaration, permittedIncident, permittedReport } from "./permitted";
-import { isServiceReport, isWorkloadChange, isWorkloadQuery } from "./request-rules";
 import { visibleWorkloads } from "./visible-workloads";
 
-const { NONE, INVALID_REQUEST, GROUP_AUTHORIZATION_FAILED, POLICY_VIOLATION } = KafkaError;
-const { READ, ALTER } = AclOperation;
-const OF_ADMINISTRATORS: ReadonlySet<WorkloadChange["action"]> = new Set(["retire", "remove", "end", "copy"]);
-const AUDITED: ReadonlySet<WorkloadChange["action"]> = new Set([...OF_ADMINISTRATORS, "acknowledge", "resolve"]);
-const MALFORMED = {
-  errorCode: INVALID_REQUEST,
-  errorMessage: `The request is malformed, or has more than ${REPORT_BYTES_MAX} bytes.`,
-};
+const { NONE, POLICY_VIOLATION } = KafkaError;
+const AUDITED: ReadonlySet<WorkloadChange["action"]> = new Set([...ADMINISTRATOR_ACTIONS, "acknowledge", "resolve"]);
 
-export async function handleServiceReport({ requester }: Call, gateway: Gateway, request: unknown) {
-  if (!isServiceReport(request)) return MALFORMED;
-  const may = permissionsOf(requester, gateway.access);
-  if (!may(READ, GROUP, request.groupId)) {
-    const errorMessage = "A service needs the Read permission on its group to report its state.";
-    return { errorCode: GROUP_AUTHORIZATION_FAILED, errorMessage };
-  }
-  const report = permittedReport(request, may);
+export async function handleServiceReport({ requester }: Call, gateway: Gateway, request: ServiceReport) {
+  const report = permittedReport(request, permissionsOf(requester, gateway.access));
   if (!gateway.pipeline.services.receive(report, gateway.clock.monotonicMs()))
     return { errorCode: POLICY_VIOLATION, errorMessage: "The gateway has no room for more service reports." };
   const changes = changesOfReport(report, gateway.image).filter((each) => report.isStopped || hasEffect(each, gateway));
   // The next report repeats what could not be stored.
   const { errorCode, errorMessage } = await storeWorkloadChanges(gateway.context, requester.principal, changes);
   if (errorCode === POLICY_VIOLATION) gateway.pipeline.noteUnstored(errorMessage);
-  return { unknownTags: [jsonTag(SERVICE_REPORT_TAG, true)] };
+  return { unknownTags: [responseTag("serviceReport", true)] };
 }
 
-export async function handleWorkloadRequest(call: Call, gateway: Gateway, request: unknown) {
+export async function handleWorkloadRequest(call: Call, gateway: Gateway, request: CallRequest<"workloads">) {
   const may = permissionsOf(call.requester, gateway.access);
-  if (isWorkloadQuery(request)) {
+  if (request.action === "describe") {
     const records = workloadsOf(gateway.image).filter((record) => !isDeletedQueue(gateway.image, record));
-    return { unknownTags: [jsonTag(WORKLOADS_TAG, visibleWorkloads(records, may, request))] };
+    return { unknownTags: [responseTag("workloads", visibleWorkloads(records, may, request))] };
   }
-  if (!isWorkloadChange(request)) return MALFORMED;
-  const denial = denialOf(call, gateway, request);
-  if (denial) return denial;
   const change = permittedChange(request, may, gateway);
   // This gateway's metadata may be stale, so it only skips the change that running workloads keep repeating.
   const isRedundant = change.action === "declare" && change.ifAbsent && !hasEffect(change, gateway);
@@ -61,20 +42,7 @@ export async function handleWorkloadRequest(call: Call, gateway: Gateway, reques
     const clientId = call.clientId ?? "";
     gateway.context.audit?.write({ event: "change", principal, host, clientId, api: "Workload", ...names });
   }
-  return { unknownTags: [jsonTag(WORKLOADS_TAG, true)] };
-}
-
-function denialOf(call: Call, gateway: Gateway, { action, workload }: WorkloadChange) {
-  const needsAdministrator = OF_ADMINISTRATORS.has(action);
-  if (mayUseCluster(call, gateway, ALTER, { quiet: !needsAdministrator })) return undefined;
-  if (needsAdministrator)
-    return { errorCode: CLUSTER_DENIED, errorMessage: "This needs the Alter permission on the cluster." };
-  const group = guardingGroupOf(workload);
-  if (gateway.access.allows(call.requester, READ, GROUP, group)) return undefined;
-  return {
-    errorCode: GROUP_AUTHORIZATION_FAILED,
-    errorMessage: `This needs the Read permission on the group ${group}.`,
-  };
+  return { unknownTags: [responseTag("workloads", true)] };
 }
 
 function permittedChange(change: WorkloadChange, may: May, { image }: Gateway): WorkloadChange {

@@ -1,40 +1,37 @@
 import { KafkaError } from "@moldau/base";
 import type { BalancerStatus, DecommissionRequest, DecommissionResult } from "@moldau/extensions";
-import { BALANCER_STATUS_TAG, DECOMMISSION_TAG, jsonTag, readJsonTag } from "@moldau/protocol";
+import { callTag, readResponseTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { onController } from "./on-controller";
 
-export async function describeBalancer(cluster: Cluster): Promise<BalancerStatus | undefined> {
-  let status: unknown;
-  await onController(cluster, async (ask) => {
-    const unknownTags = [jsonTag(BALANCER_STATUS_TAG, true)];
+export function describeBalancer(cluster: Cluster): Promise<BalancerStatus | undefined> {
+  return onController(cluster, async (ask) => {
+    const unknownTags = [callTag("balancerStatus", true)];
     const response = await ask(calls.listPartitionReassignments, {
       timeoutMs: cluster.timeoutMs,
       topics: [],
       unknownTags,
     });
     check("the balancer", response.errorCode, response.errorMessage);
-    status = readJsonTag(response.unknownTags, BALANCER_STATUS_TAG);
+    return readResponseTag("balancerStatus", response.unknownTags);
   });
-  return (status ?? undefined) as BalancerStatus | undefined;
 }
 
 export async function decommissionBroker(cluster: Cluster, request: DecommissionRequest): Promise<DecommissionResult> {
   const what = `decommission broker ${request.brokerId}`;
-  let result: unknown;
-  await onController(cluster, async (ask) => {
-    const unknownTags = [jsonTag(DECOMMISSION_TAG, request)];
+  const result = await onController(cluster, async (ask) => {
+    const unknownTags = [callTag("decommission", request)];
     const response = await ask(calls.alterPartitionReassignments, {
       timeoutMs: cluster.timeoutMs,
       topics: [],
       unknownTags,
     });
     check(what, response.errorCode, response.errorMessage);
-    result = readJsonTag(response.unknownTags, DECOMMISSION_TAG);
+    return readResponseTag("decommission", response.unknownTags);
   });
-  if (result) return result as DecommissionResult;
+  if (result) return result;
   const remedy = `move the replicas with moldau rebalance apply --remove ${request.brokerId}`;
   throw refused(
     what,

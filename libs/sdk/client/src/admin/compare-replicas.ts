@@ -1,5 +1,5 @@
 import type { ReplicaComparison } from "@moldau/extensions";
-import { COMPARE_REPLICAS_TAG, jsonTag, readJsonTag } from "@moldau/protocol";
+import { callTag, readResponseTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -10,9 +10,9 @@ export function compareReplicas(cluster: Cluster, topics: readonly string[]): Pr
     const response = await ask(calls.listPartitionReassignments, {
       timeoutMs: cluster.timeoutMs,
       topics: [],
-      unknownTags: [jsonTag(COMPARE_REPLICAS_TAG, topics)],
+      unknownTags: [callTag("compareReplicas", topics)],
     });
     check("compare replicas", response.errorCode, response.errorMessage);
-    return (readJsonTag(response.unknownTags, COMPARE_REPLICAS_TAG) ?? undefined) as ReplicaComparison | undefined;
+    return readResponseTag("compareReplicas", response.unknownTags);
   });
 }

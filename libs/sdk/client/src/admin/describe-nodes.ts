@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
-import { nodesWanted, readNodes, type RegisteredNode } from "@moldau/protocol";
+import type { RegisteredNode } from "@moldau/extensions";
+import { callTag, readResponseTag } from "@moldau/protocol";
 import type { Admin, ClusterNode, QuorumReplica } from "../api";
 import { calls } from "../calls";
 import { check, isClientError } from "../client-error";
@@ -33,9 +34,9 @@ export async function describeNodes(cluster: Cluster): ReturnType<Admin["describ
 export async function registeredNodes(cluster: Cluster): Promise<RegisteredNode[] | undefined> {
   try {
     return await cluster.retry(async () => {
-      const response = await cluster.callAny(calls.describeCluster, { unknownTags: [nodesWanted] });
+      const response = await cluster.callAny(calls.describeCluster, { unknownTags: [callTag("nodes", true)] });
       check("the cluster", response.errorCode, response.errorMessage);
-      return readNodes(response.unknownTags);
+      return readResponseTag("nodes", response.unknownTags);
     });
   } catch (error) {
     if (isClientError(error, KafkaError.UNSUPPORTED_VERSION)) return undefined;

@@ -1,5 +1,5 @@
 import { MOLDAU_VERSION } from "@moldau/base";
-import { dataLossAccepted } from "@moldau/protocol";
+import { callTag } from "@moldau/protocol";
 import type { Admin, NodeApiVersions } from "../api";
 import { calls } from "../calls";
 import { check, isClientError } from "../client-error";
@@ -70,7 +70,7 @@ export async function unregisterBroker(
   await cluster.retry(async () => {
     const answer = await cluster.callAny(calls.unregisterBroker, {
       brokerId,
-      unknownTags: acceptDataLoss ? [dataLossAccepted] : [],
+      unknownTags: acceptDataLoss ? [callTag("acceptDataLoss", true)] : [],
     });
     check(`unregister broker ${brokerId}`, answer.errorCode, answer.errorMessage);
   });

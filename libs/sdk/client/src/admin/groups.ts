@@ -1,9 +1,9 @@
 import { KafkaError, nearestSafeInteger } from "@moldau/base";
 import {
+  callTag,
   type ConsumerGroupDescribeResponseAssignment,
   type DescribeGroupsResponseDescribedGroup,
-  readRebalances,
-  rebalancesWanted,
+  readResponseTag,
 } from "@moldau/protocol";
 import type { Admin, ClassicGroup, CommittedOffset, GroupDescription } from "../api";
 import { calls } from "../calls";
@@ -60,7 +60,7 @@ export function describeGroups(cluster: Cluster, ids: readonly string[]): Promis
       cluster.withCoordinator(groupId, async (ask) => {
         const answer = await ask(calls.describeGroups, (version) => ({
           groups: [groupId],
-          ...(version >= TAGS_SINCE_VERSION ? { unknownTags: [rebalancesWanted] } : {}),
+          ...(version >= TAGS_SINCE_VERSION ? { unknownTags: [callTag("rebalances", true)] } : {}),
         }));
         const group = answer.groups.find((candidate) => candidate.groupId === groupId);
         const coordinator = (await cluster.coordinator(groupId)).nodeId;
@@ -95,7 +95,7 @@ async function describeConsumerGroup(
   try {
     const answer = await ask(calls.consumerGroupDescribe, {
       groupIds: [groupId],
-      unknownTags: [rebalancesWanted],
+      unknownTags: [callTag("rebalances", true)],
     });
     group = answer.groups.find((candidate) => candidate.groupId === groupId);
   } catch (error) {
@@ -127,7 +127,7 @@ async function describeConsumerGroup(
       // -1: the coordinator is too old to say; 0: the member still speaks the classic protocol.
       ...(member.memberType < 0 ? {} : { upgraded: member.memberType === 1 }),
     })),
-    rebalances: readRebalances(group.unknownTags),
+    rebalances: readResponseTag("rebalances", group.unknownTags) ?? [],
   };
 }
 
@@ -160,7 +160,7 @@ function described(group: DescribeGroupsResponseDescribedGroup, coordinator: num
     host: member.clientHost,
     assignment: protocolType === CONSUMER_PROTOCOL ? assignmentOf(member.memberAssignment) : [],
   }));
-  const rebalances = readRebalances(group.unknownTags);
+  const rebalances = readResponseTag("rebalances", group.unknownTags) ?? [];
   return {
     groupId,
     type: "classic",

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { MirrorRequest, MirrorResponse } from "@moldau/extensions";
-import { jsonTag, MIRROR_TAG, readJsonTag } from "@moldau/protocol";
+import { callTag, readResponseTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -8,10 +8,10 @@ import type { Cluster } from "../cluster";
 /** Every action can be repeated, so retries are safe. */
 export function mirror(cluster: Cluster, request: MirrorRequest): Promise<MirrorResponse> {
   return cluster.retry(async () => {
-    const response = await cluster.callAny(calls.describeCluster, { unknownTags: [jsonTag(MIRROR_TAG, request)] });
+    const response = await cluster.callAny(calls.describeCluster, { unknownTags: [callTag("mirror", request)] });
     check(request.name === undefined ? "mirrors" : `mirror ${request.name}`, response.errorCode, response.errorMessage);
-    const result = readJsonTag(response.unknownTags, MIRROR_TAG);
-    if (result) return result as MirrorResponse;
+    const result = readResponseTag("mirror", response.unknownTags);
+    if (result) return result;
     const message = "this cluster is Apache Kafka or an earlier release of Moldau, which can only be a mirror's source";
     throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
   });

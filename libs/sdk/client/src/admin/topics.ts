@@ -1,5 +1,5 @@
 import { entriesOf, KafkaError } from "@moldau/base";
-import { FORMER_TOPIC_IDS_TAG, readJsonTag } from "@moldau/protocol";
+import { readResponseTag } from "@moldau/protocol";
 import type { Admin, TopicDescription } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -28,7 +28,7 @@ export function describeTopics(cluster: Cluster, names?: readonly string[]): Pro
         // When all topics are listed, those being created or deleted are skipped; a named topic is waited for.
         if (names !== undefined) check(`topic ${name}`, errorCode);
         const topic = cluster.topic(name);
-        const formerTopicIds = readJsonTag(unknownTags, FORMER_TOPIC_IDS_TAG) as string[] | undefined;
+        const formerTopicIds = readResponseTag("formerTopicIds", unknownTags);
         if (topic !== undefined) described.push(formerTopicIds ? { ...topic, formerTopicIds } : topic);
       }
       if (names === undefined) return described.sort((a, b) => (a.name < b.name ? -1 : 1));

@@ -5,12 +5,12 @@ import type {
   MirrorRequest,
   MirrorResponse,
   PipelineDescription,
+  RebalanceSummary,
   ReplicaComparison,
   ServiceReport,
   WorkloadChange,
   WorkloadsDescription,
 } from "@moldau/extensions";
-import type { RebalanceSummary } from "@moldau/protocol";
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
 import type { IncomingRecord } from "./records";
 import type { SecurityAdmin } from "./security";

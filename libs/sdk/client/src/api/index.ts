@@ -24,7 +24,7 @@ export type * from "./share-admin";
 export type * from "./sharing";
 export type * from "./streams-groups";
 export type * from "./workloads";
-export type { RebalanceSummary } from "@moldau/protocol";
+export type { RebalanceSummary } from "@moldau/extensions";
 
 export interface CreateAdmin {
   (options: ClientOptions): Admin;

@@ -8,7 +8,7 @@ import {
 } from "@moldau/extensions";
 import type { MirrorOutcome } from "@moldau/host";
 import { isFollowing, matchesPattern, type Mirror, mirroredTopicOf, mirrorsOf, topicsOfMirror } from "@moldau/metadata";
-import { copiesServices, readMirrorRequest } from "@moldau/mirror";
+import { copiesServices } from "@moldau/mirror";
 import { within } from "@moldau/timers";
 import { followAcls } from "../access/follow-acls";
 import { grantRemedy, someOf } from "../access/notes";
@@ -31,10 +31,8 @@ const CUTOVER_LAG_MS_MAX = 5_000;
 
 type Request<A> = MirrorRequest & { action: A };
 
-/** Handles a request of an administrator whom the gateway has authorized. */
-export async function handleRequest(local: LocalCluster, value: unknown): Promise<MirrorOutcome> {
-  const request = readMirrorRequest(value);
-  if (typeof request === "string") return { errorCode: KafkaError.INVALID_REQUEST, errorMessage: request };
+/** Handles a request that the gateway has validated and authorized. */
+export async function handleRequest(local: LocalCluster, request: MirrorRequest): Promise<MirrorOutcome> {
   try {
     return { response: await respond(local, request) };
   } catch (error) {

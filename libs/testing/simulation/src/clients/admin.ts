@@ -4,8 +4,7 @@ import type { KafkaAnswer, KafkaCall } from "@moldau/contracts";
 import { ConfigResourceType } from "@moldau/metadata";
 import {
   ApiKey,
-  DECOMMISSION_TAG,
-  jsonTag,
+  callTag,
   readAlterPartitionReassignmentsResponse,
   readCreateTopicsResponse,
   readElectLeadersResponse,
@@ -126,11 +125,7 @@ export class Admin {
 
   async decommission(request: DecommissionRequest): Promise<void> {
     const writer = new Writer();
-    writeAlterPartitionReassignmentsRequest(
-      writer,
-      { topics: [], unknownTags: [jsonTag(DECOMMISSION_TAG, request)] },
-      0,
-    );
+    writeAlterPartitionReassignmentsRequest(writer, { topics: [], unknownTags: [callTag("decommission", request)] }, 0);
     await this.ask(kafkaCall(ApiKey.AlterPartitionReassignments, 0, writer.toBytes()));
   }
 

@@ -1,4 +1,4 @@
-import { readMirrorRequest } from "./read-request";
+import { readMirrorRequest } from "./mirror-requests";
 
 const create = { action: "create", name: "old", source: { bootstrap: ["a:1"], properties: { key: "secret" } } };
 

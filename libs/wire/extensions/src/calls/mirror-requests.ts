@@ -1,5 +1,5 @@
 import { topicNameProblem } from "@moldau/base";
-import type { MirrorRequest } from "@moldau/extensions";
+import type { MirrorRequest } from "../mirrors";
 
 /** What is wrong with a value; undefined if nothing is. */
 type Check = (value: unknown) => string | undefined;
@@ -94,7 +94,7 @@ const ACTIONS: Readonly<Record<MirrorRequest["action"], Fields>> = {
   "cancel-cutover": { name },
   promote: { name, quietMs: optional(integer(0, QUIET_MS_MAX)), isForced: flag, topics: optional(patterns) },
   standby: { name },
-  check: { topic },
+  check: {},
   failover: { name, topics: optional(texts) },
   resync: { name, topic },
   delete: { name, deletesTopics: flag },
@@ -105,6 +105,8 @@ export function readMirrorRequest(value: unknown): MirrorRequest | string {
   const { action, ...rest } = isObject(value) ? value : {};
   if (typeof action !== "string" || !Object.hasOwn(ACTIONS, action))
     return `The request is too large, or has none of the actions ${Object.keys(ACTIONS).join(", ")}.`;
+  // A check only looks its topic up, so an invalid name is an unknown one.
+  if (action === "check") return value as MirrorRequest;
   const problem = object(ACTIONS[action as MirrorRequest["action"]])(rest);
   return problem === undefined ? (value as MirrorRequest) : `The request ${problem}.`;
 }

@@ -1,5 +1,7 @@
 // Validates the JSON of service reports and of requests for workloads.
-import { SERVICE_KINDS, type ServiceReport, WORKLOAD_LIMITS, type WorkloadChange } from "@moldau/extensions";
+import { SERVICE_KINDS } from "../health-checks";
+import type { ServiceReport } from "../pipeline";
+import { WORKLOAD_LIMITS, type WorkloadChange } from "../workloads";
 
 type Rule = (value: unknown) => boolean;
 
@@ -98,6 +100,11 @@ export const isWorkloadChange = anyOf(
   change(["copy"], { record: fields({ owner: text, target, incidents: listOf(incident), ...declaration }) }),
 ) as (value: unknown) => value is WorkloadChange;
 
+export interface WorkloadQuery {
+  action: "describe";
+  withIncidents?: boolean | undefined;
+}
+
 export const isWorkloadQuery = fields({ action: oneOf(["describe"]), withIncidents: flag }) as (
   value: unknown,
-) => value is { action: "describe"; withIncidents?: boolean };
+) => value is WorkloadQuery;

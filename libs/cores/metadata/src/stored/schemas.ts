@@ -1,0 +1,111 @@
+// The JSON documents of `storedDocuments` that only nodes read. Those that clients see too are in `@moldau/extensions`.
+import type { NodeId, Uuid } from "@moldau/base";
+import type {
+  BalancerMove,
+  MirroredGroupState,
+  MirroredTopicState,
+  MirrorOptions,
+  MirrorPhase,
+  MirrorSource,
+  MirrorStatus,
+} from "@moldau/extensions";
+import type { AclEntry } from "../accounts";
+
+/** The values of `super.users` and `allow.everyone.if.no.acl.found`. */
+export interface AclPolicy {
+  readonly superUsers: readonly string[];
+  readonly opensUncovered: boolean;
+}
+
+export interface OwnMove extends BalancerMove {
+  readonly topicId: Uuid;
+  /** Set for a move between the log directories of one broker. */
+  readonly local?: { readonly nodeId: NodeId; readonly path: string } | undefined;
+}
+
+/** The id of a controller's term, and the last offset before it. */
+export type BucketTerm = readonly [id: string, previousOffset: number];
+
+export interface Route {
+  readonly share: number;
+  readonly brokerId: NodeId;
+}
+
+/** The controller's corrections to the hash. They are metadata, because all gateways must give a client the same addresses. */
+export interface ClientPlan {
+  /** The gateways of routes, by `routeKey`. */
+  readonly pins: Readonly<Record<string, NodeId>>;
+  /** Shares with too many clients for one gateway, such as those behind one NAT address. Each client stays where it is connected. */
+  readonly crowds: readonly number[];
+  /** Differs from plan to plan. Gateways carry out `sheds` and `crowdMove` once. */
+  readonly round: number;
+  /** By gateway: the fraction of its connections that it sends away. They are those of `crowdMove`, or else of a load balancer. */
+  readonly sheds: Readonly<Record<NodeId, number>>;
+  readonly crowdMove?: (Route & { readonly gatewayId: NodeId }) | undefined;
+}
+
+export interface Mirror {
+  readonly name: string;
+  /** Changes with the source's settings, so that gateways connect again. */
+  readonly connectionId: Uuid;
+  readonly bootstrap: readonly string[];
+  readonly sourceClusterId: string;
+  readonly options: MirrorOptions;
+  readonly phase: MirrorPhase;
+  readonly isPaused: boolean;
+  readonly isFailback: boolean;
+  readonly createdMs: number;
+  readonly endedMs?: number;
+  readonly promotion?: Promotion;
+  readonly awaitsReview?: boolean;
+  /** When it began to follow its source again, after a takeover. */
+  readonly returnedMs?: number;
+  /** Of a failback: the ACLs from before the takeover count as copies, so that their deletions follow. */
+  readonly hasClaimedAcls?: boolean;
+}
+
+export type Promotion = NonNullable<MirrorStatus["promotion"]> & {
+  readonly quietMs: number;
+  readonly isForced: boolean;
+  /** The phase to which a declined promotion returns. */
+  readonly from: "mirroring" | "forwarding";
+};
+
+export interface MirroredTopic {
+  readonly mirror: string;
+  readonly sourceClusterId: string;
+  /** The zero UUID if the source has no topic ids. */
+  readonly sourceTopicId: Uuid;
+  readonly state: MirroredTopicState;
+  /** From `sealing` on: identifies the control records that end the mirror in the partitions. */
+  readonly sealId?: number;
+  /** `partitionChangesOf` the topic at its takeover. */
+  readonly partitionChanges?: number;
+  /** Set if the topic receives the records that a failback saves from this local topic. */
+  readonly savedFrom?: Uuid;
+  /** A time at which the topic had all records of the source, or at which the copy began. */
+  readonly completeAtMs: number;
+  /** Whether the first copy has ended. */
+  readonly hasCaughtUp?: boolean;
+  /** Of `saving`: when it began. */
+  readonly frozenMs?: number;
+  /** Of `saving`, except in a failback. The topic has its own handovers if it shares records with the source's. */
+  readonly isReturning?: boolean;
+  /** Of `saving`, once the records are saved: by partition, where the source's log differs; -1 if it does not. */
+  readonly truncationOffsets?: readonly number[];
+}
+
+export interface MirroredGroup {
+  readonly mirror: string;
+  readonly state: MirroredGroupState;
+  readonly isShareGroup: boolean;
+  /** Changes with each transition, so that a delayed one is rejected. */
+  readonly version: number;
+  /** Of `following`: when the source took the group back while it had members in both clusters. */
+  readonly overlapMs?: number | undefined;
+}
+
+/** With `sealed`, the properties and files are encrypted. */
+export type StoredMirrorSource = MirrorSource & { readonly sealed?: unknown };
+
+export type MirrorAcl = Omit<AclEntry, "id">;

@@ -1,0 +1,110 @@
+/**
+ * Everything that Moldau stores in the metadata as the configuration of resource types that Kafka does not have. Every
+ * release applies such records and keeps them in its snapshots, so a new document needs no feature level, and survives a
+ * rollback. Names, keys and formats never change, and a JSON document only gains optional fields.
+ *
+ * A change copies all values of its resource, so each topic, group, ACL and workload is a resource of its own.
+ */
+import type { NodeId, Uuid } from "@moldau/base";
+import type { MirrorHandover, MirrorNote, MirrorReview, MirrorStop, WorkloadRecord } from "@moldau/extensions";
+import type { ConfigResource } from "../image";
+import { decimal, json, long, present, resource, type ResourcePolicy, short, text } from "./document";
+import type {
+  AclPolicy,
+  BucketTerm,
+  ClientPlan,
+  Mirror,
+  MirrorAcl,
+  MirroredGroup,
+  MirroredTopic,
+  OwnMove,
+  StoredMirrorSource,
+} from "./schemas";
+
+// A release treats a resource that it does not know by its type, so a new row takes one of these policies unchanged.
+const BUCKET: ResourcePolicy = { type: 100, readers: "operators", inBucket: "copy" };
+const CLUSTER: ResourcePolicy = { type: 101, readers: "operators", inBucket: "nothing" };
+const MIRROR: ResourcePolicy = { type: 102, readers: "operators", inBucket: "copy" };
+const WORKLOAD: ResourcePolicy = { type: 103, readers: "operators", inBucket: "source" };
+
+const MIB = 1024 * 1024;
+/** The size of an entry in the metadata log. */
+const ONE_ENTRY = { bytesMax: 8 * MIB };
+
+/** Of two rows whose names match, the first applies. */
+export const storedDocuments = {
+  /** The cluster's claim on its bucket, and its place in the bucket's history. */
+  bucket: resource({ ...BUCKET, inBucket: "position" }, "", {
+    generation: short("generation", decimal),
+    claimId: short("id", text),
+    location: short("location", text),
+    restoring: short("restoring", present),
+    readOnly: short("read-only", present),
+    terms: short("terms", json<readonly BucketTerm[]>()),
+    outdatedAt: short("outdatedAt", decimal),
+  }),
+  /** By topic id: a deleted topic whose objects are still in the bucket. */
+  retainedTopic: resource(BUCKET, "*", {
+    name: short("name", text),
+    deletedMs: short("deletedMs", decimal),
+    retentionMs: short("retentionMs", decimal),
+    leaderEpoch: short("leaderEpoch", decimal),
+    partitionCount: short("partitions", decimal),
+    partition: short("*", json<{ leader: NodeId; replicas: readonly NodeId[] }>()),
+    config: short("config.*", text),
+  }),
+
+  /** By `partitionKey`: the reassignments that the balancer has begun. */
+  moves: resource(CLUSTER, "moves", { move: short("*", json<OwnMove>()) }),
+  /** By node id: `draining` until a decommissioned broker is unregistered, and then the ids of its log directories. */
+  cordons: resource(CLUSTER, "cordons", { cordon: short("*", text) }),
+  /** By node id: how often a broker has been fenced. */
+  fencings: resource(CLUSTER, "fencings", { count: short("*", decimal) }),
+  /** By node id, and then by directory id or `partitionKey`: the replicas that should not lead. */
+  demotions: resource(CLUSTER, "demotions-*", { demoted: short("*", present) }),
+  security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
+  /** By `poolMarker`. */
+  gatewayPools: resource(CLUSTER, "gateway-pools", { plan: long("*", json<ClientPlan>(), ONE_ENTRY) }),
+
+  /** By name. */
+  mirrors: resource(MIRROR, "mirrors", { mirror: short("*", json<Mirror>()) }),
+  /** By mirror. */
+  mirrorSource: resource({ ...MIRROR, readers: "nodes", inBucket: "source" }, "source:*", {
+    source: long("part", json<StoredMirrorSource>(), ONE_ENTRY),
+  }),
+  /** By mirror; the notes also by task. */
+  mirrorNotes: resource(MIRROR, "notes:*", {
+    notes: long("*", json<MirrorNote[]>(), ONE_ENTRY),
+    review: long("review", json<MirrorReview>(), ONE_ENTRY),
+  }),
+  producerIds: resource(MIRROR, "producer-ids", { firstOwn: short("first", decimal) }),
+  /** By topic id; stops and handovers also by partition. */
+  mirroredTopic: resource(MIRROR, "topic:*", {
+    state: short("state", json<MirroredTopic>()),
+    copiedConfigs: long("configs", json<Record<string, string>>(), ONE_ENTRY),
+    stop: short("stop.*", json<MirrorStop>()),
+    handover: short("end.*", json<MirrorHandover>()),
+  }),
+  /** By topic id. It lasts as long as its topic, also after the mirror is deleted. */
+  formerTopicIds: resource(MIRROR, "former-ids:*", { list: short("ids", json<Uuid[]>()) }),
+  /** By group id, and then by mirror. */
+  mirroredGroup: resource(MIRROR, "group:*", { state: short("*", json<MirroredGroup>()) }),
+  /** By ACL id, and then by mirror. It is `true` for a long ACL, and for one that release 0.4 has copied. */
+  mirroredAcl: resource(MIRROR, "acl:*", { copy: short("*", json<MirrorAcl | true>()) }),
+
+  /** By `workloadKeyOf`. The controller also limits the sum of the records, for each owner and for the cluster. */
+  workload: resource(WORKLOAD, "*", { record: long("record", json<WorkloadRecord>(), { bytesMax: 16 * MIB }) }),
+};
+
+const rows = Object.values(storedDocuments);
+
+/** Undefined for Kafka's resource types. A resource of a later release has the policy of its type. */
+export function storedPolicyOf(stored: ConfigResource): ResourcePolicy | undefined {
+  const ofType = [BUCKET, CLUSTER, MIRROR, WORKLOAD].find(({ type }) => type === stored.type);
+  return ofType && (rows.find((row) => row.idOf(stored) !== undefined) ?? ofType);
+}
+
+/** The same for the fields of a `ConfigRecord`. */
+export function recordPolicyOf(fields: { resourceType?: number; resourceName?: string }): ResourcePolicy | undefined {
+  return storedPolicyOf({ type: fields.resourceType ?? 0, name: fields.resourceName ?? "" });
+}

@@ -1,0 +1,182 @@
+/**
+ * Every call that Moldau adds to Kafka's protocol. A call is a tagged field (KIP-482) of a Kafka request, its carrier, which
+ * Apache Kafka and earlier releases handle as if the field were absent. A response uses the same tag. `receiveCall` of
+ * `@moldau/protocol` enforces the size limit, the schema and the permission of a row before the handler sees the request.
+ *
+ * Tags, encodings and limits never change, and the JSON only gains optional fields. Single fields that Moldau adds to Kafka's
+ * messages are not calls: they have tags from 10,000 on in `libs/wire/protocol/schema`.
+ */
+import type { BalancerStatus, DecommissionRequest, DecommissionResult } from "../balancer-status";
+import type { MirrorRequest, MirrorResponse } from "../mirrors";
+import type { PipelineDescription, ServiceReport } from "../pipeline";
+import { isRebalanceSummary, type RebalanceSummary } from "../rebalance-summary";
+import { isRegisteredNode, type RegisteredNode } from "../registered-node";
+import type { ReplicaComparison } from "../replica-comparison";
+import { guardingGroupOf, type WorkloadChange, type WorkloadsDescription } from "../workloads";
+import { call, type CallPermission, MARKER, type NeededAcls } from "./call";
+import { readMirrorRequest } from "./mirror-requests";
+import { isServiceReport, isWorkloadChange, isWorkloadQuery, type WorkloadQuery } from "./workload-requests";
+
+const KIB = 1024;
+const REPORT_BYTES_MAX = 2048 * KIB;
+const MALFORMED_REPORT = { problem: `The request is malformed, or has more than ${REPORT_BYTES_MAX} bytes.` };
+
+const DESCRIBE_CLUSTER: NeededAcls = {
+  anyOf: [{ operation: "DESCRIBE", type: "CLUSTER" }],
+  denial: "This needs the Describe permission on the cluster.",
+};
+const ALTER_CLUSTER: NeededAcls = {
+  anyOf: [{ operation: "ALTER", type: "CLUSTER" }],
+  denial: "This needs the Alter permission on the cluster.",
+};
+
+/** Each consists of the name and settings of a topic in CreateTopics. */
+type MissingTopics = readonly object[];
+
+export const extensionCalls = {
+  /** The client's W3C traceparent, which has 55 characters; later versions of it may have more. */
+  trace: call<string, never>({
+    carriers: ["RequestHeader"],
+    tag: 77_002,
+    encoding: "text",
+    bytesMax: 256,
+    read: (value) => (typeof value === "string" ? { request: value } : undefined),
+    permission: () => "carrier",
+  }),
+  /** Adds the latest rebalances to each group of the response. */
+  rebalances: call<true, readonly RebalanceSummary[]>({
+    carriers: ["DescribeGroups", "ConsumerGroupDescribe"],
+    tag: 77_001,
+    encoding: "empty",
+    permission: () => "carrier",
+    readResponse: (value) => (Array.isArray(value) ? value.filter(isRebalanceSummary) : undefined),
+    ...MARKER,
+  }),
+  /** Adds the former ids to each topic of the response that a mirror has replaced. */
+  formerTopicIds: call<true, string[]>({ carriers: ["Metadata"], tag: 77_024, permission: () => "carrier", ...MARKER }),
+  /** From a gateway in a cut-over: the coordinator returns the missing topics instead of creating them. */
+  missingTopics: call<true, MissingTopics>({
+    carriers: ["StreamsGroupHeartbeat"],
+    tag: 77_023,
+    permission: () => "carrier",
+    ...MARKER,
+  }),
+  /** The consent to giving up the records that only this broker has. */
+  acceptDataLoss: call<true, never>({
+    carriers: ["UnregisterBroker"],
+    tag: 77_064,
+    encoding: "empty",
+    permission: () => "carrier",
+    ...MARKER,
+  }),
+
+  /** Adds the nodes of all roles to the response, which otherwise lists only brokers. */
+  nodes: call<true, RegisteredNode[]>({
+    carriers: ["DescribeCluster"],
+    tag: 77_003,
+    encoding: "empty",
+    permission: () => ({ anyOf: [{ operation: "DESCRIBE", type: "CLUSTER", quiet: true }] }),
+    readResponse: (value) => (Array.isArray(value) && value.every(isRegisteredNode) ? value : undefined),
+    ...MARKER,
+  }),
+  /** The health of the cluster, and on request the stages of its pipeline. */
+  pipeline: call<{ stages: boolean }, PipelineDescription>({
+    carriers: ["DescribeCluster"],
+    tag: 77_020,
+    bytesMax: KIB,
+    read: (value) => (value ? { request: { stages: (value as { stages?: unknown }).stages === true } } : undefined),
+    permission: () => "filtered",
+    readResponse(value) {
+      const described = value as PipelineDescription | null;
+      return Array.isArray(described?.findings) ? described : undefined;
+    },
+  }),
+  /** The state of one process of an HTTP service. */
+  serviceReport: call<ServiceReport, true>({
+    carriers: ["DescribeCluster"],
+    tag: 77_021,
+    bytesMax: REPORT_BYTES_MAX,
+    read: (value) => (isServiceReport(value) ? { request: value } : MALFORMED_REPORT),
+    permission: ({ groupId }) => ({
+      anyOf: [{ operation: "READ", type: "GROUP", name: groupId, quiet: true }],
+      denial: "A service needs the Read permission on its group to report its state.",
+    }),
+  }),
+  /** Describes the records of workloads, or changes one. */
+  workloads: call<WorkloadQuery | WorkloadChange, WorkloadsDescription | true>({
+    carriers: ["DescribeCluster"],
+    tag: 77_070,
+    bytesMax: REPORT_BYTES_MAX,
+    read: (value) => (isWorkloadQuery(value) || isWorkloadChange(value) ? { request: value } : MALFORMED_REPORT),
+    permission: workloadPermission,
+  }),
+  /** Describes or changes mirrors. A request may contain key stores. */
+  mirror: call<MirrorRequest, MirrorResponse>({
+    carriers: ["DescribeCluster"],
+    tag: 77_022,
+    bytesMax: 1024 * KIB,
+    read(value) {
+      const request = readMirrorRequest(value);
+      return typeof request === "string" ? { problem: request } : { request };
+    },
+    // A preview needs Alter too, because it makes the gateway connect to an address.
+    permission: ({ action }) =>
+      action === "check" ? "filtered" : action === "describe" ? DESCRIBE_CLUSTER : ALTER_CLUSTER,
+  }),
+
+  // The carriers of the remaining calls name no partitions, so Apache Kafka does nothing.
+  balancerStatus: call<true, BalancerStatus>({
+    carriers: ["ListPartitionReassignments"],
+    tag: 77_046,
+    bytesMax: "true".length,
+    read: (value) => (value === true ? { request: value } : undefined),
+    permission: () => DESCRIBE_CLUSTER,
+  }),
+  /** The request is a list of topic names. */
+  compareReplicas: call<readonly string[], ReplicaComparison>({
+    carriers: ["ListPartitionReassignments"],
+    tag: 77_064,
+    bytesMax: 256 * KIB,
+    read: (value) =>
+      Array.isArray(value) && value.every((each) => typeof each === "string")
+        ? { request: value }
+        : { problem: "The list of topics to compare is invalid or too long." },
+    permission: () => DESCRIBE_CLUSTER,
+  }),
+  decommission: call<DecommissionRequest, DecommissionResult>({
+    carriers: ["AlterPartitionReassignments"],
+    tag: 77_045,
+    bytesMax: 1_000,
+    read(value) {
+      const { brokerId, action } = (value ?? {}) as DecommissionRequest;
+      const isId = Number.isInteger(brokerId) && brokerId >= 0 && brokerId < 2 ** 31;
+      return isId && ["start", "check", "cancel"].includes(action)
+        ? { request: { brokerId, action } }
+        : { problem: "A decommission needs a broker id from 0 to 2147483647, and the action start, check or cancel." };
+    },
+    permission: () => ALTER_CLUSTER,
+  }),
+};
+
+export type CallName = keyof typeof extensionCalls;
+type Row<Name extends CallName> = (typeof extensionCalls)[Name];
+export type CallRequest<Name extends CallName> = { [Each in CallName]: Parameters<Row<Each>["permission"]>[0] }[Name];
+export type CallResponse<Name extends CallName> = {
+  [Each in CallName]: NonNullable<ReturnType<Row<Each>["readResponse"]>>;
+}[Name];
+
+/** The changes that a workload may not make to its own record. */
+export const ADMINISTRATOR_ACTIONS: readonly WorkloadChange["action"][] = ["retire", "remove", "end", "copy"];
+
+function workloadPermission(request: WorkloadQuery | WorkloadChange): CallPermission {
+  if (request.action === "describe") return "filtered";
+  if (ADMINISTRATOR_ACTIONS.includes(request.action)) return ALTER_CLUSTER;
+  const name = guardingGroupOf(request.workload);
+  return {
+    anyOf: [
+      { operation: "ALTER", type: "CLUSTER", quiet: true },
+      { operation: "READ", type: "GROUP", name },
+    ],
+    denial: `This needs the Read permission on the group ${name}.`,
+  };
+}
