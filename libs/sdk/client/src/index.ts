@@ -24,4 +24,5 @@ export { joinGroup } from "./join-group";
 export { createWorkloadReporter } from "./workload-reporter";
 export { consumerProtocol } from "./consumer/consumer-protocol";
 export { createPartitionReaders } from "./consumer/partition-readers";
+export { type EpochEndOffset, ReadEpochs } from "./consumer/read-epochs";
 export { activeTraceparent, isTracingEnabled } from "./opentelemetry";
