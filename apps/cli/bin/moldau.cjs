@@ -21,7 +21,9 @@ const program = server.includes(command) || completesLocal ? "standalone" : "cli
 const bootstrap = join(root, "tools", "build", "workspace", "bootstrap.mjs");
 const isCheckout = existsSync(bootstrap) && basename(dirname(root)) !== "node_modules";
 const bundle = join(root, ...(isCheckout ? ["apps", program, "dist"] : ["dist"]), `${program}.cjs`);
-if (!existsSync(bundle)) {
+// In a checkout, DuckDB is installed with the test tools, which `npm start` omits.
+const lacksDuckDb = isCheckout && command === "query" && !existsSync(join(root, "node_modules", "@duckdb"));
+if (!existsSync(bundle) || lacksDuckDb) {
   if (!isCheckout) {
     console.error(
       'moldau: the package is not built, because the package manager did not run its "prepare" script.\n' +
@@ -29,7 +31,7 @@ if (!existsSync(bundle)) {
     );
     process.exit(1);
   }
-  const build = spawnSync(process.execPath, [bootstrap, "bundle"], {
+  const build = spawnSync(process.execPath, [bootstrap, lacksDuckDb ? "bundle" : "programs"], {
     stdio: ["ignore", 2, 2],
   });
   if (build.status !== 0) process.exit(build.status ?? 1);

@@ -4,7 +4,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { ensureInstalled, newestSource, root } from "../workspace/bootstrap.mjs";
+import { newestSource } from "../workspace/bootstrap.mjs";
+import { ensureInstalled } from "../workspace/install.mjs";
+import { root } from "../workspace/packages.mjs";
 
 const { npm_lifecycle_event: event, npm_command: command } = process.env;
 const stamp = join(root, "dist/.built");
@@ -46,10 +48,10 @@ function buildInCopy() {
   }
 }
 
-function main() {
-  const hasBuildTools = existsSync(join(root, "node_modules/esbuild"));
+async function main() {
+  const hasBuildTools = existsSync(join(root, "node_modules/typescript"));
   if (event !== "prepare") {
-    if (!hasBuildTools) ensureInstalled();
+    if (!hasBuildTools) await ensureInstalled();
     return buildIfStale();
   }
   // `npx moldau` in a checkout links the repository like a package, but runs the checkout's own bundles.
@@ -58,8 +60,8 @@ function main() {
   // `npm install --omit=dev`: such an installation is not for building.
   if (!hasBuildTools) return 0;
   // No package manager uses `npm ci` for a git dependency, so this is a developer's clone.
-  if (command === "ci") ensureInstalled({ keepInstalled: true });
+  if (command === "ci") await ensureInstalled({ keepInstalled: true });
   return buildIfStale();
 }
 
-process.exitCode = main();
+process.exitCode = await main();

@@ -1,18 +1,16 @@
 // Runs `npm start`, `npm test` and `npm run build`: installs and builds only if necessary. It needs no package, since it must run
 // in a fresh clone.
-//   node tools/build/workspace/bootstrap.mjs start|test|test:long|bundle|build|run [arguments]
+//   node tools/build/workspace/bootstrap.mjs start|programs|bundle|build|test|test:long|run [arguments]
+// `start` and `programs` omit the test and lint tools. `programs` and `bundle` only install and build.
 import { spawn, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { ensureInstalled } from "./install.mjs";
 import { longSpecs } from "./long-specs.mjs";
-import { packages } from "./packages.mjs";
+import { packages, root } from "./packages.mjs";
 
-export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
-const installStamp = join(root, "node_modules/.moldau-installed");
 const [major, minor] = process.versions.node.split(".").map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
   console.error(`Moldau needs Node 20.19 or newer; this is ${process.versions.node} (${process.execPath}).`);
@@ -22,52 +20,6 @@ if (major < 20 || (major === 20 && minor < 19)) {
 function run(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });
   if (result.status !== 0) process.exit(result.status ?? 1);
-}
-
-/**
- * Installs all packages, the toolchain included, if the lock file has changed since the last such installation.
- * `keepInstalled` adds to `node_modules` instead of replacing it.
- */
-export function ensureInstalled({ keepInstalled = false } = {}) {
-  const wanted = createHash("sha256")
-    .update(readFileSync(join(root, "package-lock.json")))
-    .digest("hex");
-  const isInstalled = () => existsSync(installStamp) && readFileSync(installStamp, "utf8") === wanted;
-  if (isInstalled()) return;
-  // Tests start several commands at once, and two installations destroy each other.
-  const claim = join(tmpdir(), `moldau-install-${createHash("sha256").update(root).digest("hex").slice(0, 12)}`);
-  while (!claimed(claim)) {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
-    if (isInstalled()) return;
-  }
-  try {
-    if (isInstalled()) return;
-    process.stderr.write("Installing packages (once; about half a minute) …\n");
-    const command = keepInstalled ? ["install", "--no-save"] : ["ci"];
-    const everything = ["--workspaces", "--include-workspace-root"];
-    run("npm", [...command, ...everything, "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], {
-      shell: process.platform === "win32",
-    });
-    writeFileSync(installStamp, wanted);
-  } finally {
-    rmSync(claim, { force: true });
-  }
-}
-
-/** Makes a file that names this process. False while it names another one that lives. */
-function claimed(file) {
-  try {
-    writeFileSync(file, String(process.pid), { flag: "wx" });
-    return true;
-  } catch (error) {
-    if (error.code !== "EEXIST") throw error;
-  }
-  try {
-    process.kill(Number(readFileSync(file, "utf8")) || process.pid, 0);
-  } catch {
-    rmSync(file, { force: true });
-  }
-  return false;
 }
 
 /** When the newest source in a folder was changed, in ms. */
@@ -96,11 +48,12 @@ export const programs = [
 ];
 export const bundleOf = (app) => join(root, "apps", app, "dist", `${app}.cjs`);
 
-/** Bundles the programs if any source is newer than the bundles; 0.2 s. */
-export function ensureBuilt() {
+/** Bundles the programs if any source is newer than the bundles. Source maps would triple their size, so they are optional. */
+function ensureBuilt({ sourceMaps = false } = {}) {
   const stamp = join(root, "apps/cli/dist/.bundled");
   const newest = Math.max(newestSource(join(root, "libs")), newestSource(join(root, "apps")));
-  if (existsSync(stamp) && statSync(stamp).mtimeMs > newest) return;
+  if (!existsSync(stamp)) console.error("Building the programs …");
+  else if (statSync(stamp).mtimeMs > newest && (!sourceMaps || readFileSync(stamp, "utf8") === "maps")) return;
   const external = packages.flatMap(([, { npm = [] }]) => npm);
   const { buildSync } = createRequire(join(root, "package.json"))("esbuild");
   const read = (name) => JSON.parse(readFileSync(join(root, "tools/build/workspace", name), "utf8"));
@@ -137,12 +90,12 @@ export function ensureBuilt() {
       conditions: ["@moldau/source"],
       alias,
       external: [...external, "*/zstd-binary.mjs", ...late.map((name) => `*/${name}.cjs`)],
-      sourcemap: "linked",
+      sourcemap: sourceMaps,
       logLevel: "warning",
     });
   }
   mkdirSync(dirname(stamp), { recursive: true });
-  writeFileSync(stamp, "");
+  writeFileSync(stamp, sourceMaps ? "maps" : "");
 }
 
 function tsc(...args) {
@@ -150,12 +103,14 @@ function tsc(...args) {
 }
 
 function jest(args) {
+  // Specs download nothing, and additional CA certificates cost each start of Node 0.2 s.
+  delete process.env.NODE_EXTRA_CA_CERTS;
   run(process.execPath, [join(root, "node_modules/jest/bin/jest.js"), ...args]);
 }
 
 async function main([command, ...args]) {
   process.chdir(root);
-  ensureInstalled();
+  await ensureInstalled({ toolchain: command !== "start" && command !== "programs" });
   switch (command) {
     case "start":
       ensureBuilt();
@@ -171,16 +126,18 @@ async function main([command, ...args]) {
     case "test:long":
       ensureBuilt();
       return jest([...longSpecs, ...args]);
+    case "programs":
     case "bundle":
       ensureBuilt();
       return;
     case "build":
       tsc();
-      ensureBuilt();
+      ensureBuilt({ sourceMaps: true });
       return;
     case "run": {
       // Runs a tool of the repository that needs the packages and bundles: bootstrap.mjs run tools/x.ts …
-      ensureBuilt();
+      // The measuring tools attribute CPU profiles to the sources.
+      ensureBuilt({ sourceMaps: args[0].startsWith("tools/measure/") });
       const child = spawn(process.execPath, ["--conditions=@moldau/source", "--import", "tsx", ...args], {
         cwd: root,
         stdio: "inherit",
@@ -190,7 +147,7 @@ async function main([command, ...args]) {
       return;
     }
     default:
-      console.error(`bootstrap.mjs: unknown command ${command}; one of start, test, test:long, bundle, build, run`);
+      console.error(`bootstrap.mjs: unknown command ${command}; the top of this file lists the commands`);
       process.exit(2);
   }
 }

@@ -2,12 +2,11 @@
 //   node tools/build/workspace/check.mjs [--base REV]
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { ensureInstalled } from "./bootstrap.mjs";
+import { ensureInstalled } from "./install.mjs";
+import { root } from "./packages.mjs";
 
-const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 const help = `Checks what you changed: types of everything, lint and format of the changed files, and the tests of every
 project that the change affects (nx affected). Tests that have passed with the same inputs come from the cache.
 
@@ -22,7 +21,7 @@ if (values.help) {
   process.exit(0);
 }
 process.chdir(root);
-ensureInstalled();
+await ensureInstalled();
 
 const lines = (...args) => {
   const { status, stdout, stderr } = spawnSync("git", args, { encoding: "utf8" });

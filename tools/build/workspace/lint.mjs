@@ -1,12 +1,10 @@
 // All checks that need no tests: module boundaries, lint rules, formatting, derived files, gRPC contracts.
 import { execFileSync, spawnSync } from "node:child_process";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { ensureInstalled } from "./bootstrap.mjs";
-import { packages } from "./packages.mjs";
+import { join } from "node:path";
+import { ensureInstalled } from "./install.mjs";
+import { packages, root } from "./packages.mjs";
 
-const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
-ensureInstalled();
+await ensureInstalled();
 const { require: requireSource } = await import("tsx/cjs/api");
 const { hasCommit, releases } = requireSource("../../verify/releases/releases.ts", import.meta.url);
 const bin = (name) => join(root, "node_modules/.bin", name);

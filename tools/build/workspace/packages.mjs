@@ -1,5 +1,9 @@
 // The packages of the workspace, by path, and their names.
 import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
 
 /** @type {[path: string, declared: { layer: string, pure?: boolean, imports: string[], npm?: string[] }][]} */
 export const packages = Object.entries(
