@@ -17,7 +17,7 @@ module.exports = {
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
   testEnvironment: "<rootDir>/tools/build/workspace/jest-environment.cjs",
   testEnvironmentOptions: { customExportConditions: ["@moldau/source", "node", "node-addons"] },
-  setupFiles: ["<rootDir>/tools/build/workspace/jest-setup.cjs"],
+  runtime: "<rootDir>/tools/build/workspace/jest-runtime.cjs",
   reporters: [
     "default",
     "<rootDir>/tools/build/workspace/jest-summary-reporter.cjs",

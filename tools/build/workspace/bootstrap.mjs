@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { ensureInstalled } from "./install.mjs";
-import { longSpecs } from "./long-specs.mjs";
+import { longSpecs } from "./long-specs.cjs";
 import { packages, root } from "./packages.mjs";
 
 const [major, minor] = process.versions.node.split(".").map(Number);

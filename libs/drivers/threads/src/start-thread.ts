@@ -23,6 +23,5 @@ export function startThread(
 
 export function scriptOf({ bundle, source }: Bundle): { file: string; argv: string[] } {
   if (!__filename.endsWith(".ts")) return { file: join(__dirname, `${bundle}.cjs`), argv: [] };
-  const startedAtMs = Date.now() - 1000 * process.uptime();
-  return { file: join(__dirname, "../run-source.cjs"), argv: [bundle, source, `${startedAtMs}`] };
+  return { file: join(__dirname, "../run-source.cjs"), argv: [bundle, source] };
 }

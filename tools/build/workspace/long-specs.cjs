@@ -1,10 +1,10 @@
 // The specs of `npm run test:long`, as regular expressions for their paths. `npm test` without arguments omits them, so that it
 // stays short. The exceptions keep an end-to-end spec of each product, and the comparisons with recorded results of Java.
-export const longSpecs = [
+exports.longSpecs = [
   // They start programs or clusters many times.
   "/apps/standalone/",
   "/apps/backup-e2e/src/(?!backup\\.spec)",
-  "/apps/cluster-e2e/src/replica-comparison\\.spec",
+  "/apps/cluster-e2e/src/(replica-comparison|testkit-processes)\\.spec",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
   "/apps/mirror-e2e/src/(access|diverged-storage|groups|replaced-topics|restored-source|schemas|secrets|services|standby)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
@@ -15,5 +15,5 @@ export const longSpecs = [
   "/tools/verify/(?!streams/|connect/transforms/)",
   // They make thousands of seeded runs, or repeat other specs under the rules of another file system.
   "/libs/testing/simulation/src/mirror/",
-  "[/.](model|crash|simulation|count-work|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
+  "[/.](model|crash|simulation|count-work|directory-move|random-run|read-budget|round-trip|windows|macos|same-over-tls)\\.spec\\.ts$",
 ];
