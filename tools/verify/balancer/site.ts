@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePorts, launcher, Program, until } from "../../support/cluster";
+import { freePorts, launcher, Program, ServerNode } from "../../support/cluster";
 
 export const CONTROLLER = 100;
 export const PATIENCE = { timeoutMs: 300_000, intervalMs: 500 };
@@ -9,9 +9,8 @@ export const PATIENCE = { timeoutMs: 300_000, intervalMs: 500 };
 interface Node {
   readonly host: string;
   readonly clientPort: number;
-  readonly adminUrl: string;
-  readonly file: string;
-  program?: Program;
+  readonly config: Readonly<Record<string, string | number>>;
+  server?: ServerNode;
 }
 
 /** A controller and brokers in separate processes. On Linux, each has its own loopback address, which makes it a machine. */
@@ -23,36 +22,29 @@ export class Site {
   constructor(private readonly config: Readonly<Record<string, string | number>>) {}
 
   get bootstrap(): string[] {
-    return [...this.nodes].flatMap(([id, { host, clientPort, program }]) =>
-      id !== CONTROLLER && program ? `${host}:${clientPort}` : [],
+    return [...this.nodes].flatMap(([id, { host, clientPort, server }]) =>
+      id !== CONTROLLER && server ? `${host}:${clientPort}` : [],
     );
   }
 
   /** The controller must be first. */
   async start(nodeId: number): Promise<void> {
     const node = this.nodes.get(nodeId) ?? (await this.configure(nodeId));
-    const program = (node.program = Program.node([launcher, "server", "--shared-config", "--config", node.file]));
-    await until(
-      () => `node ${nodeId} is ready:\n${program.output}`,
-      async () => {
-        if (program.exit !== undefined) throw new Error(`node ${nodeId} has ended:\n${program.output}`);
-        return (await fetch(`${node.adminUrl}/readyz`).catch(() => undefined))?.ok;
-      },
-      PATIENCE,
-    );
+    const { config } = node;
+    const file = join(this.directory, `${nodeId}.properties`);
+    node.server = new ServerNode({ name: `node ${nodeId}`, config, file, args: ["--shared-config"] });
+    await node.server.untilReady();
   }
 
   async stop(nodeId: number, signal: NodeJS.Signals): Promise<void> {
     const node = this.nodes.get(nodeId)!;
-    await node.program?.stop(signal);
-    delete node.program;
+    await node.server?.program.stop(signal);
+    delete node.server;
   }
 
   /** The sum of a node's series that match. */
   async metric(nodeId: number, series: RegExp): Promise<number> {
-    const text = await (await fetch(`${this.nodes.get(nodeId)!.adminUrl}/metrics`)).text();
-    const lines = text.split("\n").filter((line) => !line.startsWith("#") && series.test(line));
-    return lines.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+    return (await this.nodes.get(nodeId)!.server!.metrics())(series);
   }
 
   /** Runs a command, and returns its output with a last line such as `status 0`. */
@@ -72,23 +64,16 @@ export class Site {
     const host = process.platform === "linux" ? `127.0.0.${nodeId}` : "127.0.0.1";
     const isController = nodeId === CONTROLLER;
     if (isController) this.voters = `${nodeId}@${host}:${rpcPort}`;
-    const keys = {
+    const config = {
       "node.id": nodeId,
       "process.roles": isController ? "controller" : "broker,coordinator,gateway",
       listeners: `${isController ? "" : `PLAINTEXT://${host}:${clientPort},`}RPC://${host}:${rpcPort}`,
       "controller.quorum.voters": this.voters,
-      "log.dirs": join(this.directory, `data-${nodeId}`).replaceAll("\\", "/"),
+      "log.dirs": join(this.directory, `data-${nodeId}`),
       "moldau.admin.listener": `127.0.0.1:${adminPort}`,
       ...this.config,
     };
-    const file = join(this.directory, `${nodeId}.properties`);
-    writeFileSync(
-      file,
-      Object.entries(keys)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(""),
-    );
-    const node = { host, clientPort, adminUrl: `http://127.0.0.1:${adminPort}`, file };
+    const node = { host, clientPort, config };
     this.nodes.set(nodeId, node);
     return node;
   }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { ClientOptions } from "@moldau/client";
-import { freePort, launcher, Program, until } from "../../support/cluster";
+import { freePort, launcher, Program, ServerNode } from "../../support/cluster";
 import { temporaryFolder } from "../../support/suites";
 
 export const BROKER_IDS = [1, 2, 3];
@@ -14,12 +14,8 @@ const manual = readFileSync(join(__dirname, "../../../docs/operations/roles.md")
 
 type Keys = Readonly<Record<string, string | number>>;
 
-export interface Node {
-  readonly program: Program;
-  /** For clients, if the node is a gateway. */
-  readonly port: number;
-  readonly adminUrl: string;
-}
+/** The port is for clients, if the node is a gateway. */
+export type Node = ServerNode & { readonly port: number };
 
 export const bootstrapOf = (nodes: readonly Pick<Node, "port">[]): string =>
   nodes.map(({ port }) => `127.0.0.1:${port}`).join();
@@ -62,7 +58,7 @@ export class Site {
   async start(role: string, keys: Keys = {}, { isReachable = true } = {}): Promise<Node> {
     const [port, adminPort, rpcPort] = await Promise.all([freePort(BROKER_IDS), freePort(), freePort()]);
     const file = join(this.folder, `${role}-${port}.properties`);
-    const text = new RegExp(`^process.roles=${role}\n[^\`]*`, "m")
+    const config = new RegExp(`^process.roles=${role}\n[^\`]*`, "m")
       .exec(manual)![0]
       .replace(/voters=.*/, `voters=${CONTROLLER_ID}@127.0.0.1:${this.controllerPort}`)
       .replace(
@@ -75,16 +71,11 @@ export class Site {
       .replace("/etc/moldau/server", this.certificates.get("server")!)
       .replace("/etc/moldau", this.folder)
       .replace("/var/lib/moldau", join(this.folder, String(port)));
-    writeFileSync(file, text.replaceAll("\\", "/"));
     const options = Object.entries({ ...this.keys, ...keys }).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
-    const program = this.run(["server", "--strict", "--config", file, ...options]);
-    const adminUrl = `http://127.0.0.1:${adminPort}`;
-    const isReady = async () => {
-      assert.equal(program.exit, undefined, program.output);
-      return (await fetch(`${adminUrl}/readyz`).catch(() => undefined))?.ok;
-    };
-    await until(() => `the ${role} is ready:\n${program.output}`, isReady, PATIENCE);
-    return { program, port, adminUrl };
+    const launch = (args: string[]) => this.run(["server", "--strict", ...args]);
+    return Object.assign(await ServerNode.start({ name: `the ${role}`, config, file, args: options, launch }), {
+      port,
+    });
   }
 
   client(gateway = this.gateway): ClientOptions {
@@ -125,7 +116,6 @@ export class Site {
 }
 
 /** The sum of a node's series that begin with the text. */
-export async function metricOf({ adminUrl }: Node, series: string): Promise<number> {
-  const lines = (await (await fetch(`${adminUrl}/metrics`)).text()).split("\n");
-  return lines.reduce((sum, line) => (line.startsWith(series) ? sum + Number(line.split(" ").at(-1)) : sum), 0);
+export async function metricOf(node: Node, series: string): Promise<number> {
+  return (await node.metrics())(new RegExp(`^${series.replace("{", "\\{")}`));
 }

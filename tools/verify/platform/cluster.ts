@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { type Admin, createAdmin } from "@moldau/client";
-import { freePort, until } from "../../support/cluster";
+import { freePort, ServerNode } from "../../support/cluster";
 import type { Machine, Result } from "./machine";
 
 /** The last broker and the last gateway are spares. */
@@ -78,14 +78,14 @@ export class Cluster {
   }
 
   async startNode(id: number): Promise<void> {
-    const file = this.machine.write(`${this.name}/${id}.properties`, ...this.configOf(id));
-    const command = ["moldau", "server", "--strict", "--shared-config", "--config", file];
-    this.machine.start(this.processName(id), command);
-    const isReady = async () => {
-      this.machine.expectNoCrash();
-      return (await fetch(`http://127.0.0.1:${this.nodes.get(id)!.adminPort}/readyz`).catch(() => undefined))?.ok;
-    };
-    await until(`${this.processName(id)} is ready`, isReady, { intervalMs: 250 });
+    const name = this.processName(id);
+    await ServerNode.start({
+      name,
+      config: `${this.configOf(id).join("\n")}\n`,
+      file: this.machine.path(this.name, `${id}.properties`),
+      launch: (args) => this.machine.start(name, ["moldau", "server", "--strict", "--shared-config", ...args]),
+    });
+    this.machine.expectNoCrash();
   }
 
   stopNode(id: number, signal?: NodeJS.Signals): Promise<void> {

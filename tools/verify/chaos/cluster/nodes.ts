@@ -1,10 +1,11 @@
 // The cluster's processes. Each is started directly, not by `moldau up`: its supervisor would restart processes that a fault has
 // killed, and it cannot put a process into a network namespace.
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin } from "@moldau/e2e-support";
 import { type NodePlan, planTopology, type RoleName } from "@moldau/host";
+import { Program, ServerNode } from "../../../support/cluster";
 import type { LoopDisk } from "../faults/disks";
 import { monotonicMs } from "./machine";
 import type { Network } from "../faults/network";
@@ -37,6 +38,8 @@ const adminPort = 900;
 
 /** One process of the cluster, across restarts. */
 export class Node {
+  /** The latest run, which may have ended. */
+  private server: ServerNode | undefined;
   private child: ChildProcess | undefined;
   private ended: Promise<void> = Promise.resolve();
   private wanted: Wanted = "down";
@@ -122,40 +125,26 @@ export class Node {
   /** Why it is not ready; empty if it is. */
   async notReady(): Promise<string> {
     if (this.child === undefined) return `${this.name}: not running`;
-    try {
-      const answer = await fetch(`http://${this.admin}/readyz`, { signal: AbortSignal.timeout(1_000) });
-      this.served ||= answer.ok;
-      return answer.ok ? "" : `${this.name}: ${(await answer.text()).trim().replaceAll("\n", "; ")}`;
-    } catch {
-      return `${this.name}: does not answer`;
-    }
+    const reason = await this.server!.whyNotReady(1_000);
+    this.served ||= reason === undefined;
+    return reason === undefined ? "" : `${this.name}: ${reason}`;
   }
 
   /** Reads its metrics. The result gives the sum of a metric's series, and 0 for a metric that the process lacks. */
   async metrics(): Promise<(name: string) => number> {
-    const response = await fetch(`http://${this.admin}/metrics`, { signal: AbortSignal.timeout(10_000) });
-    const lines = (await response.text()).split("\n");
-    return (name) =>
-      lines
-        .filter((line) => line.startsWith(`${name} `) || line.startsWith(`${name}{`))
-        .reduce((sum, line) => sum + Number(line.slice(line.lastIndexOf(" "))), 0);
+    const sum = await this.server!.metrics();
+    return (name) => sum(new RegExp(`^${name}[ {]`));
   }
 
   private launch(): void {
-    const { directory, network, slot } = this.cluster;
-    const config = join(directory, "config", `${this.name}.properties`);
-    const values = new Map([...this.plan.config, ["moldau.admin.listener", this.admin], ...this.cluster.overrides]);
-    writeFileSync(config, [...values].map(([key, value]) => `${key}=${value}\n`).join(""));
-    const log = openSync(join(directory, "log", `${this.name}.log`), "a");
-    const program = this.cluster.programOf(this.role, this.name);
-    const [command, args] = network.command(this.name, process.execPath, [program, "--config", config]);
-    const child = spawn(command, args, {
-      stdio: ["ignore", log, log],
-      detached: true,
-      // Without --enable-source-maps, as in production: at its first error a process would block for half a second to read the map.
-      env: { ...process.env, ...this.cluster.environmentOf(this.name) },
+    const { directory, overrides, slot } = this.cluster;
+    this.server = new ServerNode({
+      name: this.name,
+      config: Object.fromEntries([...this.plan.config, ["moldau.admin.listener", this.admin], ...overrides]),
+      file: join(directory, "config", `${this.name}.properties`),
+      launch: (args) => this.spawnInNamespace(args),
     });
-    closeSync(log);
+    const { child } = this.server.program;
     this.child = child;
     this.served = false;
     if (child.pid !== undefined) slot.noteProcess(child.pid);
@@ -175,6 +164,21 @@ export class Node {
         resolve();
       });
     });
+  }
+
+  private spawnInNamespace(serverArgs: string[]): Program {
+    const { directory, network } = this.cluster;
+    const log = openSync(join(directory, "log", `${this.name}.log`), "a");
+    const bundle = this.cluster.programOf(this.role, this.name);
+    const [command, args] = network.command(this.name, process.execPath, [bundle, ...serverArgs]);
+    const child = spawn(command, args, {
+      stdio: ["ignore", log, log],
+      detached: true,
+      // Without --enable-source-maps, as in production: at its first error a process would block for half a second to read the map.
+      env: { ...process.env, ...this.cluster.environmentOf(this.name) },
+    });
+    closeSync(log);
+    return new Program(child);
   }
 }
 
