@@ -33,6 +33,6 @@ export const workerSource = ${JSON.stringify(outputFiles[0].text.trim())};
 
 if (!process.argv.includes("--check")) writeFileSync(target, text);
 else if (readFileSync(target, "utf8") !== text) {
-  console.error("The worker's program is out of date: run  npm run generate:worker");
+  console.error("The worker's program is out of date: run  npm run generate -- worker");
   process.exitCode = 1;
 }

@@ -1,12 +1,13 @@
-// Runs `npm start`, `npm test` and `npm run build`: installs and builds only if necessary. It needs no package, since it must run
+// Runs `npm start`, `npm test` and most other scripts: installs and builds only if necessary. It needs no package, since it must run
 // in a fresh clone.
-//   node tools/build/workspace/bootstrap.mjs start|programs|bundle|build|test|test:long|run [arguments]
+//   node tools/build/workspace/bootstrap.mjs start|programs|bundle|build|test|test:long|verify|generate|run [arguments]
 // `start` and `programs` omit the test and lint tools. `programs` and `bundle` only install and build.
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { choose, generators, suites } from "./commands.mjs";
 import { ensureInstalled } from "./install.mjs";
 import { longSpecs } from "./long-specs.cjs";
 import { packages, root } from "./packages.mjs";
@@ -108,7 +109,22 @@ function jest(args) {
   run(process.execPath, [join(root, "node_modules/jest/bin/jest.js"), ...args]);
 }
 
+const FROM_SOURCES = ["--conditions=@moldau/source", "--import", "tsx"];
+
+/** Runs a file of `tools` that needs the bundles, and exits with its status. */
+function runTool(args) {
+  // The measuring tools attribute CPU profiles to the sources.
+  ensureBuilt({ sourceMaps: args[0].startsWith("tools/measure/") });
+  const child = spawn(process.execPath, [...FROM_SOURCES, ...args], { cwd: root, stdio: "inherit" });
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill("SIGTERM"));
+  child.on("exit", (code, signal) => process.exit(signal ? 1 : (code ?? 1)));
+}
+
 async function main([command, ...args]) {
+  // A list or a misspelled name needs no installation.
+  let chosen;
+  if (command === "verify") chosen = choose(command, suites, args[0]);
+  if (command === "generate" && args.length > 0) chosen = choose(command, generators, args[0]);
   process.chdir(root);
   await ensureInstalled({ toolchain: command !== "start" && command !== "programs" });
   switch (command) {
@@ -134,18 +150,15 @@ async function main([command, ...args]) {
       tsc();
       ensureBuilt({ sourceMaps: true });
       return;
-    case "run": {
-      // Runs a tool of the repository that needs the packages and bundles: bootstrap.mjs run tools/x.ts …
-      // The measuring tools attribute CPU profiles to the sources.
-      ensureBuilt({ sourceMaps: args[0].startsWith("tools/measure/") });
-      const child = spawn(process.execPath, ["--conditions=@moldau/source", "--import", "tsx", ...args], {
-        cwd: root,
-        stdio: "inherit",
-      });
-      for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill("SIGTERM"));
-      child.on("exit", (code, signal) => process.exit(signal ? 1 : (code ?? 1)));
+    case "run":
+      return runTool(args);
+    case "verify":
+      return runTool([...chosen.run, ...args.slice(1)]);
+    case "generate":
+      // A generator must run while its outdated output cannot be bundled.
+      for (const generator of chosen ? [chosen] : Object.values(Object.values(generators)[0]))
+        run(process.execPath, [...FROM_SOURCES, ...generator.run, ...args.slice(1)]);
       return;
-    }
     default:
       console.error(`bootstrap.mjs: unknown command ${command}; the top of this file lists the commands`);
       process.exit(2);

@@ -1,11 +1,12 @@
 // Tells nx the targets of every library, app and tool, and what their results depend on.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { byName, suites } from "./commands.mjs";
 import { referencesOf } from "./references.mjs";
 import { projectNameOf, packages } from "./packages.mjs";
 
 const here = "tools/build/workspace";
-const { scripts } = JSON.parse(readFileSync(new URL("../../../package.json", import.meta.url), "utf8"));
+const suiteAt = new Map([...byName(suites)].map(([name, { folder }]) => [folder, name]));
 const packageAt = new Map(packages);
 
 /** Every project has a README; tools have no package.json. */
@@ -44,15 +45,14 @@ function targetsOf(workspaceRoot, path, { hasSpecs, readsOutside }) {
     };
   }
   // Suites depend on installed servers too, so their results are not cached.
-  const script = Object.keys(scripts).find((name) => scripts[name].endsWith(`suites/run.ts ${path}`));
-  if (script !== undefined) {
+  if (suiteAt.has(path)) {
     const sources = "{workspaceRoot}/{libs,apps}/**/src/**/!(*.spec).*";
     const inputs = [
       "default",
       sources,
       ...["tools/support", "docs", "deploy"].map((each) => `{workspaceRoot}/${each}/**/*`),
     ];
-    targets.verify = { command: `npm run ${script} -- --brief`, inputs, parallelism: false };
+    targets.verify = { command: `npm run verify -- ${suiteAt.get(path)} --brief`, inputs, parallelism: false };
   }
   // All programs are bundled together, which takes less time than restoring them from a cache.
   if (path === here) targets.bundle = { command: bundle };

@@ -1,7 +1,7 @@
 // Generates libs/wire/contracts/src/generated from the gRPC contracts in proto/: the messages and services with ts-proto, and codecs in two
 // passes for the messages that are sent most.
-//   npm run generate:proto             writes them
-//   npm run generate:proto -- --check  exits with 1 and lists outdated files
+//   npm run generate -- proto          writes them
+//   npm run generate -- proto --check  exits with 1 and lists outdated files
 import { createFileRegistry, fromBinary } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { execFileSync } from "node:child_process";
@@ -50,7 +50,7 @@ if (!process.argv.includes("--check")) generate(committed);
 else {
   const files = outdated();
   if (files.length > 0) {
-    console.error(`out of date in ${relative(root, committed)}: ${files.join(", ")}\nrun: npm run generate:proto`);
+    console.error(`out of date in ${relative(root, committed)}: ${files.join(", ")}\nrun: npm run generate -- proto`);
     process.exitCode = 1;
   }
 }

@@ -1,4 +1,4 @@
-// `npm run protocol:compare`: compares the schema with the messages of the newest Apache Kafka release, which its kafka-clients jar carries.
+// `npm run verify -- protocol`: compares the schema with the messages of the newest Apache Kafka release, which its kafka-clients jar carries.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

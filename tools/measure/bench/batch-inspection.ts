@@ -1,4 +1,4 @@
-// npm run bench:inspection: the CPU time that the search for trace contexts adds to untraced, compressed traffic. It is taken from
+// npm run bench -- inspection: the CPU time that the search for trace contexts adds to untraced, compressed traffic. It is taken from
 // a CPU profile, because two runs differ by more than the result. The cluster is one process with one replica and no consumer, so
 // it has the least possible other work.
 import { randomUUID } from "node:crypto";

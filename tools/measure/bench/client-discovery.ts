@@ -1,4 +1,4 @@
-// npm run bench:discovery: the share of a standalone gateway's CPU time that finding producers takes, from a CPU profile.
+// npm run bench -- discovery: the share of a standalone gateway's CPU time that finding producers takes, from a CPU profile.
 // Each request has one small record, so the gateway has little other work for it.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import type { Profiler } from "node:inspector";

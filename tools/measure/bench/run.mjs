@@ -18,6 +18,9 @@
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
+//   npm run bench -- kafkajs …        kafkajs/run.ts: the same program with moldau/kafkajs and with kafkajs
+//   npm run bench -- inspection …     batch-inspection.ts: CPU time that the search for trace contexts adds to untraced traffic
+//   npm run bench -- discovery …      client-discovery.ts: the share of a gateway's CPU time that finding producers takes
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -49,6 +52,9 @@ const others = {
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
   testkit: "workloads/testkit-reset.ts",
+  kafkajs: "kafkajs/run.ts",
+  inspection: "batch-inspection.ts",
+  discovery: "client-discovery.ts",
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];
 const path = join(dirname(fileURLToPath(import.meta.url)), script);

@@ -1,4 +1,4 @@
-// npm run soak: a month of churn against one server, and whether anything in it grows.
+// npm run verify -- soak: a month of churn against one server, and whether anything in it grows.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { configFor, EACH_HOUR, playHour } from "./churn";
 import { type Sample, startServer } from "./server";
 import { describeSample, judge } from "./verdict";
 
-const USAGE = `npm run soak [-- OPTIONS]
+const USAGE = `npm run verify -- soak [-- OPTIONS]
 Plays a month of clients, groups, topics and transactions that come and go, and shows what grows in the server. Needs Linux.
 
   --days N         days to play (30)
@@ -17,8 +17,8 @@ Plays a month of clients, groups, topics and transactions that come and go, and 
   --program FILE   another build's standalone.cjs
 
 Examples:
-  npm run soak
-  npm run soak -- --days 365 --minutes 120`;
+  npm run verify -- soak
+  npm run verify -- soak --days 365 --minutes 120`;
 
 /** In shorter runs the second quarter is still part of the warm-up. */
 const VERDICT_DAYS_MIN = 20;

@@ -1,4 +1,4 @@
-// Command line of `npm run stopwatch`.
+// Command line of `npm run verify -- stopwatch`.
 import { parseArgs } from "node:util";
 
 export interface StopwatchOptions {
@@ -45,9 +45,9 @@ loop for each, with the responsible function. Garbage collection has its own col
 Exit status: 0 every turn within the limit, 1 at least one above it, 2 the run could not be carried out.
 
 Examples:
-  npm run stopwatch
-  npm run stopwatch -- --api Metadata,DescribeConfigs
-  npm run stopwatch -- --api JoinGroup --members 5000 --topics 10`;
+  npm run verify -- stopwatch
+  npm run verify -- stopwatch --api Metadata,DescribeConfigs
+  npm run verify -- stopwatch --api JoinGroup --members 5000 --topics 10`;
 
 /**
  * Parses the arguments; undefined for --help.
@@ -99,6 +99,6 @@ function parse(args: readonly string[]) {
       strict: true,
     }).values;
   } catch (error) {
-    throw new UsageError(`${(error as Error).message}; see npm run stopwatch -- --help`);
+    throw new UsageError(`${(error as Error).message}; see npm run verify -- stopwatch --help`);
   }
 }

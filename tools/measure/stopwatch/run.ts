@@ -1,4 +1,4 @@
-// npm run stopwatch: measures how long a single request blocks the event loop, for every API; see README.md.
+// npm run verify -- stopwatch: measures how long a single request blocks the event loop, for every API; see README.md.
 import { ApiKey } from "@moldau/protocol";
 import type { Finding } from "./measure";
 import { Measurement } from "./measurement";

@@ -1,4 +1,4 @@
-// npm run generate:kafka-configs: records the configuration keys of Apache Kafka, with which a test compares Moldau's.
+// npm run generate -- kafka-configs: records the configuration keys of Apache Kafka, with which a test compares Moldau's.
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

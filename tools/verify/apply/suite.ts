@@ -9,7 +9,7 @@ import { argumentsOf, describeUnless, temporaryFolder } from "../../support/suit
 import { EXAMPLES, Project } from "./project";
 import { testKafkaResources, testServiceResources } from "./scenarios";
 
-const USAGE = `npm run apply-test [-- PART …]
+const USAGE = `npm run verify -- apply [-- PART …]
 Runs moldau apply, diff and export against real processes. The parts are secured, kafka and startup.`;
 const { positionals } = argumentsOf(USAGE, {}, ["secured", "kafka", "startup"]);
 const isChosen = (part: string) => positionals.length === 0 || positionals.includes(part);

@@ -1,4 +1,4 @@
-// npm run backup-test: the commands for backups as processes, with a real S3 server and Apache Kafka.
+// npm run verify -- backup: the commands for backups as processes, with a real S3 server and Apache Kafka.
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { testEarlierRelease } from "./earlier-release";
 import { testGroupTypes } from "./group-types";
 import { hasS3Server, startS3Server } from "./s3-server";
 
-const USAGE = `npm run backup-test [-- --brief]
+const USAGE = `npm run verify -- backup [-- --brief]
 Backs a cluster up to MinIO and restores it, both killed halfway. Without --brief also into Apache Kafka and back.`;
 const BUCKET = "backups";
 /** With characters that a signature has to encode. */

@@ -1,4 +1,4 @@
-// Command line of `npm run chaos`.
+// Command line of `npm run verify -- chaos`.
 import { parseArgs } from "node:util";
 
 /** Kinds of faults, in the order of the tables. */
@@ -88,7 +88,7 @@ clients in other processes use it, and checks the recorded history of these clie
   --stops N            instead of faults: stop each process cleanly N times; measure the slowest send, poll and commit
   --upgrade            instead of faults: start the cluster from an older release, replace process after process by this
                        checkout's, and then each by the older one again
-  --from COMMIT        with --upgrade: the older release (default ${firstRelease}; npm run upgrade runs from each release)
+  --from COMMIT        with --upgrade: the older release (default ${firstRelease}; npm run verify -- upgrade runs from each release)
   --brief              with --upgrade: one process of each role and a second broker; only one broker goes back
   --finalize           with --brief: then replace the rest, finalize, and try share groups; a full upgrade does
   --clients N          instead of faults: N light clients, first with two gateways, then with four, then with two again
@@ -100,7 +100,7 @@ clients in other processes use it, and checks the recorded history of these clie
   --at-least-once      with --streams: run without transactions, which shows that the verdict can fail
   --how kill|vanish    with --failover: vanish first drops all packets of the leader, so that clients see no connection reset
   --partitions N       with --failover: partitions of the topic; measured until all are writable again (default 1)
-  --mutant NAME        plant a known bug in the cluster (npm run mutants lists them)
+  --mutant NAME        plant a known bug in the cluster (npm run verify -- mutants lists them)
   -o key=value         set a configuration key of every node
   --keep DIR           keep history, logs and data in DIR; by default they are kept only after a violation
   --port P             first port where network namespaces are not used (default 13000,
@@ -110,17 +110,17 @@ clients in other processes use it, and checks the recorded history of these clie
 Exit status: 0 no violation, 1 a violation or no recovery, 2 the run could not be carried out.
 
 Examples:
-  npm run chaos -- --minutes 5
-  npm run chaos -- --minutes 2 --faults kill,partition --seed 7
-  npm run chaos -- --minutes 5 --faults power-cut --durability fsync --keep /tmp/chaos
-  npm run chaos -- --minutes 1 --faults hostile
-  npm run chaos -- --failover 50
-  npm run chaos -- --failover 10 --how vanish
-  npm run chaos -- --stops 3
-  npm run chaos -- --clients 10000
-  npm run chaos -- --day --minutes 10 --seed 7
-  npm run chaos -- --streams --minutes 2 --seed 7
-  npm run upgrade -- --from HEAD~20`;
+  npm run verify -- chaos --minutes 5
+  npm run verify -- chaos --minutes 2 --faults kill,partition --seed 7
+  npm run verify -- chaos --minutes 5 --faults power-cut --durability fsync --keep /tmp/chaos
+  npm run verify -- chaos --minutes 1 --faults hostile
+  npm run verify -- chaos --failover 50
+  npm run verify -- chaos --failover 10 --how vanish
+  npm run verify -- chaos --stops 3
+  npm run verify -- chaos --clients 10000
+  npm run verify -- chaos --day --minutes 10 --seed 7
+  npm run verify -- chaos --streams --minutes 2 --seed 7
+  npm run verify -- upgrade --from HEAD~20`;
 
 /**
  * Parses the arguments; undefined for --help.
@@ -205,7 +205,7 @@ function parse(args: readonly string[]) {
       allowNegative: true,
     }).values;
   } catch (error) {
-    throw new UsageError(`${(error as Error).message}; see npm run chaos -- --help`);
+    throw new UsageError(`${(error as Error).message}; see npm run verify -- chaos --help`);
   }
 }
 

@@ -1,4 +1,4 @@
-// npm run chaos: injects faults into a cluster of real processes and checks what its clients observed; see README.md.
+// npm run verify -- chaos: injects faults into a cluster of real processes and checks what its clients observed; see README.md.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";

@@ -1,5 +1,5 @@
-// npm run client-tests: runs the specs of the project's own client against Apache Kafka.
-//   npm run client-tests -- client-admin -t "hide uncommitted"      arguments are those of jest
+// npm run verify -- client-tests: runs the specs of the project's own client against Apache Kafka.
+//   npm run verify -- client-tests client-admin -t "hide uncommitted"      arguments are those of jest
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -16,9 +16,9 @@ const usage = `Real clients against a cluster of each shape.
   --keep               keep data and logs, and print their path
 
 Examples:
-  npm run conformance
-  npm run conformance -- --shapes one --clients kcat,kafkajs --quick
-  npm run conformance -- --bootstrap 127.0.0.1:9092 --cases rolling --clients kafkajs`;
+  npm run verify -- conformance
+  npm run verify -- conformance --shapes one --clients kcat,kafkajs --quick
+  npm run verify -- conformance --bootstrap 127.0.0.1:9092 --cases rolling --clients kafkajs`;
 
 export const options = argumentsOf(usage, {
   shapes: { type: "string", default: "one,split" },

@@ -1,4 +1,4 @@
-// npm run conformance: real clients against a cluster in each deployment mode.
+// npm run verify -- conformance: real clients against a cluster in each deployment mode.
 import { declareClients } from "./declare-clients.mjs";
 import { options } from "./options";
 import { declareServices } from "./services/declare-services";

@@ -39,14 +39,14 @@ const PARTS = [
 
 const help = `Tests the console in Chromium, against moldau up.
 
-  npm run console-test                       10 million records, 5,000 topics
-  npm run console-test -- --topics 10000     also --records N
-  npm run console-test -- --brief            100,000 records, 100 topics, and the basics of SQL and Connect
-  npm run console-test -- --only pages       or several, with commas: ${PARTS.join(", ")}
-  npm run console-test -- --shots DIR        also screenshots: light, dark and narrow
-  npm run console-test -- --warm 300         first so many seconds of traffic, for the charts
-  npm run console-test -- --record           only the pictures for the README
-  npm run console-test -- --serve            only a cluster with data, until Ctrl-C`;
+  npm run verify -- console                    10 million records, 5,000 topics
+  npm run verify -- console --topics 10000     also --records N
+  npm run verify -- console --brief            100,000 records, 100 topics, and the basics of SQL and Connect
+  npm run verify -- console --only pages       or several, with commas: ${PARTS.join(", ")}
+  npm run verify -- console --shots DIR        also screenshots: light, dark and narrow
+  npm run verify -- console --warm 300         first so many seconds of traffic, for the charts
+  npm run verify -- console --record           only the pictures for the README
+  npm run verify -- console --serve            only a cluster with data, until Ctrl-C`;
 
 const [text, flag] = [{ type: "string" }, { type: "boolean" }] as const;
 

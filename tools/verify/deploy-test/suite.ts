@@ -22,7 +22,7 @@ const running: Record<Task["part"], string[]> = {
   operator: controlPlane,
 };
 
-const command = new Command("npm run deploy-test --")
+const command = new Command("npm run verify -- deploy")
   .description(
     "Renders and validates the chart, builds the image, and runs what the chart, compose.yaml and the units say.",
   )
@@ -34,8 +34,8 @@ const command = new Command("npm run deploy-test --")
     "after",
     `
 Examples:
-  npm run deploy-test -- chart --update            after a change of the chart
-  npm run deploy-test -- kubernetes --keep /tmp/k  with the logs of all pods`,
+  npm run verify -- deploy chart --update            after a change of the chart
+  npm run verify -- deploy kubernetes --keep /tmp/k  with the logs of all pods`,
   )
   .parse();
 const { brief, update, keep } = command.opts<{ brief: boolean; update: boolean; keep?: string }>();

@@ -1,4 +1,4 @@
-// npm run differential: sends the same requests to Apache Kafka and to Moldau, and compares the answers field by field.
+// npm run verify -- differential: sends the same requests to Apache Kafka and to Moldau, and compares the answers field by field.
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -48,9 +48,9 @@ if (options.help) {
   --keep            keep data and logs of both clusters, and print their path
 
 Examples:
-  npm run differential
-  npm run differential -- --secured
-  npm run differential -- --scenarios "metadata,offsets"`);
+  npm run verify -- differential
+  npm run verify -- differential --secured
+  npm run verify -- differential --scenarios "metadata,offsets"`);
   process.exit(0);
 }
 

@@ -1,4 +1,4 @@
-// A short run of `npm run fuzz` with a fixed seed, so that the result is the same every time.
+// A short run of `npm run verify -- fuzz` with a fixed seed, so that the result is the same every time.
 import { FrameMaker } from "./frame-maker";
 import { fuzz } from "./fuzz";
 

@@ -6,9 +6,9 @@ const HELP = `Feeds valid, damaged and deliberately expensive frames to every de
 Covers requests, responses and their headers in every version, log records, record batches, and messages between roles. A decoder has
 to read valid frames, may refuse damaged ones only with its own error, and has limits for CPU time and memory per byte.
 
-  npm run fuzz                                     a million frames with a random seed
-  npm run fuzz -- --frames 10000000 --seed 7       ten million frames with seed 7
-  npm run fuzz -- --seed 7 --from 41233 --frames 1 repeats one frame
+  npm run verify -- fuzz                                  a million frames with a random seed
+  npm run verify -- fuzz --frames 10000000 --seed 7       ten million frames with seed 7
+  npm run verify -- fuzz --seed 7 --from 41233 --frames 1 repeats one frame
 
 Options
   --frames N   number of frames (default 1000000)
@@ -57,7 +57,7 @@ function describeFinding({ frame, target, problem, bytes, error }: Finding, seed
     `\n${target} ${problem}.`,
     ...(error === undefined ? [] : [error instanceof Error ? (error.stack ?? error.message) : String(error)]),
     `frame of ${bytes.length} bytes: ${hex}${bytes.length > 200 ? "…" : ""}`,
-    `\nRepeat with: npm run fuzz -- --seed ${seed} --from ${frame} --frames 1`,
+    `\nRepeat with: npm run verify -- fuzz --seed ${seed} --from ${frame} --frames 1`,
   ].join("\n");
 }
 
@@ -66,7 +66,7 @@ function main(): number {
   try {
     options = readOptions();
   } catch (error) {
-    console.error(`${(error as Error).message}\n\nsee npm run fuzz -- --help`);
+    console.error(`${(error as Error).message}\n\nsee npm run verify -- fuzz --help`);
     return 2;
   }
   if (options === undefined) {

@@ -7,7 +7,7 @@ import { checkEmptyPool, checkScaling, SCENARIOS } from "./scaling";
 import { type Node, Site } from "./site";
 import { checkDeliveryByNewLeader, checkTraces } from "./traces";
 
-const USAGE = `npm run gateway-test -- [--brief] [--only=PATTERN,…] [--shots FOLDER]
+const USAGE = `npm run verify -- gateways [--brief] [--only=PATTERN,…] [--shots FOLDER]
 
   --only=traces        whole traces with OpenTelemetry's instrumentations
   --only=scaling       2, 6 and 1 gateways with 100 clients; or one of ${SCENARIOS.join(", ")}

@@ -1,4 +1,4 @@
-// npm run how-to: follows the pages of docs/how-to, command by command.
+// npm run verify -- how-to: follows the pages of docs/how-to, command by command.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { events, scenes } from "./scenes";
 import { root, Site } from "./site";
 
 const BRIEF = ["replace-a-disk", "restore-from-a-backup"];
-const USAGE = `npm run how-to [-- PAGE … OPTIONS]
+const USAGE = `npm run verify -- how-to [-- PAGE … OPTIONS]
 Runs the commands of the pages in docs/how-to against real processes on loopback, and compares what they print.
 
   PAGE        ${Object.keys(scenes).join(", ")}
@@ -17,7 +17,7 @@ Runs the commands of the pages in docs/how-to against real processes on loopback
   --verbose   shows the output of each command
 
 Example:
-  npm run how-to -- add-a-broker --verbose`;
+  npm run verify -- how-to add-a-broker --verbose`;
 
 const { values, positionals } = argumentsOf(USAGE, { verbose: { type: "boolean" } }, Object.keys(scenes));
 

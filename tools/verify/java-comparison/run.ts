@@ -1,4 +1,4 @@
-// npm run java-comparison: see README.md.
+// npm run verify -- java-comparison: see README.md.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

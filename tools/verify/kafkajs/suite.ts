@@ -13,7 +13,7 @@ import { compareTypes } from "./types";
 
 const help = `Compares moldau/kafkajs with kafkajs, and runs NestJS on its package, against Moldau and Apache Kafka.
 
-  npm run kafkajs-test -- [options]
+  npm run verify -- kafkajs [options]
 
   --brief         a few programs and faults, against Moldau only
   --seeds N       the number of random programs (default: 40)
@@ -52,7 +52,7 @@ function against(startServer: () => Promise<{ bootstrap: string[]; stop(): Promi
     const failures: string[] = [];
     const work = async () => {
       for (const seed of seeds) {
-        const command = `npm run kafkajs-test -- --only=random --seeds 1 --first ${seed}`;
+        const command = `npm run verify -- kafkajs --only=random --seeds 1 --first ${seed}`;
         await compare(server.bootstrap, seed).catch((error: Error) =>
           failures.push(`${command}\n${error.stack?.slice(0, 1500)}`),
         );

@@ -18,7 +18,7 @@ const CASES = {
   simple: checkSimpleClients,
   connect: checkConnect,
 };
-const USAGE = `npm run mirror-test [-- CASE … OPTIONS]
+const USAGE = `npm run verify -- mirror [-- CASE … OPTIONS]
 Mirrors a secured Apache Kafka into separate, secured processes of Moldau, with Java's client, librdkafka and kafkajs.
 
   CASE        ${Object.keys(CASES).join(", ")}

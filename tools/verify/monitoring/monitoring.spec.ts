@@ -30,7 +30,7 @@ const rules = (parse(read("deploy/monitoring/alerts.yaml")) as Rules).groups.fla
 const alerts = rules.filter(({ alert }) => alert !== undefined);
 
 it.each(Object.entries(dashboards))(
-  "%s is what its description makes (npm run generate:dashboards)",
+  "%s is what its description makes (npm run generate -- dashboards)",
   (name, dashboard) => {
     expect(read(`deploy/monitoring/${name}`)).toBe(grafanaJson(dashboard));
   },

@@ -7,7 +7,7 @@ import { foreignQueries } from "./foreign-dashboard";
 import { type ObservedCluster, startObservedCluster } from "./observed-cluster";
 import { type Prometheus, startPrometheus } from "./prometheus";
 
-const USAGE = `npm run monitoring-test [-- DASHBOARD.json …]
+const USAGE = `npm run verify -- monitoring [-- DASHBOARD.json …]
 Tests deploy/monitoring with the programs promtool and prometheus, which are looked for in PATH. Takes half a minute.
 For other dashboards of Grafana, such as Strimzi's, it lists the panels and variables that stay empty.`;
 const { positionals: foreignFiles } = argumentsOf(USAGE, {}, process.argv.filter(existsSync));

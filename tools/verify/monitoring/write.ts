@@ -1,4 +1,4 @@
-// Writes the dashboards in deploy/monitoring: npm run generate:dashboards
+// Writes the dashboards in deploy/monitoring: npm run generate -- dashboards
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { dashboards } from "./dashboards";

@@ -1,4 +1,4 @@
-// Faults in the connectors for databases, which `npm run capture-model -- --mutants` must find.
+// Faults in the connectors for databases, which `npm run verify -- capture-model --mutants` must find.
 import type { Fault } from "./mutant";
 
 type Row = readonly [name: string, file: string, find: string, replace: string];

@@ -1,4 +1,4 @@
-// npm run mutants: plants one fault at a time in the source, and looks for a seed of the simulations that finds it. Exit status 1 if
+// npm run verify -- mutants: plants one fault at a time in the source, and looks for a seed of the simulations that finds it. Exit status 1 if
 // less than 95 % are found, or if a mutant does not match the source.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -40,8 +40,8 @@ if (options.help) {
   --list         list the mutants with their reasons
 
 Examples:
-  npm run mutants
-  npm run mutants -- --only ack-before-replication --seeds 10000 --seconds 600`);
+  npm run verify -- mutants
+  npm run verify -- mutants --only ack-before-replication --seeds 10000 --seconds 600`);
   process.exit(0);
 }
 

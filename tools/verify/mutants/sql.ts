@@ -1,4 +1,4 @@
-// Faults in SQL, which `npm run sql-model -- --mutants` must find.
+// Faults in SQL, which `npm run verify -- sql-model --mutants` must find.
 import type { Fault } from "./mutant";
 
 type Row = readonly [name: string, file: string, find: string, replace: string];

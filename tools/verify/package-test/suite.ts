@@ -30,7 +30,7 @@ import { testingGuide } from "./testing-guide";
 const help = `Packs this repository, installs it into empty projects, and uses it there: the command, the client from programs of both module
 systems, the declarations, and a cluster in a test.
 
-  npm run package-test -- [options]
+  npm run verify -- package [options]
 
   --brief        the tarball only, with this Node only
   --node LIST    versions of Node (default: 20,22,24,26)

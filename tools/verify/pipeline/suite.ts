@@ -1,4 +1,4 @@
-// npm run pipeline-test: the manual's example pipeline on separate, secured processes.
+// npm run verify -- pipeline: the manual's example pipeline on separate, secured processes.
 import { spawnSync } from "node:child_process";
 import { findPostgres } from "../../support/connect/postgres-server";
 import { argumentsOf, check, checkEach, describeUnless, includesLong } from "../../support/suites";
@@ -9,7 +9,7 @@ import { Platform } from "./platform";
 import { traceChecks } from "./traces";
 
 argumentsOf(
-  `npm run pipeline-test [-- --brief] [--only=PATTERN,…]
+  `npm run verify -- pipeline [-- --brief] [--only=PATTERN,…]
 Follows traces through the example pipeline, and then breaks each stage in turn. --brief breaks only the sink.
 Needs go, prometheus and PostgreSQL.`,
   {},

@@ -1,4 +1,4 @@
-// npm run platform-test: the manual's shop, from the installed package, through a seeded life.
+// npm run verify -- platform: the manual's shop, from the installed package, through a seeded life.
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -19,7 +19,7 @@ const BRIEF: Step[] = ["migration+password", "kill-connect+kill-streams", "disk"
 const LOGS = ".reports/platform-logs";
 
 const { values, positionals } = argumentsOf(
-  `npm run platform-test [-- [EVENT…] [options]]
+  `npm run verify -- platform [-- [EVENT…] [options]]
 Runs the manual's shop through the named events, or through all in an order that the seed chooses. Needs PostgreSQL and kcat.
 
   --brief             seed 1, with the events ${BRIEF.join(" ")}
@@ -30,7 +30,7 @@ Runs the manual's shop through the named events, or through all in an order that
 
 Events: ${Object.keys(EVENTS).join(" ")}
 Two kills, or migration+password, can be joined with +. They then have no checks between them.
-Example: npm run platform-test -- failover kill-sql+kill-broker failback --seed 7`,
+Example: npm run verify -- platform failover kill-sql+kill-broker failback --seed 7`,
   {
     seed: { type: "string", default: `${isBrief ? 1 : randomInt(1_000_000)}` },
     deadline: { type: "string", default: "180" },
@@ -74,7 +74,7 @@ describeUnless(missing)("platform-test", () => {
   let hasEnded = false;
 
   beforeAll(async () => {
-    console.log(`npm run platform-test -- ${names.join(" ")} --seed ${seed}`);
+    console.log(`npm run verify -- platform ${names.join(" ")} --seed ${seed}`);
     const folder = temporaryFolder("platform");
     const newest = await install(values.package ?? (await pack()), join(folder, "newest"));
     const first = upgrades
@@ -101,7 +101,7 @@ describeUnless(missing)("platform-test", () => {
         await run();
       } catch (error) {
         console.log(`${(error as Error).message}\nThe logs are in ${LOGS}.`);
-        console.log(`Repeat it with: npm run platform-test -- ${[...soFar, "--seed", seed].join(" ")}`);
+        console.log(`Repeat it with: npm run verify -- platform ${[...soFar, "--seed", seed].join(" ")}`);
         throw error;
       }
     });

@@ -1,4 +1,4 @@
-// `npm run releases`: checks that what worked with a release still works with this checkout.
+// `npm run verify -- releases`: checks that what worked with a release still works with this checkout.
 import assert from "node:assert/strict";
 import { Command, Option } from "commander";
 import { check, describeUnless, temporaryFolder } from "../../support/suites";
@@ -18,12 +18,15 @@ const kinds = ["types", "compiles", "flags", "keys", "routes", "metrics", "value
 type Kind = (typeof kinds)[number];
 type Check = (release: Tree, minor: number) => Comparison | Promise<Comparison>;
 
-const options = new Command("npm run releases --")
+const options = new Command("npm run verify -- releases")
   .description("Checks that programs, scripts and dashboards written against a release work with this checkout.")
   .addOption(new Option("--release <commits...>", "the releases to compare with").choices(releases).default(releases))
   .addOption(new Option("--only <kinds...>", "what to compare").choices(kinds).default(kinds))
   .option("--brief", "run only the main specs of the client", false)
-  .addHelpText("after", "\nExamples:\n  npm run releases\n  npm run releases -- --release 211cb3f --only types flags")
+  .addHelpText(
+    "after",
+    "\nExamples:\n  npm run verify -- releases\n  npm run verify -- releases --release 211cb3f --only types flags",
+  )
   .parse()
   .opts<{ release: string[]; only: Kind[]; brief: boolean }>();
 

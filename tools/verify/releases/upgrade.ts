@@ -1,4 +1,4 @@
-// `npm run upgrade`: the rolling upgrade of tools/verify/chaos from each release, or from the one that --from names.
+// `npm run verify -- upgrade`: the rolling upgrade of tools/verify/chaos from each release, or from the one that --from names.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

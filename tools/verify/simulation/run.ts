@@ -25,11 +25,11 @@ const PROFILES = [
 ];
 const HELP = `Runs clusters of real roles in virtual time, over a network and disks that fail, under seeds.
 
-  npm run simulate -- --seeds 1000 --from 1        seeds 1 to 1000, on all cores
-  npm run simulate -- --seeds 500 --profile power  only power cuts
-  npm run simulate -- --seed 1250                  one seed: its faults, and what went wrong
-  npm run simulate -- --seed 1250 --only 3,7       the same with two of its faults
-  npm run simulate -- --seed 1250 --verbose        and everything that the roles logged
+  npm run verify -- simulate --seeds 1000 --from 1        seeds 1 to 1000, on all cores
+  npm run verify -- simulate --seeds 500 --profile power  only power cuts
+  npm run verify -- simulate --seed 1250                  one seed: its faults, and what went wrong
+  npm run verify -- simulate --seed 1250 --only 3,7       the same with two of its faults
+  npm run verify -- simulate --seed 1250 --verbose        and everything that the roles logged
 
 Options
   --seeds N      how many (100)
@@ -96,7 +96,7 @@ async function main(): Promise<number> {
   try {
     options = readOptions();
   } catch (error) {
-    process.stderr.write(`${(error as Error).message}\nSee npm run simulate -- --help\n`);
+    process.stderr.write(`${(error as Error).message}\nSee npm run verify -- simulate --help\n`);
     return 2;
   }
   if (options === undefined) {

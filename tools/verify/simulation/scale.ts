@@ -1,4 +1,4 @@
-// npm run simulate:scale: counts the work of a large cluster in virtual time. Prints figures, and fails if a write does.
+// npm run verify -- simulate-scale: counts the work of a large cluster in virtual time. Prints figures, and fails if a write does.
 import { parseArgs } from "node:util";
 import { countWork } from "@moldau/simulation";
 

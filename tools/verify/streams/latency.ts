@@ -1,4 +1,4 @@
-// npm run streams-latency: what a repartition adds to the delay of a result when there is little traffic.
+// npm run verify -- streams-latency: what a repartition adds to the delay of a result when there is little traffic.
 // It sends records for 54 s in all.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

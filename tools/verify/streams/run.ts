@@ -1,4 +1,4 @@
-// npm run streams-comparison: compares moldau/streams with Kafka Streams. README.md describes the options.
+// npm run verify -- streams-comparison: compares moldau/streams with Kafka Streams. README.md describes the options.
 import { parseArgs } from "node:util";
 import { compareSeeds, explainSeed, withJavaDriver, writeGolden } from "./comparison/run-comparison";
 import { checkContinuation } from "./continuation/run-continuation";

@@ -61,7 +61,7 @@ it.each([
   expect(principalOf(name, readPrincipalRules(rules))).toBe(user);
 });
 
-// `npm run java-comparison` checks these constructs, and generated ones, against Kafka's SslPrincipalMapper.
+// `npm run verify -- java-comparison` checks these constructs, and generated ones, against Kafka's SslPrincipalMapper.
 it.each([
   ["RULE:^CN=(?<user>[^,]+),O=Shop$/${user}/", "CN=alice,O=Shop", "alice"],
   [String.raw`RULE:\ACN=(\p{Alpha}++)\Q.*\E\z/$1/`, "CN=ab.*", "ab"],

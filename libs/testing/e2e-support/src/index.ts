@@ -3,5 +3,5 @@ export { quietPeriod, simulateDelay } from "./pauses";
 export { freePort, freePorts } from "./ports";
 export { defaultTimeoutMs, eventually, holdsWithin, until } from "./waiting";
 
-/** Whether `npm run client-tests` has put Apache Kafka in the place of the testkit's cluster. */
+/** Whether `npm run verify -- client-tests` has put Apache Kafka in the place of the testkit's cluster. */
 export const isApacheKafka = process.env.CLIENT_TESTS_CLUSTERS !== undefined;

@@ -339,5 +339,5 @@ export function reproduction(seed: number, options: RunOptions): string {
   const only =
     options.only === undefined ? "" : ` --only ${options.only.length === 0 ? "none" : options.only.join(",")}`;
   const profile = options.profile === undefined || options.profile === "all" ? "" : ` --profile ${options.profile}`;
-  return `npm run simulate -- --seed ${seed}${profile}${only}`;
+  return `npm run verify -- simulate --seed ${seed}${profile}${only}`;
 }

@@ -2,7 +2,7 @@ import { drawPlan, profiles } from "./plan";
 import { reproduction, runSeed, type RunResult } from "./run-seed";
 import type { Fault } from "./schedule";
 
-/** A sample; .ci/run sets more, and `npm run simulate` runs any number on all cores. */
+/** A sample; .ci/run sets more, and `npm run verify -- simulate` runs any number on all cores. */
 const SEEDS = Number(process.env["SIMULATION_SEEDS"] ?? 8);
 const SEEDS_PER_PROFILE = Math.ceil(SEEDS / 8);
 const PARTS = 4;
@@ -24,7 +24,7 @@ async function expectKept(seed: number, profile?: string): Promise<RunResult> {
   return result;
 }
 
-/** Jest records a hundred stack frames for every error; `npm run simulate -- --seed` shows where an error was created. */
+/** Jest records a hundred stack frames for every error; `npm run verify -- simulate --seed` shows where an error was created. */
 const { stackTraceLimit } = Error;
 beforeAll(() => void (Error.stackTraceLimit = 0));
 afterAll(() => void (Error.stackTraceLimit = stackTraceLimit));

@@ -22,7 +22,7 @@ export const rdkafkaPerf: OtherClient = {
   whyNot: () =>
     existsSync(program)
       ? undefined
-      : "rdkafka_performance is missing; `npm run conformance` compiles it with node-rdkafka if there is a C compiler",
+      : "rdkafka_performance is missing; `npm run verify -- conformance` compiles it with node-rdkafka if there is a C compiler",
   produce: (task) =>
     tool(["-P", "-a", "-1", "-s", String(task.recordBytes), "-X", `batch.size=${task.batchBytes}`], task),
   consume: (task) => tool(["-G", task.group, "-X", "auto.offset.reset=earliest"], task),

@@ -8,8 +8,8 @@ import { startLocalCluster } from "../../../support/cluster";
 
 const help = `Prints the table for docs/reference/performance.md. It takes about a minute.
 
-  npm run bench:kafkajs
-  npm run bench:kafkajs -- --rounds 1 --profile /tmp/profiles   also writes CPU profiles of moldau/kafkajs
+  npm run bench -- kafkajs
+  npm run bench -- kafkajs --rounds 1 --profile /tmp/profiles   also writes CPU profiles of moldau/kafkajs
 `;
 const { values } = parseArgs({
   options: { rounds: { type: "string", default: "3" }, profile: { type: "string" }, help: { type: "boolean" } },

@@ -92,7 +92,7 @@ export async function prepare(
   ) {
     skipped.push({
       name: "clients of librdkafka",
-      why: "no Python with confluent-kafka; npm run conformance installs one if there are python3 with venv and PyPI",
+      why: "no Python with confluent-kafka; npm run verify -- conformance installs one if there are python3 with venv and PyPI",
     });
   }
   const transactions = options.transactions && librdkafka !== undefined;

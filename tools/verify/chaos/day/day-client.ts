@@ -1,4 +1,4 @@
-// A producer, or a member of a consumer group, of `npm run chaos -- --day`. What happens is appended to a file, line by line, so that it survives
+// A producer, or a member of a consumer group, of `npm run verify -- chaos --day`. What happens is appended to a file, line by line, so that it survives
 // a kill.
 import { appendFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";

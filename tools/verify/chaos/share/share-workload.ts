@@ -1,4 +1,4 @@
-// `npm run chaos -- --share`: a share group works through the run's topics. The run creates it, and waits for its end.
+// `npm run verify -- chaos --share`: a share group works through the run's topics. The run creates it, and waits for its end.
 import { type Admin, createAdmin, type IncomingRecord } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
 import type { HistoryEvent } from "@moldau/history";

@@ -1,4 +1,4 @@
-// `npm run chaos -- --streams`: an application of moldau/streams must compute exact sums while its instances and the cluster fail.
+// `npm run verify -- chaos --streams`: an application of moldau/streams must compute exact sums while its instances and the cluster fail.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";

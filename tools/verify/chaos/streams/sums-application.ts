@@ -1,4 +1,4 @@
-// One instance of the application of `npm run chaos -- --streams`. It adds up payments by account, and logs to standard output.
+// One instance of the application of `npm run verify -- chaos --streams`. It adds up payments by account, and logs to standard output.
 import { setTimeout as delay } from "node:timers/promises";
 import { json, KafkaClientError, terminationSignal } from "@moldau/client";
 import { KafkaStreams, Serdes, StreamsBuilder, type Topology } from "@moldau/streams";

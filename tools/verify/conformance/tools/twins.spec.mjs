@@ -1,5 +1,5 @@
 // Runs the tools' script with Moldau's versions of Kafka's tools (apps/cli), all in this process, and compares their output with
-// that of Kafka's own tools against Apache Kafka. `npm run conformance -- --cases twins` does the same in separate processes.
+// that of Kafka's own tools against Apache Kafka. `npm run verify -- conformance --cases twins` does the same in separate processes.
 // MOLDAU_TWINS=1 prints every step with its duration and differences.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

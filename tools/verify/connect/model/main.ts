@@ -66,7 +66,7 @@ async function runSeeds(server: string, options: Options): Promise<boolean> {
     if (!result.error) passed++;
     else
       console.log(
-        `FAILED ${result.error.message}\n  npm run capture-model -- ${server} --first=${seed} --seeds=1 --trace${values.constraints ? " --constraints" : ""}${values.focus ? ` --focus=${values.focus}` : ""}${values.release ? ` --release=${values.release}` : ""}`,
+        `FAILED ${result.error.message}\n  npm run verify -- capture-model ${server} --first=${seed} --seeds=1 --trace${values.constraints ? " --constraints" : ""}${values.focus ? ` --focus=${values.focus}` : ""}${values.release ? ` --release=${values.release}` : ""}`,
       );
     if ((index + 1) % 20 > 0 && index + 1 < seeds.length) continue;
     console.log(

@@ -10,7 +10,7 @@ import { checkOperator } from "../operator/check-operator";
 import { Network } from "./network";
 import type { Task } from "./sandbox";
 
-assert.equal(process.pid, 1, "this changes mounts and routes, so it runs in a sandbox only: npm run deploy-test");
+assert.equal(process.pid, 1, "this changes mounts and routes, so it runs in a sandbox only: npm run verify -- deploy");
 const task = JSON.parse(process.argv[2]!) as Task;
 const parts = {
   image: checkImage,

@@ -1,4 +1,4 @@
-// npm run sql-model
+// npm run verify -- sql-model
 import { parseArgs } from "node:util";
 import type { LocalCluster } from "../../../support/cluster";
 import { huntMutants } from "./hunt-mutants";
@@ -8,16 +8,16 @@ import { runViews } from "./views/run-views";
 
 const HELP = `Compares random finite, push and persistent queries with DuckDB. Each seed has ${QUERIES_PER_SEED} queries.
 
-  npm run sql-model                                       100 seeds
-  npm run sql-model -- --from 200 --seeds 10
-  npm run sql-model -- --jobs 3                           three seeds at a time
-  npm run sql-model -- --seed 17 --query 4                one query, with its sources and DuckDB's statement
-  npm run sql-model -- --seed 17 --query 4 --no-events    the same without restarts, pauses and other events
-  npm run sql-model -- --seed 17 --log                    with the log of the SQL servers
-  npm run sql-model -- --mutants --only join              planted faults, which the seeds must find
-  npm run sql-model -- --views                            views against PostgreSQL, in memory; also with --mutants
-  npm run sql-model -- --views --servers --seeds 4        the same with change capture, a broker and kill -9
-  npm run sql-model -- --tpch                             TPC-H's queries as views, at two sizes`;
+  npm run verify -- sql-model                                    100 seeds
+  npm run verify -- sql-model --from 200 --seeds 10
+  npm run verify -- sql-model --jobs 3                           three seeds at a time
+  npm run verify -- sql-model --seed 17 --query 4                one query, with its sources and DuckDB's statement
+  npm run verify -- sql-model --seed 17 --query 4 --no-events    the same without restarts, pauses and other events
+  npm run verify -- sql-model --seed 17 --log                    with the log of the SQL servers
+  npm run verify -- sql-model --mutants --only join              planted faults, which the seeds must find
+  npm run verify -- sql-model --views                            views against PostgreSQL, in memory; also with --mutants
+  npm run verify -- sql-model --views --servers --seeds 4        the same with change capture, a broker and kill -9
+  npm run verify -- sql-model --tpch                             TPC-H's queries as views, at two sizes`;
 
 function describe(seed: number, options: SeedOptions): void {
   const { workload, checks } = drawSeed(seed, options);
@@ -40,7 +40,7 @@ async function main(seeds: readonly number[], jobs: number, options: SeedOptions
         .filter(Boolean)
         .join(", ") || "no events";
     const results = await runSeed(seed, cluster, options).catch((error: Error): Result[] => {
-      console.log(`npm run sql-model -- --seed ${seed}  # ${events}\n  ${error.stack}`);
+      console.log(`npm run verify -- sql-model --seed ${seed}  # ${events}\n  ${error.stack}`);
       totals.set("failed", totals.get("failed")! + 1);
       return [];
     });
@@ -49,7 +49,7 @@ async function main(seeds: readonly number[], jobs: number, options: SeedOptions
       totals.set(outcome, (totals.get(outcome) ?? 0) + 1);
       if (verdict.outcome !== "failed") continue;
       console.log(
-        `npm run sql-model -- --seed ${seed} --query ${number}  # ${form}, ${query.kind}, ${events}\n  ${query.text(form)}\n    ${verdict.why}`,
+        `npm run verify -- sql-model --seed ${seed} --query ${number}  # ${form}, ${query.kind}, ${events}\n  ${query.text(form)}\n    ${verdict.why}`,
       );
     }
     queries += new Set(results.map(({ number }) => number)).size;

@@ -73,7 +73,7 @@ export async function compareSeeds(java: JavaDriver, count: number, { brief = fa
     console.log(`  ${seeds.length} equal until Java fails (first: seed ${seeds[0]}) with ${message}`);
   }
   console.log(`  ${tally.rocksDbOnly} agree with Java's RocksDB stores, from which its in-memory stores differ`);
-  if (tally.different > 0) console.log("To see a difference: npm run streams-comparison -- --seed N");
+  if (tally.different > 0) console.log("To see a difference: npm run verify -- streams-comparison --seed N");
   return tally.different === 0;
 }
 

@@ -7,11 +7,11 @@ import { runPlan } from "./run-plan";
 
 const HELP = `Compares the runtime of moldau/streams with a batch computation, under random events and in virtual time.
 
-  npm run streams-model                              1,000 seeds
-  npm run streams-model -- --from 5000 --seeds 50
-  npm run streams-model -- --upgrade --seeds 50      rolling upgrades from the previous release
-  npm run streams-model -- --seed 17                 one seed with its log
-  npm run streams-model -- --seed 17 --shrink        the smallest part of it that still fails`;
+  npm run verify -- streams-model                           1,000 seeds
+  npm run verify -- streams-model --from 5000 --seeds 50
+  npm run verify -- streams-model --upgrade --seeds 50      rolling upgrades from the previous release
+  npm run verify -- streams-model --seed 17                 one seed with its log
+  npm run verify -- streams-model --seed 17 --shrink        the smallest part of it that still fails`;
 
 function summaryOf({ chunks, keys, events, ...rest }: Plan): string {
   return JSON.stringify({
@@ -63,7 +63,7 @@ async function runMany(from: number, count: number): Promise<boolean> {
     outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
     if (violation) {
       console.log(
-        `npm run streams-model -- --seed ${from + done - 1} ${release ? "--upgrade" : "--shrink"}\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
+        `npm run verify -- streams-model --seed ${from + done - 1} ${release ? "--upgrade" : "--shrink"}\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
       );
     }
     if (done % 25 !== 0 && done < count) continue;

@@ -1,4 +1,4 @@
-// npm run streams-model. The test runs as a bundle, in which the state directory is replaced by one in memory.
+// npm run verify -- streams-model. The test runs as a bundle, in which the state directory is replaced by one in memory.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

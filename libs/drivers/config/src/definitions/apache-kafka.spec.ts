@@ -1,4 +1,4 @@
-// Compares the definitions with those of Apache Kafka, which `npm run generate:kafka-configs` has recorded.
+// Compares the definitions with those of Apache Kafka, which `npm run generate -- kafka-configs` has recorded.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import {

@@ -1,4 +1,4 @@
-// What every back end must do. The specs run it against directories and a mock, and `npm run backup-test` against MinIO.
+// What every back end must do. The specs run it against directories and a mock, and `npm run verify -- backup` against MinIO.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { enforcesConditions } from "../conditions";

@@ -1,4 +1,4 @@
-// npm run sql-model -- --views: random views over captured tables, which must equal PostgreSQL's after each phase of random writes.
+// npm run verify -- sql-model --views: random views over captured tables, which must equal PostgreSQL's after each phase of random writes.
 import { rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -100,7 +100,7 @@ export async function runViews({ seeds, usesServers, isTpch, mutants }: ViewOpti
         usesServers ? new OnServers(postgres, seed) : new InMemory(database, new SeededRandom(-seed)),
       );
       if (failure === undefined) continue;
-      console.log(`npm run sql-model -- --views ${usesServers ? "--servers " : ""}--seed ${seed}\n  ${failure}`);
+      console.log(`npm run verify -- sql-model --views ${usesServers ? "--servers " : ""}--seed ${seed}\n  ${failure}`);
       failed++;
       process.exitCode = 1;
     }

@@ -1,4 +1,4 @@
-// npm run sql-model -- --tpch: which of TPC-H's queries stay equal to PostgreSQL as views, and what a change costs at two sizes.
+// npm run verify -- sql-model --tpch: which of TPC-H's queries stay equal to PostgreSQL as views, and what a change costs at two sizes.
 import { SeededRandom } from "@moldau/base";
 import { InMemory } from "./in-memory";
 import { createTables, type Database, judge, rowsOf } from "./oracle";

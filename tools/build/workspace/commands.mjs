@@ -1,0 +1,88 @@
+// The programs behind `npm run verify -- NAME` and `npm run generate -- NAME`. `run` is a file and its first arguments.
+
+/** A folder that Jest runs: see tools/support/suites/README.md. It has a brief form, and is an nx target. */
+const suite = (name, about) => {
+  const folder = `tools/verify/${name}`;
+  return { run: ["tools/support/suites/run.ts", folder], folder, about };
+};
+const program = (file, about) => ({ run: [`tools/${file}`], about });
+
+export const suites = {
+  "Does Moldau behave like Apache Kafka?": {
+    conformance: suite("conformance", "real clients against each deployment mode, and the HTTP services"),
+    differential: program("verify/differential/run.ts", "the responses of both to the same requests (JDK)"),
+    protocol: program("generate/protocol/compare.ts", "the schema against Kafka's newest messages (JDK)"),
+    "client-tests": program("verify/client-tests/run.mjs", "the client's specs against Apache Kafka (JDK)"),
+    "java-comparison": program("verify/java-comparison/run.ts", "key stores, rules and files, read by both (JDK)"),
+    "streams-comparison": program("verify/streams/run.ts", "random topologies in Kafka Streams and here (JDK)"),
+    kafkajs: suite("kafkajs", "moldau/kafkajs beside kafkajs: types, random programs, faults, NestJS"),
+  },
+  "Does it survive faults and bad input?": {
+    simulate: program("verify/simulation/run.ts", "whole clusters in virtual time, with faults by seed"),
+    "simulate-scale": program("verify/simulation/scale.ts", "messages and disk operations of 100 brokers"),
+    chaos: program("verify/chaos/run.mjs", "real faults against real processes under load"),
+    mutants: program("verify/mutants/run.ts", "planted faults, and which simulation finds each"),
+    fuzz: program("verify/fuzz/run.ts", "malformed input for the parsers"),
+    tiering: suite("tiering", "tiered storage under faults, and the restore from its bucket (MinIO)"),
+    balancer: suite("balancer", "brokers that are lost, added and decommissioned under load"),
+    gateways: suite("gateways", "gateways that come and go, and whole traces (JDK, Python, Chromium)"),
+  },
+  "Are the results of Streams, SQL and Connect right?": {
+    "streams-model": program("verify/streams/model/run.ts", "random applications under faults, against a model"),
+    sql: suite("sql", "SQL under kill -9, with 200 queries, and with ksqlDB's clients"),
+    "sql-model": program("verify/sql/model/main.ts", "random queries against DuckDB, and views against PostgreSQL"),
+    connect: suite("connect", "each connector against its real system, and beside Kafka's and Debezium"),
+    "capture-model": program("verify/connect/model/main.ts", "random database changes under faults, against a model"),
+    pipeline: suite("pipeline", "the example pipeline while each stage is broken (Go, Prometheus, PostgreSQL)"),
+    platform: suite("platform", "the example shop through an upgrade, crashes and a restore (PostgreSQL, kcat)"),
+  },
+  "Can it be installed, upgraded and operated?": {
+    package: suite("package-test", "the package in empty projects, with each supported version of Node"),
+    deploy: suite("deploy-test", "the chart, the image, compose.yaml and the systemd units"),
+    releases: suite("releases", "the interfaces and results of each release against this checkout"),
+    upgrade: program("verify/releases/upgrade.ts", "a rolling upgrade and rollback from each release, under load"),
+    "how-to": suite("how-to", "the commands of docs/how-to against real processes"),
+    apply: suite("apply", "moldau apply, diff and export against a secured cluster and Apache Kafka"),
+    backup: suite("backup-test", "backup and restore, also killed halfway (MinIO)"),
+    mirror: suite("mirror", "moldau mirror from Apache Kafka: a cut-over, a failover, kill -9 (JDK)"),
+    console: suite("console-test", "the console in a browser; --serve runs a cluster to look at (Chromium)"),
+    monitoring: suite("monitoring", "alerts and dashboards (Prometheus)"),
+  },
+  "Does it stay responsive and small?": {
+    stopwatch: program("measure/stopwatch/run.ts", "how long large requests block the event loop"),
+    "streams-latency": program("verify/streams/latency.ts", "the latency of a streams application"),
+    soak: program("measure/soak/run.ts", "descriptors, metric series and memory over a month of churn"),
+  },
+};
+
+/** `npm run generate` without a name runs the first group, in this order. */
+export const generators = {
+  "By default:": {
+    proto: program("generate/contracts/generate.ts", "the gRPC contracts and their codecs"),
+    protocol: program("generate/protocol/generate.ts", "the codecs of Kafka's protocol"),
+    worker: { run: ["libs/drivers/compression/bundle-worker.mjs"], about: "the program of the compression threads" },
+    manual: program("generate/manual/write.ts", "the reference pages of the manual"),
+  },
+  "Only by name:": {
+    dashboards: program("verify/monitoring/write.ts", "the Grafana dashboards"),
+    "kafka-configs": program("support/apache-kafka/write-config-keys.mjs", "the list of Apache Kafka's keys (JDK)"),
+  },
+};
+
+export const byName = (groups) => new Map(Object.values(groups).flatMap(Object.entries));
+
+/** Returns the command of this name. Without a name or with an unknown one, it lists all commands and exits. */
+export function choose(script, groups, name) {
+  const commands = byName(groups);
+  if (commands.has(name)) return commands.get(name);
+  const wantsList = [undefined, "--help", "-h"].includes(name);
+  const print = wantsList ? console.log : console.error;
+  if (!wantsList) print(`npm run ${script} has no ${name}.\n`);
+  print(`Usage: npm run ${script} -- NAME [ARGUMENT...]`);
+  for (const [title, group] of Object.entries(groups)) {
+    print(`\n${title}`);
+    for (const [each, { about }] of Object.entries(group)) print(`  ${each.padEnd(20)}${about}`);
+  }
+  print("\nParentheses name software that must be installed; JDK means a JDK with Maven.");
+  process.exit(wantsList ? 0 : 2);
+}
