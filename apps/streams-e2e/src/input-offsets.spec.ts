@@ -1,4 +1,5 @@
 import { createProducer } from "@moldau/client";
+import { markLogEnds } from "@moldau/e2e-support";
 import { StreamsRuntime } from "@moldau/streams";
 import { counting, eventually, Fixture, text, topologyOf, wordCount } from "./testing/fixture";
 
@@ -188,4 +189,22 @@ test("the lag includes records that are queued, and those that have not been fet
   }
   streams.resume();
   await eventually(() => streams.status().lag, 0);
+});
+
+test("after its input has lost processed records, an application reads their successors and has an incident", async () => {
+  await fixture.createTopics(1, "cut.in");
+  await write("cut.in", 0, "kept");
+  const loseEnd = markLogEnds(fixture.cluster.dataDir, ["cut.in-0"]);
+  await fixture.run("cut", counting("cut"), {}, [k, k]);
+  await fixture.whileStopped(loseEnd);
+  await write("cut.in", 0, "new", "new", "new");
+  expect(await fixture.run("cut", counting("cut"), {})).toEqual({ kept: 1, k: 2, new: 3 });
+  expect(fixture.warnings).toMatchObject([
+    {
+      code: "OFFSET_RESET",
+      message: expect.stringContaining("at offset 1, because the log of cut.in-0 was truncated"),
+    },
+  ]);
+  const { workloads } = (await fixture.admin.describeWorkloads())!;
+  expect(workloads.find(({ name }) => name === "cut")).toMatchObject({ incidents: [{ key: "lost-input" }] });
 });

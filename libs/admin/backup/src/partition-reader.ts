@@ -3,6 +3,7 @@ import {
   type ClientOptions,
   type Consumer,
   createConsumer,
+  LogTruncationError,
   type IncomingRecord,
   type TopicPartitionName,
 } from "@moldau/client";
@@ -30,7 +31,7 @@ export class PartitionReader {
   constructor(private readonly client: ClientOptions) {}
 
   /**
-   * The records from `from` up to, and without, `to`. Rejects with OFFSET_OUT_OF_RANGE if they are deleted meanwhile.
+   * The records from `from` up to, and without, `to`. Rejects with OFFSET_OUT_OF_RANGE if they are deleted or truncated meanwhile.
    */
   async *read(
     at: TopicPartitionName,
@@ -44,6 +45,9 @@ export class PartitionReader {
         ...this.client,
         isolation: "read_committed",
         offsetReset: "none",
+        onTruncated(truncation) {
+          throw new LogTruncationError(truncation);
+        },
         maxWaitMs: WAIT_MS,
         fetchBytesMax: FETCH_BYTES_MAX,
       });

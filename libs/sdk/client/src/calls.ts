@@ -33,6 +33,7 @@ import {
   readMetadataResponse,
   readOffsetCommitResponse,
   readOffsetFetchResponse,
+  readOffsetForLeaderEpochResponse,
   readProduceResponse,
   readRemoveRaftVoterResponse,
   readStreamsGroupDescribeResponse,
@@ -97,6 +98,7 @@ import {
   writeMetadataRequest,
   writeOffsetCommitRequest,
   writeOffsetFetchRequest,
+  writeOffsetForLeaderEpochRequest,
   writeProduceRequest,
   writeStreamsGroupDescribeRequest,
   writeStreamsGroupHeartbeatRequest,
@@ -159,6 +161,7 @@ export const calls = {
   // Version 10 identifies topics by id alone, but a group may hold offsets of deleted topics, whose id cannot be looked up.
   offsetCommit: call(8, writeOffsetCommitRequest, readOffsetCommitResponse, 9),
   offsetFetch: call(9, writeOffsetFetchRequest, readOffsetFetchResponse, 9),
+  offsetForLeaderEpoch: call(23, writeOffsetForLeaderEpochRequest, readOffsetForLeaderEpochResponse),
   findCoordinator: call(10, writeFindCoordinatorRequest, readFindCoordinatorResponse),
   joinGroup: call(11, writeJoinGroupRequest, readJoinGroupResponse),
   heartbeat: call(12, writeHeartbeatRequest, readHeartbeatResponse),

@@ -25,4 +25,5 @@ export { createWorkloadReporter } from "./workload-reporter";
 export { consumerProtocol } from "./consumer/consumer-protocol";
 export { createPartitionReaders } from "./consumer/partition-readers";
 export { type EpochEndOffset, ReadEpochs } from "./consumer/read-epochs";
+export { LogTruncationError } from "./consumer/truncation";
 export { activeTraceparent, isTracingEnabled } from "./opentelemetry";

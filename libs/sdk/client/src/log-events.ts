@@ -1,4 +1,5 @@
 import type { ClientEvent, ClientOptions } from "./api";
+import { describeTruncation } from "./consumer/truncation";
 
 /** The logger methods that `logEvents` needs. `console`, pino, winston and bunyan all provide them. */
 export interface EventLog {
@@ -25,6 +26,8 @@ function lineOf(event: ClientEvent): [isTrouble: boolean, line: string] {
       return [true, `${event.error.message}; attempt ${event.attempt}, retrying in ${Math.round(event.pauseMs)} ms`];
     case "commit-failed":
       return [true, `offsets were not committed, and will be included in the next commit: ${event.error.message}`];
+    case "truncated":
+      return [true, describeTruncation(event)];
     case "lag":
       return [false, `${event.records} records behind`];
     case "assigned":

@@ -128,6 +128,7 @@ const rules: Readonly<Record<string, Rule>> = {
   onRevoked: callback,
   onLost: callback,
   onOutOfRange: callback,
+  onTruncated: callback,
   onReadable: callback,
 };
 

@@ -1,7 +1,7 @@
 // A request becomes a query in four steps: authenticate, resolve and authorize its sources, prepare, and run.
 import { randomBytes } from "node:crypto";
 import type { ServerResponse } from "node:http";
-import { type Admin, createAdmin, createPartitionReaders } from "@moldau/client";
+import { type Admin, createAdmin, createPartitionReaders, LogTruncationError } from "@moldau/client";
 import { BodyBudget, type Caller, type Exchange, HttpError, Reply, type Route } from "@moldau/services-kit";
 import {
   abbreviate,
@@ -80,7 +80,14 @@ export class TransientQueries {
     const limits = limitsOf(host.limits);
     const admin = (this.admin = createAdmin(client));
     const createReaders = (onReadable: () => void) =>
-      createPartitionReaders({ ...client, isolation: "read_committed", onReadable });
+      createPartitionReaders({
+        ...client,
+        isolation: "read_committed",
+        onReadable,
+        onTruncated(truncation) {
+          throw new LogTruncationError(truncation);
+        },
+      });
     const reads = (this.reads = new SharedReads({ admin, createReaders, log }));
     const running = (this.running = new RunningQueries(host, limits));
     const reader = new TopicReader({ admin, upstreamPlansOf: (topics) => host.upstreamPlansOf(topics) }, reads);

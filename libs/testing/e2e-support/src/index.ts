@@ -5,3 +5,4 @@ export { defaultTimeoutMs, eventually, holdsWithin, until } from "./waiting";
 
 /** Whether `npm run verify -- client-tests` has put Apache Kafka in the place of the testkit's cluster. */
 export const isApacheKafka = process.env.CLIENT_TESTS_CLUSTERS !== undefined;
+export { markLogEnds } from "./log-ends";

@@ -1,5 +1,6 @@
-// The two ways in which a consumer passes over records: its offset leaves the log, or it starts at the end of a new partition.
+// The ways in which a consumer passes over records: its offset leaves the log, the log is truncated, or it starts at the end of a new partition.
 import { shellWord } from "@moldau/base";
+import { type LogTruncation, LogTruncationError } from "@moldau/client";
 import { type PartitionOffset, reportIncident, type TopicPartition } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
 import { partitionName, partitionsOf } from "../connector/topics";
@@ -23,6 +24,15 @@ export function reportReset({ name, scope, clients }: Connector, lost: Partition
     ifChanged: true,
     message,
     repair: `To write the earlier records, stop the connector and move it back with \`moldau connect offsets ${shellWord(name)} --set\`.`,
+  });
+}
+
+export function reportTruncation({ name, scope }: Connector, truncation: LogTruncation): void {
+  const { topic, divergingOffset } = truncation;
+  reportIncident(scope.log, {
+    key: `truncated-log:${topic}`,
+    message: `The sink continues at offset ${divergingOffset}, because ${new LogTruncationError(truncation).message}.`,
+    repair: `The target may have records that the topic has lost, and a sink that identifies records by their offsets may omit the new ones. Compare the target with ${topic}, and run \`moldau workload acknowledge ${shellWord(name)}\`.`,
   });
 }
 

@@ -3,14 +3,20 @@
 // During an outage or a pause, the loop goes on polling with all partitions paused. The task therefore takes part in rebalances, and
 // never writes the records of a partition that another task has taken over.
 import { hasCode, KafkaError } from "@moldau/base";
-import { type Consumer, createConsumer, type IncomingRecord, KafkaClientError } from "@moldau/client";
+import {
+  type Consumer,
+  createConsumer,
+  type IncomingRecord,
+  KafkaClientError,
+  type LogTruncation,
+} from "@moldau/client";
 import { errorKindOf, type PartitionOffset, type SinkConnector, type TopicPartition } from "@moldau/connect";
 import { BadRecord, messageOf, unlessForbidden } from "../connector/failures";
 import type { Task } from "../connector/task";
 import { partitionName } from "../connector/topics";
 import type { Report } from "../messages";
 import type { Scope } from "../thread/scope";
-import { AddedPartitions, reportReset } from "./missed-records";
+import { AddedPartitions, reportReset, reportTruncation } from "./missed-records";
 import { RetentionWatch } from "./retention-watch";
 import { SinkProgress } from "./sink-progress";
 import { BATCH_RECORDS, SinkWriter } from "./sink-writer";
@@ -60,6 +66,7 @@ export class SinkLoop {
         clientId: `${clients.consumer.clientId}-${task.place.taskId}`,
         onEvent: task.onClientEvent,
         onOutOfRange: (position) => void this.outOfRange.set(partitionName(position), position),
+        onTruncated: (truncation) => this.onTruncated(truncation),
         onAssigned: (partitions) => this.onAssigned(partitions),
         onRevoked: (partitions) => this.onRevoked(partitions, { isLost: false }),
         onLost: (partitions) => this.onRevoked(partitions, { isLost: true }),
@@ -214,6 +221,17 @@ export class SinkLoop {
     } finally {
       await this.commit();
     }
+  }
+
+  /** The records that replace the lost ones are polled later, so their turn comes after this one. */
+  private onTruncated(truncation: LogTruncation): void {
+    const { divergingOffset: offset } = truncation;
+    reportTruncation(this.task.connector, truncation);
+    void this.inTurn(() => {
+      this.writer.discard((record) => record.offset >= offset && partitionName(record) === partitionName(truncation));
+      this.progress.truncated({ ...truncation, offset });
+      return Promise.resolve();
+    });
   }
 
   /** No record of these partitions is fetched until the sink has had the chance to choose their offsets. */

@@ -29,3 +29,13 @@ test("a sink cannot confirm what it has not received, or a partition that it has
   progress.revoke([at(0)]);
   expect(progress.uncommitted()).toEqual([]);
 });
+
+test("the records that replace those of a truncated log need their own confirmation", () => {
+  const progress = afterPut(3, 4, 5);
+  progress.confirm([at(6)]);
+  progress.truncated(at(4));
+  progress.put(at(4), true);
+  expect(progress.uncommitted()).toEqual([at(4)]);
+  progress.confirm([at(5)]);
+  expect(progress.uncommitted()).toEqual([at(5)]);
+});

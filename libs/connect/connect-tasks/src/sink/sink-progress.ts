@@ -73,6 +73,15 @@ export class SinkProgress {
     }
   }
 
+  /** Other records will have the offsets from this one on, so none of them counts as written. */
+  truncated(from: PartitionOffset): void {
+    const progress = this.of(from);
+    if (progress === undefined) return;
+    for (const key of ["handled", "accepted", "confirmed"] as const)
+      progress[key] = Math.min(progress[key], from.offset);
+    progress.committed = -1;
+  }
+
   /** Takes the result of the sink's `flush`. Without offsets, all that `put` has accepted is in the target. */
   confirm(offsets?: readonly PartitionOffset[]): void {
     if (offsets === undefined) for (const progress of this.all()) progress.confirmed = progress.accepted;

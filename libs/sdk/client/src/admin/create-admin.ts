@@ -22,6 +22,7 @@ import { compareReplicas } from "./compare-replicas";
 import { electLeaders } from "./elect-leaders";
 import { apiVersions, describeEndpoints, unregisterBroker, unregisterController } from "./endpoints";
 import { describeFeatures, updateFeatures } from "./features";
+import { findTruncations } from "./find-truncations";
 import { listConfigResources } from "./list-config-resources";
 import { listOffsets } from "./list-offsets";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs";
@@ -82,6 +83,7 @@ export function adminOf(cluster: Cluster): Admin {
     listConfigResources: (types) => listConfigResources(cluster, types),
     listOffsets: (partitions, timestamp, options) => listOffsets(cluster, partitions, timestamp, options),
     offsetsFor: (queries) => offsetsFor(cluster, queries),
+    findTruncations: (positions) => findTruncations(cluster, positions),
     deleteRecords: (starts) => deleteRecords(cluster, starts),
     electLeaders: (type, partitions) => electLeaders(cluster, type, partitions),
     describeLogDirs: (brokerIds, options) => describeLogDirs(cluster, brokerIds, options),

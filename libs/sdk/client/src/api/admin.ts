@@ -1,4 +1,5 @@
 // Public types for administration.
+import type { LogTruncation } from "./events";
 import type {
   BalancerStatus,
   DecommissionResult,
@@ -259,6 +260,13 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
   offsetsFor(
     queries: readonly (TopicPartitionName & { timestamp: number | OffsetSpec })[],
   ): Promise<(PartitionOutcome & { offset: number; timestampMs: number; leaderEpoch: number })[]>;
+  /**
+   * Returns those positions, such as committed offsets, before which the log has lost records (KIP-320). Name each
+   * partition once. A position whose leader epoch is -1 cannot be checked.
+   */
+  findTruncations(
+    positions: readonly (TopicPartitionName & { offset: number; leaderEpoch: number })[],
+  ): Promise<LogTruncation[]>;
   /** Deletes all records below `beforeOffset` (-1: the high watermark) by moving the log start offset (KIP-204). */
   deleteRecords(
     starts: readonly (TopicPartitionName & { beforeOffset: number })[],

@@ -2,6 +2,7 @@
 import type { PartitionAssignor } from "./assignor";
 import type { IncomingRecord } from "./records";
 import type { ClientMetric, ClientOptions, ConsumerGroupMetadata, OffsetToCommit } from "./common";
+import type { LogTruncation } from "./events";
 import type { TopicPartitionName } from "./outcomes";
 import type { EachOptions, Handler, SeekTarget } from "./handling";
 
@@ -67,6 +68,12 @@ export interface ConsumerOptions extends ClientOptions {
    * throw.
    */
   onOutOfRange?(position: { topic: string; partition: number; offset: number }): void;
+  /**
+   * Called when the log has lost records before the position, as after a power failure or an unclean leader election
+   * (KIP-320). The consumer then continues at `divergingOffset`, unless the callback seeks. If the callback throws, the
+   * position stays, and `poll` rejects with that error. Default: a process warning.
+   */
+  onTruncated?(truncation: LogTruncation): void;
 }
 
 export interface Consumer {

@@ -1,5 +1,15 @@
 // Public types of client events.
 
+/** A log has lost records that a consumer has read, and other records may have their offsets now (KIP-320). */
+export interface LogTruncation {
+  topic: string;
+  partition: number;
+  /** The consumer's position, or its group's committed offset. */
+  offset: number;
+  /** The first offset whose record is lost. It is less than `offset`. */
+  divergingOffset: number;
+}
+
 /** An event that a client passes to `onEvent`. Later versions may add types, so ignore types that you do not know. */
 export type ClientEvent =
   | { type: "connected"; address: string }
@@ -12,6 +22,8 @@ export type ClientEvent =
    * may be redelivered.
    */
   | { type: "commit-failed"; error: Error }
+  /** See the consumer option `onTruncated`. */
+  | ({ type: "truncated" } & LogTruncation)
   /**
    * Emitted every ten seconds while a consumer reads: the number of records in its partitions that it has not returned
    * yet.

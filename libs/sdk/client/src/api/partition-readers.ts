@@ -7,15 +7,23 @@ import type { IncomingRecord } from "./records";
 export interface PartitionReadersOptions
   extends
     ClientOptions,
-    Pick<ConsumerOptions, "rack" | "isolation" | "maxWaitMs" | "fetchBytesMax" | "decompressedBytesMax"> {
+    Pick<
+      ConsumerOptions,
+      "rack" | "isolation" | "maxWaitMs" | "fetchBytesMax" | "decompressedBytesMax" | "onTruncated"
+    > {
   /** Called when a reader may have new records, a new end offset or an error. */
   onReadable(): void;
 }
 
 /** Readers that share their connections, fetch requests and buffer. They belong to no group. */
 export interface PartitionReaders {
-  /** Starts to fetch a partition, which has one reader at a time. With `topicId`, another topic of that name is not read. */
-  open(from: TopicPartitionName & { offset: number; topicId?: string | undefined }): PartitionReader;
+  /**
+   * Starts to fetch a partition, which has one reader at a time. With `topicId`, another topic of that name is not read.
+   * With `leaderEpoch`, as in a committed offset, a truncation below `offset` is detected.
+   */
+  open(
+    from: TopicPartitionName & { offset: number; topicId?: string | undefined; leaderEpoch?: number | undefined },
+  ): PartitionReader;
   close(): Promise<void>;
   /** For `await using`: closes. */
   [Symbol.asyncDispose](): Promise<void>;
@@ -34,6 +42,8 @@ export interface PartitionReader {
    * that retries cannot fix. The reader then fetches nothing until `seek`.
    */
   read(recordsMax: number): IncomingRecord[];
+  /** The leader epoch to commit with `offset`: that of the record before it, or -1 if this reader has not read it. */
+  leaderEpochBefore(offset: number): number;
   seek(offset: number): void;
   close(): void;
 }

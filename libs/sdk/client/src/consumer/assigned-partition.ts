@@ -1,4 +1,5 @@
 import type { FetchedRecords } from "./fetched-records";
+import { ReadEpochs } from "./read-epochs";
 
 /** Where to start reading until the offset is known. "reset": according to the reset policy. */
 export type Start = "earliest" | "latest" | "committed" | "reset";
@@ -24,8 +25,8 @@ export interface AssignedPartition {
   from: number;
   /** Next offset to fetch; ahead of `position` by the records buffered here. */
   fetchOffset: number;
-  /** Leader epoch of the last returned record, for the commit; -1 if unknown. */
-  leaderEpoch: number;
+  /** The leader epochs of the records below `fetchOffset`. */
+  readonly epochs: ReadEpochs;
   /** From the last answer; -1 before the first. With read_committed, the last stable offset, where such a consumer stops. */
   highWatermark: number;
   /** A replica in this consumer's rack, while it may be read from; -1 for the leader (KIP-392). */
@@ -59,7 +60,7 @@ export function assignedPartition(topic: string, partition: number, offset: numb
     position: known ? offset : -1,
     from: known ? offset : -1,
     fetchOffset: known ? offset : -1,
-    leaderEpoch: -1,
+    epochs: new ReadEpochs(),
     highWatermark: -1,
     nearReplica: -1,
     nearUntilMs: 0,
@@ -74,8 +75,14 @@ export function assignedPartition(topic: string, partition: number, offset: numb
   };
 }
 
-/** Sets the position and drops records fetched from elsewhere. */
-export function seek(partition: AssignedPartition, offset: number): void {
+/** Sets a position that does not depend on what was read. `leaderEpoch` is that of the record before it. */
+export function seek(partition: AssignedPartition, offset: number, leaderEpoch = -1): void {
+  partition.epochs.startAt(offset, leaderEpoch);
+  rewind(partition, offset);
+}
+
+/** Sets the position and drops records fetched from elsewhere. A position within the fetched records keeps its leader epoch. */
+export function rewind(partition: AssignedPartition, offset: number): void {
   partition.start = undefined;
   partition.position = offset;
   partition.from = offset;
@@ -86,6 +93,7 @@ export function seek(partition: AssignedPartition, offset: number): void {
 /** Frees the records that were fetched ahead; they are fetched again. */
 export function dropFetched(partition: AssignedPartition): void {
   partition.fetchOffset = partition.position;
+  partition.epochs.moveTo(partition.position);
   partition.buffered = [];
   partition.bufferedBytes = 0;
 }

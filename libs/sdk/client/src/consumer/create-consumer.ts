@@ -20,7 +20,7 @@ import { partitionName, type TopicPartition } from "../topic-partition";
 import { readOffsets, readPartition } from "../read-offsets";
 import { timedOut } from "../retry";
 import { tracePoll } from "../spans";
-import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
+import { type AssignedPartition, assignedPartition, rewind, seek } from "./assigned-partition";
 import { checkPartitions } from "./check-partitions";
 import { commitOffsets } from "./commit-offsets";
 import { Delivery, type DeliveryOptions } from "../handling/delivery";
@@ -111,6 +111,9 @@ class PollingConsumer implements Consumer {
         partition.committed = -1;
         this.wake();
       },
+      rejectsOutOfRange: () => this.rules.offsetReset === "none",
+      onRewound: ({ topic, partition, position: offset, epochs }) =>
+        this.delivery?.truncated({ topic, partition, offset, leaderEpoch: epochs.epochBefore(offset) }),
     });
   }
 
@@ -379,7 +382,7 @@ class PollingConsumer implements Consumer {
     for (const { topic, partition, offset } of offsets) {
       const at = this.partitions.find((each) => each.topic === topic && each.partition === partition);
       if (at === undefined) continue;
-      seek(at, offset);
+      rewind(at, offset);
       if (restMs > 0) at.notBeforeMs = performance.now() + restMs;
     }
     if (this.closed === undefined) this.fetcher.pump();
@@ -464,17 +467,22 @@ class PollingConsumer implements Consumer {
     const changed = this.partitions.filter(({ position, committed }) => position >= 0 && position !== committed);
     const held = this.membership === undefined || this.membership.active;
     if (this.options.groupId !== undefined && (!held || changed.length === 0)) return;
-    const offsets = changed.map(({ topic, partition, position, leaderEpoch }) => {
-      return { topic, partition, offset: position, leaderEpoch };
-    });
-    await this.commitOffsets(offsets);
+    await this.commitOffsets(changed.map(({ topic, partition, position }) => ({ topic, partition, offset: position })));
   }
 
   private async commitOffsets(offsets: readonly OffsetToCommit[]): Promise<void> {
     const { groupId, groupInstanceId } = this.options;
     if (groupId === undefined) return refusal("commit needs a groupId");
     const partitions = this.partitions;
-    await commitOffsets(this.cluster, { groupId, groupInstanceId, membership: this.membership }, offsets);
+    const epochs = new Map(partitions.map((each) => [partitionName(each), each.epochs]));
+    await commitOffsets(
+      this.cluster,
+      { groupId, groupInstanceId, membership: this.membership },
+      offsets.map((at) => ({
+        ...at,
+        leaderEpoch: at.leaderEpoch ?? epochs.get(partitionName(at))?.epochBefore(at.offset) ?? -1,
+      })),
+    );
     const committed = new Map(offsets.map((at) => [partitionName(at), at.offset]));
     for (const each of partitions) each.committed = committed.get(partitionName(each)) ?? each.committed;
   }

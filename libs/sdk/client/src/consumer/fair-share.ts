@@ -82,7 +82,6 @@ export function takeFrom(
     const fetched = partition.buffered[0]!;
     const record = fetched.read();
     partition.position = fetched.position;
-    if (fetched.leaderEpoch >= 0) partition.leaderEpoch = fetched.leaderEpoch;
     if (record !== undefined) {
       records.push(record);
     } else {

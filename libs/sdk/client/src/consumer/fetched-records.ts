@@ -13,6 +13,7 @@ import {
   type RecordCursor,
 } from "@moldau/record-batch";
 import type { IncomingRecord } from "../api";
+import type { ReadEpochs } from "./read-epochs";
 
 type ViewConstructor = new (memory: ArrayBufferLike, offset: number, length: number) => Buffer;
 
@@ -44,7 +45,7 @@ export class FetchedRecords {
   /** Offset behind the last record that was returned or skipped. */
   position: number;
   /** Leader epoch of the last batch, -1 at the start. */
-  leaderEpoch = -1;
+  private leaderEpoch = -1;
   private readonly batches: BatchAt[];
   private readonly aborted: { producerId: number; firstOffset: number }[];
   private readonly abortedProducers = new Set<number>();
@@ -73,6 +74,13 @@ export class FetchedRecords {
 
   get largestBatchBytes(): number {
     return this.batches.reduce((most, { header }) => Math.max(most, header.sizeBytes), 0);
+  }
+
+  addEpochsTo(epochs: ReadEpochs): void {
+    for (const { header } of this.batches) {
+      const { partitionLeaderEpoch: leaderEpoch, baseOffset: firstOffset } = header;
+      epochs.add({ leaderEpoch, firstOffset, endOffset: lastOffset(header) + 1 });
+    }
   }
 
   /** The next record, or undefined at the end; then `position` is `endOffset`. */

@@ -1,9 +1,10 @@
 // Keeps one fetch request open at every leader while there is room for the answers. No fetch sessions (KIP-227): they save request
-// bytes for consumers of thousands of partitions, and this client is meant for few.
+// bytes for consumers of thousands of partitions, and this client is meant for few. Each new leader first confirms that it has the
+// records that were fetched (KIP-320).
 import { KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
 import { CompressionError } from "@moldau/compression";
 import type { FetchResponse, FetchResponsePartitionData } from "@moldau/protocol";
-import type { ConsumerOptions, FetchHooks, IncomingRecord } from "../api";
+import type { ConsumerOptions, FetchHooks, IncomingRecord, LogTruncation } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import { ANSWER_SLACK_MS, type Cluster } from "../cluster";
@@ -11,14 +12,16 @@ import { groupBy } from "../group-by";
 import { LeaderRefresh } from "../leader-refresh";
 import { backoffAfter, retryPauseMs } from "../retry";
 import { partitionName } from "../topic-partition";
-import { type AssignedPartition, dropFetched, UNREAD } from "./assigned-partition";
+import { type AssignedPartition, dropFetched, rewind, UNREAD } from "./assigned-partition";
+import { findEpochEnds, type FoundEpochEnd } from "./epoch-ends";
 import { bytesShare, type Demand, PARTITION_BYTES_MAX, RoundRobin } from "./fair-share";
 import { FetchedRecords } from "./fetched-records";
+import { describeTruncation } from "./truncation";
 
 /** The part of `Cluster` that the fetcher needs. */
 export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "followHint" | "metadata" | "call">;
 
-export interface FetcherOptions extends FetchHooks {
+export interface FetcherOptions extends FetchHooks, Pick<ConsumerOptions, "onTruncated"> {
   maxWaitMs: number;
   /** Limit of one answer, and of all buffered records: above it no more is fetched. */
   fetchBytesMax: number;
@@ -40,6 +43,7 @@ export function fetcherOptionsOf(options: ConsumerOptions): FetcherOptions {
     readCommitted: options.isolation === "read_committed",
     decompressedBytesMax,
     rack,
+    onTruncated: options.onTruncated?.bind(options),
   };
 }
 
@@ -79,6 +83,10 @@ export class Fetcher {
       onOutOfRange(partition: AssignedPartition): void;
       /** The offset belongs to a deleted topic whose name another one has. */
       onOtherTopic(partition: AssignedPartition): void;
+      /** Whether the program expects an error for a position beyond the log's end. */
+      rejectsOutOfRange(): boolean;
+      /** The position has gone back, because the log has lost records that were returned. */
+      onRewound?(partition: AssignedPartition): void;
     },
   ) {
     this.refresh = new LeaderRefresh(cluster, () => this.pump());
@@ -121,14 +129,22 @@ export class Fetcher {
         this.events.onOtherTopic(partition);
         return false;
       }
+      // Only the leader can validate a position.
+      if (this.epochToValidate(partition) !== undefined) partition.nearReplica = -1;
       if (this.sourceOf(partition) >= 0) return true;
       leaderless.add(partition.topic);
       return false;
     });
     for (const [nodeId, list] of groupBy(wanted, (partition) => this.sourceOf(partition))) {
       if (this.busy.has(nodeId)) continue;
+      const doubtful = list.filter((partition) => this.epochToValidate(partition) !== undefined);
+      if (doubtful.length > 0) {
+        void this.occupy(nodeId, doubtful, () => this.validate(nodeId, doubtful));
+        continue;
+      }
       const room = list.filter(({ bufferedBytes }) => bufferedBytes < share);
-      if (room.length > 0) void this.fetch(nodeId, room, { share, some: room.length < list.length });
+      const some = room.length < list.length;
+      if (room.length > 0) void this.occupy(nodeId, room, () => this.fetch(nodeId, room, { share, some }));
     }
     if (leaderless.size > 0) this.refresh.ofLeaderless(leaderless, retryPauseMs(1));
     if (laterMs < Infinity) this.timer = setTimeout(() => this.pump(), timerMs(laterMs - nowMs + 1));
@@ -162,50 +178,16 @@ export class Fetcher {
     return this.cluster.topic(topic)?.partitions[partition]?.leader ?? -1;
   }
 
-  /** Sends one request. Never rejects. */
-  private async fetch(
+  /** Runs the only request to a node. Never rejects. */
+  private async occupy(
     nodeId: number,
     partitions: readonly AssignedPartition[],
-    { share, some }: { share: number; some: boolean },
+    request: () => Promise<void>,
   ): Promise<void> {
-    const { maxWaitMs, fetchBytesMax, readCommitted } = this.options;
-    const { fetchBytesMin = 1, partitionBytesMax = PARTITION_BYTES_MAX } = this.options;
     this.busy.add(nodeId);
     for (const partition of partitions) partition.fetching = true;
-    const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
-    // A broker fills its response in this order, and only the first partition may exceed the limits (KIP-74).
-    const inTurn = partitions.toSorted((a, b) => a.servedAt - b.servedAt);
-    const asked = partitions.map((partition): RequestedPartition => {
-      return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
-    });
     try {
-      const onFetched = this.options.onFetch?.(nodeId);
-      const response = await this.cluster.call(
-        nodeId,
-        calls.fetch,
-        {
-          maxWaitMs: waitMs,
-          minBytes: fetchBytesMin,
-          maxBytes: fetchBytesMax,
-          isolationLevel: readCommitted ? 1 : 0,
-          rackId: this.options.rack,
-          sessionEpoch: NO_SESSION_EPOCH,
-          topics: [...groupBy(inTurn, ({ topic }) => topic)].map(([topic, list]) => ({
-            topic,
-            topicId: this.cluster.topic(topic)?.topicId,
-            partitions: list.map((one) => ({
-              partition: one.partition,
-              fetchOffset: one.fetchOffset,
-              currentLeaderEpoch: this.leaderEpochOf(one),
-              partitionMaxBytes: Math.min(Math.max(share, one.batchBytes), partitionBytesMax, fetchBytesMax),
-            })),
-          })),
-        },
-        { lane: "fetch", timeoutMs: waitMs + 2 * ANSWER_SLACK_MS, asLeader: { partitions, waitMs } },
-      );
-      check(`fetch from node ${nodeId}`, response.errorCode);
-      for (const one of asked) this.settle(one, response);
-      onFetched?.();
+      await request();
     } catch (error) {
       if (!this.cluster.signal.aborted) {
         const failure = error instanceof Error ? error : new Error(String(error));
@@ -222,17 +204,132 @@ export class Fetcher {
     }
   }
 
+  private async fetch(
+    nodeId: number,
+    partitions: readonly AssignedPartition[],
+    { share, some }: { share: number; some: boolean },
+  ): Promise<void> {
+    const { maxWaitMs, fetchBytesMax, readCommitted } = this.options;
+    const { fetchBytesMin = 1, partitionBytesMax = PARTITION_BYTES_MAX } = this.options;
+    const waitMs = some ? Math.min(SHORT_WAIT_MS, maxWaitMs) : maxWaitMs;
+    // A broker fills its response in this order, and only the first partition may exceed the limits (KIP-74).
+    const inTurn = partitions.toSorted((a, b) => a.servedAt - b.servedAt);
+    const asked = partitions.map((partition) => this.requested(partition));
+    const onFetched = this.options.onFetch?.(nodeId);
+    const response = await this.cluster.call(
+      nodeId,
+      calls.fetch,
+      {
+        maxWaitMs: waitMs,
+        minBytes: fetchBytesMin,
+        maxBytes: fetchBytesMax,
+        isolationLevel: readCommitted ? 1 : 0,
+        rackId: this.options.rack,
+        sessionEpoch: NO_SESSION_EPOCH,
+        topics: [...groupBy(inTurn, ({ topic }) => topic)].map(([topic, list]) => ({
+          topic,
+          topicId: this.cluster.topic(topic)?.topicId,
+          partitions: list.map((one) => ({
+            partition: one.partition,
+            fetchOffset: one.fetchOffset,
+            currentLeaderEpoch: this.leaderEpochOf(one),
+            partitionMaxBytes: Math.min(Math.max(share, one.batchBytes), partitionBytesMax, fetchBytesMax),
+          })),
+        })),
+      },
+      { lane: "fetch", timeoutMs: waitMs + 2 * ANSWER_SLACK_MS, asLeader: { partitions, waitMs } },
+    );
+    check(`fetch from node ${nodeId}`, response.errorCode);
+    for (const one of asked) this.settle(one, response);
+    onFetched?.();
+  }
+
   private leaderEpochOf({ topic, partition }: AssignedPartition): number {
     return this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
 
-  private settle(
-    { partition, offset, leaderEpoch }: RequestedPartition,
-    { responses, nodeEndpoints }: FetchResponse,
-  ): void {
-    // The partition was revoked or repositioned since the request was sent: records from elsewhere would hide those in between.
-    if (!this.partitions.includes(partition) || partition.start !== undefined) return;
-    if (partition.fetchOffset !== offset) return;
+  private epochToValidate(partition: AssignedPartition): number | undefined {
+    return partition.epochs.epochToValidate(this.leaderEpochOf(partition));
+  }
+
+  /** Asks the leader whether it has the records that were fetched. */
+  private async validate(nodeId: number, partitions: readonly AssignedPartition[]): Promise<void> {
+    const asked = partitions.map((partition) => this.requested(partition));
+    const wanted = partitions.map((each) => {
+      const { topic, partition } = each;
+      return {
+        topic,
+        partition,
+        currentLeaderEpoch: this.leaderEpochOf(each),
+        leaderEpoch: this.epochToValidate(each)!,
+      };
+    });
+    const ends = await findEpochEnds(this.cluster, nodeId, wanted, "fetch");
+    // The leader's own epoch ends where its log does.
+    const isTruncated = partitions.some(({ epochs }, i) => epochs.divergingOffset(ends[i]!) !== undefined);
+    const latest = wanted.map((each) => ({ ...each, leaderEpoch: each.currentLeaderEpoch }));
+    const logEnds = isTruncated ? await findEpochEnds(this.cluster, nodeId, latest, "fetch") : ends;
+    asked.forEach((one, i) => {
+      const { partition } = one;
+      if (this.isOutdated(one) || this.epochToValidate(partition) !== wanted[i]!.leaderEpoch) return;
+      const errorCode = ends[i]!.errorCode || logEnds[i]!.errorCode;
+      if (errorCode !== 0) this.settleError(partition, errorCode, false);
+      else this.settleEpochEnd(one, ends[i]!, logEnds[i]!.endOffset);
+    });
+  }
+
+  private settleEpochEnd(asked: RequestedPartition, end: FoundEpochEnd, logEndOffset: number): void {
+    const { partition, leaderEpoch } = asked;
+    const { topic, partition: index, position: offset, from, epochs } = partition;
+    const divergingOffset = epochs.divergingOffset(end);
+    if (divergingOffset === undefined || divergingOffset >= offset) {
+      // Records that the program has not seen are replaced without its notice.
+      if (epochs.validate(leaderEpoch, end) !== undefined) dropFetched(partition);
+      return;
+    }
+    dropFetched(partition);
+    if (!this.reportTruncation(partition, { topic, partition: index, offset, divergingOffset })) return;
+    if (this.options.onTruncated === undefined && offset > logEndOffset && this.events.rejectsOutOfRange()) {
+      epochs.startAt(offset, -1);
+      return this.events.onOutOfRange(partition);
+    }
+    epochs.validate(leaderEpoch, end);
+    rewind(partition, divergingOffset);
+    partition.from = Math.min(from, divergingOffset);
+    // The same offset would now be committed with another epoch.
+    if (partition.committed > divergingOffset) partition.committed = -1;
+    this.events.onRewound?.(partition);
+  }
+
+  /** Returns false if the program has rejected the truncation, or has chosen a position itself. */
+  private reportTruncation(partition: AssignedPartition, truncation: LogTruncation): boolean {
+    const { onTruncated } = this.options;
+    const { buffered } = partition;
+    this.cluster.events.emit({ type: "truncated", ...truncation });
+    try {
+      if (onTruncated === undefined) process.emitWarning(describeTruncation(truncation), "MoldauWarning");
+      else onTruncated(truncation);
+    } catch (error) {
+      this.pauseAfter(partition);
+      this.events.onError(error instanceof Error ? error : new Error(String(error)), [partition]);
+      return false;
+    }
+    // A seek replaces the buffer, even if it leaves the position as it is.
+    return partition.buffered === buffered && partition.start === undefined && this.partitions.includes(partition);
+  }
+
+  private requested(partition: AssignedPartition): RequestedPartition {
+    return { partition, offset: partition.fetchOffset, leaderEpoch: this.leaderEpochOf(partition) };
+  }
+
+  /** Whether the partition was revoked or repositioned since the request was sent: records from elsewhere would hide those in between. */
+  private isOutdated({ partition, offset }: RequestedPartition): boolean {
+    return !this.partitions.includes(partition) || partition.start !== undefined || partition.fetchOffset !== offset;
+  }
+
+  private settle(asked: RequestedPartition, { responses, nodeEndpoints }: FetchResponse): void {
+    if (this.isOutdated(asked)) return;
+    const { partition, leaderEpoch } = asked;
     const topicId = this.cluster.topic(partition.topic)?.topicId;
     const topic = responses.find(({ topic: name, topicId: id }) =>
       name === "" ? id === topicId : name === partition.topic,
@@ -283,6 +380,7 @@ export class Fetcher {
     partition.buffered.push(fetched);
     partition.bufferedBytes += fetched.bytes;
     partition.fetchOffset = fetched.endOffset;
+    fetched.addEpochsTo(partition.epochs);
   }
 
   private settleError(partition: AssignedPartition, errorCode: number, hasNewLeader: boolean): void {

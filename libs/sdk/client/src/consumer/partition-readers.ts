@@ -12,7 +12,7 @@ import { KafkaClientError, refused } from "../client-error";
 import { Cluster } from "../cluster";
 import { readOptions } from "../options";
 import { partitionName } from "../topic-partition";
-import { type AssignedPartition, assignedPartition, seek } from "./assigned-partition";
+import { type AssignedPartition, assignedPartition, rewind } from "./assigned-partition";
 import { PARTITION_BYTES_MAX, takeFrom } from "./fair-share";
 import { Fetcher, fetcherOptionsOf, unreadable } from "./fetcher";
 
@@ -39,7 +39,11 @@ export class SharedFetcher implements BatchReaders {
       onNews: () => options.onReadable(),
       onError: (error, partitions) => partitions.forEach((partition) => this.fail(partition, error)),
       onOutOfRange: (partition) => fail(partition, KafkaError.OFFSET_OUT_OF_RANGE),
-      onOtherTopic: (partition) => fail(partition, KafkaError.INCONSISTENT_TOPIC_ID),
+      onOtherTopic: (partition) => {
+        partition.epochs.startAt(partition.position, -1);
+        fail(partition, KafkaError.INCONSISTENT_TOPIC_ID);
+      },
+      rejectsOutOfRange: () => true,
     });
   }
 
@@ -53,6 +57,7 @@ export class SharedFetcher implements BatchReaders {
     if (isOther || !this.isReading(from.topic)) this.cluster.forgetTopic(from.topic);
     const partition = assignedPartition(from.topic, from.partition, from.offset);
     if (from.topicId !== undefined) partition.topicId = from.topicId;
+    partition.epochs.startAt(from.offset, from.leaderEpoch ?? -1);
     this.partitions.set(name, partition);
     this.fetchSoon();
     return new Reader(partition, this);
@@ -127,6 +132,10 @@ class Reader implements BatchReader {
     return this.partition.highWatermark;
   }
 
+  leaderEpochBefore(offset: number): number {
+    return this.partition.epochs.epochBefore(offset);
+  }
+
   get isPaused(): boolean {
     return this.partition.isPaused;
   }
@@ -158,7 +167,7 @@ class Reader implements BatchReader {
 
   seek(offset: number): void {
     this.batchEndOffset = -1;
-    seek(this.partition, offset);
+    rewind(this.partition, offset);
     this.shared.fetchSoon();
   }
 

@@ -74,9 +74,8 @@ async function findCommitted(
       if (partition.from >= 0) seek(partition, partition.from);
       else partition.start = "reset";
     } else {
-      seek(partition, at.offset);
+      seek(partition, at.offset, at.leaderEpoch);
       partition.committed = at.offset;
-      partition.leaderEpoch = at.leaderEpoch;
     }
   }
 }

@@ -126,6 +126,12 @@ export class Delivery {
     this.committed.delete(partitionName(at));
   }
 
+  /** The log has lost its records from this offset on, and the consumer continues there. */
+  truncated(at: HandledOffset): void {
+    this.free(this.work.truncate(at));
+    this.committed.delete(partitionName(at));
+  }
+
   /**
    * Takes no further records, waits for what was begun and what lies before it, and commits. What was not handled is the next that the consumer
    * reads. `isFailed`: something cannot be handled, so nothing more is begun. Rejects with what `poll` rejected with.

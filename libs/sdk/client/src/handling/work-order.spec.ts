@@ -140,3 +140,20 @@ it("a record from before its partition was lost does not count for the partition
   work.done(old);
   expect(work.isBusy(at)).toBe(true);
 });
+
+it("keeps the waiting records below a truncation, and commits none of the lost ones", () => {
+  const at = { topic: "t", partition: 0 };
+  const recordAt = (offset: number, leaderEpoch: number) => {
+    return { ...at, offset, leaderEpoch, timestampMs: 0, key: null, value: null, headers: [] };
+  };
+  const order = new WorkOrder("partition");
+  order.add([0, 1, 2, 3].map((offset) => recordAt(offset, 0)));
+  const first = order.take()!;
+  expect(order.truncate({ ...at, offset: 2, leaderEpoch: 0 }).map(({ offset }) => offset)).toEqual([2, 3]);
+  order.add([recordAt(2, 1)]);
+  order.done(first);
+  for (let work = order.take(); work !== undefined; work = order.take()) order.done(work);
+  expect(order.handled()).toEqual([{ ...at, offset: 3, leaderEpoch: 1 }]);
+  order.truncate({ ...at, offset: 1, leaderEpoch: 0 });
+  expect(order.handled()).toEqual([{ ...at, offset: 1, leaderEpoch: 0 }]);
+});

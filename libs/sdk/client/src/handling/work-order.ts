@@ -134,6 +134,18 @@ export class WorkOrder {
     return dropped;
   }
 
+  /** Other records will take the offsets from `at` on. Drops and returns those that nobody has begun with; the others no longer count. */
+  truncate(at: HandledOffset): IncomingRecord[] {
+    const { offset, leaderEpoch } = at;
+    const name = partitionName(at);
+    const dropped = this.dropIf((record) => record.offset >= offset && partitionName(record) === name);
+    const progress = this.progressOf(at);
+    while ((progress.open.at(-1)?.offset ?? -1) >= offset) progress.open.pop();
+    progress.lastBegun = Math.min(progress.lastBegun, offset - 1);
+    if (progress.next !== undefined && progress.next.offset > offset) progress.next = { offset, leaderEpoch };
+    return dropped;
+  }
+
   /** The first record of each partition that was added and not handled, dropped ones included. */
   unhandled(): OffsetAt[] {
     return [...this.partitions.values()].flatMap(({ topic, partition, open }) => {

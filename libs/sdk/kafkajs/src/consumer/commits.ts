@@ -63,7 +63,7 @@ export class Commits {
     const { session } = this.context;
     const offsets = given ?? this.resolved();
     if (offsets.length > 0) {
-      await this.member.commit(offsets).catch(session.rethrow);
+      await this.member.commit(offsets.map((at) => this.withLeaderEpoch(at))).catch(session.rethrow);
       this.markCommitted(offsets);
       session.events.emit("COMMIT_OFFSETS", {
         ...identityOf(this.member),
@@ -71,6 +71,11 @@ export class Commits {
       });
     }
     this.committedMs = performance.now();
+  }
+
+  /** The epoch lets the next reader of the partition detect a truncated log (KIP-320). */
+  private withLeaderEpoch(at: OffsetToCommit): OffsetToCommit {
+    return { ...at, leaderEpoch: this.partitions.get(nameOf(at))?.reader.leaderEpochBefore(at.offset) ?? -1 };
   }
 
   private resolved(): OffsetToCommit[] {

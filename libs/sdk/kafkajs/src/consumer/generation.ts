@@ -9,6 +9,7 @@ import {
   type IncomingRecord,
   KafkaClientError,
   KafkaError,
+  LogTruncationError,
 } from "@moldau/client";
 import { KafkaJSNonRetriableError, type TopicPartition } from "../api";
 import { EARLIEST } from "../arguments";
@@ -18,7 +19,7 @@ import { Commits, isRebalance } from "./commits";
 import { handleBatch, type HandlerHost, recordsMaxOf } from "./handle-batch";
 import { OwnedPartition } from "./owned-partition";
 import type { Pauses } from "./pauses";
-import { findEnds, findPositions, resetOffsetOf } from "./positions";
+import { findEnds, findPositions, type Position, resetOffsetOf } from "./positions";
 import type { RunContext } from "./run-context";
 
 /** What a generation takes over from its member. */
@@ -98,7 +99,7 @@ export class Generation implements HandlerHost {
   }
 
   private async open(assigned: readonly TopicPartition[]): Promise<void> {
-    let positions: Map<string, number> | undefined;
+    let positions: Map<string, Position> | undefined;
     while (positions === undefined) {
       positions = await findPositions(this.context, this.client.admin, assigned).catch((error: unknown) => {
         // A transaction may stay open for longer than the retries last (KIP-447).
@@ -108,7 +109,7 @@ export class Generation implements HandlerHost {
       if (this.state !== "consuming") return;
     }
     for (const at of assigned) {
-      const reader = this.client.readers.open({ offset: positions.get(nameOf(at))!, ...at });
+      const reader = this.client.readers.open({ ...positions.get(nameOf(at))!, ...at });
       this.partitions.set(nameOf(at), new OwnedPartition(at, reader));
     }
     this.host.wake();
@@ -193,6 +194,15 @@ export class Generation implements HandlerHost {
   }
 
   private async recover(owned: OwnedPartition, error: unknown): Promise<void> {
+    if (error instanceof LogTruncationError) {
+      const { topic, partition, divergingOffset } = error.truncation;
+      const offset = Math.min(divergingOffset, owned.resolved);
+      this.context.session.logger.error(`Continuing at offset ${offset}, because ${error.message}`, {
+        topic,
+        partition,
+      });
+      return this.seek(owned, { offset });
+    }
     const code = error instanceof KafkaClientError ? error.code : undefined;
     const isRecreated = code === KafkaError.INCONSISTENT_TOPIC_ID;
     if (!isRecreated && code !== KafkaError.OFFSET_OUT_OF_RANGE) throw error;

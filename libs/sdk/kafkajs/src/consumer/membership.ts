@@ -1,4 +1,11 @@
-import type { BatchReaders, ClientParts, GroupMember, GroupProtocols, OffsetToCommit } from "@moldau/client";
+import {
+  type BatchReaders,
+  type ClientParts,
+  type GroupMember,
+  type GroupProtocols,
+  type OffsetToCommit,
+  LogTruncationError,
+} from "@moldau/client";
 import { within } from "@moldau/timers";
 import type { TopicPartition } from "../api";
 import { ensure } from "../arguments";
@@ -109,6 +116,9 @@ export class Membership implements GenerationHost {
         maxWaitMs: minBytes > 1 ? maxWaitTimeInMs : Math.min(maxWaitTimeInMs, IDLE_WAIT_MS_MAX),
         fetchBytesMax: config.maxBytes ?? FETCH_BYTES_MAX,
         onReadable: () => this.generation?.schedule(),
+        onTruncated(truncation) {
+          throw new LogTruncationError(truncation);
+        },
       },
       {
         fetchBytesMin: minBytes,

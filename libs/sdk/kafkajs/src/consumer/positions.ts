@@ -21,12 +21,18 @@ export function findEnds(
   });
 }
 
+export interface Position {
+  readonly offset: number;
+  /** Of the record before it, if the offset was committed with one. */
+  readonly leaderEpoch: number | undefined;
+}
+
 /** The offsets at which newly assigned partitions are read, by `nameOf`. */
 export async function findPositions(
   context: RunContext,
   admin: Admin,
   partitions: readonly TopicPartition[],
-): Promise<Map<string, number>> {
+): Promise<Map<string, Position>> {
   if (partitions.length === 0) return new Map();
   const committed = await admin.committedOffsets(context.config.groupId, { partitions, requireStable: true });
   const positions = new Map(committed.map((at) => [nameOf(at), at.offset]));
@@ -42,7 +48,8 @@ export async function findPositions(
       context.starts.set(name, offset);
     }
   }
-  return positions;
+  const epochs = new Map(committed.filter(({ offset }) => offset >= 0).map((at) => [nameOf(at), at.leaderEpoch]));
+  return new Map([...positions].map(([name, offset]) => [name, { offset, leaderEpoch: epochs.get(name) }]));
 }
 
 /**

@@ -18,7 +18,7 @@ export interface StreamsWarning {
   /**
    * - RETRY: a request has failed and is repeated.
    * - ROLLED_BACK: uncommitted work was discarded, and its input is processed again.
-   * - OFFSET_RESET: a committed offset no longer exists, so `offsetReset` applies.
+   * - OFFSET_RESET: a committed offset no longer exists, so `offsetReset` applies, or an input was truncated below it.
    * - STATE_REBUILT: local state was discarded, and is restored from the changelog.
    * - STATE_LOST: a changelog was deleted or truncated, or a store without one is outdated.
    * - TOPICS: a topic has changed, or an internal topic is unused or cannot be purged.

@@ -1,12 +1,20 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
-import { type Admin, type CommittedOffset, KafkaClientError, type TopicPartitionName } from "@moldau/client";
+import {
+  type Admin,
+  type CommittedOffset,
+  KafkaClientError,
+  type LogTruncation,
+  type TopicPartitionName,
+} from "@moldau/client";
 
 export interface LogRange {
   readonly start: number;
   /** The high watermark: records of open transactions are below it. */
   readonly end: number;
 }
+
+type EpochPosition = Parameters<Admin["findTruncations"]>[0][number];
 
 /** Looks up offsets for the tasks of one topology. Tasks that start together share their requests. */
 export class OffsetLookup {
@@ -20,6 +28,7 @@ export class OffsetLookup {
   readonly highWatermark: OffsetLookup["lastStable"];
   /** The first offset with at least this timestamp, or -1. */
   readonly firstSince: (at: TopicPartitionName, timestampMs: number) => Promise<number>;
+  readonly truncation: (position: EpochPosition) => Promise<LogTruncation | undefined>;
 
   constructor(admin: Admin, groupId: string) {
     this.firstSince = async ({ topic, partition }, timestampMs) =>
@@ -30,6 +39,10 @@ export class OffsetLookup {
         const byName = new Map(offsets.filter(({ offset }) => offset >= 0).map((at) => [nameOf(at), at]));
         return (name) => byName.get(name);
       });
+    this.truncation = batched(async (positions: EpochPosition[]) => {
+      const byName = new Map((await admin.findTruncations(positions)).map((at) => [nameOf(at), at]));
+      return (name) => byName.get(name);
+    });
     this.committed = committed(true);
     this.lastCommitted = committed(false);
     this.topicId = batched(async (partitions) => {
@@ -59,21 +72,21 @@ export class OffsetLookup {
 }
 
 /** Each result comes from a request that was sent after the call. */
-function batched<T>(
-  request: (partitions: TopicPartitionName[]) => Promise<(name: string) => T>,
-): (at: TopicPartitionName) => Promise<T> {
-  let open: { partitions: Map<string, TopicPartitionName>; results: Promise<(name: string) => T> } | undefined;
-  return async ({ topic, partition }) => {
+function batched<T, At extends TopicPartitionName = TopicPartitionName>(
+  request: (partitions: At[]) => Promise<(name: string) => T>,
+): (at: At) => Promise<T> {
+  let open: { partitions: Map<string, At>; results: Promise<(name: string) => T> } | undefined;
+  return async (at) => {
     if (open === undefined) {
-      const partitions = new Map<string, TopicPartitionName>();
+      const partitions = new Map<string, At>();
       const results = nextIteration().then(() => {
         open = undefined;
         return request([...partitions.values()]);
       });
       open = { partitions, results };
     }
-    const name = nameOf({ topic, partition });
-    open.partitions.set(name, { topic, partition });
+    const name = nameOf(at);
+    open.partitions.set(name, at);
     return (await open.results)(name);
   };
 }

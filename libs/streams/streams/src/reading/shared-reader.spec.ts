@@ -13,6 +13,7 @@ function sharedLog(end: number): { shared: SharedReader; offsetsRead: () => numb
       endOffset: end,
       isPaused: false,
       seek: (to: number) => void (reader.position = to),
+      leaderEpochBefore: () => -1,
       close: () => undefined,
       read: () => {
         if (reader.position < 0) throw new Error("out of range");

@@ -1,6 +1,12 @@
 // Lets any number of cursors read the same partition. Cursors at the highest position share one fetch. Those that are behind take turns
 // on a second one until they have caught up, so a cursor that is slow, paused or new delays no other.
-import type { IncomingRecord, PartitionReader, PartitionReaders } from "@moldau/client";
+import {
+  type IncomingRecord,
+  LogTruncationError,
+  type PartitionReader,
+  type PartitionReaders,
+  type ReadEpochs,
+} from "@moldau/client";
 import { asError, RestartNeeded } from "../errors";
 
 export interface Cursor {
@@ -10,6 +16,8 @@ export interface Cursor {
   readonly position: number;
   /** The end that the cursor has last received, if it needs no `receive` while neither that nor its position changes. */
   readonly endOffset?: number;
+  /** The leader epochs of what it has received, if it needs them. */
+  readonly epochs?: ReadEpochs;
   /** "more" causes a read. "enough" accepts what is read for other cursors. "none" falls behind instead. */
   demand(): "more" | "enough" | "none";
   /** `records` may be empty; `position` is the offset after them. It must not throw, nor change shared records. */
@@ -108,6 +116,7 @@ export class SharedReader {
       partition: index,
       offset: from,
       topicId: partition.topicId,
+      leaderEpoch: leading.epochs?.epochBefore(from),
     }));
     if (reader.position !== from) reader.seek(from);
     let isWanted = false;
@@ -120,7 +129,8 @@ export class SharedReader {
       records = reader.read(RECORDS_PER_READ);
     } catch (error) {
       closeLane(partition, lane);
-      for (const cursor of [...partition.cursors].filter(({ position }) => position === from)) {
+      const validEnd = error instanceof LogTruncationError ? error.truncation.divergingOffset : Infinity;
+      for (const cursor of [...partition.cursors].filter(({ position }) => position === from || position > validEnd)) {
         this.remove(cursor);
         cursor.fail(asError(error));
       }
@@ -134,6 +144,9 @@ export class SharedReader {
       if (position < from || position > to || (position === to && cursor.endOffset === endOffset)) continue;
       if (cursor.demand() === "none") continue;
       const unread = position === from ? records : records.filter(({ offset }) => offset >= position);
+      // The last epoch stands for the whole read. It ends no sooner than those before it, so it cannot feign a truncation.
+      if (to > position)
+        cursor.epochs?.add({ leaderEpoch: reader.leaderEpochBefore(to), firstOffset: position, endOffset: to });
       cursor.receive(unread, to, endOffset, isShared);
     }
     return to > from;

@@ -9,6 +9,7 @@ import {
   type Admin,
   createAdmin,
   createPartitionReaders,
+  LogTruncationError,
   type GroupMember,
   type PartitionReaders,
 } from "@moldau/client";
@@ -104,7 +105,14 @@ export class Engine {
     const { client, rack, bufferBytesMax: fetchBytesMax } = settings;
     const onReadable = (): void => this.alarm.wake();
     const readerOptions = { ...client, rack, fetchBytesMax, maxWaitMs: FETCH_WAIT_MS, onReadable };
-    const createReaders = () => createPartitionReaders({ ...readerOptions, isolation: "read_committed" });
+    const createReaders = () =>
+      createPartitionReaders({
+        ...readerOptions,
+        isolation: "read_committed",
+        onTruncated(truncation) {
+          throw new LogTruncationError(truncation);
+        },
+      });
     this.admin = admin;
     this.life = new LifeCycle(settings.mode);
     this.createReaders = createReaders;

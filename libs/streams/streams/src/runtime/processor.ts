@@ -3,7 +3,7 @@
 // All tasks share one transaction. If it is lost for any reason, every task that has done work in it starts again from the cluster's
 // committed state. The same steps are correct if the commit has in fact succeeded: the task then restores the tail of its changelog.
 import { assert, hasCode, KafkaError } from "@moldau/base";
-import { type Admin, type GroupMember, KafkaClientError } from "@moldau/client";
+import { type Admin, type GroupMember, KafkaClientError, LogTruncationError } from "@moldau/client";
 import { StateStoreError } from "@moldau/state-store";
 import { SchemaNotLoaded } from "@moldau/topology";
 import { asError, findCause, isTransient, RestartNeeded } from "../errors";
@@ -235,6 +235,8 @@ export class Processor {
     const affected = task.role === "global" ? topology.tasks!.all() : [task];
     if (findCause(error, StateStoreError)?.code === "DAMAGED")
       return this.rollBack(affected, () => task.stores.close());
+    if (error instanceof LogTruncationError)
+      topology.warn("ROLLED_BACK", `Uncommitted work is repeated: ${error.message}`);
     if (
       error instanceof RestartNeeded ||
       hasCode(error, KafkaError.OFFSET_OUT_OF_RANGE, KafkaError.INCONSISTENT_TOPIC_ID)

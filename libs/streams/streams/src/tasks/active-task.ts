@@ -11,7 +11,6 @@ import {
   type SubtopologyPlan,
   type Task,
   type TaskHost,
-  type TaskPosition,
 } from "@moldau/topology";
 import type { TaskStatus } from "../api/status";
 import { asError } from "../errors";
@@ -19,6 +18,7 @@ import { WRITE_SPREAD_MS } from "../time/progress-watch";
 import { isCopied, isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
 import { InputCursor } from "./input-cursor";
+import type { InputPosition } from "./input-starts";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
 import { outlastOutage, type TaskContext } from "./task-context";
 import type { TaskStores } from "./task-stores";
@@ -36,7 +36,7 @@ export class ActiveTask extends LocalTask {
   /** Whether it has processed records for whose commit the records of later tasks may wait. */
   isAwaited = false;
   /** The last committed positions. */
-  committed: readonly TaskPosition[] = [];
+  committed: readonly InputPosition[] = [];
   /** By store, its time at that commit. */
   readonly storeTimes = new Map<string, number>();
   /** Set while the task is running. */
@@ -121,7 +121,7 @@ export class ActiveTask extends LocalTask {
   }
 
   /** The positions of all inputs, including those that have had no records. */
-  positions(): (TaskPosition & OffsetToCommit)[] {
+  positions(): (InputPosition & OffsetToCommit)[] {
     const moved = this.task!.positions();
     assert(this.writer?.isComplete, `task ${this.id} commits before its records are acknowledged`);
     const facts = this.stores.prepareCommit(this.task!.counters.processed > 0);
@@ -130,17 +130,21 @@ export class ActiveTask extends LocalTask {
       const { topic, offset, metadata } = moved.find((at) => at.topic === before.topic) ?? before;
       assert(offset >= before.offset, `the offset of task ${this.id} in ${topic} has moved back`);
       const input = this.context.inputs.history.identityOf(topic);
+      const epochs = this.cursors
+        .filter((cursor) => cursor.topic === topic)
+        .map((cursor) => cursor.epochs.epochBefore(offset));
       return {
         topic,
         partition: this.partition,
         offset,
+        leaderEpoch: Math.max(-1, ...epochs),
         metadata: withFacts({ offset, metadata }, { input, sources, ...facts }),
       };
     });
   }
 
   /** The cluster has committed `positions`. */
-  onCommitted(positions: readonly (TaskPosition & OffsetToCommit)[]): void {
+  onCommitted(positions: readonly (InputPosition & OffsetToCommit)[]): void {
     this.context.inputs.onCommitted(positions);
     this.stores.commit();
     this.backfill ??= this.stores.missingRecords();
@@ -205,7 +209,7 @@ export class ActiveTask extends LocalTask {
   }
 
   /** Stable offsets show that the last owner's commit is decided, so the changelog ends that are looked up next include it. */
-  protected async lookUpInputs(signal: AbortSignal): Promise<TaskPosition[]> {
+  protected async lookUpInputs(signal: AbortSignal): Promise<InputPosition[]> {
     const { inputs, offsets } = this.context;
     await this.context.fencePredecessors();
     const positions = await Promise.all(
@@ -268,10 +272,12 @@ export class ActiveTask extends LocalTask {
       context.keyPlacement.inspect(records);
     };
     const readingsOf = (topic: string) => Array.from({ length: task.readingsOf(topic) }, (_, reading) => reading);
-    this.cursors = this.committed.flatMap(({ topic, offset }) =>
+    this.cursors = this.committed.flatMap(({ topic, offset, leaderEpoch }) =>
       readingsOf(topic).map(
         (reading) =>
-          new InputCursor({ topic, partition, offset, reading }, task, onReceived, (error) => this.fail(error)),
+          new InputCursor({ topic, partition, offset, leaderEpoch, reading }, task, onReceived, (error) =>
+            this.fail(error),
+          ),
       ),
     );
     for (const cursor of this.cursors) context.sources.add(cursor, context.topics.get(cursor.topic)!.topicId);

@@ -1,4 +1,4 @@
-import type { IncomingRecord } from "@moldau/client";
+import { type IncomingRecord, ReadEpochs } from "@moldau/client";
 import type { InputState, Task } from "@moldau/topology";
 import type { Cursor } from "../reading/shared-reader";
 
@@ -7,12 +7,13 @@ export class InputCursor implements Cursor {
   readonly topic: string;
   readonly partition: number;
   endOffset = -1;
+  readonly epochs = new ReadEpochs();
   private readonly reading: number;
   private readonly startOffset: number;
   private readonly input: InputState;
 
   constructor(
-    from: { topic: string; partition: number; offset: number; reading: number },
+    from: { topic: string; partition: number; offset: number; leaderEpoch: number; reading: number },
     private readonly task: Task,
     private readonly onReceived: (records: readonly IncomingRecord[]) => void,
     readonly fail: (error: Error) => void,
@@ -20,6 +21,7 @@ export class InputCursor implements Cursor {
     this.topic = from.topic;
     this.partition = from.partition;
     this.startOffset = from.offset;
+    this.epochs.startAt(from.offset, from.leaderEpoch);
     this.input = task.input(from.topic, from.reading);
     this.reading = from.reading;
   }

@@ -23,6 +23,11 @@ export interface InputServices {
   withRecords(partitions: readonly TopicPartitionName[]): Promise<TopicPartitionName[]>;
 }
 
+export interface InputPosition extends TaskPosition {
+  /** Of the record before `offset`; -1 if it is unknown. */
+  readonly leaderEpoch: number;
+}
+
 export class InputStarts {
   private checking: Promise<void> | undefined;
 
@@ -37,7 +42,7 @@ export class InputStarts {
   }
 
   /** `known` is the last position of a task that restarts. It applies if the offset has been deleted, or was never committed. */
-  async startOf(input: TopicPartitionName, known: TaskPosition | undefined): Promise<TaskPosition> {
+  async startOf(input: TopicPartitionName, known: InputPosition | undefined): Promise<InputPosition> {
     const { offsets, plan, topics, warn } = this.services;
     const { topic, partition } = input;
     const last = (await offsets.committed(input)) ?? known;
@@ -49,7 +54,17 @@ export class InputStarts {
     const isInternal = plan.repartitionTopics.some(({ name }) => name === topic);
     const chosen = this.offsetResetOf(topic);
     const reset = isInternal || (isNew && chosen === "latest") ? "earliest" : chosen;
-    const start = inputStart(isRecreated ? undefined : last?.offset, range, reset);
+    // A commit from outside the group stores no epoch.
+    const leaderEpoch = Math.max(
+      last?.leaderEpoch ?? -1,
+      known !== undefined && known.offset === last?.offset ? known.leaderEpoch : -1,
+    );
+    const committed = isRecreated ? undefined : last?.offset;
+    const truncation =
+      committed === undefined
+        ? undefined
+        : await offsets.truncation({ topic, partition, offset: committed, leaderEpoch });
+    const start = inputStart(committed, range, reset, truncation);
     const problem = isRecreated ? "the topic was recreated" : start.problem;
     const name = `${topic}-${partition}`;
     if (start.at === "none") {
@@ -62,7 +77,7 @@ export class InputStarts {
     const offset = start.at === "latest" ? await offsets.lastStable(input) : start.at;
     if (problem !== undefined)
       warn("OFFSET_RESET", `Reading ${name} continues at offset ${offset}, because ${problem}.`);
-    return { topic, offset, metadata: last?.metadata ?? "" };
+    return { topic, offset, leaderEpoch: offset === committed ? leaderEpoch : -1, metadata: last?.metadata ?? "" };
   }
 
   onCommitted(positions: readonly TopicPartitionName[]): void {

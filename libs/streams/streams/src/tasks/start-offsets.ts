@@ -1,4 +1,5 @@
 // Decides where a task starts to read its changelogs and its inputs.
+import { type LogTruncation, LogTruncationError } from "@moldau/client";
 import type { TopologyOptions } from "../api/options";
 import type { LogRange } from "../reading/offset-lookup";
 
@@ -28,9 +29,13 @@ export function inputStart(
   committed: number | undefined,
   log: LogRange,
   reset: NonNullable<TopologyOptions["offsetReset"]>,
+  truncation?: LogTruncation,
 ): InputStart {
   const at = reset === "earliest" ? log.start : reset;
   if (committed === undefined) return { at };
+  // Under "none", an offset after the end is an error, whatever its cause.
+  if (truncation !== undefined && (reset !== "none" || committed <= log.end))
+    return { at: Math.max(log.start, truncation.divergingOffset), problem: new LogTruncationError(truncation).message };
   if (committed > log.end) return { at, problem: `its committed offset ${committed} is after its end, ${log.end}` };
   if (committed >= log.start) return { at: committed };
   return { at, problem: `its offsets ${committed} to ${log.start - 1} were deleted before they were processed` };
