@@ -9,6 +9,7 @@ import { withInitialTopics } from "./initial-topics/in-server";
 import { bucketCommand } from "./offline/bucket-command";
 import { tolerateClosedOutput } from "./offline/closed-output";
 import { logCommand } from "./offline/log-command";
+import { recoverQuorumCommand } from "./offline/recover-quorum-command";
 import { serverProcesses } from "./server/server-processes";
 import { downCommand } from "./up/background/down-command";
 import { statusCommand } from "./up/background/status-command";
@@ -48,6 +49,8 @@ runMain("moldau", () => {
       return logCommand(args);
     case "bucket":
       return bucketCommand(args);
+    case "recover-quorum":
+      return recoverQuorumCommand(args);
     case "kafka-dump-log":
       return dumpCommand(args, "moldau kafka-dump-log", { out: process.stdout, err: process.stderr, readQuorumFile });
     case "kafka-storage":
@@ -61,7 +64,7 @@ runMain("moldau", () => {
       });
     default:
       throw new UsageError(
-        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, server, cert, import, log, bucket, kafka-dump-log and kafka-storage; see moldau --help`,
+        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, server, cert, import, log, bucket, recover-quorum, kafka-dump-log and kafka-storage; see moldau --help`,
       );
   }
 });

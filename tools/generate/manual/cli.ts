@@ -8,6 +8,7 @@ import { allRoles } from "../../../apps/standalone/src/all-roles";
 import { certCommand } from "../../../apps/standalone/src/cert/cert-command";
 import { bucketCommand } from "../../../apps/standalone/src/offline/bucket-command";
 import { logCommand } from "../../../apps/standalone/src/offline/log-command";
+import { recoverQuorumCommand } from "../../../apps/standalone/src/offline/recover-quorum-command";
 import { downCommand } from "../../../apps/standalone/src/up/background/down-command";
 import { statusCommand } from "../../../apps/standalone/src/up/background/status-command";
 import { parseUpArguments } from "../../../apps/standalone/src/up/up-options";
@@ -29,6 +30,7 @@ const serverPrograms: Readonly<Record<string, ServerProgram>> = {
   import: { run: parseImportArguments },
   log: { run: logCommand, subcommands: ["dump", "export-metadata"] },
   bucket: { run: bucketCommand, subcommands: ["preview", "report"] },
+  "recover-quorum": { run: recoverQuorumCommand },
   "kafka-dump-log": { run: (args) => logCommand(["dump", ...args]) },
   "kafka-storage": {
     run: (args) => storageCommand(args, { out: process.stdout } as unknown as StorageEnvironment),

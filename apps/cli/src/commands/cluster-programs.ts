@@ -80,6 +80,17 @@ export function clusterPrograms(program: Command): void {
     )
     .action(() => rejectLeadingOptions("bucket"));
   program
+    .command("recover-quorum")
+    .description("elect a leader after most controllers have lost their disks: moldau recover-quorum --help")
+    .argument("[options...]")
+    .allowUnknownOption()
+    .helpOption(false)
+    .addHelpText(
+      "after",
+      examples([["moldau recover-quorum --config node.properties --dry-run", "what would be kept"]]),
+    )
+    .action(() => rejectLeadingOptions("recover-quorum"));
+  program
     .command("kafka-dump-log")
     .description("moldau log dump under Kafka's name")
     .argument("[options...]")

@@ -19,6 +19,7 @@ export type {
   VoterEndpoint,
 } from "./messages";
 export type { Progress } from "./leader/progress";
+export { type MajorityPlan, planMajority } from "./lost-majority";
 export { step, type RaftEvent } from "./raft";
 export { configurationOf, createRaft, defaultRaftSettings, snapshotMetadataAt } from "./state";
 export type {

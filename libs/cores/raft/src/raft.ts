@@ -50,7 +50,7 @@ import { forgetSilentObservers, reachedByQuorum, voterProgress } from "./leader/
 import type { AppendAck, Configuration, HeartbeatAck, RaftMessage, SnapshotAck, SnapshotMetadata } from "./messages";
 import { onObserve } from "./leader/observers";
 import { addRead, releaseReads } from "./leader/reads";
-import { inquire, onInquire, onInquireAck, onRecovered } from "./recovery";
+import { inquire, onInquire, onInquireAck, onRecovered, reinstate } from "./recovery";
 import { advanceCommit } from "./leader/replication";
 import { becomeFollower } from "./roles";
 import { onSnapshotAck, onSnapshotChunk, onSnapshotRead, onSnapshotSaved } from "./snapshot";
@@ -82,6 +82,8 @@ export type RaftEvent =
   | { readonly type: "transfer"; readonly to: NodeId }
   /** The process of this leader has probably ended. A false report does no harm. */
   | { readonly type: "leader-lost"; readonly leaderId: NodeId }
+  /** See `lost-majority.ts`. */
+  | { readonly type: "reinstate" }
   /** Answer to a `snapshotReads` effect; `bytes` undefined: that snapshot was deleted. */
   | {
       readonly type: "snapshot-read";
@@ -125,6 +127,8 @@ function dispatch(state: RaftState, event: RaftEvent): void {
       return transferLeadership(state, event.to);
     case "leader-lost":
       return onLeaderLost(state, event.leaderId);
+    case "reinstate":
+      return reinstate(state);
     case "snapshot-read":
       if (role.kind === "leader") onSnapshotRead(state, role, event);
       return;

@@ -9,9 +9,8 @@
  *   voters. When this node has that entry, it has everything that it may have accepted before (`recovered`).
  *
  * So the first start of a cluster with static voters needs all of them once, and a static quorum survives the loss of a disk while a quorum
- * of the others is alive. If the disks of a majority are lost, an operator has to set `"recovering": false` in `quorum-state` of as many
- * empty nodes as a quorum lacks, and not of more: a quorum of empty nodes would elect a leader without the log. A grace period after which
- * the node trusts itself would not be safe.
+ * of the others is alive. If the disks of a majority are lost, an operator has to give up their promises, by reinstating some
+ * of them (`lost-majority.ts`). A grace period after which the node trusts itself would not be safe.
  *
  * One gap remains with five voters: the lost disk may have voted in a term newer than the leader's, for a candidate that is disconnected
  * since. It could vote again in that term. Voters that are known with their disks (KIP-853) have no such gap: without its disk a node is
@@ -59,6 +58,13 @@ export function onInquireAck(state: RaftState, message: InquireAck): void {
   const others = configurationOf(state).voters.filter(({ id }) => id !== state.nodeId);
   if (!others.every(({ id }) => state.freshVoters.has(id))) return;
   // This must be on disk before the node votes in the first term: afterwards no voter answers that it is fresh.
+  state.recovering = false;
+  state.hardStateChanged = true;
+}
+
+/** The operator accepts that this node has lost its promises. */
+export function reinstate(state: RaftState): void {
+  if (!state.recovering) return;
   state.recovering = false;
   state.hardStateChanged = true;
 }

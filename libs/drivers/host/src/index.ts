@@ -4,6 +4,7 @@ export { type AccessParts, configuredAclPolicy, createAccess } from "./access";
 export { auditedNames, type AuditEvent, type AuditLog } from "@moldau/telemetry";
 export { type ConsoleMount, type LoadConsole, mountConsole } from "./console/mount-console";
 export type { ClientFlow, GatheredFacts, GroupFacts, ServiceSighting } from "@moldau/health";
+export { connectAsController } from "./connect-as-controller";
 export { followDynamicConfig } from "./follow-dynamic-config";
 export { type HostOptions, type NodeSpec, type RunningHost, startHost, systemEnvironment } from "./host";
 export { LoopTurn, mapInTurns } from "./loop-turn";

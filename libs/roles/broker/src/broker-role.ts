@@ -30,6 +30,7 @@ import { DirectoryAssignments } from "./directories/directory-assignments";
 import { DirectoryMoves } from "./directories/directory-moves";
 import { StrayLogs } from "./directories/stray-logs";
 import { createEpochEnds } from "./requests/epoch-ends";
+import { HangingTransactions } from "./partitions/hanging-transactions";
 import { Housekeeping } from "./partitions/housekeeping";
 import { forgetIncarnation, recordIncarnation, type SurvivingIncarnations } from "./directories/incarnation-file";
 import { AbsentReplicas } from "./replication/absent-replicas";
@@ -133,6 +134,9 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);
 
+  const hanging = new HangingTransactions(context, core);
+  parts.housekeeping.add(hanging.reviewIntervalMs, () => hanging.review());
+  context.facts?.provide(() => Promise.resolve({ findings: hanging.findings() }));
   const shares = new ShareService(context, core);
   partitions.retentionLimit = (log, offset) => shares.retention.limit(log, offset);
   const subscriptions = new GatewaySubscriptions(core);
@@ -299,7 +303,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
   });
   const repairs = new LogRepairs(context, partitions, registration, base.setAside);
   const checker = new LogChecker(context, store);
-  const strays = new StrayLogs(context, store);
+  const strays = new StrayLogs(context, store, base.applied);
   context.facts?.provide(async () => ({ findings: await strays.findings() }));
   const applier = new MetadataApplier({
     context,

@@ -33,6 +33,7 @@ import { transactionConfigOf } from "./transactions/transaction-config-of";
 import { TransactionCoordinator } from "./transactions/transaction-coordinator";
 import { prepareSuccessors } from "./shards/prepare-successors";
 import { registerTransactionMetrics } from "./transactions/transaction-metrics";
+import { findTransactions } from "./transactions/find-transactions";
 import { verifyTransaction } from "./transactions/verify-transaction";
 import { writeMarkers } from "./transactions/write-markers";
 
@@ -238,6 +239,7 @@ function coordinatorService(
       }
     },
     verifyTransaction: (request, { signal }) => verifyTransaction(request, { ...api, serves: serves() }, signal),
+    findTransactions: (request) => findTransactions(request, api.transactions.shards, () => api.image()),
     writeMarkers: (request, { signal }) => writeMarkers(request, api, signal),
   };
 }

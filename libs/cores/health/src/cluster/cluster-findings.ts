@@ -13,7 +13,7 @@ const FREE_SHARE_MIN = 0.15;
 
 /** What makes the cluster unavailable. */
 export function* outages(facts: HealthFacts, figures: ClusterFigures): Generator<HealthFinding> {
-  const { roles, quorum, offlinePartitions: offline, underMinIsrPartitions: underMinIsr, fullLogDirs } = figures;
+  const { roles, quorum, offlinePartitions: offline, underMinIsrPartitions: underMinIsr } = figures;
   if (roles["broker"] === undefined) yield finding("role-missing", { role: "broker" });
   if (roles["coordinator"] === undefined && facts.nodes.some((node) => node.roles.includes("coordinator")))
     yield finding("no-coordinator", {});
@@ -22,7 +22,24 @@ export function* outages(facts: HealthFacts, figures: ClusterFigures): Generator
   if (offline.length > 0) yield finding("partitions-offline", { names: offline });
   if (facts.pipeline?.hiddenPartitions === "offline") yield finding("hidden-partitions-offline", {});
   if (underMinIsr.length > 0) yield finding("partitions-below-min-isr", { names: underMinIsr });
-  if (fullLogDirs.length > 0) yield finding("disk-full", { dirs: fullLogDirs });
+  const rejecting = figures.fullLogDirs.filter((dir) => rejectsWrites(facts, figures, dir));
+  if (rejecting.length > 0) yield finding("disk-full", { dirs: rejecting });
+}
+
+/** Whether a full directory has a leader, or the cluster has no other place for a new one. */
+function rejectsWrites(
+  { logDirs = [], topics }: HealthFacts,
+  { fullLogDirs }: ClusterFigures,
+  { brokerId, path }: ClusterFigures["fullLogDirs"][number],
+): boolean {
+  if (fullLogDirs.length === logDirs.flatMap(({ dirs }) => dirs).length) return true;
+  const dir = logDirs.find((each) => each.brokerId === brokerId)?.dirs.find((each) => each.path === path);
+  const stored = new Set(
+    dir?.replicas.flatMap(({ topic, partition, isFuture }) => (isFuture ? [] : `${topic}-${partition}`)),
+  );
+  return topics.some(({ name, partitions }) =>
+    partitions.some(({ partition, leader }) => leader === brokerId && stored.has(`${name}-${partition}`)),
+  );
 }
 
 /** What leaves the cluster available, but with less redundancy or with unfinished work. */
@@ -33,6 +50,8 @@ export function* weaknesses(facts: HealthFacts, figures: ClusterFigures): Genera
   if (missing.length > 0) yield finding("brokers-down", { ids: missing });
   if (lacking.length > 0) yield finding("partitions-under-replicated", { names: lacking });
   if (facts.pipeline?.hiddenPartitions === "under-replicated") yield finding("hidden-partitions-under-replicated", {});
+  const relieved = figures.fullLogDirs.filter((dir) => !rejectsWrites(facts, figures, dir));
+  if (relieved.length > 0) yield finding("disk-full-without-leaders", { dirs: relieved });
   yield* storageFindings(facts.logDirs ?? []);
   const silent =
     quorum?.voters.filter(({ behind, silentMs }) => behind < 0 || silentMs > SILENT_MS).map(({ id }) => id) ?? [];

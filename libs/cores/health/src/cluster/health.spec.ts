@@ -52,6 +52,19 @@ it("reports a full disk as unhealthy", () => {
   });
 });
 
+it.each([
+  [1, "unhealthy", "writes are rejected"],
+  [2, "degraded", "other replicas lead"],
+])("judges the full disk of broker %i by whether it has a leader", (fullId, status, effect) => {
+  const replicas = [{ topic: "a", partition: 0, sizeBytes: 1, offsetLag: 0, isFuture: false }];
+  const logDirs = [1, 2].map((brokerId) => ({
+    brokerId,
+    dirs: [{ path: "/data", error: null, totalBytes: 9, usableBytes: brokerId === fullId ? 0 : 9, replicas }],
+  }));
+  const problems = [`1 disk full, so ${effect} until space is freed: /data of broker ${fullId}`];
+  expect(after({ logDirs })).toEqual({ status, problems });
+});
+
 it("reports degraded while all partitions can still be written", () => {
   expect(after({ topics: [topic("a", { leader: 1, replicas: [1, 2], isr: [1] })] })).toEqual({
     status: "degraded",

@@ -6,6 +6,13 @@ import { listed } from "../problem";
 type Names = { names: readonly string[] };
 type Directory = { path: string; brokerId: number };
 type Damage = { topic: string; partition: number; brokerId: number; from: number; to: number };
+type HangingTransaction = {
+  topic: string;
+  partition: number;
+  producerId: number;
+  firstOffset: number;
+  abortedAfterMs: number | undefined;
+};
 type Uploads = { brokerId: number; roomMs: number };
 
 const YEAR_MS = 365 * 86_400_000;
@@ -216,6 +223,16 @@ export const STORAGE_PROBLEMS = {
     alerts: ["MoldauDiskFull"],
     page: "operations/operating.md#when-a-disk-is-full",
   },
+  "disk-full-without-leaders": {
+    checks: ["disks"],
+    level: "degraded",
+    text: ({ dirs }: { dirs: readonly Directory[] }) =>
+      `${countText(dirs.length, "disk")} full, so other replicas lead until space is freed: ${listed(dirs.map(directory))}`,
+    cause: "Only the reserve of a disk is left. Replicas on other disks have taken over its partitions.",
+    remedy: "Free space, or enlarge the disk. Its replicas then catch up automatically.",
+    alerts: ["MoldauDiskFull"],
+    page: "operations/operating.md#when-a-disk-is-full",
+  },
   "disk-almost-full": {
     checks: ["disks"],
     level: "warning",
@@ -253,6 +270,29 @@ export const STORAGE_PROBLEMS = {
     cause: "A broker keeps logs that the metadata does not assign to it, and whose records may exist nowhere else.",
     remedy: "Delete the directories that end in `-stray` if you do not need them.",
     page: "how-to/replace-a-disk.md#stray-logs",
+  },
+  "transaction-hanging": {
+    checks: ["replication"],
+    level: "degraded",
+    isSelfContained: true,
+    text: ({ topic, partition, producerId, firstOffset, abortedAfterMs }: HangingTransaction) =>
+      `a transaction that no coordinator knows blocks ${topic}-${partition} at offset ${firstOffset}; ` +
+      (abortedAfterMs === undefined ? "" : `the broker aborts it after ${durationText(abortedAfterMs)}; `) +
+      `to abort it now, run moldau txn abort --topic ${topic} -p ${partition} --producer-id ${producerId}`,
+    cause:
+      "A partition has an open transaction that no coordinator will end, as after a power failure. It blocks `read_committed` consumers, compaction and uploads.",
+    remedy:
+      "Run the command in the message, or wait for `transaction.max.timeout.ms`. Only the command ends one in `__consumer_offsets`.",
+    page: "concepts/durability.md#hanging-transactions",
+  },
+  "hidden-transaction-hanging": {
+    checks: ["replication"],
+    level: "degraded",
+    isSelfContained: true,
+    text: () => "a transaction that no coordinator knows blocks a topic that you may not describe",
+    cause: "A transaction is hanging in a topic for which you lack the Describe permission.",
+    remedy: "Run `moldau cluster health` as a user who may describe all topics.",
+    page: "concepts/durability.md#hanging-transactions",
   },
   "bucket-failing": {
     checks: ["bucket"],

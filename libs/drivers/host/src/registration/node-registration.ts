@@ -36,7 +36,11 @@ export interface NodeRegistrationOptions {
   /** The logs that have lost records nevertheless. */
   lostLogs?: { shortened: string[]; emptied: string[] } | undefined;
   /** What the controller compares with its metadata log. `onRollback` is called if the log lacks it. */
-  appliedMetadata?: { describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs">; onRollback(): void };
+  appliedMetadata?: {
+    describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs">;
+    onAccepted(position: RegisterNodeRequest["appliedMetadata"], isProven: boolean): void;
+    onRollback(): void;
+  };
   /** Called after each registration, also repeated ones. */
   onRegistered?(nodeEpoch: number): void;
   /** Log directories that have failed since the start. */
@@ -262,6 +266,7 @@ class Registration implements NodeRegistration {
     const { nodeId, config, peers, telemetry, observer } = this.#context;
     const rack = config.string("broker.rack");
     const endpoints = this.#endpoints;
+    const applied = this.#options.appliedMetadata?.describe();
     const reply = await peers.controller().registerNode(
       {
         nodeId,
@@ -280,11 +285,13 @@ class Registration implements NodeRegistration {
         lostLogs: this.#options.lostLogs,
         shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
         mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
-        ...this.#options.appliedMetadata?.describe(),
+        ...applied,
       },
       this.#call(),
     );
-    if (reply.errorCode !== KafkaError.NONE) {
+    if (reply.errorCode === KafkaError.NONE)
+      this.#options.appliedMetadata?.onAccepted(applied?.appliedMetadata, reply.hasAppliedMetadata === true);
+    else {
       this.#trouble = `registration rejected: ${kafkaErrorName(reply.errorCode)} ${reply.errorMessage}`.trim();
       if (reply.errorCode === KafkaError.INCONSISTENT_CLUSTER_ID) {
         this.stop();

@@ -63,11 +63,14 @@ it("shows who may call what", () => {
     "Coordinator.writeMarkers: coordinator gateway",
     "Coordinator.prepareShards: coordinator",
     "Coordinator.findGroups: gateway",
+    "Coordinator.findTransactions: broker",
     "Node.describe: controller gateway",
     "Node.alterLoggers: gateway",
     "Node.traces: controller broker coordinator gateway",
     "Node.report: controller broker coordinator gateway",
     "Quorum.step: controller",
+    "Quorum.inspectVoter: controller",
+    "Quorum.reinstateVoter: controller",
   ]);
 });
 

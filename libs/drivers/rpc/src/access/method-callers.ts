@@ -56,6 +56,8 @@ const controller: Rules<typeof ControllerDefinition> = {
 
 const quorum: Rules<typeof QuorumDefinition> = {
   step: { callers: ["controller"], claims: ({ from }) => ({ nodeId: from }) },
+  inspectVoter: { callers: ["controller"] },
+  reinstateVoter: { callers: ["controller"] },
 };
 
 /** `ReadRequest.replicaId` of those who are no follower. */
@@ -111,6 +113,7 @@ const coordinator: Rules<typeof CoordinatorDefinition> = {
   writeMarkers: { callers: ["coordinator", "gateway"] },
   prepareShards: { callers: ["coordinator"], claims: ({ leavingNodeId }) => ({ nodeId: leavingNodeId }) },
   findGroups: { callers: ["gateway"] },
+  findTransactions: { callers: ["broker"] },
 };
 
 const node: Rules<typeof NodeDefinition> = {

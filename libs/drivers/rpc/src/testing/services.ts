@@ -60,6 +60,7 @@ export function coordinator(
     writeMarkers: unused,
     prepareShards: unused,
     findGroups: unused,
+    findTransactions: unused,
     ...methods,
   };
 }

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { Uuid } from "@moldau/base";
 import type { MetadataPosition, RegisterNodeRequest } from "@moldau/contracts";
 import { readText, replaceFile } from "@moldau/disk";
 import { RegistrationRefused, type RoleContext, seesOwnRegistration } from "@moldau/host";
@@ -10,14 +11,26 @@ const ACCEPT_KEY = "moldau.broker.accept.older.metadata";
 /** A burst of metadata changes shares one write. */
 const WRITE_DELAY_MS = 200;
 
+/** The content of the file. Release 0.5 writes no `topicIds`. */
+interface StoredPosition extends MetadataPosition {
+  /** The topics that existed at that position. */
+  topicIds?: Uuid[] | undefined;
+}
+
 /**
  * Keeps the position of the newest applied metadata in each log directory, and stops the broker if the controllers lose that
  * entry. With older metadata, it would delete the logs of newer topics, apply an older retention, and follow outdated leaders.
+ *
+ * The file also lists the topics of that position. If the metadata log continues from there and one of them is gone, it was deleted.
  */
 export class AppliedMetadata {
   /** The operator has allowed older metadata, so neither its ISRs nor its deletions can be trusted at this start. */
   readonly acceptsOlder: boolean;
   #position: MetadataPosition | undefined;
+  /** What the last incarnation has stored, until the first registration. */
+  #former: StoredPosition | undefined;
+  /** The topics of a position that the controller has proven to be in its log. */
+  #formerTopicIds: ReadonlySet<Uuid> = new Set();
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<unknown> = Promise.resolve();
   #unsubscribe: (() => void) | undefined;
@@ -39,7 +52,11 @@ export class AppliedMetadata {
     }
     for (const path of applied.#paths()) {
       const found = parse(await readText(disk, path).catch(() => ""));
-      if (found && found.offset > (applied.#position?.offset ?? -1)) applied.#position = found;
+      if (found && found.offset > (applied.#former?.offset ?? -1)) applied.#former = found;
+    }
+    if (applied.#former !== undefined) {
+      const { topicIds: _, ...position } = applied.#former;
+      applied.#position = position;
     }
     return applied;
   }
@@ -65,6 +82,20 @@ export class AppliedMetadata {
     return { logEpochs: { logs } };
   }
 
+  /** The controller has accepted a registration that named `position`. */
+  onAccepted(position: MetadataPosition | undefined, isProven: boolean): void {
+    const former = this.#former;
+    this.#former = undefined;
+    if (isProven && position?.offset === former?.offset && Array.isArray(former?.topicIds))
+      this.#formerTopicIds = new Set(former.topicIds);
+  }
+
+  /** Call this only when the metadata include this incarnation's registration, and so are newer than the stored position. */
+  provesDeletionOf(topicId: Uuid): boolean {
+    const { image, isRolledBack } = this.context.observer;
+    return this.#formerTopicIds.has(topicId) && !isRolledBack && !image.topicsById.has(topicId);
+  }
+
   onRollback(): void {
     this.#unsubscribe?.();
     this.#halt?.();
@@ -86,7 +117,10 @@ export class AppliedMetadata {
   #write(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const write = (path: string) => replaceFile(this.context.disk, path, JSON.stringify(this.#position));
+    const { image, isRolledBack } = this.context.observer;
+    const isCurrent = !isRolledBack && image.offset === this.#position?.offset;
+    const text = JSON.stringify({ ...this.#position, topicIds: isCurrent ? [...image.topicsById.keys()] : undefined });
+    const write = (path: string) => replaceFile(this.context.disk, path, text);
     this.#writing = this.#writing.then(() => Promise.allSettled(this.#paths().map(write)));
   }
 
@@ -95,9 +129,9 @@ export class AppliedMetadata {
   }
 }
 
-function parse(text: string): MetadataPosition | undefined {
+function parse(text: string): StoredPosition | undefined {
   try {
-    const position = JSON.parse(text) as MetadataPosition;
+    const position = JSON.parse(text) as StoredPosition;
     return Number.isSafeInteger(position.offset) ? position : undefined;
   } catch {
     return undefined;

@@ -4,9 +4,15 @@ import { record } from "@moldau/metadata";
 import { TestCluster } from "../testing/test-cluster";
 import { batch, requestsTo } from "../testing/text-records";
 
-const cluster = new TestCluster();
+let cluster: TestCluster;
+beforeEach(() => void (cluster = new TestCluster()));
 afterEach(() => cluster.stop());
 const { append } = requestsTo(() => cluster);
+const logsOfBroker1 = () =>
+  readdirSync(cluster.directory("1"))
+    .filter((name) => name.startsWith("t-"))
+    .map((name) => name.replace(/\.\w{32}/, ""))
+    .sort();
 
 it("a returning broker deletes only the logs whose records are safely elsewhere", async () => {
   for (const id of [1, 2]) await cluster.startBroker(id);
@@ -23,12 +29,21 @@ it("a returning broker deletes only the logs whose records are safely elsewhere"
   await eventually(async () => expect(await append(2, lost, batch(["other", "records"]))).toBe(0));
 
   await cluster.startBroker(1);
-  const kept = () =>
-    readdirSync(cluster.directory("1"))
-      .filter((name) => name.startsWith("t-"))
-      .map((name) => name.replace(/\.\w{32}/, ""))
-      .sort();
-  await eventually(() => expect(kept()).toEqual(["t-lost-0-stray", "t-weak-0-stray"]));
+  await eventually(() => expect(logsOfBroker1()).toEqual(["t-lost-0-stray", "t-weak-0-stray"]));
   place(weak, [2]);
-  await eventually(() => expect(kept()).toEqual(["t-lost-0-stray"]));
+  await eventually(() => expect(logsOfBroker1()).toEqual(["t-lost-0-stray"]));
+});
+
+it.each([
+  [true, []],
+  [false, ["t-gone-0-stray"]],
+])("a topic that is gone after a restart is freed only with the controller's proof (%s)", async (isProven, kept) => {
+  cluster.hasAppliedMetadata = isProven;
+  await cluster.startBroker(1);
+  const topicId = cluster.createTopic("t-gone", 1, [1]);
+  expect(await append(1, topicId, batch(["a"]))).toBe(0);
+  await cluster.stopBroker(1);
+  cluster.apply([record("RemoveTopicRecord", { topicId })]);
+  await cluster.startBroker(1);
+  await eventually(() => expect(logsOfBroker1()).toEqual(kept));
 });

@@ -5,6 +5,7 @@ import type { RoleContext } from "@moldau/host";
 import { isDemoted, type MetadataImage } from "@moldau/metadata";
 import { type LogStore, parsePartitionDirectory } from "@moldau/segment-store";
 import { finding } from "@moldau/problems";
+import type { AppliedMetadata } from "./applied-metadata";
 
 const CALL_TIMEOUT_MS = 2_000;
 
@@ -20,16 +21,19 @@ interface Stray {
 /**
  * The logs that a returning broker finds, but is no longer assigned. Each is renamed to `-stray` (KIP-858), and deleted once its
  * committed records are safely elsewhere: all replicas of the partition are in sync, and the leader's log includes those records.
- * An operator decides about the others. A topic that the metadata lack may have been deleted, but the metadata may also be outdated.
+ * An operator decides about the others. The metadata may lack a topic because they are outdated, so its logs are deleted at once only if
+ * its deletion is proven.
  */
 export class StrayLogs {
   readonly #context: RoleContext;
   readonly #store: LogStore;
+  readonly #applied: AppliedMetadata;
   readonly #waiting = new Set<Stray>();
   /** Saves the listing of large directories. */
   #mayExist = true;
 
-  constructor(context: RoleContext, store: LogStore) {
+  constructor(context: RoleContext, store: LogStore, applied: AppliedMetadata) {
+    this.#applied = applied;
     this.#context = context;
     this.#store = store;
   }
@@ -38,14 +42,17 @@ export class StrayLogs {
     const { observer, telemetry } = this.#context;
     const log = this.#store.log(topicId, partition);
     if (log === undefined) return;
-    if (log.logEndOffset === 0) return this.#store.deleteLog(topicId, partition);
+    if (log.logEndOffset === 0)
+      return this.#store.deleteLog(topicId, partition);
     const { highWatermark } = log;
     const leaderEpoch = log.epochForOffset(highWatermark - 1);
     const isKnown = observer.image.partition(topicId, partition) !== undefined;
     const path = await this.#store.setAside(topicId, partition);
     if (path === undefined) return;
     this.#mayExist = true;
-    if (isKnown) this.#waiting.add({ path, topicId, partition, highWatermark, leaderEpoch });
+    const stray = { path, topicId, partition, highWatermark, leaderEpoch };
+    if (isKnown) this.#waiting.add(stray);
+    else if (this.#applied.provesDeletionOf(topicId)) this.#delete(stray);
     else telemetry.log.warn({ path }, "the cluster does not know this log's topic; delete it if it is not needed");
   }
 

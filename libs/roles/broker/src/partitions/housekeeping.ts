@@ -78,6 +78,10 @@ export class Housekeeping {
     ];
   }
 
+  add(everyMs: number, run: Chore["run"]): void {
+    this.#chores.push({ everyMs: () => everyMs, lastMs: this.#context.clock.monotonicMs(), run });
+  }
+
   start(): void {
     this.#timer = setInterval(() => this.#tick(), TICK_MS);
     this.#timer.unref();

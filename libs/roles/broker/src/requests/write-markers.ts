@@ -41,6 +41,17 @@ export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequ
   };
 }
 
+/** Like one partition of a request, but the marker is appended before this returns, so no batch can come between a decision and it. */
+export async function writeMarker(
+  core: BrokerCore,
+  asked: TopicPartitionRef,
+  marker: TransactionMarker,
+  timeoutMs: number,
+): Promise<PartitionResult> {
+  const template = templateOf(marker, core.clock.nowMs());
+  return writeOne(core, { at: 0, asked, marker, template }, core.clock.monotonicMs() + timeoutMs);
+}
+
 /** One marker for one partition. `at`: the marker's index in the request. */
 interface MarkerWrite {
   readonly at: number;

@@ -75,7 +75,9 @@ export class TestCluster {
   /** ISR changes are answered only while this is true. */
   acceptsIsrChanges = true;
   /** Coordinators that a test provides, by node. */
-  readonly coordinators = new Map<NodeId, Pick<Service<typeof CoordinatorDefinition>, "verifyTransaction">>();
+  readonly coordinators = new Map<NodeId, Partial<Service<typeof CoordinatorDefinition>>>();
+  /** Whether the controller proves that its log has the metadata that a registering broker has applied. */
+  hasAppliedMetadata = false;
   /** If true, an error that ends a broker is stored in `fatal` instead of failing the test. */
   expectsFatal = false;
   fatal: Error | undefined;
@@ -333,7 +335,14 @@ export class TestCluster {
           logDirs: request.logDirs,
         }),
       ]);
-      return { errorCode: 0, errorMessage: "", nodeEpoch: this.image.offset, leaderId: 100, clusterId: CLUSTER_ID };
+      return {
+        errorCode: 0,
+        errorMessage: "",
+        nodeEpoch: this.image.offset,
+        leaderId: 100,
+        clusterId: CLUSTER_ID,
+        hasAppliedMetadata: this.hasAppliedMetadata,
+      };
     },
     heartbeat: async (request) => {
       const node = this.image.brokers.get(request.nodeId);
@@ -405,7 +414,15 @@ export class TestCluster {
       const coordinator = this.coordinators.get(nodeId);
       if (!coordinator) throw new PeerUnavailable(`coordinator ${nodeId} is not there`, false);
       const others = () => Promise.reject(new Error("not in this test"));
-      return { handle: others, writeMarkers: others, prepareShards: others, findGroups: others, ...coordinator };
+      return {
+        handle: others,
+        verifyTransaction: others,
+        writeMarkers: others,
+        prepareShards: others,
+        findGroups: others,
+        findTransactions: others,
+        ...coordinator,
+      };
     },
     quorum: () => {
       throw new Error("not in this test");

@@ -76,9 +76,14 @@ export class MetadataLog {
   }
 
   /** Whether this controller has applied that entry. One that is no longer in memory is assumed to be the same. */
-  includes({ offset, checksum }: MetadataPosition): boolean {
+  includes(position: MetadataPosition): boolean {
+    const { offset, checksum } = position;
     if (offset > this.image.offset) return false;
-    if (offset <= this.tailStart || checksum === undefined) return true;
+    return offset <= this.tailStart || checksum === undefined || this.provablyIncludes(position);
+  }
+
+  /** Whether that entry is in memory, and has the same checksum. */
+  provablyIncludes({ offset, checksum }: MetadataPosition): boolean {
     const entry = this.next(offset - 1);
     return entry?.offset === offset && entryChecksum(entry) === checksum;
   }

@@ -133,6 +133,7 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
             nodeEpoch,
             leaderId: quorum.leaderId,
             clusterId: metadata.image.clusterId,
+            hasAppliedMetadata: request.appliedMetadata && metadata.provablyIncludes(request.appliedMetadata),
           };
         },
         () => notRegistered(KafkaError.NOT_CONTROLLER),

@@ -13,7 +13,7 @@ import {
   type Uuid,
   ZERO_UUID,
 } from "@moldau/base";
-import type { RaftAck, RaftEnvelope } from "@moldau/contracts";
+import type { RaftAck, RaftEnvelope, VoterStatus } from "@moldau/contracts";
 import {
   configurationOf,
   decodeRaftMessage,
@@ -331,6 +331,25 @@ export class QuorumMember implements Quorum {
 
   describe(): QuorumDescription {
     return describeQuorum(this.#state, this.#contacts, this.#options.clock.nowMs());
+  }
+
+  status(): VoterStatus {
+    const { nodeId, directoryId, leaderId, recovering: isRecovering, log } = this.#state;
+    const isDynamic = this.describe().kraftVersion === 1;
+    return { nodeId, directoryId, leaderId, isRecovering, lastIndex: log.lastIndex, lastTerm: log.lastTerm, isDynamic };
+  }
+
+  /** See `lost-majority.ts` in `libs/cores/raft`. */
+  async reinstate(directoryId: Uuid): Promise<VoterStatus> {
+    if (this.#phase === "running" && directoryId === this.directoryId && this.#state.recovering) {
+      this.#options.log.warn(
+        {},
+        "this controller votes again at an operator's request, although it has lost its metadata log",
+      );
+      this.#run({ type: "reinstate" });
+      await this.#writer.idle();
+    }
+    return this.status();
   }
 
   async resign(): Promise<void> {

@@ -82,7 +82,8 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
   if (opened.hardState.recovering) {
     options.log.warn(
       { directory: join(options.dir, METADATA_LOG_DIRECTORY) },
-      "this controller's metadata log is empty: it votes as soon as all other voters confirm that the cluster is new, or a leader has sent it the log",
+      "this controller's metadata log is empty: it votes as soon as all other voters confirm that the cluster is new, or a leader has sent it the log. " +
+        "If most controllers have lost their disks, run moldau recover-quorum",
     );
   }
   if (opened.tornBytes > 0) {
@@ -120,6 +121,10 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
     fatal: options.fatal,
     tickMs: options.tickMs ?? 50,
   });
-  options.services.offer(QuorumDefinition, { step: async (envelope) => member.receive(envelope) });
+  options.services.offer(QuorumDefinition, {
+    step: async (envelope) => member.receive(envelope),
+    inspectVoter: async () => member.status(),
+    reinstateVoter: ({ directoryId }) => member.reinstate(directoryId),
+  });
   return member;
 }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@moldau/e2e-support";
 import { NotLeaderError, SupersededError } from "./quorum";
+import { inspectQuorum, reinstateVoter } from "./recover-majority";
 import { bytes, FakeCluster, text, type FakeNode } from "./testing/fake-cluster";
 
 let directory: string;
@@ -165,4 +166,24 @@ it("drops messages that are damaged or from another cluster", async () => {
   ]);
   await commit("still here");
   expect(leader.quorum.epoch).toBe(epoch);
+});
+
+it("recovers from two lost disks with the remaining log", async () => {
+  await commit("kept");
+  await until("the entry", () => texts(cluster.nodes.get(3)!).includes("kept"));
+  await cluster.stopAll();
+  for (const id of [1, 2]) await rm(join(directory, String(id)), { recursive: true, maxRetries: 5 });
+  await Promise.all([1, 2, 3].map((id) => cluster.start(id)));
+  const recovery = { peers: cluster.peersOf(3), callerNodeId: 3, voterIds: [1, 2, 3] };
+  const { plan, statuses } = await inspectQuorum(recovery, []);
+  expect(plan).toMatchObject({ kind: "reinstate", nodeIds: [1], source: { nodeId: 3 } });
+  const voter = statuses.find(({ nodeId }) => nodeId === 1)!;
+  expect(await reinstateVoter(recovery, { ...voter, directoryId: "another" })).toBe(false);
+  expect(await reinstateVoter(recovery, voter)).toBe(true);
+  await commit("new");
+  for (const node of cluster.nodes.values())
+    await until("both entries", () => ["kept", "new"].every((each) => texts(node).includes(each)));
+  await until("the end of all recoveries", async () =>
+    (await inspectQuorum(recovery, [])).statuses.every(({ isRecovering }) => !isRecovering),
+  );
 });

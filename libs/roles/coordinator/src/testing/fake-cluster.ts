@@ -172,7 +172,14 @@ export class FakeCluster {
         const prepareShards: CoordinatorService["prepareShards"] = (request, call) =>
           started?.prepareShards(request, call) ?? unused();
         const handle: CoordinatorService["handle"] = (request, call) => started?.handle(request, call) ?? unused();
-        return { handle, writeMarkers: unused, verifyTransaction, prepareShards, findGroups: unused };
+        return {
+          handle,
+          writeMarkers: unused,
+          verifyTransaction,
+          prepareShards,
+          findGroups: unused,
+          findTransactions: unused,
+        };
       },
       controller: () => {
         throw new Error("not part of this test");

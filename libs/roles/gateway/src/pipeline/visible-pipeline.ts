@@ -19,11 +19,12 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
   const permissions = new Permissions(caller);
   const { describesCluster } = permissions;
   const findings = describesCluster
-    ? pipeline.findings.map((each) =>
-        each.check === "restore" && !permissions.describesTopic(each.subject)
-          ? finding("restore-unfinished", {})
-          : each,
-      )
+    ? pipeline.findings.map((each) => {
+        if (each.check === "restore" && !permissions.describesTopic(each.subject))
+          return finding("restore-unfinished", {});
+        const isHidden = each.id === "transaction-hanging" && !permissions.describesTopic(each.subject);
+        return isHidden ? finding("hidden-transaction-hanging", {}) : each;
+      })
     : findingsFor(HEALTH_CHECKS, "check-denied", {});
   const stages: PipelineStage[] = [];
   for (const stage of pipeline.stages) {

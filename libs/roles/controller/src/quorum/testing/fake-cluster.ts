@@ -116,16 +116,23 @@ export class FakeCluster {
   }
 
   #stub(from: NodeId, to: NodeId): QuorumService {
-    return {
-      step: async (request, call) => {
-        await new Promise((resolve) => setImmediate(resolve));
-        const target = this.#services.get(to);
-        if (target === undefined || this.#cut.has(to) || this.#cut.has(from)) {
-          throw new PeerUnavailable(`${to} cannot be reached from ${from}`, false);
-        }
-        return target.step(request, call);
-      },
+    const reach = async (): Promise<QuorumService> => {
+      await new Promise((resolve) => setImmediate(resolve));
+      const target = this.#services.get(to);
+      if (target === undefined || this.#cut.has(to) || this.#cut.has(from)) {
+        throw new PeerUnavailable(`${to} cannot be reached from ${from}`, false);
+      }
+      return target;
     };
+    return {
+      step: async (request, call) => (await reach()).step(request, call),
+      inspectVoter: async (request, call) => (await reach()).inspectVoter(request, call),
+      reinstateVoter: async (request, call) => (await reach()).reinstateVoter(request, call),
+    };
+  }
+
+  peersOf(from: NodeId): QuorumPeers {
+    return { quorum: (to) => this.#stub(from, to) };
   }
 
   /** Delivers an envelope to a node without any checks. */

@@ -91,6 +91,8 @@ export interface RegisterNodeReply {
   /** The active controller; -1 if unknown. */
   leaderId: number;
   clusterId: string;
+  /** The metadata log has the entry `applied_metadata` with the same checksum. An entry that is too old is accepted without that proof. */
+  hasAppliedMetadata?: boolean | undefined;
 }
 
 export interface NodeHeartbeatRequest {
@@ -841,7 +843,7 @@ export const LostLogs: MessageFns<LostLogs> = {
 };
 
 function createBaseRegisterNodeReply(): RegisterNodeReply {
-  return { errorCode: 0, errorMessage: "", nodeEpoch: 0, leaderId: 0, clusterId: "" };
+  return { errorCode: 0, errorMessage: "", nodeEpoch: 0, leaderId: 0, clusterId: "", hasAppliedMetadata: undefined };
 }
 
 export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
@@ -860,6 +862,9 @@ export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
     }
     if (message.clusterId !== "") {
       writer.uint32(42).string(message.clusterId);
+    }
+    if (message.hasAppliedMetadata !== undefined) {
+      writer.uint32(48).bool(message.hasAppliedMetadata);
     }
     return writer;
   },
@@ -915,6 +920,14 @@ export const RegisterNodeReply: MessageFns<RegisterNodeReply> = {
             }
 
             message.clusterId = reader.string();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.hasAppliedMetadata = reader.bool();
             continue;
           }
         }

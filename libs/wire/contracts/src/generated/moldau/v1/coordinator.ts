@@ -16,6 +16,29 @@ import {
   WriteMarkersRequest,
 } from "./common";
 
+export interface FindTransactionsRequest {
+  producerIds: number[];
+  /** The shards of __transaction_state that the caller expects this node to own. */
+  shards: OwnedShardRef[];
+}
+
+export interface OwnedShardRef {
+  partition: number;
+  ownerEpoch: number;
+}
+
+export interface FindTransactionsReply {
+  /** Not NONE unless the node serves all of the shards, in those epochs. */
+  errorCode: number;
+  transactions: KnownTransaction[];
+}
+
+/** A transaction that is open or ending, with the partitions that await its marker. */
+export interface KnownTransaction {
+  producerId: number;
+  partitions: TopicPartitionRef[];
+}
+
 export interface FindGroupsRequest {
   clientId: string;
   clientHost: string;
@@ -45,6 +68,248 @@ export interface VerifyTransactionRequest {
 export interface VerifyTransactionReply {
   partitions: PartitionResult[];
 }
+
+function createBaseFindTransactionsRequest(): FindTransactionsRequest {
+  return { producerIds: [], shards: [] };
+}
+
+export const FindTransactionsRequest: MessageFns<FindTransactionsRequest> = {
+  encode(message: FindTransactionsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.producerIds.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.producerIds) {
+        writer.int64(v);
+      }
+      writer.join();
+    }
+    for (const v of message.shards) {
+      OwnedShardRef.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FindTransactionsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFindTransactionsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.producerIds.push(longToNumber(reader.int64()));
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.producerIds.push(longToNumber(reader.int64()));
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.shards.push(OwnedShardRef.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseOwnedShardRef(): OwnedShardRef {
+  return { partition: 0, ownerEpoch: 0 };
+}
+
+export const OwnedShardRef: MessageFns<OwnedShardRef> = {
+  encode(message: OwnedShardRef, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.partition !== 0) {
+      writer.uint32(8).int32(message.partition);
+    }
+    if (message.ownerEpoch !== 0) {
+      writer.uint32(16).int32(message.ownerEpoch);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OwnedShardRef {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOwnedShardRef();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.ownerEpoch = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFindTransactionsReply(): FindTransactionsReply {
+  return { errorCode: 0, transactions: [] };
+}
+
+export const FindTransactionsReply: MessageFns<FindTransactionsReply> = {
+  encode(message: FindTransactionsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    for (const v of message.transactions) {
+      KnownTransaction.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FindTransactionsReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFindTransactionsReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.transactions.push(KnownTransaction.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseKnownTransaction(): KnownTransaction {
+  return { producerId: 0, partitions: [] };
+}
+
+export const KnownTransaction: MessageFns<KnownTransaction> = {
+  encode(message: KnownTransaction, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.producerId !== 0) {
+      writer.uint32(8).int64(message.producerId);
+    }
+    for (const v of message.partitions) {
+      TopicPartitionRef.encode(v!, writer.uint32(18).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): KnownTransaction {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseKnownTransaction();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.producerId = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.partitions.push(TopicPartitionRef.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
 
 function createBaseFindGroupsRequest(): FindGroupsRequest {
   return { clientId: "", clientHost: "", topic: "" };
@@ -432,6 +697,15 @@ export const CoordinatorDefinition = {
       requestType: FindGroupsRequest as typeof FindGroupsRequest,
       requestStream: false,
       responseType: FindGroupsReply as typeof FindGroupsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Called by the leader of a partition whose open transactions make no progress (KIP-664). */
+    findTransactions: {
+      name: "FindTransactions",
+      requestType: FindTransactionsRequest as typeof FindTransactionsRequest,
+      requestStream: false,
+      responseType: FindTransactionsReply as typeof FindTransactionsReply,
       responseStream: false,
       options: {},
     },

@@ -8,6 +8,27 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { ControllerAddress, ControllerList, Frame } from "./common";
 
+export interface InspectVoterRequest {
+}
+
+export interface ReinstateVoterRequest {
+  /** From the inspection. The request has no effect on another disk. */
+  directoryId: string;
+}
+
+export interface VoterStatus {
+  nodeId: number;
+  directoryId: string;
+  /** -1 if unknown. */
+  leaderId: number;
+  /** It has started with an empty disk, and does not vote yet. */
+  isRecovering: boolean;
+  lastIndex: number;
+  lastTerm: number;
+  /** Its log names the disks of the voters (KIP-853). */
+  isDynamic: boolean;
+}
+
 /** `message` is a raft message in the encoding of libs/cores/raft, so that changes of the core do not affect this service. */
 export interface RaftEnvelope {
   from: number;
@@ -24,6 +45,199 @@ export interface RaftAck {
   controllers?: ControllerList | undefined;
   leaderId?: number | undefined;
 }
+
+function createBaseInspectVoterRequest(): InspectVoterRequest {
+  return {};
+}
+
+export const InspectVoterRequest: MessageFns<InspectVoterRequest> = {
+  encode(_: InspectVoterRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): InspectVoterRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseInspectVoterRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReinstateVoterRequest(): ReinstateVoterRequest {
+  return { directoryId: "" };
+}
+
+export const ReinstateVoterRequest: MessageFns<ReinstateVoterRequest> = {
+  encode(message: ReinstateVoterRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.directoryId !== "") {
+      writer.uint32(10).string(message.directoryId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReinstateVoterRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReinstateVoterRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.directoryId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseVoterStatus(): VoterStatus {
+  return { nodeId: 0, directoryId: "", leaderId: 0, isRecovering: false, lastIndex: 0, lastTerm: 0, isDynamic: false };
+}
+
+export const VoterStatus: MessageFns<VoterStatus> = {
+  encode(message: VoterStatus, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nodeId !== 0) {
+      writer.uint32(8).int32(message.nodeId);
+    }
+    if (message.directoryId !== "") {
+      writer.uint32(18).string(message.directoryId);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(24).int32(message.leaderId);
+    }
+    if (message.isRecovering !== false) {
+      writer.uint32(32).bool(message.isRecovering);
+    }
+    if (message.lastIndex !== 0) {
+      writer.uint32(40).int64(message.lastIndex);
+    }
+    if (message.lastTerm !== 0) {
+      writer.uint32(48).int32(message.lastTerm);
+    }
+    if (message.isDynamic !== false) {
+      writer.uint32(56).bool(message.isDynamic);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): VoterStatus {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVoterStatus();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.nodeId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.directoryId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isRecovering = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.lastIndex = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.lastTerm = reader.int32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.isDynamic = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
 
 function createBaseRaftEnvelope(): RaftEnvelope {
   return { from: 0, to: 0, clusterId: "", message: new Uint8Array(0), sender: undefined };
@@ -194,8 +408,37 @@ export const QuorumDefinition = {
       responseStream: false,
       options: {},
     },
+    /** For `moldau recover-quorum`. These two work without a leader. */
+    inspectVoter: {
+      name: "InspectVoter",
+      requestType: InspectVoterRequest as typeof InspectVoterRequest,
+      requestStream: false,
+      responseType: VoterStatus as typeof VoterStatus,
+      responseStream: false,
+      options: {},
+    },
+    /** Lets a voter that has lost its disk vote again, although it may have lost promises. */
+    reinstateVoter: {
+      name: "ReinstateVoter",
+      requestType: ReinstateVoterRequest as typeof ReinstateVoterRequest,
+      requestStream: false,
+      responseType: VoterStatus as typeof VoterStatus,
+      responseStream: false,
+      options: {},
+    },
   },
 } as const;
+
+function longToNumber(int64: { toString(): string }): number {
+  const num = globalThis.Number(int64.toString());
+  if (num > globalThis.Number.MAX_SAFE_INTEGER) {
+    throw new globalThis.Error("Value is larger than Number.MAX_SAFE_INTEGER");
+  }
+  if (num < globalThis.Number.MIN_SAFE_INTEGER) {
+    throw new globalThis.Error("Value is smaller than Number.MIN_SAFE_INTEGER");
+  }
+  return num;
+}
 
 interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;

@@ -1,0 +1,50 @@
+/**
+ * Decides which recovering voters (`recovery.ts`) must vote again after most disks of a static quorum are lost.
+ *
+ * Exactly as many are chosen as a majority lacks. A candidate then needs the vote of every voter that may vote, including all that have
+ * kept their logs, so the most complete remaining log wins. With one more, a majority could exclude that log. The choice is repeatable:
+ * voters that an interrupted attempt has chosen no longer recover, and count towards the majority.
+ */
+import { NO_NODE, type NodeId } from "@moldau/base";
+
+export interface VoterReport {
+  readonly nodeId: NodeId;
+  readonly leaderId: NodeId;
+  readonly isRecovering: boolean;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+}
+
+export type MajorityPlan =
+  | { readonly kind: "has-leader"; readonly leaderId: NodeId }
+  /** These voters have not reported, and may have the most complete log, or a leader. */
+  | { readonly kind: "unknown-voters"; readonly nodeIds: readonly NodeId[] }
+  | { readonly kind: "too-few-running"; readonly majority: number }
+  | { readonly kind: "no-log" }
+  /** `nodeIds` is empty if enough voters may vote. `source` has the most complete log. */
+  | { readonly kind: "reinstate"; readonly nodeIds: readonly NodeId[]; readonly source: VoterReport };
+
+export interface MajorityFacts {
+  readonly voterIds: readonly NodeId[];
+  readonly reports: readonly VoterReport[];
+  /** The voters whose disks the operator has declared lost, so that they need not report. */
+  readonly lostIds: readonly NodeId[];
+}
+
+export function planMajority({ voterIds, reports, lostIds }: MajorityFacts): MajorityPlan {
+  const leader = reports.find(({ nodeId, leaderId }) => leaderId !== NO_NODE && leaderId === nodeId);
+  if (leader !== undefined) return { kind: "has-leader", leaderId: leader.nodeId };
+  const unknown = voterIds.filter((id) => !lostIds.includes(id) && !reports.some(({ nodeId }) => nodeId === id));
+  if (unknown.length > 0) return { kind: "unknown-voters", nodeIds: unknown };
+  const majority = Math.floor(voterIds.length / 2) + 1;
+  if (reports.length < majority) return { kind: "too-few-running", majority };
+  const ranked = reports.toSorted(
+    (a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex || a.nodeId - b.nodeId,
+  );
+  const source = ranked[0]!;
+  if (source.lastIndex === 0) return { kind: "no-log" };
+  // A recovering voter may have received the log from a leader whose disk was lost next, so the most complete ones come first.
+  const recovering = ranked.filter(({ isRecovering }) => isRecovering);
+  const lacking = Math.max(0, majority - (reports.length - recovering.length));
+  return { kind: "reinstate", nodeIds: recovering.slice(0, lacking).map(({ nodeId }) => nodeId), source };
+}

@@ -1,0 +1,51 @@
+// The work of `moldau recover-quorum`. `lost-majority.ts` in `libs/cores/raft` decides, and explains why that is safe.
+import type { NodeId } from "@moldau/base";
+import type { VoterStatus } from "@moldau/contracts";
+import { type MajorityPlan, planMajority } from "@moldau/raft";
+import { isUnknownMethod, noContext, type Peers } from "@moldau/rpc";
+
+const CALL_TIMEOUT_MS = 10_000;
+
+export interface MajorityRecovery {
+  readonly peers: Pick<Peers, "quorum">;
+  /** The controller in whose name the calls are made. */
+  readonly callerNodeId: NodeId;
+  readonly voterIds: readonly NodeId[];
+}
+
+export interface InspectedQuorum {
+  readonly statuses: readonly VoterStatus[];
+  /** Why each of the other voters has not reported. */
+  readonly failures: ReadonlyMap<NodeId, string>;
+  readonly plan: MajorityPlan;
+}
+
+/** Changes nothing. */
+export async function inspectQuorum(recovery: MajorityRecovery, lostIds: readonly NodeId[]): Promise<InspectedQuorum> {
+  const { peers, callerNodeId, voterIds } = recovery;
+  const call = { ...noContext, callerNodeId, deadlineMs: CALL_TIMEOUT_MS };
+  const statuses: VoterStatus[] = [];
+  const failures = new Map<NodeId, string>();
+  const stillRunning = new Set<NodeId>();
+  await Promise.all(
+    voterIds.map(async (id) => {
+      try {
+        const status = await peers.quorum(id).inspectVoter({}, call);
+        if (status.nodeId === id) statuses.push(status);
+        else failures.set(id, `its address belongs to node ${status.nodeId}`);
+      } catch (error) {
+        if (isUnknownMethod(error)) stillRunning.add(id);
+        failures.set(id, isUnknownMethod(error) ? "it runs a release before 0.6" : (error as Error).message);
+      }
+    }),
+  );
+  const plan = planMajority({ voterIds, reports: statuses, lostIds: lostIds.filter((id) => !stillRunning.has(id)) });
+  return { statuses, failures, plan };
+}
+
+/** Lets a voter vote again. Returns false if it has another disk than at the inspection. */
+export async function reinstateVoter({ peers, callerNodeId }: MajorityRecovery, voter: VoterStatus): Promise<boolean> {
+  const call = { ...noContext, callerNodeId, deadlineMs: CALL_TIMEOUT_MS };
+  const status = await peers.quorum(voter.nodeId).reinstateVoter({ directoryId: voter.directoryId }, call);
+  return status.directoryId === voter.directoryId && !status.isRecovering;
+}
