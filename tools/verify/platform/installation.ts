@@ -44,7 +44,7 @@ export async function install(tarball: string, folder: string): Promise<Installa
   return { bin: join(folder, "node_modules/.bin"), example };
 }
 
-/** The last release rejects these options of the example, so the shop begins to use them with its upgrade. */
+/** Release 0.4, which `--from` can name, rejects these options of the example, so the shop begins to use them with its upgrade. */
 const NEW_OPTIONS = /\bwaitsDuringOutages: true,?/g;
 
 export async function installRelease(tarball: string, folder: string): Promise<Installation> {

@@ -1,10 +1,11 @@
 // Runs the programs of `programs/` on a release and on this checkout, each with its own servers, command and libraries.
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { bundleOf, type LocalCluster, Program, startLocalCluster } from "../../support/cluster";
-import { compareObservations, type Comparison } from "./comparison";
+import { findPostgres, PostgresServer } from "../../support/connect/postgres-server";
+import { compareObservations, type Comparison, formerEnvironment } from "./comparison";
 import { bundle } from "./load";
 import type { Installation, Observations } from "./programs/user";
 import type { Tree } from "./releases";
@@ -14,8 +15,6 @@ const CONFIG = {
   "offsets.topic.num.partitions": 1,
   "transaction.state.log.num.partitions": 1,
 };
-/** `MOLDAU_COMPATIBILITY` selects the defaults of this minor version. */
-const FORMER_MINOR = 3;
 const LATEST_MINOR = Number.MAX_SAFE_INTEGER;
 
 interface Setup {
@@ -23,47 +22,64 @@ interface Setup {
   readonly minor: number;
   /** The working directory, with the cluster's data. */
   readonly folder: string;
+  readonly isBrief: boolean;
   readonly env?: Record<string, string>;
 }
 
 export class Behavior {
   private byDefault: Promise<Observations> | undefined;
   private source: Promise<LocalCluster> | undefined;
+  private postgres: Promise<PostgresServer> | undefined;
 
   constructor(
     private readonly current: Tree,
     private readonly scratch: string,
   ) {}
 
-  /** `minor` is 3 for release 0.3. */
-  async compare(release: Tree, minor: number): Promise<Comparison> {
+  /** `minor` is 3 for release 0.3. With `isBrief`, only the programs run whose results depend on its defaults. */
+  async compare(release: Tree, minor: number, isBrief: boolean): Promise<Comparison> {
     const folder = this.newFolder();
+    const env = formerEnvironment(minor);
     const [[released, stored], byDefault, former] = await Promise.all([
-      this.run({ tree: release, minor, folder }, ["use", "store"]),
-      (this.byDefault ??= this.useCheckout({})),
-      minor === FORMER_MINOR && this.useCheckout({ MOLDAU_COMPATIBILITY: "0.3" }),
+      this.run({ tree: release, minor, folder, isBrief }, ["use", "store"]),
+      (this.byDefault ??= this.useCheckout({}, false)),
+      env && this.useCheckout(env, isBrief),
     ]);
-    const [reopened] = await this.run({ tree: this.current, minor, folder }, ["reopen"]);
+    const [reopened] = await this.run({ tree: this.current, minor, folder, isBrief }, ["reopen"]);
     return compareObservations({
       released: { ...released, ...stored },
       current: { ...byDefault, ...reopened },
-      former: former ? { ...former, ...reopened } : undefined,
+      former: env && { env, seen: { ...former, ...reopened } },
     });
   }
 
   async close(): Promise<void> {
     await (await this.source)?.stop();
+    await (await this.postgres)?.stop();
   }
 
   private newFolder(): string {
     return mkdtempSync(join(this.scratch, "programs-"));
   }
 
-  private async useCheckout(env: Record<string, string>): Promise<Observations> {
-    return (await this.run({ tree: this.current, minor: LATEST_MINOR, folder: this.newFolder(), env }, ["use"]))[0]!;
+  /** Each cluster has its own database, which it finds again after an upgrade. */
+  private async databaseOf(folder: string): Promise<Installation["database"]> {
+    if (!findPostgres()) return void console.log("SKIPPED the programs with JDBC sinks: PostgreSQL is not installed");
+    const server = await (this.postgres ??= PostgresServer.start());
+    const { host, port, user, password } = server;
+    const database = basename(folder);
+    const known = await server.query(`SELECT FROM pg_database WHERE datname = '${database}'`);
+    if (known.length === 0) await server.query(`CREATE DATABASE "${database}"`);
+    return { host, port, user, password, database };
   }
 
-  private async run({ tree, minor, folder, env }: Setup, phases: readonly string[]): Promise<Observations[]> {
+  private async useCheckout(env: Record<string, string>, isBrief: boolean): Promise<Observations> {
+    return (
+      await this.run({ tree: this.current, minor: LATEST_MINOR, folder: this.newFolder(), isBrief, env }, ["use"])
+    )[0]!;
+  }
+
+  private async run({ tree, minor, folder, isBrief, env }: Setup, phases: readonly string[]): Promise<Observations[]> {
     const options = { cwd: folder, env: { PATH: process.env["PATH"], HOME: folder, ...env } };
     const names = minor < 3 ? [] : ["sql", "connect"];
     const source = await (this.source ??= startLocalCluster({ config: CONFIG }));
@@ -79,11 +95,13 @@ export class Behavior {
       for (const name of names) services[name] = await cluster.serviceUrl(name);
       const installation: Installation = {
         minor,
+        isBrief,
         services,
         launcher: join(tree.directory, "apps/cli/bin/moldau.cjs"),
         bootstrap: cluster.bootstrap,
         adminUrl: cluster.adminUrl,
         source: source.bootstrap.join(),
+        database: minor < 3 ? undefined : await this.databaseOf(folder),
       };
       const results: Observations[] = [];
       for (const phase of phases) {

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { CONFLICTING_DEFAULTS } from "@moldau/base";
+import { CONFLICTING_DEFAULTS, type ConflictingDefault, usesFormerDefault } from "@moldau/base";
 import type { Observations } from "./programs/user";
+
+const WITH_VARIABLE = " with MOLDAU_COMPATIBILITY";
 
 /** The result of comparing one kind of interface of a release with this checkout. */
 export interface Comparison {
@@ -16,14 +18,20 @@ export function compareNames(released: Iterable<string>, current: Iterable<strin
   return { checked: before.size, breaks: [...before].filter((name) => !now.has(name)) };
 }
 
+/** The environment in which this checkout has the defaults of a release. Undefined if the release needs none. */
+export function formerEnvironment(minor: number): Record<string, string> | undefined {
+  const hasRows = Object.values(CONFLICTING_DEFAULTS).some(({ release }) => release === `0.${minor}`);
+  return hasRows ? { MOLDAU_COMPATIBILITY: `0.${minor}` } : undefined;
+}
+
 /**
- * A program must see what it saw with the release. `former` is what it sees with `MOLDAU_COMPATIBILITY`, if that selects the release.
- * Only then may the rows of that table differ by default.
+ * A program must see what it saw with the release. `former` is what it sees with `MOLDAU_COMPATIBILITY`, if the release needs that.
+ * Only the rows that the variable then selects may differ by default.
  */
 export function compareObservations(seen: {
   released: Observations;
   current: Observations;
-  former?: Observations | undefined;
+  former?: { env: Record<string, string>; seen: Observations } | undefined;
 }): Comparison {
   const { released, current, former } = seen;
   const differences = (names: string[], now: Observations, suffix = "") =>
@@ -32,10 +40,13 @@ export function compareObservations(seen: {
       .map((name) => `${name}: ${JSON.stringify(now[name])} instead of ${JSON.stringify(released[name])}${suffix}`);
   const all = Object.keys(released);
   if (former === undefined) return { checked: all.length, breaks: differences(all, current) };
-  const others = all.filter((name) => !Object.keys(CONFLICTING_DEFAULTS).some((row) => name.startsWith(`[${row}]`)));
+  const rows = (Object.keys(CONFLICTING_DEFAULTS) as ConflictingDefault[]).filter((row) =>
+    usesFormerDefault(row, former.env),
+  );
+  const others = all.filter((name) => !rows.some((row) => name.startsWith(`[${row}]`)));
   return {
     checked: all.length,
-    breaks: [...differences(others, current), ...differences(all, former, " with MOLDAU_COMPATIBILITY")],
+    breaks: [...differences(others, current), ...differences(all, former.seen, WITH_VARIABLE)],
   };
 }
 
@@ -49,5 +60,5 @@ export interface Explanation {
 }
 
 export function isExplained(line: string, explanations: readonly Explanation[]): boolean {
-  return explanations.some(({ matches }) => new RegExp(`^(?:${matches})$`).test(line));
+  return explanations.some(({ matches }) => new RegExp(`^(?:${matches})(?:${WITH_VARIABLE})?$`).test(line));
 }

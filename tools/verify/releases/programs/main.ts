@@ -5,15 +5,23 @@ import { installation, type Observations } from "./user";
 async function use(): Promise<Observations> {
   const { observeCommands } = await import("./commands.js");
   if (installation.minor < 3) return observeCommands();
-  const { observeHealth, stopQueueWorker } = await import("./health.js");
-  const stoppedMs = await stopQueueWorker();
-  return {
-    ...(await (await import("./streams.js")).observeStreams()),
-    ...(await observeCommands()),
-    ...(await (await import("./sql.js")).observeSql()),
-    ...(await (await import("./connect.js")).observeConnect()),
-    ...(await observeHealth(stoppedMs)),
-  };
+  const { observeBadRecord, observeHealth, stopQueueWorker } = await import("./health.js");
+  const { createJdbcSinks, observeJdbcSinks } = await import("./jdbc.js");
+  // Release 0.4 reports the stopped workloads of the later programs, which would hide the effect of the bad record.
+  const seen = { ...(await (await import("./sql.js")).observeSql()), ...(await observeBadRecord()) };
+  const stoppedMs = installation.isBrief ? undefined : await stopQueueWorker();
+  if (installation.minor >= 4) Object.assign(seen, await (await import("./query.js")).observeQueries());
+  if (stoppedMs !== undefined)
+    Object.assign(
+      seen,
+      await (await import("./streams.js")).observeStreams(),
+      await observeCommands(),
+      await (await import("./connect.js")).observeConnect(),
+      await observeHealth(stoppedMs),
+    );
+  // These sinks may open incidents, so they follow the checks of health.
+  await createJdbcSinks("new");
+  return { ...seen, ...(await observeJdbcSinks("new", "[columnFit] a new JDBC sink")) };
 }
 
 async function main(phase: string): Promise<Observations> {

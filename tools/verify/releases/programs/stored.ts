@@ -1,9 +1,10 @@
 // What the other programs have left in a cluster. It is read with the release, and again when this checkout has opened its data.
 import { writeFileSync } from "node:fs";
+import { createJdbcSinks, observeJdbcSinks } from "./jdbc";
 import { execute, select } from "./sql";
 import { installation, moldau, type Observations, prepare, request, until } from "./user";
 
-const { minor, source } = installation;
+const { minor, source, isBrief } = installation;
 const MIRRORED = `mirrored-${minor}`;
 
 const topicFile = (name: string) =>
@@ -15,7 +16,8 @@ const topicFile = (name: string) =>
   });
 
 export async function store(): Promise<void> {
-  if (minor < 4) return;
+  if (minor >= 3) await createJdbcSinks("stored");
+  if (minor < 4 || isBrief) return;
   for (const name of ["kept", "removed"]) writeFileSync(`${name}.yaml`, topicFile(name));
   await prepare("apply -f kept.yaml -f removed.yaml --owner shop --yes");
   await prepare(`topic create ${MIRRORED} --partitions 1 --bootstrap ${source}`);
@@ -23,7 +25,9 @@ export async function store(): Promise<void> {
 }
 
 export async function observeStored(): Promise<Observations> {
-  const seen: Observations = { records: await moldau("consume lines --offset beginning --count 2") };
+  const sinks = minor < 3 ? {} : await observeJdbcSinks("stored", "a stored JDBC sink");
+  if (isBrief) return sinks;
+  const seen: Observations = { ...sinks, records: await moldau("consume lines --offset beginning --count 2") };
   const group = await moldau("group describe script");
   seen["a group's offset"] = /^lines +0 +(\d+)/m.exec(group.output)![1];
   if (minor < 3) return seen;

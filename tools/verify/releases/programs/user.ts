@@ -8,25 +8,32 @@ export type Observations = Record<string, unknown>;
 export interface Installation {
   /** The release's minor version: 3 for 0.3. A program uses only what that release has. */
   readonly minor: number;
+  /** Only the programs run whose results depend on the defaults of a release. */
+  readonly isBrief: boolean;
   readonly launcher: string;
   readonly bootstrap: string[];
   readonly adminUrl: string;
   readonly services: Readonly<Record<string, string>>;
   /** The address of another cluster, for a mirror. */
   readonly source: string;
+  /** A database of PostgreSQL, if that is installed. */
+  readonly database?: Record<"host" | "user" | "password" | "database", string> & { port: number };
 }
 
 const TIMEOUT_MS = 120_000;
 
 export const installation = JSON.parse(process.argv[3]!) as Installation;
 
-/** Runs a command line, whose words are separated by spaces. */
-export function moldau(line: string, input = ""): Promise<{ status: number | null; output: string }> {
+/** Runs a command line, as words or with spaces between them. */
+export function moldau(
+  line: string | readonly string[],
+  input = "",
+): Promise<{ status: number | null; output: string }> {
   const env = { ...process.env, MOLDAU_BOOTSTRAP: installation.bootstrap.join() };
   return new Promise((resolve) => {
-    const args = [installation.launcher, ...line.split(" ")];
+    const args = [installation.launcher, ...(typeof line === "string" ? line.split(" ") : line)];
     const child = execFile(process.execPath, args, { env, timeout: TIMEOUT_MS }, (_, output, errors) => {
-      console.error(`moldau ${line}: status ${child.exitCode}\n${output.slice(0, 1_000)}${errors}`);
+      console.error(`moldau ${args.slice(1).join(" ")}: status ${child.exitCode}\n${output.slice(0, 1_000)}${errors}`);
       resolve({ status: child.exitCode, output });
     });
     child.stdin!.end(input);
