@@ -46,6 +46,44 @@ export const CONFLICTING_DEFAULTS = {
     former: "The incident is a warning.",
     readers: "The `moldau` command",
   },
+  queryTimes: {
+    release: "0.4",
+    subject:
+      "`moldau query` on times with nanoseconds and an offset, without seconds, with a zone name, or with an offset such as `+01` or `+0100`",
+    current: "The column is a timestamp, so text functions fail and a cast to `DATE` gives the day in UTC.",
+    former: "The column is text.",
+    readers: "The `moldau` command",
+  },
+  inferredTimes: {
+    release: "0.4",
+    subject: "SQL on ISO 8601 strings of an undeclared topic",
+    current: "They are compared and sorted as times.",
+    former: "They are compared and sorted as text.",
+    readers: "SQL servers, and `moldau sql` without a server",
+  },
+  columnFit: {
+    release: "0.4",
+    subject: "A JDBC sink with a value that its column would change, such as a timestamp for a `date`",
+    current: "The sink widens the column with `auto.evolve`, and otherwise rejects the record.",
+    former: "The database converts the value, and the sink logs a warning. The column keeps its type.",
+    readers: "Connect workers",
+  },
+  columnEncodings: {
+    release: "0.4",
+    subject:
+      "A JDBC sink with Avro's own logical types, with dates and times inside a JSON column, or with Base64 in change events without schemas",
+    current:
+      "Dates, times and UUIDs get their types, or ISO 8601 in JSON. A new column for Base64 that may be a decimal is rejected.",
+    former: "They are stored as the numbers and texts of the record.",
+    readers: "Connect workers",
+  },
+  fileTypes: {
+    release: "0.4",
+    subject: "A new folder of Avro or Parquet files, without `logical.types`",
+    current: "Captured dates, times and decimals get the format's types.",
+    former: "They stay encoded as in the topic, with a warning.",
+    readers: "Connect workers",
+  },
 } as const;
 
 export type ConflictingDefault = keyof typeof CONFLICTING_DEFAULTS;

@@ -54,9 +54,10 @@ async function query(
   sql: string,
   {
     output = "json",
+    env = {},
     signal = new AbortController().signal,
     ...options
-  }: Partial<QueryOptions> & { output?: OutputFormat; signal?: AbortSignal } = {},
+  }: Partial<QueryOptions> & { output?: OutputFormat; env?: object; signal?: AbortSignal } = {},
 ) {
   const printed = { text: "", notes: "" };
   const outputOf = (name: keyof typeof printed) => ({
@@ -65,7 +66,7 @@ async function query(
   });
   const session = {
     exitCode: 0,
-    terminal: { env: {}, output: outputOf("text"), notes: outputOf("notes"), interrupted: () => signal },
+    terminal: { env, output: outputOf("text"), notes: outputOf("notes"), interrupted: () => signal },
     settings: () => ({ output, timeoutMs: 10_000 }),
     target: async () => ({ bootstrap: [], properties: new Map() }),
     withAdmin: (run: (admin: unknown) => unknown) => run(adminOf(topics)),
@@ -144,6 +145,34 @@ describe("the type of a JSON field", () => {
       '{"id":null,"ID_1":null,"_offset_1":null,"_1":null,"value":[3],"_offset":1}',
     ]);
     expect(notes).toContain("the field ID of t is the column ID_1");
+  });
+});
+
+describe("times that release 0.4 read as text", () => {
+  const env = { MOLDAU_COMPATIBILITY: "0.4" };
+  const topicOf = (at: string) => ({ t: [JSON.stringify({ at, nested: [{ at }] })] });
+
+  it("are text with MOLDAU_COMPATIBILITY=0.4, also when they are nested", async () => {
+    const times = {
+      a: "00:30:00.123456789+01:00",
+      b: "00:30+01:00",
+      c: "00:30:00+0100",
+      d: "00:30:00Z[UTC]",
+      e: "00:30:00+01:00",
+    };
+    const row = Object.fromEntries(Object.entries(times).map(([name, time]) => [name, `2026-03-02T${time}`]));
+    const topics = { t: [JSON.stringify({ ...row, list: [row] })] };
+    const sql = "SELECT typeof(COLUMNS('^[a-e]$')) = 'VARCHAR', typeof(list[1].a) = 'VARCHAR' AS nested FROM t";
+    expect(await rowsOf(topics, sql, { env })).toEqual([[true, true, true, true, false, true]]);
+    expect(await rowsOf(topics, sql)).toEqual([Array(6).fill(false)]);
+  });
+
+  it("are named with the variable in the error that they cause", async () => {
+    const sql = "SELECT substr(t.at, 1, 10) FROM t";
+    await expect(query(topicOf("2026-03-02T00:30+01:00"), sql)).rejects.toThrow(
+      /times in at .*MOLDAU_COMPATIBILITY=0.4/,
+    );
+    await expect(query(topicOf("2026-03-02T00:30:00Z"), sql)).rejects.not.toThrow("MOLDAU_COMPATIBILITY");
   });
 });
 

@@ -12,7 +12,8 @@ import {
   usageError,
   warnOfIncidents,
 } from "@moldau/admin-kit";
-import { nearestName } from "@moldau/base";
+import { formerDefaultSetting, nearestName, usesFormerDefault } from "@moldau/base";
+import { formerTextsOf } from "./columns/former-texts";
 import { Database } from "./duckdb/database";
 import { findDuckDb } from "./duckdb/find-duckdb";
 import { fileFormatOf, printResult, writeResult } from "./duckdb/results";
@@ -31,6 +32,8 @@ interface Run {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly warn: (message: string) => void;
+  /** Receives the columns that the statement may use, and whose times release 0.4 read as text. */
+  readonly formerTexts: Set<string>;
 }
 
 /** Prints the result, or writes it to the file of `options.into`. An interruption sets exit status 130. */
@@ -42,6 +45,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
   const duckDb = findDuckDb();
   const signal = session.terminal.interrupted();
   const warnings: string[] = [];
+  const formerTexts = new Set<string>();
   const temporary = new TemporaryDirectories();
   let database: Database | undefined;
   try {
@@ -50,7 +54,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
     const draft = join(target ? temporary.create(dirname(target.path), "--into") : directory, "result");
     database = await Database.open(duckDb, { memoryMb, spillDirectory: join(directory, "spill"), signal });
     const warn = (message: string) => void warnings.push(message);
-    const statement = await defineTopics(sql, { session, options, database, directory, signal, warn });
+    const statement = await defineTopics(sql, { session, options, database, directory, signal, warn, formerTexts });
     const result = { database, sql: statement.sql, memoryMb, startProgress };
     if (target) {
       const count = await writeResult(result, draft, target.format);
@@ -59,7 +63,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
     } else await printResult(result, draft, session, signal);
   } catch (error) {
     if (signal.aborted) session.exitCode = 130;
-    else if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
+    else if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw namingFormerTexts(error, formerTexts);
     else throw new CliError("the disk has no room for the decoded records; narrow the time range, or pass --temp-dir");
   } finally {
     database?.close();
@@ -70,7 +74,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
 
 async function defineTopics(
   sql: string,
-  { session, options, database, directory, signal, warn }: Run,
+  { session, options, database, directory, signal, warn, formerTexts }: Run,
 ): Promise<Statement> {
   return session.withAdmin(async (admin) => {
     const topics = (await admin.listTopics()).map(({ name }) => name);
@@ -92,6 +96,10 @@ async function defineTopics(
       const spans = await Promise.all(plans.map(({ topic, range }) => spansOf(topic, range, context)));
       for (const [index, plan] of plans.entries()) {
         const spool = await spoolTopic(plan, spans[index]!, join(directory, `${index}.jsonl`), context);
+        for (const { column, shape } of formerTextsOf(spool)) {
+          if (usesFormerDefault("queryTimes", session.terminal.env)) shape.kinds.add("text");
+          else if (statement.mayUse(column)) formerTexts.add(column);
+        }
         const warnOfField = (path: readonly string[], problem: string) =>
           statement.mayUse(path[0]!) ? warn(`the field ${path.join(".")} of ${plan.topic} ${problem}`) : undefined;
         await database.rows(viewOf(plan, spool, warnOfField));
@@ -106,6 +114,14 @@ async function defineTopics(
     await database.check(statement.sql);
     return statement;
   });
+}
+
+function namingFormerTexts(error: unknown, columns: ReadonlySet<string>): unknown {
+  if (columns.size === 0 || !isCliError(error) || !/^(?:Binder|Conversion|Invalid Input) Error/.test(error.message))
+    return error;
+  return new CliError(
+    `${error.message.trimEnd()}\nthe times in ${[...columns].join(", ")} are timestamps; to read them as text, set ${formerDefaultSetting("queryTimes")}`,
+  );
 }
 
 /** Reports a mistyped topic before the other topics are read. */

@@ -3,6 +3,7 @@ export * from "./comparable-text";
 export * from "./database-tls";
 export { forEachLimited } from "@moldau/timers";
 export * from "./connector-http";
+export * from "./former-defaults";
 export * from "./logical-values";
 export * from "./sockets";
 export * from "./tls";

@@ -102,6 +102,14 @@ describe("logical types", () => {
     expect([areTyped(store), warnings]).toEqual([[true, true], []]);
   });
 
+  it("converts no new folder for a connector of release 0.4, but continues a converted one", async () => {
+    const former = { ...AVRO, "moldau.compatibility": "0.4" };
+    const [fresh, converted] = [await setUp(former), await setUp(AVRO)];
+    for (const { write } of [fresh, converted]) await write([recordAt(0, timed)], true);
+    await (await startTask(converted.store, former)).write([recordAt(0, { ...timed, partition: 1 })], true);
+    expect([areTyped(fresh.store), areTyped(converted.store)]).toEqual([[false], [true, true]]);
+  });
+
   it.each(["files", "documents"] as const)(
     "keeps the types of an earlier folder that has lost its %s, and warns",
     async (lost) => {

@@ -1,5 +1,6 @@
 // A stream over a topic that no statement has declared.
 import { isUtf8 } from "node:buffer";
+import { usesFormerDefault } from "@moldau/base";
 import { parseExactly, typeOfSamples } from "@moldau/row-formats";
 import { containsType, type FormatName, formatTraits, Types, ValueError } from "@moldau/rows";
 import {
@@ -124,7 +125,8 @@ function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
     );
   }
   const objects = parsed.filter((json) => json instanceof Map);
-  const type = typeOfSamples(2 * objects.length >= parsed.length ? objects : parsed);
+  const findsTimes = !usesFormerDefault("inferredTimes", process.env);
+  const type = typeOfSamples(2 * objects.length >= parsed.length ? objects : parsed, { findsTimes });
   const unwrapped = type.kind !== "STRUCT" || type.fields.length === 0;
   const fields = unwrapped ? [{ name: "ROWVAL", type }] : type.fields;
   return {

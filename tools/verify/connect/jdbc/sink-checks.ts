@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { SeededRandom } from "@moldau/base";
-import { ConfigError, Decimal, type Schema, Schemas, testSink, type Value } from "@moldau/connect";
+import { ConfigError, Decimal, type Schema, Schemas, type SinkRecord, testSink, type Value } from "@moldau/connect";
 import { debeziumSink, jdbcSink } from "@moldau/connectors-jdbc";
 import type { Checks } from "../../../support/suites";
 import { keySchema, recordOf, rowsOf, type Subject } from "./subject";
@@ -14,6 +14,16 @@ const upserts = {
 };
 const open = (db: Subject, config = {}) =>
   testSink(jdbcSink, { config: { ...db.config, ...upserts, ...config }, tolerateErrors: true });
+
+/** Writes records that must not be rejected. */
+async function warningsOf(db: Subject, config: object, records: readonly Partial<SinkRecord>[]): Promise<string[]> {
+  const warnings: string[] = [];
+  const onLog = (level: string, line: string) => void (level === "warn" && warnings.push(line));
+  const sink = await testSink(jdbcSink, { config: { ...db.config, ...upserts, ...config }, onLog });
+  await sink.put(records).finally(() => sink.close());
+  return warnings;
+}
+
 const text = Schemas.string({ optional: true });
 const debezium = (type: "int32" | "int64" | "string" | "bytes", name: string, parameters = {}): Schema => ({
   type,
@@ -158,6 +168,47 @@ export const sinkChecks: Checks<Subject> = {
       .put([recordOf("lossy", 1), recordOf("lossy", 2, { tod: [Schemas.time(), 1] })])
       .finally(() => sink.close());
     assert.match(lines.join(), /deletes in lossy are skipped.*rounds values of lossy\.tod/);
+  },
+
+  async "nanoseconds are rounded with one warning, and other digits only with rounding.enabled"(db) {
+    await db.query("CREATE TABLE fine (id int PRIMARY KEY, tod time(6), coarse time(0))");
+    const nanos = debezium("int64", "time.NanoTime");
+    const records = [
+      recordOf("fine", 1, { coarse: [nanos, 1_001_000_000] }),
+      recordOf("fine", 2, { tod: [text, "00:00:01.000002003"] }),
+      recordOf("fine", 3, { tod: [nanos, 1_000_002_003] }),
+    ];
+    const strict = await open(db, { "auto.evolve": false });
+    await strict.put(records.slice(0, 1)).finally(() => strict.close());
+    assert.match(strict.rejected[0]!.error.message, /rounding\.enabled.*MOLDAU_COMPATIBILITY=0\.4/);
+    const warnings = await warningsOf(db, { "rounding.enabled": true }, records);
+    assert.deepEqual(
+      warnings.map((line) => /fine\.\w+|widened/.exec(line)?.[0]),
+      ["fine.coarse", "fine.tod"],
+    );
+    assert.deepEqual(
+      await rowsOf(
+        db,
+        "SELECT concat(coalesce(concat(tod), ''), coalesce(concat(coarse), '')) AS x FROM fine ORDER BY id",
+      ),
+      ["00:00:01", "00:00:01.000002", "00:00:01.000002"],
+    );
+  },
+
+  async "a connector of release 0.4 changes no column, and another one reports the change"(db) {
+    await db.query("CREATE TABLE days (id int PRIMARY KEY, due date)");
+    const records = [recordOf("days", 1, { due: [debezium("int64", "time.Timestamp"), 60_000] })];
+    const stored = async () => (await rowsOf(db, "SELECT concat(due) AS x FROM days"))[0]!;
+    assert.match(
+      (await warningsOf(db, { "moldau.compatibility": "0.4" }, records)).join(),
+      /converts or rejects values of days\.due/,
+    );
+    assert.equal(await stored(), "1970-01-01");
+    assert.match(
+      (await warningsOf(db, {}, records)).join(),
+      /widened the date column due of days.*MOLDAU_COMPATIBILITY=0\.4/,
+    );
+    assert.match(await stored(), /^1970-01-01 00:01:00/);
   },
 
   async "change events need no transform, and keep unchanged TOAST values"(db) {

@@ -1,8 +1,20 @@
 // Dates and times as ISO 8601 text, which is how they reach DuckDB.
 import { isoPartsOf } from "@moldau/rows";
 
-/** The last four qualify a timestamp. DuckDB's type for nanoseconds covers only the years 1678 to 2261. */
-export type TimeKind = "date" | "time" | "local" | "instant" | "nanos" | "distant" | "offset" | "java";
+/**
+ * The last five qualify a timestamp. DuckDB's type for nanoseconds covers only the years 1678 to 2261. Release 0.4 read a
+ * timestamp of the kind `formerly-text` as text.
+ */
+export type TimeKind =
+  | "date"
+  | "time"
+  | "local"
+  | "instant"
+  | "nanos"
+  | "distant"
+  | "offset"
+  | "java"
+  | "formerly-text";
 
 const TIME = /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6}0{0,3})?$/;
 
@@ -16,6 +28,8 @@ export function timeKindsOf(text: string): readonly TimeKind[] | undefined {
   if (Number(fraction.slice(6)) !== 0) kinds.push("nanos");
   if (zone !== undefined && zone !== "Z") kinds.push("offset");
   if ((hasTime && !hasSeconds) || zone?.endsWith("]")) kinds.push("java");
+  if (kinds.includes("java") || (kinds.includes("offset") && (kinds.includes("nanos") || !zone!.includes(":"))))
+    kinds.push("formerly-text");
   return kinds;
 }
 

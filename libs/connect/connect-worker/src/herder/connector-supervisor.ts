@@ -3,8 +3,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Properties } from "@moldau/connect";
 import { offsetsTargetOf } from "../offsets-target";
-import { taskCountRecord, taskRecords } from "../state/config-records";
+import { connectorRecord, taskCountRecord, taskRecords } from "../state/config-records";
 import { propertiesOf, type StoredConnector } from "../state/config-state";
+import { releaseOf } from "../state/connector-release";
 import { type State, StatusKey } from "../state/status-state";
 import { Elsewhere, type Leadership } from "./leadership";
 import { Reconciler } from "./reconciler";
@@ -31,6 +32,8 @@ export class ConnectorSupervisor {
     private readonly services: Services,
     private readonly leadership: Leadership,
   ) {
+    // Until the connector's release is stored, each status must keep the version from which it follows.
+    this.version = services.store.statuses.connectors.get(name)?.version ?? undefined;
     this.reconciler = new Reconciler(
       () => this.reconcile(),
       (error) => this.fail(error),
@@ -60,6 +63,8 @@ export class ConnectorSupervisor {
 
   private async reconcile(): Promise<number | undefined> {
     const connector = this.seen!;
+    const release = releaseOf(connector, this.services.store.statuses);
+    if (release !== connector.release) return void (await this.storeRelease(connector, release));
     this.configOffset = connector.revision;
     const plugin = await pluginOf(this.services, connector.config);
     this.version = plugin?.version;
@@ -86,6 +91,15 @@ export class ConnectorSupervisor {
     this.report(shownStates[connector.targetState]);
     const dueMs = this.generated?.dueMs ?? Infinity;
     return dueMs < Infinity && connector.targetState === "STARTED" ? dueMs - performance.now() : undefined;
+  }
+
+  /** The new record causes another run. */
+  private storeRelease(connector: StoredConnector, release: string | undefined): Promise<void> {
+    return this.leadership.change(this.name, async (write) => {
+      if (this.isClosed || this.seen !== connector) return;
+      await write([connectorRecord(this.name, connector.config, release)]);
+      this.services.log("info", `the connector ${this.name} keeps the defaults of release ${release}`);
+    });
   }
 
   private async generate({ config, revision, targetState }: StoredConnector): Promise<void> {

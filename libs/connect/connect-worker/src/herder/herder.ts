@@ -7,6 +7,7 @@ import { levelOf, type Logger, Loggers } from "../loggers";
 import { resolveConfig } from "../security/resolve-config";
 import type { WorkerSettings } from "../settings/worker-settings";
 import type { ConfigEvent } from "../state/config-state";
+import { releaseOf, withRelease } from "../state/connector-release";
 import { StatusKey } from "../state/status-state";
 import { WorkerStore } from "../state/worker-store";
 import { ConnectorSupervisor } from "./connector-supervisor";
@@ -71,7 +72,9 @@ export class Herder implements Services {
   }
 
   resolve(properties: Properties): ResolvedConfig {
-    const { config, problems } = resolveConfig(properties, this.settings);
+    const stored = this.store.config.connectors.get(properties.name ?? "");
+    const release = stored && releaseOf(stored, this.store.statuses);
+    const { config, problems } = resolveConfig(withRelease(properties, release), this.settings);
     const [problem] = problems;
     if (problem !== undefined) throw new ConfigError(problem.message, { key: problem.key });
     return config;

@@ -15,7 +15,7 @@ export interface Services {
   readonly statusWriter: StatusWriter;
   readonly runtime: TaskRuntime;
   readonly log: Logger;
-  /** Replaces the references to config providers. @throws ConfigError */
+  /** Replaces the references to config providers, and adds the release of a stored connector. @throws ConfigError */
   resolve(properties: Properties): ResolvedConfig;
 }
 

@@ -8,6 +8,7 @@ import { configOf, objectOf, patchOf, settingsBody, withName } from "../http/req
 import { rejectErrors, submit, validate } from "../http/submitted-config";
 import { configView, infoView, statusView } from "../http/views";
 import { connectorRecord, deletionRecords, type TargetState, targetStateRecord } from "../state/config-records";
+import { CURRENT_RELEASE, releaseOf } from "../state/connector-release";
 import { statisticsOf } from "./statistics";
 
 const initialStates: ReadonlyMap<string, TargetState> = new Map([
@@ -122,7 +123,8 @@ async function store(call: Call, write: WriteConfigs, given: Properties, initial
   } else {
     // The state comes first, so that a connector that is created as stopped never starts (KIP-980).
     const state = before === undefined ? [targetStateRecord(name, initialState ?? "STARTED")] : [];
-    await write([...state, connectorRecord(name, submitted.config)]);
+    const release = before === undefined ? CURRENT_RELEASE : releaseOf(before, herder.store.statuses);
+    await write([...state, connectorRecord(name, submitted.config, release)]);
     herder.log("info", `${before === undefined ? "created" : "changed"} the connector ${name}`);
   }
   const info = await infoView(herder, connectors.get(name)!);

@@ -18,8 +18,8 @@ export { ConfigKey, targetStateRecord };
 const record = (key: string, value: object): StoredRecord => ({ key, value: JSON.stringify(value) });
 const tombstone = (key: string): StoredRecord => ({ key, value: null });
 
-export function connectorRecord(name: string, properties: Properties): StoredRecord {
-  return record(ConfigKey.connector + name, { properties });
+export function connectorRecord(name: string, properties: Properties, release?: string): StoredRecord {
+  return record(ConfigKey.connector + name, { properties, "moldau.release": release });
 }
 
 export function taskRecords(name: string, tasks: readonly Properties[], previousCount: number): StoredRecord[] {

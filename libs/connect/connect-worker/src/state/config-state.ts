@@ -6,6 +6,8 @@ import { parseTaskId, type TaskId, taskIdOf } from "./task-id";
 export interface StoredConnector {
   readonly name: string;
   readonly config: Properties;
+  /** The release that created it, if its record names one. */
+  readonly release: string | undefined;
   /** The offset of the record with `config`. */
   readonly revision: number;
   readonly targetState: TargetState;
@@ -86,7 +88,8 @@ export class ConfigState {
     }
     const targetState = this.targetStates.get(name) ?? "STARTED";
     const initial = { name, targetState, tasks: [], taskGeneration: -1, needsFencing: false };
-    this.stored.set(name, { ...(before ?? initial), config: propertiesOf(fields), revision });
+    const release = typeof fields["moldau.release"] === "string" ? fields["moldau.release"] : undefined;
+    this.stored.set(name, { ...(before ?? initial), config: propertiesOf(fields), release, revision });
   }
 
   private setTargetState(name: string, fields: Fields | null): void {

@@ -17,13 +17,14 @@ export function formatDate(days: number, time = ""): string {
 
 export function formatTimestamp({ ms, nanos }: Instant): string {
   const days = Math.floor(ms / DAY_MS);
-  return formatDate(days, ` ${formatMicros((ms - days * DAY_MS) * 1000 + microsOf(nanos))}`);
+  return formatDate(days, ` ${formatNanos((ms - days * DAY_MS) * 1e6 + nanos)}`);
 }
 
-/** @throws DataError if that would drop digits */
-function microsOf(nanos: number): number {
-  if (nanos % 1000 !== 0) throw new DataError("The time has nanoseconds, and the database stores microseconds.");
-  return nanos / 1000;
+/** A time of day with six digits after the second, or with nine if it needs them. */
+export function formatNanos(nanos: number): string {
+  if (nanos < 0) return `-${formatNanos(-nanos)}`;
+  const rest = nanos % 1000;
+  return formatMicros((nanos - rest) / 1000) + (rest === 0 ? "" : pad(rest, 3));
 }
 
 /** Accepts a date or a timestamp, also in ISO 8601. @throws DataError for `infinity` and MySQL's zero dates */

@@ -13,9 +13,9 @@ import {
   type Value,
 } from "@moldau/connect";
 import {
+  AVRO_LOGICAL_TYPE,
   DAY_MS,
   exactUnits,
-  formatMicros,
   logicalText,
   type LogicalType,
   logicalTypeOf,
@@ -24,7 +24,7 @@ import {
   type Zone,
 } from "@moldau/rows";
 import type { Cell, ColumnKind, ColumnType, Database } from "../database/database";
-import { formatDate, formatTimestamp } from "../database/times";
+import { formatDate, formatNanos, formatTimestamp } from "../database/times";
 import { Misfit, misfitOf } from "./column-fit";
 import { nativeFormats, quoteElement } from "./native-cells";
 
@@ -33,7 +33,10 @@ export interface CellTarget {
   readonly type: ColumnType;
   readonly dialect: Database["dialect"];
   readonly zone: Zone;
-  readonly acceptsRounding?: boolean | undefined;
+  /** Whether the value is written although the column changes it. */
+  readonly accepts: (misfit: Misfit) => boolean;
+  /** As in release 0.4, dates and times inside JSON, and those of Avro's own logical types, stay numbers. */
+  readonly keepsEncodings?: boolean | undefined;
 }
 
 interface FieldType extends ColumnType {
@@ -64,6 +67,13 @@ export function columnTypeOf(value: Value, schema: Schema | undefined, isKey: bo
   return { kind: ArrayBuffer.isView(value) ? "bytes" : "json" };
 }
 
+/** The schema as release 0.4 saw it, which did not know Avro's own logical types. */
+export const withoutAvroTypes: (schema: Schema) => Schema = cachedBySchema((schema: Schema): Schema => {
+  if (schema.type === "array") return { ...schema, items: withoutAvroTypes(schema.items) };
+  const { [AVRO_LOGICAL_TYPE]: _, ...parameters } = schema.parameters ?? {};
+  return { ...schema, parameters };
+});
+
 /** @throws DataError or ValueError; a Misfit if the column would change the value */
 export function cellOf(value: Value, schema: Schema | undefined, target: CellTarget): Cell {
   if (value === null) return null;
@@ -73,7 +83,8 @@ export function cellOf(value: Value, schema: Schema | undefined, target: CellTar
   if (column.items && Array.isArray(value)) return arrayOf(value as Value[], schema, target);
   const type = schema && fieldTypeOf(schema);
   // Earlier releases did not know Avro's own logical types, and stored their numbers.
-  const logical = column.scale === 0 && schema?.name === undefined ? undefined : type?.logical;
+  const hasNumbers = column.scale === 0 || (target.keepsEncodings && !TEMPORAL_KINDS.has(column.kind));
+  const logical = hasNumbers && schema?.name === undefined ? undefined : type?.logical;
   const cell = logical ? logicalCell(value, logical, target) : plainCell(value, schema, target);
   if (typeof cell !== "string") return cell;
   const misfit = misfitOf(
@@ -81,10 +92,14 @@ export function cellOf(value: Value, schema: Schema | undefined, target: CellTar
     { type, isText: typeof value === "string", isDecimal: typeof value === "object" },
     column,
   );
-  if (misfit && !(misfit.isRounding && target.acceptsRounding)) throw misfit;
+  if (misfit) requireAccepted(misfit, target);
   // PostgreSQL rejects 12.00 as an integer, and MySQL reads a number with an exponent as a float.
   const isRespelled = !misfit && column.scale !== undefined && (column.range ? /[.e]/i : /e/i).test(cell);
   return isRespelled ? Decimal.parse(cell).withScale(column.scale).toString() : cell;
+}
+
+function requireAccepted(misfit: Misfit, { accepts }: CellTarget): void {
+  if (!accepts(misfit)) throw misfit;
 }
 
 function logicalCell(value: Value, logical: LogicalType, { type, dialect, zone }: CellTarget): string {
@@ -94,11 +109,11 @@ function logicalCell(value: Value, logical: LogicalType, { type, dialect, zone }
       return Number.isFinite(days) ? formatDate(days) : logicalText(logical, value);
     }
     case "time": {
-      const micros = Number(exactUnits(logical.read(value), 6));
+      const nanos = Number(logical.read(value));
       // MySQL's TIME also holds durations.
-      if (dialect === "postgresql" && type.kind === "time" && (micros < 0 || micros > DAY_MS * 1000))
+      if (dialect === "postgresql" && type.kind === "time" && (nanos < 0 || nanos > DAY_MS * 1e6))
         throw new Misfit("The time is outside a day.", { kind: "interval" });
-      return formatMicros(micros);
+      return formatNanos(nanos);
     }
     case "duration":
       return type.kind === "interval" ? `${exactUnits(logical.read(value), 6)} microseconds` : formatJson(value);
@@ -126,15 +141,16 @@ function logicalCell(value: Value, logical: LogicalType, { type, dialect, zone }
 function plainCell(value: NonNullable<Value>, schema: Schema | undefined, target: CellTarget): Cell {
   const { kind, scale } = target.type;
   if (typeof value === "string" && schema?.name && kind === "bits" && target.dialect === "mysql")
-    throw new Misfit("The column has a fixed number of bits, and the value is text.");
+    requireAccepted(new Misfit("The column has a fixed number of bits, and the value is text."), target);
   // MySQL rejects the final Z of ISO 8601.
   if (typeof value === "string" && TEMPORAL_KINDS.has(kind) && target.dialect === "mysql")
     return value.replace(/Z$/, "");
   if (typeof value === "string") return kind === "decimal" ? (SPECIAL_NUMBERS.get(value) ?? value) : value;
   if (ArrayBuffer.isView(value)) {
     if (isUnmapped(target)) return Buffer.from(value).toString();
-    if (kind === "bytes" || (target.dialect === "mysql" && scale === undefined)) return value;
-    throw new Misfit("The value is binary, and the column is not.");
+    if (kind !== "bytes" && (target.dialect !== "mysql" || scale !== undefined))
+      requireAccepted(new Misfit("The value is binary, and the column is not."), target);
+    return value;
   }
   if (TEMPORAL_KINDS.has(kind) && !(kind === "date" && isCalendarNumber(value))) {
     throw new DataError(
@@ -143,7 +159,8 @@ function plainCell(value: NonNullable<Value>, schema: Schema | undefined, target
     );
   }
   if (typeof value === "boolean") return String(scale !== undefined || kind === "bits" ? Number(value) : value);
-  return typeof value === "object" ? formatJson(withoutSchema(value, schema)) : String(value);
+  if (typeof value !== "object") return String(value);
+  return target.keepsEncodings ? formatJson(value, schema) : formatJson(withoutSchema(value, schema));
 }
 
 /** JSON has no schema that would explain a number of days. */
@@ -166,7 +183,7 @@ function arrayOf(values: readonly Value[], schema: Schema | undefined, target: C
     return `{${elements.join(type.nativeName === "box" ? ";" : ",")}}`;
   } catch (error) {
     if (!(error instanceof Misfit) || !error.wider) throw error;
-    throw new Misfit(error.message, { kind: "array", items: error.wider }, error.isRounding);
+    throw new Misfit(error.message, { kind: "array", items: error.wider }, error.effect);
   }
 }
 

@@ -1,7 +1,17 @@
 // Whether a column holds a value exactly. Both databases round, cut or reinterpret many values without an error.
+import { formerDefaultSetting } from "@moldau/base";
 import { DataError, Decimal } from "@moldau/connect";
 import { shortestFloat } from "@moldau/rows";
 import type { ColumnType } from "../database/database";
+
+/**
+ * How a column would change a value:
+ * - `rounds`: only the last digits of a float or of a second.
+ * - `rounds-nanos`: only digits after the microsecond, which no type of either database holds.
+ * - `cuts`: the fraction of an exact number. No setting accepts that.
+ * - `converts`: in any other way. The database may also reject the value.
+ */
+export type Effect = "rounds" | "rounds-nanos" | "cuts" | "converts";
 
 /** The column would change the value. */
 export class Misfit extends DataError {
@@ -9,11 +19,19 @@ export class Misfit extends DataError {
     message: string,
     /** A type that holds both the value and all values of the column. */
     readonly wider?: ColumnType,
-    /** Only the last digits of a float or of a second would change. */
-    readonly isRounding: boolean = false,
+    readonly effect: Effect = "converts",
   ) {
     super(message);
   }
+}
+
+/** The end of an error's message: the settings with which the value would be written. */
+export function acceptanceOf({ effect }: Misfit): string {
+  if (effect === "cuts") return "";
+  const former = `${formerDefaultSetting("columnFit")} on the workers, or moldau.compatibility=0.4 for this connector`;
+  return effect === "converts"
+    ? ` To leave the value to the database, as release 0.4 did, set ${former}.`
+    : ` To accept the rounding, set rounding.enabled. For the behavior of release 0.4, set ${former}.`;
 }
 
 export interface Origin {
@@ -65,7 +83,7 @@ function numberMisfit(cell: string, origin: Origin, column: ColumnType): Misfit 
     return new Misfit(
       `The number has more than the column's ${scale} digits after the point.`,
       becomesFloat ? { kind: "float64" } : decimal,
-      scale > 0 && !origin.isDecimal,
+      scale > 0 && !origin.isDecimal ? "rounds" : origin.isText ? "converts" : "cuts",
     );
   }
   if (range ? isWithin(fitted.unscaled, range) : fitted.precision <= (precision ?? Infinity)) return undefined;
@@ -91,15 +109,15 @@ function floatMisfit(cell: string, { type }: Origin, { kind, digits }: ColumnTyp
       return new Misfit(
         `The number has more than the column's ${digits} digits after the point.`,
         { kind: "float64" },
-        true,
+        "rounds",
       );
   }
   if (type?.kind === "float32" || type?.kind === kind) return undefined;
   const problem = "The number has more digits than the column's floating-point type.";
   if (!Number.isFinite(double) || Decimal.parse(String(double)).compare(Decimal.parse(cell)) !== 0)
-    return new Misfit(problem, { kind: "decimal" }, true);
+    return new Misfit(problem, { kind: "decimal" }, "rounds");
   const fits = kind === "float64" || shortestFloat(Math.fround(double)) === double;
-  return fits ? undefined : new Misfit(problem, { kind: "float64" }, true);
+  return fits ? undefined : new Misfit(problem, { kind: "float64" }, "rounds");
 }
 
 /** The nearest double, and the one that MySQL stores. It adds the rounded fraction, so 1.14 becomes 1.1400000000000001. */
@@ -124,6 +142,6 @@ function timeMisfit(cell: string, { type }: Origin, { kind, digits = 6 }: Column
   return new Misfit(
     `The time has more than the column's ${digits} digits after the second.`,
     fraction.length <= 6 ? { kind } : undefined,
-    true,
+    digits >= 6 ? "rounds-nanos" : "rounds",
   );
 }

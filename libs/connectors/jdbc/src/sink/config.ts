@@ -52,6 +52,13 @@ export const sinkKeys = {
     importance: "high",
     documentation: "Adds missing columns, and widens those that cannot hold a value.",
   },
+  "rounding.enabled": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    documentation:
+      "Lets an existing column round floats and fractions of seconds, with one warning. The column is not widened for them.",
+  },
   "schema.evolution": {
     type: "string",
     values: ["none", "basic"],
@@ -94,4 +101,8 @@ export const sinkKeys = {
 export interface SinkSettings extends ConfigOf<typeof sinkKeys> {
   /** Debezium's sink writes the topic `a.b.c` to the table `a_b_c`, and skips deletes unless they are enabled. */
   readonly isDebezium: boolean;
+  /** As in release 0.4, no column changes its type, and the database converts the values that do not fit. */
+  readonly keepsColumns?: boolean;
+  /** As in release 0.4, some dates, times and decimals are stored as they are encoded in the record. */
+  readonly keepsEncodings?: boolean;
 }

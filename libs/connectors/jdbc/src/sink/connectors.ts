@@ -1,4 +1,5 @@
-import { ConfigError, type ConfigOf, defineSink, type TopicPartition } from "@moldau/connect";
+import { ConfigError, type ConfigOf, type Context, defineSink, type TopicPartition } from "@moldau/connect";
+import { keepsFormerDefault } from "@moldau/connectors-kit";
 import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
 import { openCopy } from "../verify/copy-reader";
 import { sinkKeys, type SinkSettings } from "./config";
@@ -26,10 +27,10 @@ export const jdbcSink = defineSink({
     "table.name.normalize": ["false"],
     "sql.quote.identifiers": ["true"],
   },
-  validate: (context) => validate(context, { ...context.config, isDebezium: false }),
-  start: (context) => new JdbcSinkTask(context, { ...context.config, isDebezium: false }),
+  validate: (context) => validate(context, settingsOf(context)),
+  start: (context) => new JdbcSinkTask(context, settingsOf(context)),
   alterOffsets: (context, partitions) => alterOffsets(context, partitions),
-  openCopy: (context, ...table) => openCopy(context, { ...context.config, isDebezium: false }, ...table),
+  openCopy: (context, ...table) => openCopy(context, settingsOf(context), ...table),
 });
 
 const debeziumKeys = {
@@ -50,10 +51,10 @@ export const debeziumSink = defineSink({
   keepsNulls: true,
   ignoredKeys: [...ignoredKeys, "hibernate.*", "flush.max.retries", "flush.retry.delay.ms", "use.reduction.buffer"],
   unsupportedKeys: { "collection.naming.strategy": [], "table.naming.strategy": [], "column.naming.strategy": [] },
-  validate: (context) => validate(context, debeziumSettings(context.config)),
-  start: (context) => new JdbcSinkTask(context, debeziumSettings(context.config)),
+  validate: (context) => validate(context, debeziumSettings(context)),
+  start: (context) => new JdbcSinkTask(context, debeziumSettings(context)),
   alterOffsets: (context, partitions) => alterOffsets(context, partitions),
-  openCopy: (context, ...table) => openCopy(context, debeziumSettings(context.config), ...table),
+  openCopy: (context, ...table) => openCopy(context, debeziumSettings(context), ...table),
 });
 
 /** Most sinks keep no progress in their database, so the offsets can be changed while that is down. */
@@ -63,8 +64,18 @@ async function alterOffsets(context: ConnectionContext, partitions?: readonly To
   );
 }
 
-function debeziumSettings(config: ConfigOf<typeof debeziumKeys>): SinkSettings {
-  return { ...config, "quote.sql.identifiers": config["quote.identifiers"] ? "always" : "never", isDebezium: true };
+function settingsOf(context: Context<ConfigOf<typeof sinkKeys>>): SinkSettings {
+  return {
+    ...context.config,
+    isDebezium: false,
+    keepsColumns: keepsFormerDefault("columnFit", context),
+    keepsEncodings: keepsFormerDefault("columnEncodings", context),
+  };
+}
+
+function debeziumSettings(context: Context<ConfigOf<typeof debeziumKeys>>): SinkSettings {
+  const quoting = context.config["quote.identifiers"] ? "always" : "never";
+  return { ...settingsOf(context), "quote.sql.identifiers": quoting, isDebezium: true };
 }
 
 async function validate(context: ConnectionContext, settings: SinkSettings): Promise<void> {

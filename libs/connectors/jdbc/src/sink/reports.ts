@@ -1,5 +1,5 @@
 // The warnings and incidents of the sink.
-import { type Incident, reportIncident, type TaskContext } from "@moldau/connect";
+import { type Incident, type Log, reportIncident, type TaskContext } from "@moldau/connect";
 import { type Change, isFromMysql, type Skip } from "./changes";
 import type { WaitingRows } from "./constraints/waiting-rows";
 import type { Overlap } from "./overlaps";
@@ -19,6 +19,13 @@ export class Reports {
   private readonly openedMs = new Map<string, number>();
   /** An earlier task may have left the incident open. */
   private mayHaveReportedWaiting = true;
+
+  /** It writes each warning once. */
+  readonly log: Log = {
+    debug: (message) => this.context.log.debug(message),
+    info: (message) => this.context.log.info(message),
+    warn: (message) => this.warnOnce(message),
+  };
 
   constructor(private readonly context: TaskContext<unknown>) {}
 
@@ -52,7 +59,8 @@ export class Reports {
     this.open({
       key: `rounded-values:${column}`,
       message: `The database rounds values of ${column}. ${message}`,
-      repair: "Widen the column or set auto.evolve, write the rows again, and acknowledge the incident.",
+      repair:
+        "Widen the column or set auto.evolve, write the rows again, and acknowledge the incident. To accept the rounding, set rounding.enabled.",
     });
   }
 

@@ -252,7 +252,7 @@ export class JdbcSinkTask implements SinkTask {
     if (!(error instanceof ColumnError)) return false;
     const { table, column, misfit } = error;
     if (await table.widen(column, misfit)) return true;
-    if (!misfit.isRounding || !(await table.acceptRounding(column))) return false;
+    if (misfit.effect !== "rounds" || !(await table.acceptRounding(column))) return false;
     this.reports.rounded(`${table.name.name}.${column.name}`, misfit);
     return true;
   }
@@ -272,7 +272,7 @@ export class JdbcSinkTask implements SinkTask {
     const target = (this.target ??= new Target(
       await connect(this.context, { writes: true }),
       this.settings,
-      this.context.log,
+      this.reports.log,
     ));
     try {
       return await work(target);

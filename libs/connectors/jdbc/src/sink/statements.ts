@@ -2,9 +2,8 @@
 import { DataError, errorKindOf } from "@moldau/connect";
 import { ValueError } from "@moldau/rows";
 import { LiteralError } from "../database/database";
-import { cellOf } from "./cells";
 import type { Change, FieldValue } from "./changes";
-import { Misfit } from "./column-fit";
+import { acceptanceOf, Misfit } from "./column-fit";
 import type { SinkSettings } from "./config";
 import type { TargetColumn, TargetTable } from "./target-table";
 
@@ -37,7 +36,7 @@ export class ColumnError extends DataError {
     const remedy =
       misfit.wider && !table.evolves ? "Widen the column, or set auto.evolve." : "Change the column's type.";
     super(
-      `The field ${column.name} cannot be written to its ${column.nativeName ?? column.kind} column in ${table.name.name}. ${misfit.message} ${remedy}`,
+      `The field ${column.name} cannot be written to its ${column.nativeName ?? column.kind} column in ${table.name.name}. ${misfit.message} ${remedy}${acceptanceOf(misfit)}`,
     );
   }
 }
@@ -158,7 +157,7 @@ function update(table: TargetTable, keys: readonly Assignment[], others: readonl
 
 /** @throws DataError */
 export function literalsOf(fields: readonly FieldValue[], table: TargetTable, change?: Change): Assignment[] {
-  const { database, zone } = table;
+  const { database } = table;
   const assignments: Assignment[] = [];
   for (const { name, schema, value } of fields) {
     const column = table.columnOf(name);
@@ -174,12 +173,7 @@ export function literalsOf(fields: readonly FieldValue[], table: TargetTable, ch
         throw new DataError(
           "The column is binary, and no schema gives the encoding of the value. Use Avro, or JSON with schemas.",
         );
-      const cell = cellOf(value, schema, {
-        type: column,
-        dialect: database.dialect,
-        zone,
-        acceptsRounding: table.rounds(column),
-      });
+      const cell = table.cellOf(value, schema, column);
       assignments.push({ column, literal: database.literal(cell, column) });
     } catch (cause) {
       if (cause instanceof Misfit) throw new ColumnError(table, column, cause);

@@ -1,9 +1,10 @@
 // A table of the sink: its columns, and the statements that create and extend it.
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { ConfigError, DataError, errorKindOf, type Log } from "@moldau/connect";
+import { ConfigError, DataError, errorKindOf, type Log, type Schema, type Value } from "@moldau/connect";
 import { type Zone, zoneOf } from "@moldau/rows";
 import {
+  type Cell,
   type Column,
   type ColumnType,
   type Database,
@@ -13,9 +14,9 @@ import {
   type TableName,
   type Ties,
 } from "../database/database";
-import { cellOf, columnTypeOf } from "./cells";
+import { cellOf, columnTypeOf, withoutAvroTypes } from "./cells";
 import type { Change, FieldValue } from "./changes";
-import type { Misfit } from "./column-fit";
+import { acceptanceOf, type Misfit } from "./column-fit";
 import type { SinkSettings } from "./config";
 import { checkUntyped } from "./untyped-events";
 
@@ -93,7 +94,7 @@ export class TargetTable {
       checkUntyped(
         [...change.keys, ...change.others].filter((field) => this.isMissing(field)),
         displayName(this.name),
-        this.log,
+        { log: this.log, acceptsBase64: this.settings.keepsEncodings === true },
       );
     try {
       await this.database.execute(statement);
@@ -123,31 +124,43 @@ export class TargetTable {
     )?.name;
   }
 
+  /** @throws DataError or ValueError; a Misfit if the column would change the value, and nothing accepts that */
+  cellOf(value: Value, schema: Schema | undefined, column: ColumnType & Pick<Column, "name">): Cell {
+    const { database, zone, settings } = this;
+    return cellOf(value, schema, {
+      type: column,
+      dialect: database.dialect,
+      zone,
+      keepsEncodings: settings.keepsEncodings,
+      accepts: (misfit) => this.accepts(column.name, misfit),
+    });
+  }
+
   /** Returns whether the column has changed. Someone else may have widened it further, so it is described again first. */
-  async widen(column: Column, { wider, message }: Misfit): Promise<boolean> {
+  async widen(column: Column, misfit: Misfit): Promise<boolean> {
+    const { wider, message } = misfit;
     await this.describe();
     if (!isDeepStrictEqual(this.columnOf(column.name), column)) return true;
     // MySQL's decimals cannot hold every float, or more than 30 digits after the point.
     const wouldRound =
       this.database.dialect === "mysql" && wider?.kind === "decimal" && (column.scale ?? Infinity) > 30;
-    if (!wider || !this.evolves || wouldRound) return false;
+    if (!wider || !this.evolves || this.settings.keepsColumns || wouldRound) return false;
     await this.alter(await this.database.alteration(this.name, column, wider)).catch((cause: Error) => {
       if (errorKindOf(cause) === "retriable") throw cause;
       throw new DataError(
-        `The field ${column.name} cannot be written. ${message} Widen the column, which the sink could not do. ${cause.message}`,
+        `The field ${column.name} cannot be written. ${message} Widen the column, which the sink could not do. ${cause.message}${acceptanceOf(misfit)}`,
         { cause },
       );
     });
+    this.log.warn(
+      `The sink has widened the ${column.nativeName ?? column.kind} column ${column.name} of ${displayName(this.name)} to ${this.database.typeName(wider)}, which can change the results of queries. ${message}${acceptanceOf(misfit)}`,
+    );
     return true;
   }
 
   /** A table that already has rows keeps its types, so that a running sink does not stop at digits that it has always lost. */
   async acceptRounding({ name }: Column): Promise<boolean> {
     if ((await this.database.execute(`SELECT 1 FROM ${this.quoted} LIMIT 1`)) > 0) this.rounding.add(name);
-    return this.rounding.has(name);
-  }
-
-  rounds({ name }: Column): boolean {
     return this.rounding.has(name);
   }
 
@@ -161,6 +174,28 @@ export class TargetTable {
     if (!this.followsSource || !column || column.isNullable || !changes.some(lacksValue)) return false;
     await this.alter(await this.database.alteration(this.name, column, "nullable"));
     return true;
+  }
+
+  /** A loss that is unavoidable, or that a setting selects, is a warning and no incident. */
+  private accepts(column: string, { effect, message }: Misfit): boolean {
+    const { settings } = this;
+    const warn = (reason: string): true => {
+      this.log.warn(
+        `The database ${effect === "converts" ? "converts or rejects" : "rounds"} values of ${displayName(this.name)}.${column}, because ${reason}. ${message}`,
+      );
+      return true;
+    };
+    if (effect === "cuts") return false;
+    if (effect === "rounds-nanos") return warn("it has no type for nanoseconds");
+    if (effect === "rounds" && settings["rounding.enabled"]) return warn("rounding.enabled is set");
+    if (settings.keepsColumns)
+      return warn("the connector has the defaults of release 0.4, which moldau.compatibility=0.5 ends");
+    return effect === "rounds" && this.rounding.has(column);
+  }
+
+  /** The type of a new column. */
+  private typeOf({ value, schema }: FieldValue, isKey: boolean): ColumnType {
+    return columnTypeOf(value, schema && this.settings.keepsEncodings ? withoutAvroTypes(schema) : schema, isKey);
   }
 
   private async alter(clause: string): Promise<void> {
@@ -181,7 +216,7 @@ export class TargetTable {
   /** The older rows may lack the new key until a snapshot replaces them, so it becomes a unique index. */
   private keyStatement({ keys }: Change): string {
     const { database } = this;
-    const types = keys.map(({ value, schema }) => columnTypeOf(value, schema, true));
+    const types = keys.map((field) => this.typeOf(field, true));
     const old = this.ties.uniqueIndexes.filter(({ name, isPrimary }) => isPrimary || name.startsWith(KEY_PREFIX));
     const clauses = [
       ...old.map(({ name }) => `DROP ${database.dialect === "mysql" ? "INDEX" : "CONSTRAINT"} ${database.quote(name)}`),
@@ -200,7 +235,7 @@ export class TargetTable {
     if (!this.settings["auto.create"] && this.settings["schema.evolution"] === "none") {
       throw new ConfigError(`The table ${displayName(this.name)} does not exist. Create it, or set auto.create.`);
     }
-    const key = keys.map(({ value, schema }) => columnTypeOf(value, schema, true));
+    const key = keys.map((field) => this.typeOf(field, true));
     const parts = [
       ...keys.map((field) => `${this.definitionOf(field, key)} NOT NULL`),
       ...others.filter((field) => this.isMissing(field)).map((field) => this.definitionOf(field)),
@@ -233,21 +268,18 @@ export class TargetTable {
     return `ALTER TABLE ${this.quoted} ${additions.join(", ")}`;
   }
 
-  private definitionOf({ name, schema, value }: FieldValue, key?: readonly ColumnType[]): string {
-    const type = columnTypeOf(value, schema, key !== undefined);
-    return `${this.database.quote(this.fold(name))} ${this.database.typeName(type, key)}`;
+  private definitionOf(field: FieldValue, key?: readonly ColumnType[]): string {
+    const type = this.typeOf(field, key !== undefined);
+    return `${this.database.quote(this.fold(field.name))} ${this.database.typeName(type, key)}`;
   }
 
   /** The source's existing rows have received the default without an event, so the table's rows need it too. */
-  private defaultOf({ schema }: FieldValue): string {
+  private defaultOf(field: FieldValue): string {
+    const { name, schema } = field;
     if (schema?.defaultValue === undefined || schema.parameters?.masked) return "";
     const { database } = this;
-    const type = columnTypeOf(null, schema, false);
-    const cell = cellOf(schema.defaultValue, schema, {
-      type,
-      dialect: database.dialect,
-      zone: this.zone,
-    });
+    const type = this.typeOf(field, false);
+    const cell = this.cellOf(schema.defaultValue, schema, { ...type, name });
     if (type.kind !== "string" && typeof cell === "string" && COMPUTED_DEFAULT.test(cell)) return "";
     const literal = type.kind === "boolean" ? String(cell === "true") : database.literal(cell, type);
     // For its long types, MySQL accepts only an expression.

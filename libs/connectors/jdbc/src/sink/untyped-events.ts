@@ -1,4 +1,5 @@
 // Without a schema, a change event has a decimal as Base64 and a date as a number, so it cannot define a column.
+import { formerDefaultSetting } from "@moldau/base";
 import { DataError, type Log } from "@moldau/connect";
 import type { FieldValue } from "./changes";
 
@@ -9,16 +10,20 @@ const REMEDY =
   "Use Avro or JSON with schemas. Otherwise create the columns yourself, and set decimal.handling.mode=string and time.precision.mode=isostring in the source.";
 
 /** For the fields that are about to become columns. @throws DataError */
-export function checkUntyped(fields: readonly FieldValue[], table: string, log: Log): void {
+export function checkUntyped(
+  fields: readonly FieldValue[],
+  table: string,
+  { log, acceptsBase64 }: { log: Log; acceptsBase64: boolean },
+): void {
   const doubtful = fields.filter(({ value }) =>
     typeof value === "string" ? BASE64.test(value) : typeof value !== "boolean",
   );
   const encoded = doubtful.find(
     ({ value }) => typeof value === "string" && value.endsWith("=") && value.length <= DECIMAL_LENGTH_MAX,
   );
-  if (encoded)
+  if (encoded && !acceptsBase64)
     throw new DataError(
-      `The field ${encoded.name} has a decimal or bytes in Base64, and no schema gives its type or scale. ${REMEDY}`,
+      `The field ${encoded.name} has a decimal or bytes in Base64, and no schema gives its type or scale. ${REMEDY} To store it as text, as release 0.4 did, set ${formerDefaultSetting("columnEncodings")}.`,
     );
   if (doubtful.length === 0) return;
   const names = doubtful.map(({ name }) => name).join(", ");

@@ -15,6 +15,7 @@ export class FolderTypes {
   constructor(
     private readonly store: FileStore,
     private readonly layout: Layout,
+    private readonly options: { readonly convertsNewFolders: boolean },
   ) {}
 
   /** For a record that was passed to `prepare`. */
@@ -36,6 +37,7 @@ export class FolderTypes {
     if (folder === undefined) return false;
     if (await isMarked(topic)) return true;
     if (await store.hasFiles(folder)) return isMarked(topic);
+    if (!this.options.convertsNewFolders) return false;
     // Another program may have moved the files.
     if ((await store.hasFiles(layout.commitsOf(originalTopic))) && !(await isMarked(originalTopic))) return false;
     for (const name of new Set([originalTopic, topic])) await store.swap(layout.typesKey(name), MARKER, null);
