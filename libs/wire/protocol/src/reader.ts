@@ -1,5 +1,6 @@
 import { type Uuid, ZERO_UUID, nearestSafeInteger } from "@moldau/base";
 import { BudgetError, ProtocolError } from "./protocol-error";
+import { decodeUuid } from "./recent-uuids";
 import { ARRAY_BYTES, LONG_STRING_BYTES, type ReadBudget, TAG_BYTES, UNLIMITED } from "./read-budget";
 
 /** A tagged field that this build's schema does not know. It is kept and written back unchanged. */
@@ -148,7 +149,7 @@ export class Reader {
     const at = this.take(16);
     const b = this.buffer;
     if (b[at] === 0 && b[at + 15] === 0 && isZero(b, at, at + 16)) return ZERO_UUID;
-    return b.toString("base64url", at, at + 16);
+    return decodeUuid(b, at);
   }
 
   /** Unsigned LEB128 of at most 32 bits; a fifth byte may contain only four bits. */

@@ -1,6 +1,7 @@
 import { FileRange, type Piece, type Uuid, ZERO_UUID } from "@moldau/base";
 import { ProtocolError } from "./protocol-error";
 import type { TaggedField } from "./reader";
+import { encodeUuid } from "./recent-uuids";
 
 /** The content of a byte field: one piece, or several consecutive ones. */
 export type ByteSource = Piece | readonly Piece[];
@@ -144,7 +145,7 @@ export class Writer {
       this.buffer.fill(0, at, at + 16);
       return;
     }
-    if (value.length !== 22 || this.buffer.write(value, at, 16, "base64url") !== 16) {
+    if (!encodeUuid(value, this.buffer, at)) {
       throw new ProtocolError(`not a uuid: ${JSON.stringify(value)}`);
     }
   }
