@@ -10,44 +10,70 @@ const DELETIONS_MAX = 32;
  * chain. Source: v8/src/objects/ordered-hash-table.h, "next table".
  */
 export class InFlightMap<K, V> {
+  /** Most of these maps have one entry at a time, which is not worth a `Map`. If it is set, it is the oldest entry. */
+  #hasFirst = false;
+  #firstKey: K | undefined;
+  #firstValue: V | undefined;
   #entries: Map<K, V> | undefined;
   #deletions = 0;
 
   get size(): number {
-    return this.#entries?.size ?? 0;
+    return (this.#hasFirst ? 1 : 0) + (this.#entries?.size ?? 0);
   }
 
   get(key: K): V | undefined {
-    return this.#entries?.get(key);
+    return this.#isFirst(key) ? this.#firstValue : this.#entries?.get(key);
   }
 
   has(key: K): boolean {
-    return this.#entries?.has(key) ?? false;
+    return this.#isFirst(key) || (this.#entries?.has(key) ?? false);
   }
 
   set(key: K, value: V): void {
-    (this.#entries ??= new Map()).set(key, value);
+    if (this.#hasFirst ? key === this.#firstKey : this.#entries === undefined) {
+      this.#hasFirst = true;
+      this.#firstKey = key;
+      this.#firstValue = value;
+    } else (this.#entries ??= new Map()).set(key, value);
   }
 
   delete(key: K): boolean {
+    if (this.#isFirst(key)) {
+      this.#clearFirst();
+      return true;
+    }
     const entries = this.#entries;
     if (entries === undefined || !entries.has(key)) return false;
-    if (entries.size === 1) this.clear();
-    else if (entries.delete(key) && ++this.#deletions > Math.max(DELETIONS_MAX, entries.size)) {
-      this.#entries = new Map(entries);
-      this.#deletions = 0;
-    }
+    if (entries.size === 1) this.#replaceEntries(undefined);
+    else if (entries.delete(key) && ++this.#deletions > Math.max(DELETIONS_MAX, entries.size))
+      this.#replaceEntries(new Map(entries));
     return true;
   }
 
   clear(): void {
-    this.#entries = undefined;
-    this.#deletions = 0;
+    this.#clearFirst();
+    this.#replaceEntries(undefined);
   }
 
   /** A copy, in the order of insertion. */
   values(): V[] {
-    return this.#entries === undefined ? [] : [...this.#entries.values()];
+    const values = this.#hasFirst ? [this.#firstValue as V] : [];
+    if (this.#entries !== undefined) for (const value of this.#entries.values()) values.push(value);
+    return values;
+  }
+
+  #isFirst(key: K): boolean {
+    return this.#hasFirst && key === this.#firstKey;
+  }
+
+  #clearFirst(): void {
+    this.#hasFirst = false;
+    this.#firstKey = this.#firstValue = undefined;
+  }
+
+  #replaceEntries(entries: Map<K, V> | undefined): void {
+    this.#entries = entries;
+    this.#deletions = 0;
   }
 }
 

@@ -6,7 +6,7 @@ const TURN_MS = 10;
  * The most parts in a turn. The clock does not see what each part causes, a write for example, because that runs at the end of
  * the turn.
  */
-const TURN_PARTS = 256;
+export const TURN_PARTS = 256;
 
 /**
  * Lets other work use the event loop while a request with many parts is processed:

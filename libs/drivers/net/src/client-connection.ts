@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { atLeastMs, type BufferPool, FileRange, InFlightSet, type Piece, timerMs } from "@moldau/base";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { ConnectionEnd } from "./connection-end";
-import { framed, FrameError, FrameReader } from "./frame-reader";
+import { type Arrived, feed, framed, FrameError, FrameReader } from "./frame-reader";
 import type { GatheredRequests } from "./gathered-requests";
 import type { Limits } from "./limits";
 import { type MemoryBudget, type MemoryHolder, SMALL_REQUEST_BYTES } from "./memory-budget";
@@ -139,7 +139,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     // Who accepted the connection may have looked at its first bytes.
     const early = accepted.readableLength > 0 ? (accepted.read() as Buffer) : undefined;
     if (early !== undefined) this.reader.push(early);
-    this.socket = readInto(accepted, this.reader, (count) => this.read(count));
+    this.socket = readInto(accepted, this.reader, (arrived) => this.read(arrived));
     this.socket.setNoDelay(true);
     this.socket.on("error", (error: NodeJS.ErrnoException) => {
       this.ending.because(error.code ?? error.message);
@@ -297,12 +297,12 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   }
 
   /** Called after each read. Returns whether to go on reading. */
-  private read(count: () => void): boolean {
+  private read(arrived: Arrived): boolean {
     if (this.closed) return false;
     if (this.ending.lingers) return true;
     this.lastReadMs = this.options.nowMs();
     try {
-      count();
+      feed(this.reader, arrived);
     } catch (error) {
       this.unreadable(error);
       return false;
@@ -359,6 +359,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   /** Whether other connections get their turn first. If so, this one continues after them. */
   private givesWay(): boolean {
     const { turn } = this.options;
+    if (turn.followsPause(this.lastReadMs)) return false;
     if (this.turnNumber !== turn.number) {
       this.turnNumber = turn.number;
       this.takenInTurn = 0;
@@ -384,8 +385,12 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.slots.push(slot);
     this.inFlightBytes += frame.length;
     this.takenInTurn++;
-    if (this.pipeline === undefined) this.start(slot, heldSinceMs);
-    else this.options.gathered.add(frame.length, () => this.start(slot, heldSinceMs));
+    if (this.pipeline !== undefined && this.options.gathered.takes(frame.length)) this.gather(slot, heldSinceMs);
+    else this.start(slot, heldSinceMs);
+  }
+
+  private gather(slot: Slot, heldSinceMs: number): void {
+    this.options.gathered.add(slot.frame.length, () => this.start(slot, heldSinceMs));
   }
 
   private start(slot: Slot, heldSinceMs: number): void {
@@ -424,7 +429,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       if (slot.isFrameFree) this.options.memory.give(slot.frame);
     }
     if (this.closed) return;
-    this.slots.splice(0, sent);
+    if (sent === 1) this.slots.shift();
+    else this.slots.splice(0, sent);
     this.inFlightBytes -= freed;
     this.waitsForDrain = this.isFull();
     this.ending.afterAnswer();
@@ -473,8 +479,12 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private write(answer: Piece[], slot: Slot): void {
     const pieces = framed(answer);
     if (this.slots.length > 1 || pieces.length > 1 || this.sendQueue?.isBusy) this.cork();
-    for (const { length } of pieces) this.bytesOut += length;
-    if (this.sendQueue?.isBusy || pieces.some((piece) => piece instanceof FileRange)) {
+    let hasFileRange = false;
+    for (const piece of pieces) {
+      this.bytesOut += piece.length;
+      hasFileRange ||= piece instanceof FileRange;
+    }
+    if (this.sendQueue?.isBusy || hasFileRange) {
       // `acceptsFileRanges` said that ranges of files cannot be sent here; the handler ignored it.
       if (!this.sendsFiles()) return this.close("file ranges cannot be sent on this connection");
       this.sendQueue ??= this.makeSendQueue();

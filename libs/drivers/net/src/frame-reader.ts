@@ -13,6 +13,14 @@ export interface StreamReader {
   push(chunk: Uint8Array): void;
 }
 
+/** The result of one read of a socket: how many bytes it has put into the reader's `space()`, or a chunk in other memory. */
+export type Arrived = number | Uint8Array;
+
+export function feed(reader: StreamReader, arrived: Arrived): void {
+  if (typeof arrived === "number") reader.filled(arrived);
+  else reader.push(arrived);
+}
+
 export interface FrameReaderOptions {
   /** The longest frame accepted (socket.request.max.bytes), without the four bytes of its length. */
   maxFrameBytes: number;
@@ -75,7 +83,7 @@ export class FrameReader implements StreamReader {
   /** Whether `space` gave the memory of the frame, not the shared buffer. */
   private isDirect = false;
   /** Bytes that were read and not yet cut into frames, and the buffer they lie in if it is their own. */
-  private rest: Buffer | undefined;
+  private rest: Uint8Array | undefined;
   private restMemory: ArrayBufferLike | undefined;
 
   constructor(options: FrameReaderOptions) {
@@ -122,7 +130,7 @@ export class FrameReader implements StreamReader {
   /** Reports that `bytes` more bytes are in `space()`. Throws FrameError. */
   filled(bytes: number): void {
     if (!this.isDirect) {
-      this.take(bytes === 4 ? sharedHeads[0]! : shared.subarray(0, bytes));
+      this.take(shared, bytes);
     } else {
       this.filledBytes += bytes;
       if (this.filledBytes === this.length) this.complete();
@@ -131,7 +139,7 @@ export class FrameReader implements StreamReader {
 
   /** Takes bytes that arrived; keeps no reference to `chunk`. Throws FrameError. */
   push(chunk: Uint8Array): void {
-    this.take(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength));
+    this.take(chunk, chunk.length);
   }
 
   /** Continues with what was kept when `wantsMore` returned false. Returns whether there was anything. Throws FrameError. */
@@ -139,7 +147,7 @@ export class FrameReader implements StreamReader {
     const { rest } = this;
     if (rest === undefined) return false;
     this.rest = undefined;
-    this.take(rest);
+    this.take(rest, rest.length);
     if (this.rest === undefined) this.restMemory = undefined;
     return true;
   }
@@ -151,18 +159,19 @@ export class FrameReader implements StreamReader {
     this.frame = this.rest = undefined;
   }
 
-  private take(chunk: Buffer): void {
+  /** Takes the first `end` bytes of `chunk`. */
+  private take(chunk: Uint8Array, end: number): void {
     let position = 0;
-    while (position < chunk.length) {
+    while (position < end) {
       if (this.frame === undefined) {
-        if (this.headBytes === 0 && this.options.wantsMore?.() === false) return this.keep(chunk, position);
-        while (this.headBytes < 4 && position < chunk.length) this.head[this.headBytes++] = chunk[position++]!;
-        if (this.headBytes === 4) this.begin(chunk.length - position);
+        if (this.headBytes === 0 && this.options.wantsMore?.() === false)
+          return this.keep(chunk.subarray(position, end));
+        while (this.headBytes < 4 && position < end) this.head[this.headBytes++] = chunk[position++]!;
+        if (this.headBytes === 4) this.begin(end - position);
       } else {
-        if (this.filledBytes === this.frame.length) this.grow(chunk.length - position);
-        const room = this.frame.length - this.filledBytes;
-        const wanted = Math.min(room, chunk.length - position);
-        chunk.copy(this.frame, this.filledBytes, position, position + wanted);
+        if (this.filledBytes === this.frame.length) this.grow(end - position);
+        const wanted = Math.min(this.frame.length - this.filledBytes, end - position);
+        this.frame.set(new Uint8Array(chunk.buffer, chunk.byteOffset + position, wanted), this.filledBytes);
         this.filledBytes += wanted;
         position += wanted;
         if (this.filledBytes === this.length) this.complete();
@@ -171,13 +180,12 @@ export class FrameReader implements StreamReader {
   }
 
   /** Copies bytes out of the shared buffer once. What already lies in a buffer of its own is only sliced. */
-  private keep(chunk: Buffer, position: number): void {
-    const rest = chunk.subarray(position);
+  private keep(rest: Uint8Array): void {
     if (this.rest !== undefined) this.rest = Buffer.concat([this.rest, rest]);
-    else if (chunk.buffer === this.restMemory) this.rest = rest;
+    else if (rest.buffer === this.restMemory) this.rest = rest;
     else {
       const own = Buffer.allocUnsafeSlow(rest.length);
-      rest.copy(own);
+      own.set(rest);
       this.restMemory = own.buffer;
       this.rest = own;
     }
@@ -185,7 +193,8 @@ export class FrameReader implements StreamReader {
 
   /** Begins a frame; `atHand` bytes of its body have already arrived. */
   private begin(atHand: number): void {
-    const length = this.head.readInt32BE(0);
+    const { head } = this;
+    const length = (head[0]! << 24) | (head[1]! << 16) | (head[2]! << 8) | head[3]!;
     if (length < 0 || length > this.limit.bytes) throw new FrameError(this.refusal(length));
     this.headBytes = 0;
     this.length = length;
@@ -250,6 +259,18 @@ export class FrameReader implements StreamReader {
   }
 }
 
+export const LENGTH_BYTES = 4;
+
+/** A new buffer of `sizeBytes` that begins with the length of a frame. */
+export function withLength(length: number, sizeBytes: number): Buffer {
+  const bytes = Buffer.allocUnsafe(sizeBytes);
+  bytes[0] = length >>> 24;
+  bytes[1] = length >>> 16;
+  bytes[2] = length >>> 8;
+  bytes[3] = length;
+  return bytes;
+}
+
 /** Up to this size a message is joined into one buffer; the chunks of a larger one go to the socket as they are. */
 const JOIN_BYTES = 16 * 1024;
 
@@ -261,14 +282,9 @@ export function framed<P extends Piece>(pieces: readonly P[]): (P | Uint8Array)[
     length += piece.length;
     if (piece instanceof FileRange) isInMemory = false;
   }
-  if (length > JOIN_BYTES || !isInMemory) {
-    const head = Buffer.allocUnsafe(4);
-    head.writeInt32BE(length, 0);
-    return [head, ...pieces];
-  }
-  const whole = Buffer.allocUnsafe(4 + length);
-  whole.writeInt32BE(length, 0);
-  let position = 4;
+  if (length > JOIN_BYTES || !isInMemory) return [withLength(length, LENGTH_BYTES), ...pieces];
+  const whole = withLength(length, LENGTH_BYTES + length);
+  let position = LENGTH_BYTES;
   for (const piece of pieces as readonly Uint8Array[]) {
     whole.set(piece, position);
     position += piece.length;

@@ -13,14 +13,23 @@ const REQUESTS_MAX = 16;
 export class GatheredRequests {
   private readonly starts: (() => void)[] = [];
 
+  /** Whether such a request has to go through `add`. Otherwise it may start at once. */
+  takes(frameBytes: number): boolean {
+    return this.starts.length > 0 || isWorthGathering(frameBytes);
+  }
+
   /** Calls `start` at the end of this turn at the latest. */
   add(frameBytes: number, start: () => void): void {
     const count = this.starts.push(start);
-    if (count >= REQUESTS_MAX || frameBytes < FRAME_BYTES_MIN || frameBytes > FRAME_BYTES_MAX) this.startAll();
+    if (count >= REQUESTS_MAX || !isWorthGathering(frameBytes)) this.startAll();
     else if (count === 1) workAtEndOfTurn(() => this.startAll());
   }
 
   startAll(): void {
     while (this.starts.length > 0) this.starts.shift()!();
   }
+}
+
+function isWorthGathering(frameBytes: number): boolean {
+  return frameBytes >= FRAME_BYTES_MIN && frameBytes <= FRAME_BYTES_MAX;
 }

@@ -12,7 +12,7 @@ export { KernelPipes } from "./parcels/kernel-pipes";
 export { connectLocally, listenLocally } from "./parcels/local-socket";
 export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";
 export { ParcelSocket } from "./parcels/parcel-socket";
-export { workAtEndOfTurn, writeAtEndOfTurn } from "./end-of-turn";
+export { CoalescedWrite } from "./coalesced-write";
 export { isForeignHost } from "./own-host";
 export { MessageSocket } from "./message-socket";
 export type { TrustedProxies } from "./proxy/proxied-connections";

@@ -1,10 +1,9 @@
 import { writevSync } from "node:fs";
 import type { Socket } from "node:net";
 import type { BufferPool } from "@moldau/base";
-import { FrameError, FrameReader } from "./frame-reader";
+import { type Arrived, feed, FrameError, FrameReader, LENGTH_BYTES, withLength } from "./frame-reader";
 import { descriptorOf, readInto, stopLoopbackPacing } from "./socket-handle";
 
-const LENGTH_BYTES = 4;
 /** Up to this size, joining the pieces of a message costs less than passing them one by one. */
 const JOIN_BYTES = 8 * 1024;
 
@@ -41,30 +40,32 @@ export class MessageSocket {
       },
     });
     stopLoopbackPacing(connected);
-    this.#socket = readInto(connected, this.#reader, (count) => this.#read(count));
+    this.#socket = readInto(connected, this.#reader, (arrived) => this.#read(arrived));
     this.#socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
     for (const event of ["end", "close"]) this.#socket.on(event, () => this.close("the peer closed the connection"));
   }
 
   /** Sends the concatenation of `pieces`, which are not read after this call. An empty message is a keep-alive. */
   send(pieces: readonly Uint8Array[]): void {
-    let length = 0;
-    for (const piece of pieces) length += piece.length;
-    const prefix = Buffer.allocUnsafe(LENGTH_BYTES);
-    prefix.writeInt32BE(length);
-    this.write([prefix, ...pieces]);
+    const length = lengthOf(pieces);
+    if (length > JOIN_BYTES) return this.write([withLength(length, LENGTH_BYTES), ...pieces]);
+    if (this.#isClosed) return;
+    const message = withLength(length, LENGTH_BYTES + length);
+    let position = LENGTH_BYTES;
+    for (const piece of pieces) {
+      message.set(piece, position);
+      position += piece.length;
+    }
+    const taken = this.#writeDirectly([message]);
+    if (taken < message.length && this.#hasRoom()) this.#socket.write(taken === 0 ? message : message.subarray(taken));
   }
 
   /** Like `send`, without the length: for a preface. */
   write(pieces: Uint8Array[]): void {
     if (this.#isClosed) return;
-    let length = 0;
-    for (const piece of pieces) length += piece.length;
-    const descriptor = this.#socket.writableLength === 0 ? descriptorOf(this.#socket) : undefined;
-    if (descriptor === undefined) return this.#writeCopy(pieces, 0, length);
-    if (length <= JOIN_BYTES) pieces = [Buffer.concat(pieces, length)];
-    const taken = this.#writeDirectly(descriptor, pieces);
-    if (taken < length) this.#writeCopy(pieces, taken, length);
+    const length = lengthOf(pieces);
+    const taken = this.#writeDirectly(pieces);
+    if (taken < length && this.#hasRoom()) this.#writeCopy(pieces, taken, length);
   }
 
   close(reason: string): void {
@@ -74,10 +75,10 @@ export class MessageSocket {
     this.#options.closed(reason);
   }
 
-  #read(count: () => void): boolean {
+  #read(arrived: Arrived): boolean {
     this.reads++;
     try {
-      count();
+      feed(this.#reader, arrived);
     } catch (error) {
       if (!(error instanceof FrameError)) throw error;
       this.close(`the peer sent an invalid message length (the limit is ${this.#options.bytesMax} bytes)`);
@@ -86,7 +87,9 @@ export class MessageSocket {
   }
 
   /** Returns how many bytes the kernel took. */
-  #writeDirectly(descriptor: number, pieces: Uint8Array[]): number {
+  #writeDirectly(pieces: Uint8Array[]): number {
+    const descriptor = descriptorOf(this.#socket);
+    if (descriptor === undefined || this.#socket.writableLength > 0) return 0;
     try {
       return writevSync(descriptor, pieces);
     } catch {
@@ -95,13 +98,18 @@ export class MessageSocket {
     }
   }
 
-  #writeCopy(pieces: readonly Uint8Array[], skipped: number, length: number): void {
-    const { memory, bytesMax } = this.#options;
+  /** Closes the connection if too much waits for the peer. */
+  #hasRoom(): boolean {
     const waitingBytes = this.#socket.writableLength;
-    if (waitingBytes > bytesMax) return this.close(`the peer has not read ${waitingBytes} bytes`);
+    if (waitingBytes > this.#options.bytesMax) this.close(`the peer has not read ${waitingBytes} bytes`);
+    return !this.#isClosed;
+  }
+
+  #writeCopy(pieces: readonly Uint8Array[], skipped: number, length: number): void {
+    const { memory } = this.#options;
     const restBytes = length - skipped;
     // Pooled buffers are up to twice as large as needed, so a backlog does not use them.
-    const isPooled = waitingBytes === 0 && restBytes > JOIN_BYTES;
+    const isPooled = this.#socket.writableLength === 0 && restBytes > JOIN_BYTES;
     const rest = isPooled ? memory.take(restBytes).subarray(0, restBytes) : Buffer.allocUnsafe(restBytes);
     let position = -skipped;
     for (const piece of pieces) {
@@ -111,4 +119,10 @@ export class MessageSocket {
     }
     this.#socket.write(rest, isPooled ? () => memory.give(rest) : undefined);
   }
+}
+
+function lengthOf(pieces: readonly Uint8Array[]): number {
+  let length = 0;
+  for (const piece of pieces) length += piece.length;
+  return length;
 }

@@ -1,5 +1,7 @@
 /** After this long in one turn, each connection may hand over only one more request in it. */
 const TURN_MS = 5;
+/** Requests that are read this far apart count as separate. */
+const PAUSE_MS = 1;
 /** After this many turns in a row with new connections, requests have one. */
 const ARRIVAL_TURNS = 32;
 
@@ -12,8 +14,19 @@ export class SharedTurn {
   private beganMs: number | undefined;
   private lastArrival = -Infinity;
   private arrivalsInRow = 0;
+  private lastReadMs = -Infinity;
 
   constructor(private readonly nowMs: () => number) {}
+
+  /**
+   * Whether a request that was read at `readMs` is the first after a pause. It competes with none, so it need not begin a turn, whose
+   * end would cost a further call from the event loop.
+   */
+  followsPause(readMs: number): boolean {
+    const pauseMs = readMs - this.lastReadMs;
+    if (pauseMs > 0) this.lastReadMs = readMs;
+    return pauseMs >= PAUSE_MS && this.beganMs === undefined && !this.isForArrivalsIn(this.currentNumber);
+  }
 
   /** Identifies the turn. */
   get number(): number {
@@ -34,7 +47,7 @@ export class SharedTurn {
 
   /** A client has connected. */
   arrived(): void {
-    this.arrivalsInRow = this.isBehindArrival ? this.arrivalsInRow + 1 : 1;
+    this.arrivalsInRow = this.isBehindArrival(this.number) ? this.arrivalsInRow + 1 : 1;
     this.lastArrival = this.number;
   }
 
@@ -43,10 +56,14 @@ export class SharedTurn {
    * turns full of requests.
    */
   get isForArrivals(): boolean {
-    return this.isBehindArrival && this.arrivalsInRow % (ARRIVAL_TURNS + 1) !== 0;
+    return this.isForArrivalsIn(this.number);
   }
 
-  private get isBehindArrival(): boolean {
-    return this.number - this.lastArrival <= 1;
+  private isForArrivalsIn(turn: number): boolean {
+    return this.isBehindArrival(turn) && this.arrivalsInRow % (ARRIVAL_TURNS + 1) !== 0;
+  }
+
+  private isBehindArrival(turn: number): boolean {
+    return turn - this.lastArrival <= 1;
   }
 }

@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import type { StreamReader } from "./frame-reader";
+import type { Arrived, StreamReader } from "./frame-reader";
 import type { Limits } from "./limits";
 import { takeHandle, type WithHandle } from "./native-handle";
 import { remoteAddressOf } from "./remote-address";
@@ -49,18 +49,17 @@ export function stopLoopbackPacing(socket: Socket): void {
 /**
  * Lets an accepted socket read straight into the reader's memory, which saves half the CPU at 64 KB and above. Node offers that
  * (`onread`) only for sockets that the program creates itself, so the accepted socket's handle moves into a new socket. `read` is
- * called after each read, with the reader filled; if it returns false, reading stops as with `pause()`. The usual `data` events
+ * called after each read, and passes its argument to `feed`; if it returns false, reading stops as with `pause()`. The usual `data` events
  * serve where there is no such handle, and on Windows, where
  * concurrent reads of several sockets would meet in the shared buffer.
  */
-export function readInto(accepted: Socket, reader: StreamReader, read: (count: () => void) => boolean): Socket {
+export function readInto(accepted: Socket, reader: StreamReader, read: (arrived: Arrived) => boolean): Socket {
   if ("readInto" in accepted) return (accepted as SecureSocket).readInto(reader, read);
-  const onRead = (bytes: number) => read(() => reader.filled(bytes));
-  if (isSecure(accepted) && decryptInto(accepted, reader, onRead)) return accepted;
+  if (isSecure(accepted) && decryptInto(accepted, reader, read)) return accepted;
   const handle = process.platform === "win32" || isSecure(accepted) ? undefined : takeHandle(accepted);
   if (handle === undefined) {
     accepted.on("data", (chunk: Buffer) => {
-      if (!read(() => reader.push(chunk))) accepted.pause();
+      if (!read(chunk)) accepted.pause();
     });
     accepted.resume();
     return accepted;
@@ -69,7 +68,7 @@ export function readInto(accepted: Socket, reader: StreamReader, read: (count: (
     handle,
     onread: {
       buffer: () => reader.space() as Buffer,
-      callback: onRead,
+      callback: read,
     },
   };
   return new Socket(options as ConstructorParameters<typeof Socket>[0]);

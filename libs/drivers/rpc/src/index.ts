@@ -31,7 +31,7 @@ export { isUnknownMethod, MessageTooLong, noContext, PeerUnavailable, RemoteErro
 export { withSerialization } from "./with-serialization";
 export type { WireOptions } from "./wire-options";
 export type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";
-export { writeAtEndOfTurn } from "@moldau/net";
+export { CoalescedWrite } from "@moldau/net";
 // For other transports, such as a simulated network.
 export { followController } from "./controller-route";
 export { implementationOf, methodsOf, serviceOf, type Method, type ServiceDefinition } from "./method";

@@ -430,14 +430,17 @@ function brokerService(
   core: BrokerCore,
   moves: DirectoryMoves,
   shares: ShareService,
-  { subscribe }: GatewaySubscriptions,
+  subscriptions: GatewaySubscriptions,
 ): Service<typeof BrokerDefinition> {
   const append = createAppend(core);
   return {
-    append,
+    append: (request, call) => {
+      if (request.fetchMark !== undefined) subscriptions.noteFetchMark(call.callerNodeId, request.fetchMark);
+      return append(request, call);
+    },
     appendDeadLetters: onlyDeadLetters(core, withoutRepeatedLetters(core, withForwardedLetters(core, append))),
     read: createRead(core),
-    subscribe,
+    subscribe: subscriptions.subscribe,
     listOffsets: createListOffsets(core),
     epochEnds: createEpochEnds(core),
     deleteRecords: createDeleteRecords(core),

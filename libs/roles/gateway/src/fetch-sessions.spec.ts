@@ -1,5 +1,11 @@
 import { KafkaError, SeededRandom } from "@moldau/base";
-import { type FetchContext, FetchSessions, type FetchSessionRequest, type WantedPartition } from "./fetch-sessions";
+import {
+  type FetchContext,
+  FetchSessions,
+  type FetchSessionRequest,
+  type SessionResult,
+  type WantedPartition,
+} from "./fetch-sessions";
 
 const random = new SeededRandom(1);
 
@@ -25,15 +31,10 @@ const request = (
   forgotten: forgotten.map((partition) => ({ topicId: "", topicName: "t", partition })),
   usesTopicIds: false,
 });
-const result = (highWatermark: number, recordBytes = 0, errorCode = 0) => ({
-  highWatermark,
-  lastStableOffset: highWatermark,
-  logStartOffset: 0,
-  errorCode,
-  recordBytes,
-  diverging: false,
-  redirected: false,
-});
+function result(highWatermark: number, recordBytes = 0, errorCode = 0): [SessionResult, number] {
+  const offsets = { highWatermark, lastStableOffset: highWatermark, logStartOffset: 0 };
+  return [{ errorCode, divergingEpoch: -1, preferredReadReplica: -1, ...offsets }, recordBytes];
+}
 const open = (context: FetchContext | { error: number }): FetchContext => {
   if ("error" in context) throw new Error(`error ${context.error}`);
   return context;
@@ -44,7 +45,7 @@ it("opens a session with the first full fetch and then accepts changes only", ()
   const sessions = create();
   const first = open(sessions.resolve(request(0, 0, [wanted(0), wanted(1)]), 0));
   expect(first.sessionId).toBeGreaterThan(0);
-  for (const partition of first.partitions()) expect(first.include(partition, result(5))).toBe(true);
+  for (const partition of first.partitions()) expect(first.include(partition, ...result(5))).toBe(true);
 
   const second = open(sessions.resolve(request(first.sessionId, 1, [wanted(1, 3), wanted(2)]), 1));
   expect(second.partitions().map((p) => [p.partition, p.fetchOffset])).toEqual([
@@ -52,9 +53,9 @@ it("opens a session with the first full fetch and then accepts changes only", ()
     [1, 3],
     [2, 0],
   ]);
-  expect(second.include(second.partitions()[0]!, result(5))).toBe(false);
-  expect(second.include(second.partitions()[1]!, result(6))).toBe(true);
-  expect(second.include(second.partitions()[2]!, result(0))).toBe(true);
+  expect(second.include(second.partitions()[0]!, ...result(5))).toBe(false);
+  expect(second.include(second.partitions()[1]!, ...result(6))).toBe(true);
+  expect(second.include(second.partitions()[2]!, ...result(0))).toBe(true);
 
   const third = open(sessions.resolve(request(first.sessionId, 2, [], [1]), 2));
   expect(third.partitions().map((p) => p.partition)).toEqual([0, 2]);
@@ -63,12 +64,12 @@ it("opens a session with the first full fetch and then accepts changes only", ()
 it("moves a partition that returned records to the end, and repeats errors", () => {
   const sessions = create();
   const first = open(sessions.resolve(request(0, 0, [wanted(0), wanted(1)]), 0));
-  first.include(first.partitions()[0]!, result(5, 100));
-  first.include(first.partitions()[1]!, result(5, 0, KafkaError.NOT_LEADER_OR_FOLLOWER));
+  first.include(first.partitions()[0]!, ...result(5, 100));
+  first.include(first.partitions()[1]!, ...result(5, 0, KafkaError.NOT_LEADER_OR_FOLLOWER));
   const second = open(sessions.resolve(request(first.sessionId, 1, []), 1));
   expect(second.partitions().map((p) => p.partition)).toEqual([1, 0]);
-  expect(second.include(second.partitions()[0]!, result(5))).toBe(true);
-  expect(second.include(second.partitions()[1]!, result(5))).toBe(false);
+  expect(second.include(second.partitions()[0]!, ...result(5))).toBe(true);
+  expect(second.include(second.partitions()[1]!, ...result(5))).toBe(false);
 });
 
 it("refuses unknown sessions and wrong epochs", () => {

@@ -1,4 +1,4 @@
-import { KafkaError, partitionKey } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 
 /** One partition of a fetch request. */
 export interface WantedPartition {
@@ -19,21 +19,91 @@ interface Answered {
   logStartOffset: number;
 }
 
-interface SessionPartition {
+/** A partition's result, as far as a session needs it. */
+export interface SessionResult extends Answered {
+  errorCode: number;
+  divergingEpoch: number;
+  preferredReadReplica: number;
+}
+
+interface SessionPartition extends Answered {
   wanted: WantedPartition;
-  answered: Answered | undefined;
+  /** False before the first response, and after an error: the next response includes it, when the error may be gone. */
+  isAnswered: boolean;
+  /** Partitions are read in this order. One that has returned records moves to the end. */
+  rank: number;
 }
 
-interface Session {
-  id: number;
+type PartitionAddress = Pick<WantedPartition, "topicId" | "topicName" | "partition">;
+
+class Session {
   /** The epoch that the client's next request must carry. */
-  nextEpoch: number;
-  /** In the order in which they are read; a partition that returned records moves to the end. */
-  partitions: Map<string, SessionPartition>;
-  usesTopicIds: boolean;
-  lastUsedMs: number;
+  nextEpoch = 1;
+  size = 0;
+  /** When it last moved to the end of the cache's order. */
+  movedMs: number;
+  /** By topic id or name, and by partition. */
+  readonly #topics = new Map<string, Map<number, SessionPartition>>();
+  #lastRank = 0;
+
+  constructor(
+    readonly id: number,
+    readonly usesTopicIds: boolean,
+    public lastUsedMs: number,
+  ) {
+    this.movedMs = lastUsedMs;
+  }
+
+  partitions(): WantedPartition[] {
+    const all: SessionPartition[] = [];
+    for (const partitions of this.#topics.values()) for (const partition of partitions.values()) all.push(partition);
+    return all.sort((a, b) => a.rank - b.rank).map(({ wanted }) => wanted);
+  }
+
+  want(wanted: WantedPartition): void {
+    let partitions = this.#topics.get(this.#keyOf(wanted));
+    if (partitions === undefined) this.#topics.set(this.#keyOf(wanted), (partitions = new Map()));
+    const known = partitions.get(wanted.partition);
+    if (known !== undefined) return void (known.wanted = wanted);
+    const rank = ++this.#lastRank;
+    const added = { wanted, isAnswered: false, rank, highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
+    partitions.set(wanted.partition, added);
+    this.size++;
+  }
+
+  forget(address: PartitionAddress): void {
+    const partitions = this.#topics.get(this.#keyOf(address));
+    if (!partitions?.delete(address.partition)) return;
+    this.size--;
+    if (partitions.size === 0) this.#topics.delete(this.#keyOf(address));
+  }
+
+  /** See `FetchContext.include`. */
+  include(wanted: WantedPartition, result: SessionResult, recordBytes: number): boolean {
+    const partition = this.#topics.get(this.#keyOf(wanted))?.get(wanted.partition);
+    if (partition === undefined) return true;
+    const { errorCode, highWatermark, lastStableOffset, logStartOffset } = result;
+    const isChanged =
+      !partition.isAnswered ||
+      partition.highWatermark !== highWatermark ||
+      partition.lastStableOffset !== lastStableOffset ||
+      partition.logStartOffset !== logStartOffset;
+    partition.isAnswered = errorCode === KafkaError.NONE;
+    partition.highWatermark = highWatermark;
+    partition.lastStableOffset = lastStableOffset;
+    partition.logStartOffset = logStartOffset;
+    if (recordBytes > 0) partition.rank = ++this.#lastRank;
+    const needsAction = errorCode !== KafkaError.NONE || result.divergingEpoch >= 0 || result.preferredReadReplica >= 0;
+    return isChanged || recordBytes > 0 || needsAction;
+  }
+
+  #keyOf({ topicId, topicName }: PartitionAddress): string {
+    return this.usesTopicIds ? topicId : topicName;
+  }
 }
 
+/** The order of the cache is exact to this much: moving a session at each request would make its Map rebuild its table. */
+const MOVE_MS = 1_000;
 const FINAL_EPOCH = -1;
 const INITIAL_EPOCH = 0;
 
@@ -45,27 +115,45 @@ export interface FetchSessionLimits {
 }
 
 /** The partitions to read, and how to answer. */
-export interface FetchContext {
-  sessionId: number;
+export class FetchContext {
+  readonly sessionId: number;
   /** The number of `partitions`. */
-  size: number;
-  partitions(): readonly WantedPartition[];
+  readonly size: number;
   /** The changes to the session's previous request; undefined for a full fetch. */
-  increment: (Pick<FetchSessionRequest, "wanted" | "forgotten"> & { epoch: number }) | undefined;
-  /** Whether a partition's result belongs in an incremental answer. If so, remembers it as sent. */
-  include(
-    partition: WantedPartition,
-    result: Answered & { errorCode: number; recordBytes: number; diverging: boolean; redirected: boolean },
-  ): boolean;
+  readonly increment: FetchSessionRequest | undefined;
+
+  constructor(
+    private readonly request: FetchSessionRequest,
+    private readonly session: Session | undefined,
+    /** Set if the request has created the session. */
+    private readonly discardSession?: () => void,
+  ) {
+    this.sessionId = session?.id ?? 0;
+    this.increment = session !== undefined && discardSession === undefined ? request : undefined;
+    this.size = this.increment === undefined ? request.wanted.length : session!.size;
+  }
+
+  partitions(): readonly WantedPartition[] {
+    return this.increment === undefined ? this.request.wanted : this.session!.partitions();
+  }
+
+  /** Whether a partition's result belongs in the answer. If so, remembers it as sent. */
+  include(partition: WantedPartition, result: SessionResult, recordBytes: number): boolean {
+    return this.session?.include(partition, result, recordBytes) !== false || this.increment === undefined;
+  }
+
   /** The answer is empty: nothing counts as sent, and a new session is not created. Returns the session id for the answer. */
-  emptyAnswer(): number;
+  emptyAnswer(): number {
+    this.discardSession?.();
+    return this.increment === undefined ? 0 : this.sessionId;
+  }
 }
 
 export interface FetchSessionRequest {
   sessionId: number;
   sessionEpoch: number;
   wanted: readonly WantedPartition[];
-  forgotten: readonly { topicId: string; topicName: string; partition: number }[];
+  forgotten: readonly PartitionAddress[];
   usesTopicIds: boolean;
 }
 
@@ -91,7 +179,7 @@ export class FetchSessions {
 
   get partitionCount(): number {
     let count = 0;
-    for (const session of this.sessions.values()) count += session.partitions.size;
+    for (const session of this.sessions.values()) count += session.size;
     return count;
   }
 
@@ -100,7 +188,7 @@ export class FetchSessions {
     const { sessionId, sessionEpoch } = request;
     if (sessionEpoch === INITIAL_EPOCH || sessionEpoch === FINAL_EPOCH) {
       if (sessionId !== 0) this.sessions.delete(sessionId);
-      if (sessionEpoch === FINAL_EPOCH) return fullContext(0, request.wanted);
+      if (sessionEpoch === FINAL_EPOCH) return new FetchContext(request, undefined);
       return this.create(request, nowMs);
     }
     const session = this.sessions.get(sessionId);
@@ -109,51 +197,22 @@ export class FetchSessions {
     if (session.usesTopicIds !== request.usesTopicIds) return { error: KafkaError.FETCH_SESSION_TOPIC_ID_ERROR };
     session.nextEpoch = nextEpoch(sessionEpoch);
     session.lastUsedMs = nowMs;
-    this.sessions.delete(sessionId);
-    this.sessions.set(sessionId, session);
-    for (const item of request.forgotten) session.partitions.delete(keyOf(item, session.usesTopicIds));
-    for (const wanted of request.wanted) {
-      const key = keyOf(wanted, session.usesTopicIds);
-      const known = session.partitions.get(key);
-      if (known) known.wanted = wanted;
-      else session.partitions.set(key, { wanted, answered: undefined });
+    if (nowMs - session.movedMs >= MOVE_MS) {
+      session.movedMs = nowMs;
+      this.sessions.delete(sessionId);
+      this.sessions.set(sessionId, session);
     }
-    return {
-      sessionId: session.id,
-      size: session.partitions.size,
-      partitions: () => [...session.partitions.values()].map((partition) => partition.wanted),
-      increment: { wanted: request.wanted, forgotten: request.forgotten, epoch: sessionEpoch },
-      include: (wanted, result) => include(session, keyOf(wanted, session.usesTopicIds), result),
-      emptyAnswer: () => session.id,
-    };
+    for (const address of request.forgotten) session.forget(address);
+    for (const wanted of request.wanted) session.want(wanted);
+    return new FetchContext(request, session);
   }
 
   private create(request: FetchSessionRequest, nowMs: number): FetchContext {
-    if (!this.makeRoom(nowMs)) return fullContext(0, request.wanted);
-    const session: Session = {
-      id: this.newId(),
-      nextEpoch: 1,
-      partitions: new Map(
-        request.wanted.map((wanted) => [keyOf(wanted, request.usesTopicIds), { wanted, answered: undefined }]),
-      ),
-      usesTopicIds: request.usesTopicIds,
-      lastUsedMs: nowMs,
-    };
+    if (!this.makeRoom(nowMs)) return new FetchContext(request, undefined);
+    const session = new Session(this.newId(), request.usesTopicIds, nowMs);
+    for (const wanted of request.wanted) session.want(wanted);
     this.sessions.set(session.id, session);
-    return {
-      sessionId: session.id,
-      size: request.wanted.length,
-      partitions: () => request.wanted,
-      increment: undefined,
-      include: (wanted, result) => {
-        include(session, keyOf(wanted, session.usesTopicIds), result);
-        return true;
-      },
-      emptyAnswer: () => {
-        this.sessions.delete(session.id);
-        return 0;
-      },
-    };
+    return new FetchContext(request, session, () => this.sessions.delete(session.id));
   }
 
   private makeRoom(nowMs: number): boolean {
@@ -175,52 +234,6 @@ export class FetchSessions {
   }
 }
 
-function include(
-  session: Session,
-  key: string,
-  result: Answered & { errorCode: number; recordBytes: number; diverging: boolean; redirected: boolean },
-): boolean {
-  const partition = session.partitions.get(key);
-  if (!partition) return true;
-  const { answered } = partition;
-  const changed =
-    answered === undefined ||
-    answered.highWatermark !== result.highWatermark ||
-    answered.lastStableOffset !== result.lastStableOffset ||
-    answered.logStartOffset !== result.logStartOffset;
-  partition.answered =
-    result.errorCode === KafkaError.NONE
-      ? {
-          highWatermark: result.highWatermark,
-          lastStableOffset: result.lastStableOffset,
-          logStartOffset: result.logStartOffset,
-        }
-      : // Include it again next time, when the error may be gone.
-        undefined;
-  if (result.recordBytes > 0) {
-    // A partition that returned records is read last next time.
-    session.partitions.delete(key);
-    session.partitions.set(key, partition);
-  }
-  const { recordBytes, errorCode, diverging, redirected } = result;
-  return changed || recordBytes > 0 || errorCode !== KafkaError.NONE || diverging || redirected;
-}
-
-function fullContext(sessionId: number, partitions: readonly WantedPartition[]): FetchContext {
-  return {
-    sessionId,
-    size: partitions.length,
-    partitions: () => partitions,
-    increment: undefined,
-    include: () => true,
-    emptyAnswer: () => 0,
-  };
-}
-
 function nextEpoch(epoch: number): number {
   return epoch === 0x7fffffff ? 1 : epoch + 1;
-}
-
-function keyOf(item: { topicId: string; topicName: string; partition: number }, byId: boolean): string {
-  return partitionKey(byId ? item.topicId : item.topicName, item.partition);
 }

@@ -24,6 +24,7 @@ import { ConnectionQuotas } from "./connections/connection-quotas";
 import { clientLimits, followConnectionLimits } from "./connections/connection-limits";
 import { ConnectionRecords } from "./connections/connection-records";
 import { Authenticator, type ClientSession } from "./connections/authenticator";
+import type { ResponseFrame } from "./requests/call";
 import { dispatch, type Origin } from "./requests/dispatch";
 import { Gateway } from "./gateway";
 import { handOverClients } from "./handover/hand-over-clients";
@@ -146,18 +147,33 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
   if (!shared) for (const each of others) await listeners.open(each);
   const stopListeners = shared ? () => undefined : followListeners(config, listeners);
 
-  async function handle(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
+  function handle(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory): Promise<ResponseFrame> {
+    if (gate.isOpen && authenticator.admits(connection.data, frame)) return serve(frame, connection, memory);
+    return admit(frame, connection, memory);
+  }
+
+  /** For the requests that arrive during the gateway's start, or that belong to an authentication. */
+  async function admit(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
     try {
       if (!gate.isOpen) await gate.wait(connection.signal);
-      const { signal, data } = connection;
-      if (!authenticator.admits(data, frame)) return await authenticator.receive(frame, connection);
-      const { identity, client, listener, targetNode } = data;
-      const origin = { identity, client, listener, targetNode, signal, memory, channel: connection };
-      return await dispatch(frame, origin, gateway, metrics);
+      if (!authenticator.admits(connection.data, frame)) return await authenticator.receive(frame, connection);
     } catch (error) {
-      if (!connection.signal.aborted) records.failed(connection, error);
+      noteFailure(connection, error);
       throw error;
     }
+    return serve(frame, connection, memory);
+  }
+
+  function serve(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory): Promise<ResponseFrame> {
+    const { signal, data } = connection;
+    const { identity, client, listener, targetNode } = data;
+    const onFailure = (data.onFailure ??= (error) => noteFailure(connection, error));
+    const origin = { identity, client, listener, targetNode, signal, memory, channel: connection, onFailure };
+    return dispatch(frame, origin, gateway, metrics);
+  }
+
+  function noteFailure(connection: Connection<Session>, error: unknown): void {
+    if (!connection.signal.aborted) records.failed(connection, error);
   }
 
   const served = [...addresses.values()];

@@ -219,7 +219,7 @@ describe("versions", () => {
     const context = {
       config: new DynamicConfig(loadConfig()),
       telemetry,
-      clock: { monotonicMs: () => 0 },
+      clock: { nowMs: () => 0, monotonicMs: () => 0 },
       access: openAccess,
       observer: { image: image() },
     };

@@ -1,2 +1,3 @@
 export { createGatewayRole } from "./gateway-role";
 export { BrokerSubscription } from "./subscriptions/broker-subscription";
+export { FetchMarks } from "./subscriptions/fetch-marks";

@@ -32,7 +32,7 @@ export const replicationMutants: readonly Mutant[] = [
     ...common,
     name: "push-released-before-it-is-written",
     file: fromLeader,
-    find: "      users++;\n      void written.then(done);",
+    find: "if (written !== undefined) (writes ??= []).push(written);",
     replace: "",
     breaks: ["log-prefix", "lost-write"],
     why: "the log writes from the memory of the push, which the next push reuses",

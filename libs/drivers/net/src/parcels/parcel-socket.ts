@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { InFlightSet, type Piece } from "@moldau/base";
 import { writeAtEndOfTurn } from "../end-of-turn";
+import { feed } from "../frame-reader";
 import { SendQueue } from "../send-queue";
 import { descriptorOf, readInto } from "../socket-handle";
 import { systemCalls } from "../system-calls";
@@ -36,9 +37,9 @@ export class ParcelSocket {
     const sendFile = descriptor === undefined ? undefined : systemCalls()?.sendFile;
     this.sendsFiles = sendFile !== undefined;
     this.reader = new ParcelReader(options, descriptor);
-    this.socket = readInto(connected, this.reader, (count) => {
+    this.socket = readInto(connected, this.reader, (arrived) => {
       this.reads++;
-      count();
+      feed(this.reader, arrived);
       return true;
     });
     this.socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));

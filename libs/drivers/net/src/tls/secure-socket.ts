@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { type SecureContext, TLSSocket, type TLSSocketOptions } from "node:tls";
-import type { StreamReader } from "../frame-reader";
+import type { Arrived, StreamReader } from "../frame-reader";
 import { type Handle, takeHandle } from "../native-handle";
 
 /** Up to this size pieces of an answer are joined, so that they share TLS records and system calls. */
@@ -24,7 +24,7 @@ type Chunk = { chunk: Uint8Array; encoding: BufferEncoding };
 /** Where decrypted bytes go. */
 interface Target {
   reader?: StreamReader;
-  read?: (count: () => void) => boolean;
+  read?: (arrived: Arrived) => boolean;
 }
 
 /** For the first bytes after the handshake, since Node asks for memory before it. It is free again when the read is over. */
@@ -47,6 +47,8 @@ export const takesOverHandles = internals._wrapHandle !== undefined;
 export class SecureSocket extends TLSSocket {
   private readonly target: Target;
   private readonly isDirect: boolean;
+  /** A stream has one write in progress at a time. */
+  private writeDone: Done | undefined;
 
   /** `first` are bytes that were already read from `accepted`. */
   constructor(accepted: Socket, first: Uint8Array, { context, requestCert, requireCert }: SecureSocketOptions) {
@@ -82,19 +84,26 @@ export class SecureSocket extends TLSSocket {
   }
 
   /** From now on decrypted bytes go to `reader`; `read` is called after each read, as by `readInto`. */
-  readInto(reader: StreamReader, read: (count: () => void) => boolean): this {
+  readInto(reader: StreamReader, read: (arrived: Arrived) => boolean): this {
     Object.assign(this.target, { reader, read });
     // Node reports errors of TLS to the server that it has made the socket for.
     this.on("_tlsError", (error: Error) => this.destroy(error));
     if (this.isDirect) return this;
     return this.on("data", (chunk: Buffer) => {
-      if (!read(() => reader.push(chunk))) this.pause();
+      if (!read(chunk)) this.pause();
     });
   }
 
   override _write(chunk: Uint8Array, _encoding: BufferEncoding, done: Done): void {
-    this.writeAll([chunk], done);
+    if (chunk.length > SLICE_BYTES) return this.writeAll([chunk], done);
+    this.writeDone = done;
+    super._write(chunk, "buffer" as BufferEncoding, this.onWritten);
   }
+
+  private readonly onWritten: Done = (error) => {
+    this.writeDone!(error);
+    if (!error) this.emit("written");
+  };
 
   override _writev(chunks: Chunk[], done: Done): void {
     this.writeAll(joined(chunks), done);
@@ -132,9 +141,8 @@ export class SecureSocket extends TLSSocket {
   }
 }
 
-function arrived({ reader, read }: Target, bytes: number, buffer: Uint8Array): boolean {
-  if (reader === undefined || read === undefined) return false;
-  return read(() => (buffer === early ? reader.push(early.subarray(0, bytes)) : reader.filled(bytes)));
+function arrived({ read }: Target, bytes: number, buffer: Uint8Array): boolean {
+  return read !== undefined && read(buffer === early ? early.subarray(0, bytes) : bytes);
 }
 
 /** Joins neighbours that are small. */

@@ -80,7 +80,7 @@ export function alone(frame: Outgoing): Packed {
  * a reply. Throws if the message cannot be encoded.
  */
 export function pack(head: FrameHead, codec: Codec<unknown>, message: unknown, lane: Lane | undefined): Packed {
-  const field = fields.get(codec);
+  const field = lane && fields.get(codec);
   if (lane === undefined || field === undefined) return alone(frameAround(head, codec, message));
   const whole = message as WithPartitions;
   const parcels: (OutgoingParcel & Parcel)[] = [];
@@ -112,6 +112,7 @@ export function unpack(
   passesOn = false,
 ): unknown {
   const message = codec.decode(frame.payload);
+  if (frame.parcels.length === 0) return message;
   frame.parcels.forEach(({ index }, i) => {
     const field = fields.get(codec);
     const partition = field && (message as WithPartitions).partitions[index];

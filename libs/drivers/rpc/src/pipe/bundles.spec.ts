@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { codecs, FrameKind } from "@moldau/contracts";
-import { workAtEndOfTurn } from "@moldau/net";
 import fc from "fast-check";
 import { bytesOf } from "../testing/pipe-pair";
 import { Bundler } from "./bundles";
@@ -43,11 +42,12 @@ it("keeps the order, the peer's limit, and bundles out of pooled memory", () => 
   );
 });
 
-it("sends the frames of gathered work in the turn of that work", async () => {
+it("sends the frames of one callback and of its promises as one message", async () => {
   const write = jest.fn();
   const bundler = new Bundler(write);
   bundler.enable(1 << 20);
-  workAtEndOfTurn(() => bundler.send(controlFrame(FrameKind.FRAME_KIND_PING, {})));
+  const ping = () => bundler.send(controlFrame(FrameKind.FRAME_KIND_PING, {}));
+  await Promise.resolve().then(ping).then(ping);
   await nextTurn();
   expect(write).toHaveBeenCalledTimes(1);
 });

@@ -1,6 +1,6 @@
 import { timerMs } from "@moldau/base";
 import { bundleAround, FrameKind, type Outgoing } from "@moldau/contracts";
-import { writeAtEndOfTurn } from "@moldau/net";
+import { CoalescedWrite } from "@moldau/net";
 import { headOf, type PipeTransport } from "./pipe";
 
 /** Metadata key, in both directions: its sender understands BUNDLE frames. */
@@ -17,6 +17,7 @@ const AROUND_BYTES = 3;
 /** This many frames share a message's cost well enough, and wait no longer. */
 const LINGERING_MAX = 32;
 
+const clock = { monotonicMs: () => performance.now() };
 const bundleHead = headOf(FrameKind.FRAME_KIND_BUNDLE, 0);
 
 /**
@@ -29,7 +30,7 @@ export class Bundler {
   private frames: Outgoing[] = [];
   private callbacks: (() => void)[] = [];
   private bytes = 0;
-  private isDue = false;
+  private readonly writes = new CoalescedWrite(clock, () => this.flush());
   private lingering: NodeJS.Timeout | undefined;
 
   constructor(private readonly write: PipeTransport["send"]) {}
@@ -46,9 +47,9 @@ export class Bundler {
     this.frames.push(frame);
     this.bytes += frame.length + AROUND_BYTES;
     if (copied !== undefined) this.callbacks.push(copied);
-    if (this.isDue) return;
-    this.isDue = lingerMs === 0 || frame.length > LINGERING_BYTES_MAX || this.frames.length >= LINGERING_MAX;
-    if (this.isDue) writeAtEndOfTurn(this.flush);
+    if (this.writes.isDue) return;
+    if (lingerMs === 0 || frame.length > LINGERING_BYTES_MAX || this.frames.length >= LINGERING_MAX)
+      this.writes.request();
     else this.lingering ??= setTimeout(this.flush, timerMs(lingerMs));
   };
 
@@ -59,8 +60,7 @@ export class Bundler {
     this.frames = [];
     this.callbacks = [];
     this.bytes = 0;
-    this.isDue = false;
-    clearTimeout(this.lingering);
+    if (this.lingering !== undefined) clearTimeout(this.lingering);
     this.lingering = undefined;
     const copied = callbacks.length === 0 ? undefined : () => callbacks.forEach((each) => each());
     this.write(frames.length === 1 ? frames[0]! : bundleAround(bundleHead, frames), copied);

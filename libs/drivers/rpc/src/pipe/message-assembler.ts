@@ -25,7 +25,11 @@ export class MessageAssembler {
 
   /** Returns the messages that are complete with this piece; they do not reference it. Throws if a message is too long. */
   push(piece: Buffer): Buffer[] {
-    if (this.#isOneSmallMessage(piece)) return [Buffer.from(piece)];
+    if (this.#isOneSmallMessage(piece)) {
+      const copy = Buffer.allocUnsafe(piece.length);
+      copy.set(piece);
+      return [copy];
+    }
     const whole: Buffer[] = [];
     let at = 0;
     while (at < piece.length) {

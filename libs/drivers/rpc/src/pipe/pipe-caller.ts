@@ -5,12 +5,14 @@ import { REFUSED } from "../access/call-guard";
 import { BULK_BYTES_MIN, pack, type Packed, unpack } from "../bulk/packing";
 import type { Received } from "../connections/receive-activity";
 import type { Method } from "../method";
+import { HEAD_BYTES, LARGE_BYTES } from "./message-assembler";
 import {
   claimParcels,
   controlFrame,
   FRAME_BYTES_MAX,
   frameCost,
   headOf,
+  NO_PARCELS,
   PING_TICKS,
   PIPE_WINDOW_BYTES,
   type PipeTransport,
@@ -265,8 +267,8 @@ export class PipeCaller {
     this.flows.clear();
     this.queuedBytes = 0;
     this.takenBytes = 0;
-    for (const call of sent) this.settle(call, () => call.reject(this.unavailable(reason, true)));
-    for (const call of queued) this.settle(call, () => call.reject(this.unavailable(reason, false)));
+    for (const call of sent) if (this.settle(call)) call.reject(this.unavailable(reason, true));
+    for (const call of queued) if (this.settle(call)) call.reject(this.unavailable(reason, false));
   }
 
   private heard(): void {
@@ -293,7 +295,9 @@ export class PipeCaller {
         return;
       case FrameKind.FRAME_KIND_REPLY:
       case FrameKind.FRAME_KIND_ERROR:
-        this.awaitParcels(transport, frame, bytes);
+        if (bytes.length >= BULK_BYTES_MIN) transport.bulk?.wanted?.();
+        if (frame.parcels.length === 0) this.answered(transport, frame, bytes, NO_PARCELS);
+        else this.awaitParcels(transport, frame, bytes);
         return;
       case FrameKind.FRAME_KIND_BUNDLE:
         if (!isBundled) for (const each of frame.frames) this.receive(transport, each, true);
@@ -316,42 +320,38 @@ export class PipeCaller {
   }
 
   private awaitParcels(transport: PipeTransport, frame: Frame, bytes: Uint8Array): void {
-    const arrived = (parcels: readonly ReceivedParcel[] | undefined): void => {
-      this.answered(frame, parcels, () => {
-        transport.giveBack?.(bytes);
-        parcels?.forEach((parcel) => parcel.giveBack());
-      });
-      if (this.isCurrent(transport)) this.took(receivedCost(bytes, frame));
-    };
-    if (bytes.length >= BULK_BYTES_MIN) transport.bulk?.wanted?.();
-    claimParcels(transport, frame, arrived);
+    claimParcels(transport, frame, (parcels) => this.answered(transport, frame, bytes, parcels));
   }
 
-  /** `parcels`: undefined if they were lost. `giveBack` frees them and the frame. */
-  private answered(frame: Frame, parcels: readonly ReceivedParcel[] | undefined, giveBack: () => void): void {
+  /** `parcels`: undefined if they were lost. */
+  private answered(
+    transport: PipeTransport,
+    frame: Frame,
+    bytes: Uint8Array,
+    parcels: readonly ReceivedParcel[] | undefined,
+  ): void {
     const call = this.sent.get(frame.correlationId);
-    if (call === undefined) return giveBack();
-    if (call.settled) giveBack();
-    else call.context.lend?.(giveBack);
-    this.sent.delete(frame.correlationId);
-    call.flow.unansweredBytes -= call.cost;
-    if (call.flow.queue.length > 0) this.drain(call.flow);
-    this.settle(call, () => {
-      if (frame.kind === FrameKind.FRAME_KIND_ERROR) {
-        call.reject(this.failure(frame.error));
-        return;
-      }
-      if (parcels === undefined) {
-        call.reject(this.unavailable(`the bulk lane broke during the reply to ${call.method.key}`, true));
-        return;
-      }
-      try {
-        call.resolve(unpack(frame, call.method.reply, parcels, passesOn(call.context)));
-      } catch (error) {
-        for (const parcel of parcels) parcel.giveBack();
-        call.reject(new RemoteError(`${this.options.peer}: malformed reply to ${call.method.key}: ${String(error)}`));
-      }
-    });
+    // Smaller frames are not in pooled memory.
+    if (bytes.length + HEAD_BYTES >= LARGE_BYTES || frame.parcels.length > 0) lend(call, transport, bytes, parcels);
+    if (call !== undefined) {
+      this.sent.delete(frame.correlationId);
+      call.flow.unansweredBytes -= call.cost;
+      if (call.flow.queue.length > 0) this.drain(call.flow);
+      if (this.settle(call)) this.complete(call, frame, parcels);
+    }
+    if (this.isCurrent(transport)) this.took(receivedCost(bytes, frame));
+  }
+
+  private complete(call: Call, frame: Frame, parcels: readonly ReceivedParcel[] | undefined): void {
+    if (frame.kind === FrameKind.FRAME_KIND_ERROR) return call.reject(this.failure(frame.error));
+    if (parcels === undefined)
+      return call.reject(this.unavailable(`the bulk lane broke during the reply to ${call.method.key}`, true));
+    try {
+      call.resolve(unpack(frame, call.method.reply, parcels, passesOn(call.context)));
+    } catch (error) {
+      for (const parcel of parcels) parcel.giveBack();
+      call.reject(new RemoteError(`${this.options.peer}: malformed reply to ${call.method.key}: ${String(error)}`));
+    }
   }
 
   private failure(error: string): Error {
@@ -382,7 +382,7 @@ export class PipeCaller {
     if (frame.length > this.peerFrameBytesMax) {
       const limit = `the peer accepts at most ${this.peerFrameBytesMax} bytes (its socket.request.max.bytes)`;
       const failure = new MessageTooLong(`${this.options.peer}: ${call.method.key} of ${frame.length} bytes: ${limit}`);
-      this.settle(call, () => call.reject(failure));
+      if (this.settle(call)) call.reject(failure);
       return;
     }
     call.frame = undefined;
@@ -421,15 +421,16 @@ export class PipeCaller {
     } else if (this.state.at === "open") {
       this.sendFrame(this.state.transport, controlFrame(FrameKind.FRAME_KIND_CANCEL, { correlationId: call.id }));
     }
-    this.settle(call, () => call.reject(failure));
+    if (this.settle(call)) call.reject(failure);
   }
 
-  private settle(call: Call, how: () => void): void {
-    if (call.settled) return;
+  /** Returns false if the call has ended already. Otherwise the caller resolves or rejects it. */
+  private settle(call: Call): boolean {
+    if (call.settled) return false;
     call.settled = true;
     if (call.timer !== undefined) clearTimeout(call.timer);
     if (call.onAbort !== undefined) offAbort(call.signal, call.onAbort);
-    how();
+    return true;
   }
 
   private flow(name: string): Flow {
@@ -450,6 +451,21 @@ export class PipeCaller {
 }
 
 const pingFrame = controlFrame(FrameKind.FRAME_KIND_PING, {});
+
+/** Lends the memory of a reply to its call, or frees it if the call has ended. */
+function lend(
+  call: Call | undefined,
+  transport: PipeTransport,
+  bytes: Uint8Array,
+  parcels: readonly ReceivedParcel[] | undefined,
+): void {
+  const giveBack = (): void => {
+    transport.giveBack?.(bytes);
+    parcels?.forEach((parcel) => parcel.giveBack());
+  };
+  if (call === undefined || call.settled) giveBack();
+  else call.context.lend?.(giveBack);
+}
 
 function passesOn({ acceptsFileRanges, lend }: CallContext): boolean {
   return acceptsFileRanges === true && lend !== undefined;

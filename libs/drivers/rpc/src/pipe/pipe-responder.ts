@@ -12,6 +12,7 @@ import {
   frameCost,
   headOf,
   laneOf,
+  NO_PARCELS,
   PIPE_WINDOW_BYTES,
   type PipeTransport,
   receivedCost,
@@ -64,7 +65,7 @@ class Answering extends Lent implements CallContext {
   }
 
   requestIsFree(): void {
-    this.parcels?.forEach((parcel) => parcel.giveBack());
+    for (const parcel of this.parcels ?? NO_PARCELS) parcel.giveBack();
   }
 
   /** Created on first use: most implementations do not need it. */
@@ -221,8 +222,18 @@ export class PipeResponder {
     const method = this.methods.get(frame.method)!;
     const call = new Answering(frame, method, flow, cost, laneOf(transport, frame), callerNodeId);
     this.answering.set(call.id, call);
+    if (frame.parcels.length > 0 || this.held.length > 0 || !this.mayStart) return this.hold(call);
+    call.parcels = NO_PARCELS;
+    this.start(call);
+  }
+
+  private get mayStart(): boolean {
+    return this.replyBytes <= this.windowBytes && !this.allowance.isUsedUp;
+  }
+
+  private hold(call: Answering): void {
     this.held.push(call);
-    claimParcels(transport, frame, (parcels) => {
+    claimParcels(this.options.transport, call.frame, (parcels) => {
       if (parcels === undefined) return this.end();
       call.parcels = parcels;
       this.startHeld(false);
@@ -231,10 +242,10 @@ export class PipeResponder {
 
   /** `isOverloaded`: they have waited because of the replies. */
   private startHeld(isOverloaded: boolean): void {
-    while (this.held[0]?.parcels !== undefined && this.replyBytes <= this.windowBytes && !this.allowance.isUsedUp) {
+    while (this.held[0]?.parcels !== undefined && this.mayStart) {
       const call = this.held.shift()!;
       // A CANCEL can overtake parcels. The request still runs, as it would have with the records in its frame.
-      if (call.cancelled && isOverloaded) this.finish(call, () => this.error(call.id, "cancelled"));
+      if (call.cancelled && isOverloaded) this.finish(call, undefined, "cancelled");
       else this.start(call);
     }
   }
@@ -251,12 +262,13 @@ export class PipeResponder {
       outcome = Promise.reject(error instanceof Error ? error : new Error(String(error)));
     }
     outcome.then(
-      (reply) => this.finish(call, () => this.answer(call, reply)),
-      (error: unknown) => this.finish(call, () => this.error(call.id, describe(error))),
+      (reply) => this.finish(call, reply, undefined),
+      (error: unknown) => this.finish(call, undefined, describe(error)),
     );
   }
 
-  private finish(call: Answering, frame: () => Packed): void {
+  /** Responds with `result`, or with `failure` if that is defined. */
+  private finish(call: Answering, result: unknown, failure: string | undefined): void {
     if (this.over) {
       call.giveBack();
       return;
@@ -265,7 +277,8 @@ export class PipeResponder {
     call.flow.bytes -= call.cost;
     let reply: Packed;
     try {
-      reply = call.cancelled ? this.error(call.id, "cancelled") : this.fitting(call, frame());
+      if (call.cancelled) reply = this.error(call.id, "cancelled");
+      else reply = this.fitting(call, failure === undefined ? this.answer(call, result) : this.error(call.id, failure));
     } catch (error) {
       reply = this.error(call.id, `reply to ${call.method.key} could not be encoded: ${describe(error)}`);
     }

@@ -69,7 +69,7 @@ export function laneOf({ bulk }: PipeTransport, { bulkLane }: FrameHead): Lane |
 
 /** Calls `claimant` when the parcels of a frame have arrived or are lost; at once if it has none. */
 export function claimParcels(transport: PipeTransport, frame: FrameHead, claimant: Claimant): void {
-  if (frame.parcels.length === 0) return claimant(none);
+  if (frame.parcels.length === 0) return claimant(NO_PARCELS);
   const lane = laneOf(transport, frame);
   if (lane === undefined) claimant(undefined);
   else lane.claim(frame.parcels, claimant);
@@ -96,6 +96,7 @@ export function receivedCost(bytes: Uint8Array, { parcels }: FrameHead): number 
 }
 
 const none: never[] = [];
+export const NO_PARCELS: never[] = none;
 const nothing = new Uint8Array(0);
 
 /** A frame without a message. */

@@ -37,13 +37,15 @@ export class DescriptorCache {
 
   /** Opens the file, or returns the open one. Call `release` afterwards. */
   acquire(path: string, options?: { create?: boolean }): OpenFile | Promise<OpenFile> {
+    return this.acquireIfOpen(path) ?? this.#open(path, options);
+  }
+
+  acquireIfOpen(path: string): OpenFile | undefined {
     const file = this.#files.get(path);
-    if (file) {
-      file.users += 1;
-      file.isInDemand = true;
-      return file;
-    }
-    return this.#open(path, options);
+    if (file === undefined) return undefined;
+    file.users += 1;
+    file.isInDemand = true;
+    return file;
   }
 
   /** Keeps an acquired file open until the returned function is called. Undefined: too many files are lent already. */

@@ -96,7 +96,7 @@ async function appendToCopy(
   let endOffset = copy.logEndOffset;
   const written: Promise<void>[] = [];
   const flush = (): void => {
-    if (parts.length > 0) written.push(copy.append(parts));
+    if (parts.length > 0) written.push(Promise.resolve(copy.append(parts)));
     parts = [];
   };
   for (const part of partsOf(chunk)) {

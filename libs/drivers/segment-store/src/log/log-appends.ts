@@ -12,7 +12,14 @@ interface AppendOwner {
   readonly onRoll: ((baseOffset: number) => void | Promise<void>) | undefined;
 }
 
-/** The end of a log: accepts batches, which are written in the background, and begins new segments. */
+/** What decides whether a batch begins a new segment. */
+export interface NextBatch {
+  readonly sizeBytes: number;
+  readonly maxTimestamp: number;
+  readonly lastOffset: number;
+}
+
+/** The end of a log: accepts batches, which the log's writer then writes, and begins new segments. */
 export class LogAppends {
   readonly #log: OpenLog;
   readonly #owner: AppendOwner;
@@ -28,26 +35,18 @@ export class LogAppends {
     return this.#rollsHandled;
   }
 
-  accept(part: AppendPart): void {
+  accept(part: AppendPart, nowMs: number): void {
     const log = this.#log;
-    const { bounds, environment, segments } = log;
+    const { bounds } = log;
     log.isUntouched = false;
-    const { baseOffset, lastOffset } = part;
-    assert(
-      baseOffset >= bounds.logEndOffset && lastOffset >= baseOffset,
-      `${log.path}: batch ${baseOffset}-${lastOffset} at log end ${bounds.logEndOffset}`,
-    );
+    const { baseOffset, lastOffset, maxTimestamp } = part;
+    if (baseOffset < bounds.logEndOffset || lastOffset < baseOffset)
+      assert(false, `${log.path}: batch ${baseOffset}-${lastOffset} at log end ${bounds.logEndOffset}`);
     const { config } = this.#owner;
-    let { active } = segments;
-    const candidate = {
-      sizeBytes: part.bytes.length,
-      maxTimestamp: part.maxTimestamp,
-      offsetFits: active.fits(lastOffset),
-    };
-    const nowMs = environment.clock.nowMs();
-    const reason = rollReason(active.rollState(config.segmentIndexBytes), candidate, rollLimits(config), nowMs);
+    let { active } = log.segments;
+    const reason = this.rollReason({ sizeBytes: part.bytes.length, maxTimestamp, lastOffset }, nowMs);
     // The batches of a compacted log arrive with gaps. Recovery would take a gap between two segments for a lost write.
-    if (reason) active = this.roll(candidate.offsetFits ? bounds.logEndOffset : baseOffset, reason);
+    if (reason) active = this.roll(reason === "offsetOverflow" ? baseOffset : bounds.logEndOffset, reason);
     const latest = log.epochs.latest();
     // An epoch without batches gives way: a mirror's batches have lower epochs than its leaders.
     if (part.leaderEpoch > (latest?.epoch ?? -1) || latest?.startOffset === bounds.logEndOffset)
@@ -59,14 +58,12 @@ export class LogAppends {
     log.writer.enqueue(active, position, part.bytes, bounds.logEndOffset);
   }
 
-  /** See PartitionLog.wouldRoll. */
-  wouldRoll({ sizeBytes, maxTimestamp, lastOffset }: { sizeBytes: number; maxTimestamp: number; lastOffset: number }) {
-    const { environment, segments } = this.#log;
+  /** Why these bytes, appended next, would begin a new segment. */
+  rollReason({ sizeBytes, maxTimestamp, lastOffset }: NextBatch, nowMs: number): RollReason | undefined {
     const { config } = this.#owner;
-    const { active } = segments;
+    const { active } = this.#log.segments;
     const candidate = { sizeBytes, maxTimestamp, offsetFits: active.fits(lastOffset) };
-    const state = active.rollState(config.segmentIndexBytes);
-    return rollReason(state, candidate, rollLimits(config), environment.clock.nowMs()) !== undefined;
+    return rollReason(active.rollState(config.segmentIndexBytes), candidate, rollLimits(config), nowMs);
   }
 
   /** Begins a new segment at the end of the log. */

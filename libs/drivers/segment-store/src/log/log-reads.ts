@@ -16,7 +16,7 @@ import { scanSegment } from "../segment/scan";
 import type { Segment } from "../segment/segment";
 import { floorSegment, type SegmentList } from "../segment/segment-list";
 import { errnoOf, isMissing, StorageError } from "../storage-error";
-import type { TailOfLog } from "../caches/tail-cache";
+import type { TailOfLog, TailRead } from "../caches/tail-cache";
 import type { AbortedTransaction } from "../files/transaction-index";
 import { findMaxTimestamp, findTimestamp, type TimestampMatch } from "../segment/timestamp-search";
 
@@ -31,6 +31,11 @@ export interface ReadRequest {
   acceptsFileRanges?: boolean;
   /** Checks the CRC of batches that are read from a file into memory. Otherwise that is left to the reader. */
   verify?: boolean;
+}
+
+export interface CachedRead {
+  readonly batches: TailRead;
+  readonly aborted: readonly AbortedTransaction[];
 }
 
 /** A batch that `forEachBatch` visits. */
@@ -112,6 +117,28 @@ export class LogReads {
     }
     this.#checkReadable(request.fetchOffset);
     return emptyRead(request.fetchOffset);
+  }
+
+  /** See PartitionLog.readCached. */
+  readCached(range: { from: number; to: number }, maxBytes: number, withAborted: boolean): CachedRead | undefined {
+    const { from, to } = range;
+    if (this.#io.refusal() || from < this.#bounds.logStartOffset || to > this.#writer.writtenOffset) return undefined;
+    const aborted = withAborted ? this.#abortedInActiveSegment(range) : NO_TRANSACTIONS;
+    const batches = aborted && this.#tail.read(from, to, maxBytes, false);
+    if (aborted === undefined || batches === undefined) return undefined;
+    if (batches.nextOffset < to) return void batches.release();
+    this.#tail.noteTailRead();
+    return { batches, aborted };
+  }
+
+  /** Undefined if the range needs a transaction index that may not be in memory. */
+  #abortedInActiveSegment(range: { from: number; to: number }): readonly AbortedTransaction[] | undefined {
+    const { baseOffset, transactions } = this.#segments.active;
+    if (range.from < Math.max(baseOffset, this.#inventory.unindexed?.to ?? 0)) return undefined;
+    if (transactions.count === 0) return NO_TRANSACTIONS;
+    const found: AbortedTransaction[] = [];
+    transactions.held?.collect(range, found);
+    return transactions.held && found;
   }
 
   /** "again": the segment was removed, replaced or found damaged during the read. */

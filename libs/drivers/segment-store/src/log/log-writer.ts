@@ -22,15 +22,14 @@ interface Waiter {
 export interface WriterOwner {
   /** Creates the files of a segment before the first write to it. */
   prepare(segment: Segment): Promise<void>;
-  onWritten(endOffset: number): void;
   /** A write failed: returns the error for all waiting appends. Nothing is written any more. */
   onFailure(path: string, error: unknown): unknown;
 }
 
 /**
- * Writes a log's batches in order, one write at a time. Batches that arrive during a write share the next writev. Different logs are
- * written in parallel. A synchronous write would stall the process with the disk, and a write for each batch would cost a thread switch
- * each.
+ * Writes a log's batches in order, one write at a time. While the disk accepts synchronous writes (`Disk.writeNow`), a batch is written
+ * before `write` returns. Otherwise a loop in the background takes over, so that a slow disk does not stall the process, and batches that
+ * arrive during one of its writes share the next writev. Different logs are written in parallel.
  */
 export class LogWriter {
   readonly #environment: Environment;
@@ -58,10 +57,22 @@ export class LogWriter {
     return this.#queuedBytes;
   }
 
+  /** Call `write` after the last batch of an append. */
   enqueue(segment: Segment, position: number, bytes: Uint8Array, endOffset: number): void {
     this.#queue.push({ segment, position, bytes, endOffset });
     this.#queuedBytes += bytes.length;
-    this.#running ??= this.#run();
+  }
+
+  /** Begins to write what is queued. The owner never hears of a failure from within this call. */
+  write(): void {
+    if (this.#running !== undefined) return;
+    try {
+      while (this.#queue.length > 0 && this.#writeNow());
+    } catch (error) {
+      this.#running = this.#run({ error });
+      return;
+    }
+    if (this.#queue.length > 0) this.#running = this.#run();
   }
 
   whenWritten(endOffset: number): Promise<void> {
@@ -87,62 +98,81 @@ export class LogWriter {
     this.#writtenOffset = writtenOffset;
   }
 
-  async #run(): Promise<void> {
+  /** Returns false if the next write has to wait for its file, or for the disk. */
+  #writeNow(): boolean {
+    const { files, disk } = this.#environment;
+    const { segment, position } = this.#queue[0]!;
+    const file = segment.isNew ? undefined : files.acquireIfOpen(segment.logPath);
+    if (file === undefined) return false;
+    const parts = this.#nextParts();
+    try {
+      if (!disk.writeNow(file.descriptor, parts, position)) return false;
+    } finally {
+      files.release(file);
+    }
+    this.#written(parts.length);
+    return true;
+  }
+
+  /** `failed`: the first write was attempted already. */
+  async #run(failed?: { error: unknown }): Promise<void> {
     // Appends of the same turn of the event loop share the first write.
     await Promise.resolve();
     while (this.#queue.length > 0) {
-      const batch = this.#take();
-      const { segment, position } = batch[0]!;
+      const { segment, position } = this.#queue[0]!;
       try {
+        if (failed !== undefined) throw failed.error;
         if (segment.isNew) await this.#owner.prepare(segment);
-        const acquired = this.#environment.files.acquire(segment.logPath);
+        const { files, disk } = this.#environment;
+        const acquired = files.acquire(segment.logPath);
         const file = acquired instanceof Promise ? await acquired : acquired;
+        const parts = this.#nextParts();
         try {
-          const { disk } = this.#environment;
-          const parts = batch.map((queued) => queued.bytes);
           if (!disk.writeNow(file.descriptor, parts, position)) await disk.write(file.descriptor, parts, position);
         } finally {
-          this.#environment.files.release(file);
+          files.release(file);
         }
+        this.#written(parts.length);
       } catch (error) {
         this.#fail(this.#owner.onFailure(segment.logPath, error));
-        break;
       }
-      const last = batch.at(-1)!;
-      segment.writtenBytes = last.position + last.bytes.length;
-      this.#queuedBytes -= segment.writtenBytes - position;
-      this.#writtenOffset = last.endOffset;
-      this.#owner.onWritten(last.endOffset);
-      this.#wake();
     }
     this.#running = undefined;
   }
 
-  /** Takes the next batches that can share a write: of one segment, within the limits. */
-  #take(): Queued[] {
-    const { segment } = this.#queue[0]!;
-    let bytes = 0;
-    let count = 0;
-    for (const queued of this.#queue) {
-      const fits = count < MAX_WRITE_PARTS && bytes + queued.bytes.length <= MAX_WRITE_BYTES;
-      if (queued.segment !== segment || (count > 0 && !fits)) break;
-      bytes += queued.bytes.length;
-      count += 1;
+  /** The bytes of the next batches that can share a write: of one segment, within the limits. */
+  #nextParts(): Uint8Array[] {
+    const queue = this.#queue;
+    const { segment, bytes } = queue[0]!;
+    const parts = [bytes];
+    let sizeBytes = bytes.length;
+    while (parts.length < Math.min(queue.length, MAX_WRITE_PARTS)) {
+      const next = queue[parts.length]!;
+      sizeBytes += next.bytes.length;
+      if (next.segment !== segment || sizeBytes > MAX_WRITE_BYTES) break;
+      parts.push(next.bytes);
     }
-    if (count === this.#queue.length) {
-      const all = this.#queue;
-      this.#queue = [];
-      return all;
-    }
-    return this.#queue.splice(0, count);
+    return parts;
+  }
+
+  /** The first `count` batches of the queue are written. */
+  #written(count: number): void {
+    const queue = this.#queue;
+    const { segment, position, bytes, endOffset } = queue[count - 1]!;
+    segment.writtenBytes = position + bytes.length;
+    this.#queuedBytes -= segment.writtenBytes - queue[0]!.position;
+    this.#writtenOffset = endOffset;
+    if (count < queue.length) queue.splice(0, count);
+    else while (queue.length > 0) queue.pop();
+    if (this.#waiters.length + this.#drained.length > 0) this.#wake();
   }
 
   #wake(): void {
     const waiters = this.#waiters;
     let done = 0;
     while (done < waiters.length && waiters[done]!.endOffset <= this.#writtenOffset) waiters[done++]!.resolve();
-    this.#waiters = done === waiters.length ? [] : waiters.slice(done);
-    if (this.#drained.length > 0) for (const resolve of this.#drained.splice(0)) resolve();
+    this.#waiters = waiters.slice(done);
+    for (const resolve of this.#drained.splice(0)) resolve();
   }
 
   #fail(failure: unknown): void {

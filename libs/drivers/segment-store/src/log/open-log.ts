@@ -89,7 +89,6 @@ export function openLog(environment: Environment, home: LogHome, loaded: LoadedL
         await segments.createFiles(segment);
         flusher.directoryDirty = true;
       },
-      onWritten: () => undefined,
       // A write that waits for space ends when its log is deleted, which is no disk error.
       onFailure: (failed, error) =>
         io.isGone && error instanceof StorageError ? error : home.fail("Writing", failed, error),

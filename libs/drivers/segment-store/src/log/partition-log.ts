@@ -18,10 +18,10 @@ import type { AppendPart, SegmentFile, SegmentInfo } from "../segment/segment";
 import { floorSegment } from "../segment/segment-list";
 import { detachSegment } from "../segment/segment-removal";
 import type { TimestampMatch } from "../segment/timestamp-search";
-import { LogAppends } from "./log-appends";
+import { LogAppends, type NextBatch } from "./log-appends";
 import { LogCompaction } from "./log-compaction";
 import type { LogConfig } from "./log-config";
-import type { ReadRequest, VisitedBatch } from "./log-reads";
+import type { CachedRead, ReadRequest, VisitedBatch } from "./log-reads";
 import { deleteExpired } from "./log-retention";
 import { restartLog, truncateLog } from "./log-truncation";
 import { openLog, type LoadedLog, type OpenLog } from "./open-log";
@@ -29,7 +29,7 @@ import { setAsideLastSegment } from "./set-aside";
 import type { SetAsideFile } from "./set-aside-file";
 
 /**
- * The log of one partition. Appends are ordered and asynchronous. Truncating, closing and deleting wait for the writes before them, and
+ * The log of one partition. Appends are ordered, and may complete later. Truncating, closing and deleting wait for the writes before them, and
  * the caller must not append until they are done. An I/O error takes the whole log directory offline; all later calls fail with
  * KAFKA_STORAGE_ERROR.
  */
@@ -171,30 +171,40 @@ export class PartitionLog {
   }
 
   /**
-   * Appends the parts in order, and resolves when the operating system has them, or, because of flush.messages, the disk. The bytes are not
-   * copied: they must not change until then. Rejects with a StorageError.
+   * Appends the parts in order. Returns undefined if the operating system has them already. Otherwise the promise resolves when it has
+   * them, or, because of flush.messages, the disk. The bytes are not copied: they must not change until then. Rejects with a StorageError.
    */
-  append(parts: readonly AppendPart[]): Promise<void> {
-    const refused = this.#log.io.refusal();
+  append(parts: readonly AppendPart[], nowMs = this.#log.environment.clock.nowMs()): Promise<void> | undefined {
+    const { io, bounds, writer, flusher } = this.#log;
+    const refused = io.refusal();
     if (refused) return Promise.reject(refused);
-    assert(this.#exclusive === 0, `${this.#log.path}: append while the log is being truncated or closed`);
-    for (const part of parts) this.#appends.accept(part);
-    const endOffset = this.#log.bounds.logEndOffset;
-    const written = this.#log.writer.whenWritten(endOffset);
-    if (this.config.flushMessages === Infinity) return written;
-    return written.then(() => {
-      if (endOffset - this.#log.flusher.recoveryPoint >= this.config.flushMessages) return this.flushUpTo(endOffset);
+    if (this.#exclusive > 0) assert(false, `${this.#log.path}: append while the log is being truncated or closed`);
+    for (const part of parts) this.#appends.accept(part, nowMs);
+    writer.write();
+    const endOffset = bounds.logEndOffset;
+    const { flushMessages } = this.config;
+    if (flushMessages === Infinity) return writer.writtenOffset < endOffset ? writer.whenWritten(endOffset) : undefined;
+    return writer.whenWritten(endOffset).then(() => {
+      if (endOffset - flusher.recoveryPoint >= flushMessages) return this.flushUpTo(endOffset);
     });
   }
 
   /** Whether these bytes, appended next, would begin a new segment. */
-  wouldRoll(batch: { sizeBytes: number; maxTimestamp: number; lastOffset: number }): boolean {
-    return this.#appends.wouldRoll(batch);
+  wouldRoll(batch: NextBatch, nowMs = this.#log.environment.clock.nowMs()): boolean {
+    return this.#appends.rollReason(batch, nowMs) !== undefined;
   }
 
   /** Reads whole batches, from the one that contains `fetchOffset`. Throws OFFSET_OUT_OF_RANGE, CORRUPT_MESSAGE and KAFKA_STORAGE_ERROR. */
   read(request: ReadRequest): Promise<ReadResult> {
     return this.#log.reads.read(request);
+  }
+
+  /**
+   * All batches in [from, to), if they are in the cache of the log's end and have at most `maxBytes`. `aborted` lists the aborted
+   * transactions among them if `withAborted` is set. Undefined if only `read` can return them.
+   */
+  readCached(range: { from: number; to: number }, maxBytes: number, withAborted: boolean): CachedRead | undefined {
+    return this.#log.reads.readCached(range, maxBytes, withAborted);
   }
 
   /**

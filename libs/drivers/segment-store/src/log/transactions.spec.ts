@@ -41,7 +41,7 @@ class Transactional {
       const part = partOf(batch, this.batches);
       if (this.log.wouldRoll({ ...part, sizeBytes: part.bytes.length })) writes.push(this.snapshot());
       this.appending = true;
-      writes.push(this.log.append([part]));
+      writes.push(Promise.resolve(this.log.append([part])));
       this.appending = false;
       this.batches.push(batch);
     }

@@ -31,6 +31,10 @@ export class SegmentTransactions {
   get count(): number {
     return this.#count;
   }
+  /** The index of the active segment, once it has an entry. */
+  get held(): TransactionIndex | undefined {
+    return this.#held;
+  }
   /** The file on the disk has the same entries as memory. */
   get isDurable(): boolean {
     return this.#isDurable;

@@ -5,7 +5,7 @@ import { HEADER_BYTES, isControl, isTransactional, lastOffset, patchBatch } from
 import type { CallContext } from "@moldau/rpc";
 import type { BrokerCore } from "../broker-core";
 import { hasSpaceFor } from "../directories/disk-space";
-import type { ReplicatedBatch } from "../partitions/stage-batches";
+import type { ReplicatedBatch } from "../partitions/append-unchanged";
 import { readIntact } from "../replication/append-replicated";
 import { type LedMirror, ledMirror, untilCommitted } from "./led-mirror";
 import { writeUnchanged } from "./write-unchanged";

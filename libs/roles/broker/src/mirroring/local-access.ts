@@ -14,7 +14,7 @@ import { ownSeal } from "./mirrored-partition";
 export function localAppendOutcome(
   { observer: { image } }: BrokerCore,
   hosted: HostedPartition,
-  { header, metadataOffset = -1 }: { header: BatchHeader; metadataOffset: number | undefined },
+  { header, metadataOffset = -1 }: { header: BatchHeader; metadataOffset?: number | undefined },
 ): Refusal | undefined {
   const { state, mirror: name } = hosted.mirror!.topic;
   const retry = { error: KafkaError.NOT_LEADER_OR_FOLLOWER, message: `mirror ${name} is changing its phase` };

@@ -7,10 +7,11 @@ import {
 } from "@moldau/metadata";
 import { buildControlBatch, type ControlMarker } from "@moldau/record-batch";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import type { ReplicatedBatch } from "../partitions/stage-batches";
+import type { ReplicatedBatch } from "../partitions/append-unchanged";
 import { readIntact } from "../replication/append-replicated";
 import { MirroredPartition, ownSeal } from "./mirrored-partition";
-import { type WriteSettings, writeUnchanged } from "./write-unchanged";
+import { writeUnchanged } from "./write-unchanged";
+import type { WriteSettings } from "../partitions/report-written";
 
 /** Applies the topic's state in its mirror. Returns whether the topic has stopped being read-only. */
 export function followMirroredTopic(hosted: HostedPartition, image: MetadataImage): boolean {

@@ -1,13 +1,9 @@
-import type { Clock } from "@moldau/base";
+import { appendUnchanged, type ReplicatedBatch, type TakeBatch } from "../partitions/append-unchanged";
 import type { HostedPartition } from "../partitions/hosted-partition";
-import { reportWritten } from "../partitions/report-written";
-import { type ReplicatedBatch, stageBatches } from "../partitions/stage-batches";
+import { reportWritten, type WriteSettings } from "../partitions/report-written";
 import { PushedBatch } from "../replication/stream/pushed-batch";
 
-export interface WriteSettings {
-  readonly fsync: boolean;
-  readonly clock: Clock;
-}
+const takeAsLeader: TakeBatch = (replica, { header, marker }, nowMs) => replica.appendMirrored(header, marker, nowMs);
 
 /**
  * A leader writes batches that already have their offsets and epochs. They lie one after another in `bytes`. Resolves
@@ -16,21 +12,14 @@ export interface WriteSettings {
 export async function writeUnchanged(
   settings: WriteSettings,
   hosted: HostedPartition,
-  { bytes: all, batches }: { bytes: Uint8Array; batches: readonly ReplicatedBatch[] },
+  { bytes, batches }: { bytes: Uint8Array; batches: readonly ReplicatedBatch[] },
 ): Promise<void> {
-  const { replica, log, snapshots } = hosted;
+  const { replica } = hosted;
   const nowMs = settings.clock.nowMs();
   const fromOffset = replica.assignedEndOffset;
-  const { parts, earlier } = stageBatches(hosted, batches, ({ header, marker }) =>
-    replica.appendMirrored(header, marker, nowMs),
-  );
-  const written = log.append(parts);
-  snapshots.afterAppend(all.length);
+  const { written, sizeBytes } = appendUnchanged(hosted, batches, takeAsLeader, nowMs);
   const endOffset = replica.assignedEndOffset;
-  const pushed = replica.replicas.length > 1 ? new PushedBatch(all, fromOffset, endOffset) : undefined;
-  await new Promise<void>((resolve) => {
-    const afterwards = () => (pushed ? pushed.whenFree(resolve) : resolve());
-    reportWritten(settings, hosted, written, endOffset, all.length, afterwards, pushed);
-  });
-  await Promise.all(earlier);
+  const pushed = replica.replicas.length > 1 ? new PushedBatch(bytes, fromOffset, endOffset) : undefined;
+  await reportWritten(settings, hosted, { written, endOffset, sizeBytes, pushed, nowMs });
+  if (pushed?.isBorrowed) await new Promise<void>((resolve) => pushed.whenFree(resolve));
 }

@@ -30,7 +30,13 @@ export interface QueuedBatch {
 export interface StreamListener {
   onEffects(effects: Effects): void;
   /** At a leader: a batch is written, and about to become readable. */
-  onWritten?(batch: PushedBatch): void;
+  onWritten?(batch: PushedBatch, nowMs: number): void;
+}
+
+/** An append that waits for replicas or the disk. */
+export interface AppendWaiter {
+  /** The append is replicated as its acks setting requires, or has failed. */
+  onWaitOver(error: KafkaErrorCode): void;
 }
 
 const NO_STREAMS: readonly StreamListener[] = [];
@@ -95,7 +101,7 @@ export class HostedPartition {
   #isMoving = false;
   /** Requests that wait for the low watermark to reach an offset. */
   #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
-  readonly #appendWaits = new InFlightMap<number, (error: KafkaErrorCode) => void>();
+  readonly #appendWaits = new InFlightMap<number, AppendWaiter>();
   /** Replaced on each change, so that a listener can remove itself during a loop. */
   #streams = NO_STREAMS;
   #step: Promise<void> | undefined;
@@ -155,9 +161,9 @@ export class HostedPartition {
     return this.#removed;
   }
 
-  /** Calls `done` when the append is replicated as its acks setting requires, or has failed. */
-  onAppendOver(waitId: number, done: (error: KafkaErrorCode) => void): void {
-    this.#appendWaits.set(waitId, done);
+  /** Call it before the append's write is reported, which may end the wait at once. */
+  addAppendWait(waitId: number, waiter: AppendWaiter): void {
+    this.#appendWaits.set(waitId, waiter);
   }
 
   /** The client's timeout has passed. */
@@ -200,10 +206,10 @@ export class HostedPartition {
   }
 
   /** Offers a written batch to the streaming followers. Call it before the batch is reported to `replica`. */
-  push(batch: PushedBatch): void {
+  push(batch: PushedBatch, nowMs: number): void {
     // If a later batch was reported first, this append may be complete, and its memory reused.
     if (batch.endOffset <= this.replica.readable("log-end")) return;
-    for (const stream of this.#streams) stream.onWritten?.(batch);
+    for (const stream of this.#streams) stream.onWritten?.(batch, nowMs);
   }
 
   /** Carries out the effects of the last steps of `replica`. Call it after each step. */
@@ -213,9 +219,9 @@ export class HostedPartition {
     if (effects.highWatermarkMoved) this.log.highWatermark = this.replica.highWatermark;
     for (const stream of this.#streams) stream.onEffects(effects);
     for (const { waitId, error } of effects.completed) {
-      const done = this.#appendWaits.get(waitId);
+      const waiter = this.#appendWaits.get(waitId);
       this.#appendWaits.delete(waitId);
-      done?.(error);
+      waiter?.onWaitOver(error);
     }
     const { readWaits } = this;
     if (effects.wakeReaders) {
@@ -291,6 +297,10 @@ export class HostedPartition {
     log.config = this.settings.log;
     log.highWatermark = this.replica.highWatermark;
     log.onRoll = (baseOffset) => this.snapshots.onRoll(baseOffset);
+  }
+
+  get hasUnreportedAppends(): boolean {
+    return this.#unreported > 0;
   }
 
   /** An append has begun; call the returned function when its end is reported. */

@@ -63,9 +63,9 @@ export class ProducerSnapshots {
    * Call this before `replica` decides about a batch. If the batch begins a new segment, this writes the state before the batch, so
    * that a recovery of that segment knows which transactions are open at its beginning.
    */
-  beforeAppend(next: { sizeBytes: number; maxTimestamp: number; lastOffset: number }): void {
+  beforeAppend(next: { sizeBytes: number; maxTimestamp: number; lastOffset: number }, nowMs: number): void {
     // A storage error takes the directory offline and is reported there.
-    if (this.#hosted.log.wouldRoll(next)) this.write().catch(() => undefined);
+    if (this.#hosted.log.wouldRoll(next, nowMs)) this.write().catch(() => undefined);
   }
 
   /** A segment was closed. If `beforeAppend` did not foresee it and an append is under way, the snapshot is written after that append. */

@@ -1,17 +1,25 @@
 import type { ReadResult } from "@moldau/contracts";
-import { batchesOf, checkCrc, CorruptBatchError, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
+import {
+  checkCrc,
+  CorruptBatchError,
+  HEADER_BYTES,
+  isControl,
+  lastOffset,
+  readBatchHeader,
+  readControlMarker,
+} from "@moldau/record-batch";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
-import { type ReplicatedBatch, stageBatches } from "../partitions/stage-batches";
+import { appendUnchanged, type ReplicatedBatch, type TakeBatch } from "../partitions/append-unchanged";
 import { type FetchOptions, type Following, RETRY_MS } from "./following";
-import { traceFollowerWrite } from "./trace-follower-write";
+import { endFollowerSpans, keepSampled, startFollowerSpans } from "./trace-follower-write";
 
 /** What a leader says about a partition in addition to its batches, both in a fetch response and in a push. */
 export type LeaderFacts = Pick<ReadResult, "highWatermark" | "logStartOffset" | "traceparent" | "sampled">;
 
 /**
- * Appends the batches that a leader has sent, and applies its offsets. Resolves when the batches are written; undefined if there
- * are none.
+ * Appends the batches that a leader has sent, and applies its offsets. Resolves when the batches are written; undefined if they
+ * are written already, or if there are none.
  */
 export function appendReplicated(
   options: FetchOptions,
@@ -19,26 +27,20 @@ export function appendReplicated(
   facts: LeaderFacts,
   records: readonly Uint8Array[],
 ): Promise<void> | undefined {
-  const { context } = options;
   const { hosted } = following;
   const { replica } = hosted;
-  const batches: ReplicatedBatch[] = [];
-  if (!readIntact(records, batches)) {
-    const offset = batches.length === 0 ? replica.assignedEndOffset : lastOffset(batches.at(-1)!.header) + 1;
-    context.telemetry.log.error({ partition: hosted.name, offset }, "the leader sent a corrupt batch");
-    following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
-  }
-  const baseOffset = batches[0]?.header.baseOffset ?? Infinity;
-  if (baseOffset < replica.assignedEndOffset) {
-    if (hosted.log.logStartOffset === hosted.log.logEndOffset) {
-      return restartAtBatch(hosted, baseOffset, () => appendReplicated(options, following, facts, records));
+  let written: Promise<void> | undefined;
+  if (records.length > 0) {
+    const batches: ReplicatedBatch[] = [];
+    if (!readIntact(records, batches)) {
+      const offset = batches.length === 0 ? replica.assignedEndOffset : lastOffset(batches.at(-1)!.header) + 1;
+      pause(options, following, { offset }, "the leader sent a corrupt batch");
     }
-    const where = { partition: hosted.name, baseOffset, logEndOffset: replica.assignedEndOffset };
-    context.telemetry.log.error(where, "the leader sent a batch that begins before the end of this replica's log");
-    following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
-    return undefined;
+    const baseOffset = batches[0]?.header.baseOffset ?? Infinity;
+    if (baseOffset < replica.assignedEndOffset)
+      return appendOverlapping(options, following, facts, records, baseOffset);
+    if (batches.length > 0) written = write(options, hosted, batches, facts);
   }
-  const written = batches.length === 0 ? undefined : write(options, hosted, batches, facts);
   following.inSync = replica.assignedEndOffset >= facts.highWatermark;
   replica.onLeaderHighWatermark(facts.highWatermark);
   hosted.settle();
@@ -46,19 +48,32 @@ export function appendReplicated(
   return written;
 }
 
+function pause({ context }: FetchOptions, following: Following, where: object, message: string): void {
+  context.telemetry.log.error({ partition: following.hosted.name, ...where }, message);
+  following.notBeforeMs = context.clock.monotonicMs() + RETRY_MS;
+}
+
 /**
  * After DeleteRecords, the leader's log start offset may lie within a batch. An empty log that was restarted there has to
  * begin with that batch. Source: Partition.appendRecordsToFollowerOrFutureReplica.
  */
-function restartAtBatch(
-  hosted: HostedPartition,
+function appendOverlapping(
+  options: FetchOptions,
+  following: Following,
+  facts: LeaderFacts,
+  records: readonly Uint8Array[],
   baseOffset: number,
-  append: () => Promise<void> | undefined,
-): Promise<void> {
+): Promise<void> | undefined {
+  const { hosted } = following;
+  if (hosted.log.logStartOffset !== hosted.log.logEndOffset) {
+    const where = { baseOffset, logEndOffset: hosted.replica.assignedEndOffset };
+    pause(options, following, where, "the leader sent a batch that begins before the end of this replica's log");
+    return undefined;
+  }
   hosted.step(async () => {
     await hosted.restartAt(baseOffset, []);
     // The batch cannot be fetched again: the leader rejects a fetch below its log start offset.
-    await append();
+    await appendReplicated(options, following, facts, records);
   });
   return hosted.whenIdle();
 }
@@ -67,10 +82,15 @@ function restartAtBatch(
 export function readIntact(records: readonly Uint8Array[], batches: ReplicatedBatch[]): boolean {
   try {
     for (const chunk of records) {
-      for (const { header, position } of batchesOf(chunk)) {
+      for (let position = 0; chunk.length - position >= HEADER_BYTES;) {
+        const header = readBatchHeader(chunk, position);
+        const end = position + header.sizeBytes;
+        if (end > chunk.length) break;
         if (!checkCrc(chunk, position, header)) return false;
         const marker = isControl(header.attributes) ? readControlMarker(chunk, position, header) : undefined;
-        batches.push({ bytes: chunk.subarray(position, position + header.sizeBytes), header, marker });
+        const bytes = header.sizeBytes === chunk.length ? chunk : chunk.subarray(position, end);
+        batches.push({ bytes, header, marker });
+        position = end;
       }
     }
     return true;
@@ -80,32 +100,29 @@ export function readIntact(records: readonly Uint8Array[], batches: ReplicatedBa
   }
 }
 
+const takeAsFollower: TakeBatch = (replica, { header, marker }, nowMs) =>
+  replica.appendAsFollower(header, marker, nowMs);
+
 function write(
   { context, fsync, throttles }: FetchOptions,
   hosted: HostedPartition,
   batches: readonly ReplicatedBatch[],
   facts: LeaderFacts,
 ): Promise<void> | undefined {
-  const { replica, log, cells } = hosted;
   const { clock } = context;
   const nowMs = clock.nowMs();
-  const { parts, earlier, sizeBytes } = stageBatches(hosted, batches, ({ header, marker }) =>
-    replica.appendAsFollower(header, marker, nowMs),
-  );
-  if (sizeBytes === 0) return undefined;
-  throttles.noteReceived(hosted, sizeBytes);
-  cells.replicationBytesIn.value += sizeBytes;
-  // Even if the last append is rejected immediately, earlier appends may still use the leader's message.
-  const settled = earlier.length === 0 ? undefined : Promise.all(earlier).then(() => undefined);
-  const spans = traceFollowerWrite(context, hosted, facts);
-  const written = log.append(parts);
-  hosted.snapshots.afterAppend(sizeBytes);
-  return new Promise((resolve) => {
-    reportWritten({ fsync, clock }, hosted, written, replica.assignedEndOffset, sizeBytes, () => {
-      spans?.forEach((span) => span.end());
-      resolve(settled);
-    });
-  });
+  const spans = facts.traceparent === "" ? undefined : startFollowerSpans(context, facts.traceparent);
+  const { written, sizeBytes } = appendUnchanged(hosted, batches, takeAsFollower, nowMs);
+  let reported: Promise<void> | undefined;
+  if (sizeBytes > 0) {
+    throttles.noteReceived(hosted, sizeBytes);
+    hosted.cells.replicationBytesIn.value += sizeBytes;
+    if (facts.sampled !== undefined) keepSampled(context, hosted, facts.sampled);
+    const endOffset = hosted.replica.assignedEndOffset;
+    reported = reportWritten({ fsync, clock }, hosted, { written, endOffset, sizeBytes, pushed: undefined, nowMs });
+  }
+  if (spans !== undefined) endFollowerSpans(spans, reported);
+  return reported;
 }
 
 function raiseLogStart(hosted: HostedPartition, leaderStart: number): void {

@@ -1,7 +1,8 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { ClaimReply, ClaimRequest } from "@moldau/contracts";
 import { buildControlBatch, readBatchHeader } from "@moldau/record-batch";
-import { appendBatch, leaderHint } from "./append";
+import { appendOwnBatch } from "./batch-append";
+import { leaderHint } from "./leader-hint";
 import type { BrokerCore } from "../broker-core";
 
 /** How long the in-sync replicas may take to write the marker. The coordinator tries again. */
@@ -36,26 +37,8 @@ export function createClaim(core: BrokerCore): (request: ClaimRequest) => Promis
     const nowMs = core.clock.nowMs();
     const { ownerId, ownerEpoch } = request;
     const records = buildControlBatch({ marker: { kind: "claim", ownerId, ownerEpoch }, timestamp: nowMs });
-    return new Promise((resolve) => {
-      const timer = core.timers.after(MARKER_TIMEOUT_MS, () => {
-        cancel?.();
-        resolve(answer(KafkaError.REQUEST_TIMED_OUT));
-      });
-      const cancel = appendBatch(
-        core,
-        hosted,
-        {
-          records,
-          header: readBatchHeader(records, 0),
-          leaderEpoch: -1,
-          ownerEpoch,
-          terms: { acks: -1, internal: true, produceVersion: undefined, transactionalId: "", nowMs },
-        },
-        ({ error, baseOffset }) => {
-          timer.cancel();
-          resolve(answer(error, baseOffset));
-        },
-      );
-    });
+    const batch = { records, header: readBatchHeader(records, 0), ownerEpoch };
+    const { error, baseOffset } = await appendOwnBatch(core, hosted, batch, MARKER_TIMEOUT_MS);
+    return answer(error, baseOffset);
   };
 }

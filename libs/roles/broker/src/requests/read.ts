@@ -6,14 +6,14 @@ import {
   type ReadReply,
   type ReadRequest,
 } from "@moldau/contracts";
-import { LoopTurn } from "@moldau/host";
+import { LoopTurn, TURN_PARTS } from "@moldau/host";
 import { isActive } from "@moldau/metadata";
 import { divergence, type ReaderKind } from "@moldau/partition";
 import type { CallContext } from "@moldau/rpc";
 import { StorageError } from "@moldau/segment-store";
 import { startChildSpan } from "@moldau/telemetry";
 import { readWithoutSeals } from "../mirroring/read-without-seals";
-import { leaderHint } from "./append";
+import { leaderHint } from "./leader-hint";
 import type { BrokerCore } from "../broker-core";
 import { endOfEpochIn, isStillToCopy } from "../mirroring/local-access";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -66,7 +66,9 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
     const waiting = request.replicaId >= 0 ? undefined : core.partitions.whenReady(request.partitions);
     if (waiting) await waiting;
     const span = startChildSpan(core.tracing, "broker read", call.traceparent);
-    let pass = await readAll(core, request, call);
+    // Without an `await`, no append can come between a read that finds nothing and its wait.
+    const first = readAll(core, request, call);
+    let pass = first instanceof Promise ? await first : first;
     const canWait = pass.hosted.length + pass.throttled.length > 0;
     // As in Kafka, a reader that does not wait for new records still waits for a download.
     const lacksDownload = pass.loading.length > 0 && pass.bytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
@@ -128,8 +130,8 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
   });
 }
 
-/** Reads each partition once, without waiting. */
-export async function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"]): Promise<ReadPass> {
+/** Reads each partition once, without waiting for new records. A promise only if there are records, or very many partitions. */
+function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"]): ReadPass | Promise<ReadPass> {
   const pass: ReadPass = {
     results: [],
     bytes: 0,
@@ -150,8 +152,24 @@ export async function readAll(core: BrokerCore, request: ReadRequest, call: Read
     pass.minBytes = Math.min(pass.minBytes, pass.maxBytes);
   }
   core.metrics.partitionReads.value += request.partitions.length;
-  const turn = new LoopTurn(core.clock);
+  if (request.partitions.length > TURN_PARTS) return readRest(core, request, pass);
   for (const asked of request.partitions) {
+    const result = readOne(core, request, asked, pass);
+    if (result instanceof Promise) return readRest(core, request, pass, result);
+    pass.results.push(result);
+  }
+  return pass;
+}
+
+async function readRest(
+  core: BrokerCore,
+  request: ReadRequest,
+  pass: ReadPass,
+  reading?: Promise<LocalReadResult>,
+): Promise<ReadPass> {
+  const turn = new LoopTurn(core.clock);
+  if (reading !== undefined) pass.results.push(await reading);
+  for (const asked of request.partitions.slice(pass.results.length)) {
     if (turn.isOver()) await turn.next();
     const result = readOne(core, request, asked, pass);
     pass.results.push(result instanceof Promise ? await result : result);
@@ -383,7 +401,12 @@ function errorOf({ core, hosted }: PartitionRead, { code }: StorageError): Kafka
   return isRepairable ? KafkaError.NOT_LEADER_OR_FOLLOWER : code;
 }
 
-function closestReplica(core: BrokerCore, { replica }: HostedPartition, rackId: string, fetchOffset: number): number {
+export function closestReplica(
+  core: BrokerCore,
+  { replica }: HostedPartition,
+  rackId: string,
+  fetchOffset: number,
+): number {
   const { brokers } = core.observer.image;
   const rackOf = (nodeId: number) => {
     const node = brokers.get(nodeId);

@@ -10,7 +10,10 @@ interface WrittenBatch {
   baseOffset: number;
   endOffset: number;
   sizeBytes: number;
-  written: Promise<void>;
+  /** When the write began. Monotonic. */
+  startMs: number;
+  /** Undefined if the write is over already. */
+  written: Promise<void> | undefined;
   /** The producer waits for the high watermark. */
   waits: boolean;
 }
@@ -47,8 +50,9 @@ function traceParts(
   span: Span,
   append: WrittenBatch,
 ): () => void {
-  const { baseOffset, endOffset, sizeBytes, written, waits } = append;
+  const { baseOffset, endOffset, sizeBytes, startMs, written, waits } = append;
   const writing = span.child("write", {
+    startMs,
     attributes: {
       "messaging.destination.name": hosted.topic,
       "messaging.destination.partition.id": String(hosted.partition),
@@ -58,24 +62,23 @@ function traceParts(
     },
   });
   let committing: Span | undefined;
-  written.then(
-    () => {
-      writing.end();
-      const isr = observer.image.partition(hosted.topicId, hosted.partition)?.isr ?? [];
-      const followers = [...isr].filter((id) => id !== nodeId);
-      if (followers.length === 0) return;
-      if (waits) committing = span.child("high watermark");
-      const above = committing ?? span;
-      const waitFor = (id: NodeId) =>
-        above.child("wait for follower", { kind: "client", attributes: { "moldau.peer.node.id": id } });
-      (hosted.traced ??= new TracedAppends()).add({
-        baseOffset,
-        endOffset,
-        waits: new Map(followers.map((id) => [id, waitFor(id)])),
-      });
-    },
-    (error: unknown) => writing.end(String(error)),
-  );
+  const onWritten = (): void => {
+    writing.end();
+    const isr = observer.image.partition(hosted.topicId, hosted.partition)?.isr ?? [];
+    const followers = [...isr].filter((id) => id !== nodeId);
+    if (followers.length === 0) return;
+    if (waits) committing = span.child("high watermark");
+    const above = committing ?? span;
+    const waitFor = (id: NodeId) =>
+      above.child("wait for follower", { kind: "client", attributes: { "moldau.peer.node.id": id } });
+    (hosted.traced ??= new TracedAppends()).add({
+      baseOffset,
+      endOffset,
+      waits: new Map(followers.map((id) => [id, waitFor(id)])),
+    });
+  };
+  if (written === undefined) onWritten();
+  else written.then(onWritten, (error: unknown) => writing.end(String(error)));
   return () => committing?.end();
 }
 

@@ -1,14 +1,13 @@
 import { KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
-import type { BatchHeader } from "@moldau/record-batch";
 import type { BrokerCore } from "../broker-core";
 import type { QueuedBatch, HostedPartition, Refusal } from "../partitions/hosted-partition";
+import type { BatchAppend, ValidBatch } from "./batch-append";
 import { addsPartitions, errorForProducer } from "./transaction-verification";
 
 /**
  * Appends a client's transactional batch after verifying that it belongs to its transaction: at once if the transaction is open in this
  * partition, else when the coordinator has confirmed it. Later batches of the same producer wait behind it to keep their order, and share
- * its refusal. Kafka verifies each of them; either way the producer sends all of them again. `append` gets the id of the verification.
- * Returns how to stop waiting.
+ * its refusal. Kafka verifies each of them; either way the producer sends all of them again.
  *
  * The first batch of a transaction may come while the coordinator finishes the transaction before. That takes milliseconds, and a
  * producer that adds partitions by writing would wait longer before it sent all records again: the coordinator is asked again instead.
@@ -20,20 +19,17 @@ import { addsPartitions, errorForProducer } from "./transaction-verification";
 export function appendVerified(
   core: BrokerCore,
   hosted: HostedPartition,
-  batch: { header: BatchHeader; transactionalId: string; produceVersion: number | undefined },
-  refuse: (refusal: Refusal) => void,
-  append: (verification: number) => (() => void) | undefined,
-): () => void {
-  const { header, transactionalId, produceVersion } = batch;
+  append: BatchAppend,
+  transactional: { batch: ValidBatch; transactionalId: string; produceVersion: number | undefined },
+): void {
+  const { batch, transactionalId, produceVersion } = transactional;
+  const { header } = batch;
   const { producerId, producerEpoch } = header;
   const { replica, verifying } = hosted;
-  let stop: (() => void) | undefined;
-  let over = false;
 
   const write = (verification: number): void => {
-    if (over) return;
-    if (hosted.isBusy) refuse(leaderChanged);
-    else stop = append(verification);
+    if (hosted.isBusy) append.reject(leaderChanged);
+    else if (!append.isOver) append.write(hosted, { ...batch, verification, nowMs: core.clock.nowMs() });
   };
   const adds = addsPartitions(produceVersion);
   const begin = () => replica.beginVerification(header, { beginsAtZero: adds, nowMs: core.clock.nowMs() });
@@ -54,17 +50,17 @@ export function appendVerified(
     if (error !== KafkaError.NONE) refusal = notVerified(error, produceVersion);
     else if (replica.leaderEpoch !== leaderEpoch) refusal = leaderChanged;
     if (!refusal) write(verification);
-    else if (!over) refuse(refusal);
+    else append.reject(refusal);
     for (const next of waiting) {
       if (refusal && next.producerEpoch === producerEpoch) next.refuse(refusal);
       else next.proceed();
     }
   };
   const proceed = (): void => {
-    if (over) return;
+    if (append.isOver) return;
     const waiting = verifying.get(producerId);
     if (waiting) {
-      waiting.push({ producerEpoch, proceed, refuse: (refusal) => !over && refuse(refusal) });
+      waiting.push({ producerEpoch, proceed, refuse: (refusal) => append.reject(refusal) });
       return;
     }
     const verification = begin();
@@ -75,10 +71,6 @@ export function appendVerified(
     void verify(verification, behind);
   };
   proceed();
-  return () => {
-    over = true;
-    stop?.();
-  };
 }
 
 const leaderChanged: Refusal = {

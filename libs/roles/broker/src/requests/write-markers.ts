@@ -9,7 +9,7 @@ import type {
 import { mapInTurns } from "@moldau/host";
 import { isInternalTopic } from "@moldau/metadata";
 import { buildControlBatch, readBatchHeader } from "@moldau/record-batch";
-import { appendBatch } from "./append";
+import { appendOwnBatch } from "./batch-append";
 import type { BrokerCore } from "../broker-core";
 
 /** How many markers of one request are written at a time. */
@@ -90,23 +90,6 @@ function writeOne(
   if (leftMs <= 0) return answer(KafkaError.REQUEST_TIMED_OUT);
   // Base offset and epoch are patched in place, so each partition needs a copy.
   const records = template.slice();
-  const header = readBatchHeader(records, 0);
-  const terms = {
-    acks: -1,
-    internal: true,
-    produceVersion: undefined,
-    transactionalId: "",
-    nowMs: core.clock.nowMs(),
-  };
-  return new Promise((resolve) => {
-    const timer = core.timers.after(leftMs, () => {
-      cancel?.();
-      resolve(answer(KafkaError.REQUEST_TIMED_OUT));
-    });
-    const batch = { records, header, leaderEpoch: -1, ownerEpoch: -1, transactionVersion, terms };
-    const cancel = appendBatch(core, hosted, batch, ({ error }) => {
-      timer.cancel();
-      resolve(answer(error));
-    });
-  });
+  const batch = { records, header: readBatchHeader(records, 0), ownerEpoch: -1, transactionVersion };
+  return appendOwnBatch(core, hosted, batch, leftMs).then(({ error }) => answer(error));
 }

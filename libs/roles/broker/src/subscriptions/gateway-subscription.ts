@@ -1,27 +1,26 @@
-import type {
-  PartitionUpdate,
-  ReadPartition,
-  ReadRequest,
-  ReadResult,
-  SubscribeReply,
-  SubscribeRequest,
-} from "@moldau/contracts";
+import { KafkaError } from "@moldau/base";
+import type { NewRecords, PartitionUpdate, SubscribeReply, SubscribeRequest } from "@moldau/contracts";
 import type { Effects } from "@moldau/partition";
 import type { CallContext } from "@moldau/rpc";
 import type { BrokerCore } from "../broker-core";
 import type { HostedPartition, StreamListener } from "../partitions/hosted-partition";
-import { readAll } from "../requests/read";
+import { closestReplica } from "../requests/read";
 
 /** A partition with more new records leaves the subscription, because Read can send those without a copy. Unit: bytes. */
 const PARTITION_BYTES_MAX = 48 * 1024;
 const UPDATE_BYTES_MAX = 512 * 1024;
-/** Further calls make the oldest return without an update. */
-const WAITING_CALLS_MAX = 32;
+/** An update also returns the calls above the first number. Above the second, each further call makes the oldest return at once. */
+const WAITING_CALLS = 32;
+const WAITING_CALLS_MAX = 64;
+const NONE: never[] = [];
+const resolved = Promise.resolve();
 
 interface Subscribed extends StreamListener {
   readonly handle: number;
   readonly hosted: HostedPartition;
-  readonly position: ReadPartition;
+  readonly leaderEpoch: number;
+  /** The gateway has everything below. */
+  fetchOffset: number;
   isChanged: boolean;
 }
 
@@ -31,44 +30,47 @@ interface WaitingCall {
 }
 
 /**
- * The partitions whose new records one gateway receives without requesting each. An update is an ordinary consumer's
- * read of the partitions that have changed. If that read returns anything but all new records, the partition leaves the
- * subscription, and each consumer's own read finds out why.
+ * The partitions whose new records one gateway receives without requesting each. An update is read in one synchronous pass, from the
+ * caches of the logs' ends. A partition for which that is not possible leaves the subscription, and each consumer's own read finds
+ * out why.
+ *
+ * Each update has all changes of all partitions up to the moment at which it is read, and the highest fetch mark that had arrived by
+ * then. So the gateway knows for which Fetch requests its copy is recent enough.
  */
 export class GatewaySubscription {
   nextSequence = 0;
   readonly #core: BrokerCore;
-  readonly #terms: Omit<ReadRequest, "partitions">;
+  readonly #isCommitted: boolean;
+  readonly #rackId: string;
   readonly #byHandle = new Map<number, Subscribed>();
   readonly #calls: WaitingCall[] = [];
   #changed: Subscribed[] = [];
-  #left: PartitionUpdate[] = [];
-  #isDue = false;
-  #isSending = false;
+  #updates: PartitionUpdate[] = [];
+  #fetchMark: number | undefined;
+  /** `waiting`: an update is due, and the gateway's next call gets it. */
+  #update: "none" | "scheduled" | "waiting" = "none";
 
   constructor(core: BrokerCore, { isolationLevel, rackId }: SubscribeRequest) {
     this.#core = core;
-    this.#terms = {
-      replicaId: -1,
-      replicaEpoch: -1,
-      maxWaitMs: -1,
-      minBytes: 0,
-      maxBytes: UPDATE_BYTES_MAX,
-      isolationLevel,
-      rackId,
-    };
+    this.#isCommitted = isolationLevel === 1;
+    this.#rackId = rackId;
   }
 
   /** Applies the request's changes. Each call returns one update, in the order of the calls. */
   serve(request: SubscribeRequest, context: CallContext): Promise<SubscribeReply> {
     this.nextSequence++;
+    if (request.fetchMark !== undefined) this.noteFetchMark(request.fetchMark);
     for (const { handle } of request.removed) this.#remove(handle);
     for (const added of request.added) this.#add(added);
     return new Promise((respond) => {
-      if (this.#calls.push({ context, respond }) > WAITING_CALLS_MAX)
-        this.#calls.shift()!.respond({ updates: [], hasEnded: false });
-      if (this.#isDue) this.#sendSoon();
+      this.#calls.push({ context, respond });
+      this.#returnCallsAbove(WAITING_CALLS_MAX);
+      if (request.confirms === true || this.#update === "waiting") this.#sendSoon();
     });
+  }
+
+  noteFetchMark(fetchMark: number): void {
+    if (this.#fetchMark === undefined || fetchMark > this.#fetchMark) this.#fetchMark = fetchMark;
   }
 
   end(): void {
@@ -82,16 +84,8 @@ export class GatewaySubscription {
     const subscribed: Subscribed = {
       handle,
       hosted,
-      position: {
-        topicId,
-        partition,
-        currentLeaderEpoch: leaderEpoch,
-        fetchOffset,
-        lastFetchedEpoch: -1,
-        logStartOffset: -1,
-        maxBytes: PARTITION_BYTES_MAX,
-        highWatermark: -1,
-      },
+      leaderEpoch,
+      fetchOffset,
       isChanged: true,
       onEffects: (effects) => this.#onEffects(subscribed, effects),
     };
@@ -103,13 +97,15 @@ export class GatewaySubscription {
 
   #remove(handle: number): void {
     const subscribed = this.#byHandle.get(handle);
-    subscribed?.hosted.removeStream(subscribed);
+    if (subscribed === undefined) return;
+    subscribed.isChanged = false;
+    subscribed.hosted.removeStream(subscribed);
     this.#byHandle.delete(handle);
   }
 
   #leave(handle: number): void {
     this.#remove(handle);
-    this.#left.push({ handle });
+    this.#updates.push({ handle, result: undefined });
     this.#sendSoon();
   }
 
@@ -118,48 +114,74 @@ export class GatewaySubscription {
     if (!highWatermarkMoved && !stableMoved) return;
     if (!subscribed.isChanged) this.#changed.push(subscribed);
     subscribed.isChanged = true;
-    // The high watermark of an open transaction travels with the next records.
-    if (stableMoved || this.#terms.isolationLevel === 0) this.#sendSoon();
+    // The high watermark of an open transaction travels with the next update.
+    if (stableMoved || !this.#isCommitted) this.#sendSoon();
   }
 
+  /** The other partitions of a follower's report share the update. */
   #sendSoon(): void {
-    this.#isDue = true;
-    if (this.#isSending) return;
-    this.#isSending = true;
-    void this.#send();
+    if (this.#update === "scheduled") return;
+    this.#update = "scheduled";
+    void resolved.then(this.#send);
   }
 
-  async #send(): Promise<void> {
-    // The other partitions of a follower's report share the update.
-    await Promise.resolve();
-    while (this.#isDue && this.#calls.length > 0) {
-      const { context, respond } = this.#calls.shift()!;
-      const changed = this.#changed;
-      this.#changed = [];
-      this.#isDue = false;
-      const partitions = changed.map((subscribed) => {
-        subscribed.isChanged = false;
-        return subscribed.position;
-      });
-      const inMemory = { lend: context.lend?.bind(context) };
-      // The consumers' own reads report a failure.
-      const pass = await readAll(this.#core, { partitions, ...this.#terms }, inMemory).catch(() => undefined);
-      const updates = this.#left;
-      this.#left = [];
-      changed.forEach((subscribed, i) => {
-        if (this.#byHandle.has(subscribed.handle)) updates.push(this.#advance(subscribed, pass?.results[i]));
-      });
-      respond({ updates, hasEnded: false });
+  readonly #send = (): void => {
+    const call = this.#calls.shift();
+    if (call === undefined) return void (this.#update = "waiting");
+    const changed = this.#changed;
+    this.#changed = [];
+    let roomBytes = Math.min(UPDATE_BYTES_MAX, this.#core.responseMemory.share());
+    for (const subscribed of changed) {
+      if (!subscribed.isChanged) continue;
+      subscribed.isChanged = false;
+      roomBytes -= this.#advance(subscribed, Math.min(PARTITION_BYTES_MAX, roomBytes), call.context);
     }
-    this.#isSending = false;
+    const updates = this.#updates;
+    this.#updates = [];
+    this.#update = "none";
+    call.respond({ updates, hasEnded: false, fetchMark: this.#fetchMark });
+    this.#returnCallsAbove(WAITING_CALLS);
+  };
+
+  /** These replies have no fetch mark, because changes may be waiting for the next update. */
+  #returnCallsAbove(count: number): void {
+    while (this.#calls.length > count) this.#calls.shift()!.respond({ updates: [], hasEnded: false });
   }
 
-  #advance({ handle, position }: Subscribed, result: ReadResult | undefined): PartitionUpdate {
-    if (!result?.isAtEnd || result.records.reduce((sum, { length }) => sum + length, 0) > PARTITION_BYTES_MAX) {
-      this.#remove(handle);
-      return { handle };
+  /** Adds the partition's new records to the update, or lets it leave. Returns their size. */
+  #advance(subscribed: Subscribed, maxBytes: number, context: CallContext): number {
+    const { handle, hosted, fetchOffset: from } = subscribed;
+    const { replica, log } = hosted;
+    const { highWatermark, lastStableOffset } = replica;
+    const to = this.#isCommitted ? lastStableOffset : highWatermark;
+    const isReadable = from <= to && this.#mayRead(subscribed);
+    const read = isReadable && from < to ? log.readCached({ from, to }, maxBytes, this.#isCommitted) : undefined;
+    this.#core.metrics.partitionReads.value++;
+    if (!isReadable || (from < to && read === undefined)) {
+      this.#leave(handle);
+      return 0;
     }
-    position.fetchOffset = this.#terms.isolationLevel === 0 ? result.highWatermark : result.lastStableOffset;
-    return { handle, result };
+    const result: NewRecords = {
+      highWatermark,
+      lastStableOffset,
+      logStartOffset: hosted.logStartOffset,
+      aborted: read === undefined || read.aborted.length === 0 ? NONE : [...read.aborted],
+      records: read?.batches.chunks ?? NONE,
+      sampled: read && hosted.sampled?.between(from, to),
+    };
+    this.#updates.push({ handle, result });
+    subscribed.fetchOffset = to;
+    if (read === undefined) log.noteReaderAt(log.writtenOffset);
+    else this.#core.responseMemory.lend(context, read.batches);
+    return read?.batches.sizeBytes ?? 0;
+  }
+
+  /** Whether a consumer's own read would return records, and neither an error nor another replica (KIP-392). */
+  #mayRead({ hosted, leaderEpoch, fetchOffset }: Subscribed): boolean {
+    const { replica } = hosted;
+    if ((hosted.isBusy && !hosted.isMoving) || replica.checkOffset(fetchOffset) !== KafkaError.NONE) return false;
+    if (this.#rackId === "") return replica.checkLeader(leaderEpoch) === KafkaError.NONE;
+    if (replica.checkEpoch(leaderEpoch) !== KafkaError.NONE) return false;
+    return !this.#core.readsFromClosest || closestReplica(this.#core, hosted, this.#rackId, fetchOffset) < 0;
   }
 }

@@ -4,6 +4,7 @@ import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
 
 let cluster: TestCluster;
 let subscriptions = 0;
+const gateway = { ...noContext, callerNodeId: 301 };
 beforeAll(async () => {
   cluster = new TestCluster();
   await Promise.all([1, 2].map((nodeId) => cluster.startBroker(nodeId)));
@@ -13,9 +14,9 @@ afterAll(() => cluster.stop());
 async function subscribe(leaderEpoch = 0) {
   const subscriptionId = ++subscriptions;
   const topicId = cluster.createTopic(`t${subscriptionId}`, 1, [1, 2]);
-  const produce = (sizeBytes = 10) => {
+  const produce = (sizeBytes = 10, fetchMark?: number, call = gateway) => {
     const batch = buildBatch({ records: [{ key: null, value: Buffer.alloc(sizeBytes), timestamp: Date.now() }] });
-    return cluster.broker(1).append(appendOf(topicId, batch), noContext);
+    return cluster.broker(1).append({ ...appendOf(topicId, batch), fetchMark }, call);
   };
   let sequence = 0;
   const next = (changes: Partial<SubscribeRequest> = {}) => {
@@ -28,7 +29,7 @@ async function subscribe(leaderEpoch = 0) {
       served: [],
       ends: false,
     };
-    return cluster.broker(1).subscribe({ sequence: sequence++, ...unchanged, ...changes }, noContext);
+    return cluster.broker(1).subscribe({ sequence: sequence++, ...unchanged, ...changes }, gateway);
   };
   await produce();
   const first = await next({ added: [{ handle: 1, topicId, partition: 0, leaderEpoch, fetchOffset: 1 }] });
@@ -44,6 +45,14 @@ it("combines the records that were committed while no call was waiting", async (
   expect((await next()).updates).toMatchObject([{ handle: 1, result: { highWatermark: 3 } }]);
 });
 
+it("marks an update with the gateway's latest fetch that it has heard of, and confirms one on request", async () => {
+  const { produce, next } = await subscribe();
+  await produce(10, 7);
+  await produce(10, 9, { ...gateway, callerNodeId: 302 });
+  expect(await next({ fetchMark: 5 })).toMatchObject({ fetchMark: 7, updates: [{ result: { highWatermark: 3 } }] });
+  expect(await next({ fetchMark: 8, confirms: true })).toEqual({ fetchMark: 8, updates: [], hasEnded: false });
+});
+
 it("drops a partition with another leader epoch, a new leader or a large batch", async () => {
   expect((await subscribe(5)).first).toEqual(hasLeft);
   const moved = await subscribe();
@@ -56,7 +65,7 @@ it("drops a partition with another leader epoch, a new leader or a large batch",
 
 it("limits the waiting calls, and ends after a lost one", async () => {
   const { next } = await subscribe();
-  const [oldest, ...waiting] = Array.from({ length: 33 }, () => next());
+  const [oldest, ...waiting] = Array.from({ length: 65 }, () => next());
   expect(await oldest).toEqual({ updates: [], hasEnded: false });
   for (const reply of [next({ sequence: 99 }), ...waiting]) expect((await reply).hasEnded).toBe(true);
 });

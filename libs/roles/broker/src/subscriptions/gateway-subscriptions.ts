@@ -1,3 +1,4 @@
+import type { NodeId } from "@moldau/base";
 import type { ServedRecords, SubscribeReply, SubscribeRequest } from "@moldau/contracts";
 import type { CallContext } from "@moldau/rpc";
 import type { BrokerCore } from "../broker-core";
@@ -8,7 +9,8 @@ const SILENCE_MS = 5_000;
 
 /** Serves `Broker.Subscribe`. */
 export class GatewaySubscriptions {
-  readonly #byId = new Map<number, GatewaySubscription>();
+  readonly #byId = new Map<number, { subscription: GatewaySubscription; callerNodeId: NodeId }>();
+  readonly #byCaller = new Map<NodeId, readonly GatewaySubscription[]>();
   #isStopped = false;
 
   constructor(private readonly core: BrokerCore) {}
@@ -16,34 +18,49 @@ export class GatewaySubscriptions {
   readonly subscribe = (request: SubscribeRequest, call: CallContext): Promise<SubscribeReply> => {
     const { subscriptionId, sequence, ends } = request;
     for (const served of request.served) this.#count(served);
-    const subscription = this.#byId.get(subscriptionId) ?? this.#open(request);
+    const subscription = this.#byId.get(subscriptionId)?.subscription ?? this.#open(request, call);
     if (subscription?.nextSequence === sequence && !ends) return subscription.serve(request, call);
     this.#end(subscriptionId);
     return Promise.resolve({ updates: [], hasEnded: true });
   };
+
+  /** A gateway's append tells which Fetch requests the gateway has received. */
+  noteFetchMark(callerNodeId: NodeId, fetchMark: number): void {
+    const subscriptions = this.#byCaller.get(callerNodeId);
+    if (subscriptions !== undefined) for (const each of subscriptions) each.noteFetchMark(fetchMark);
+  }
 
   stop(): void {
     this.#isStopped = true;
     for (const id of this.#byId.keys()) this.#end(id);
   }
 
-  #open(request: SubscribeRequest): GatewaySubscription | undefined {
+  #open(request: SubscribeRequest, { callerNodeId }: CallContext): GatewaySubscription | undefined {
     if (request.sequence > 0 || this.#isStopped) return undefined;
     const subscription = new GatewaySubscription(this.core, request);
-    this.#byId.set(request.subscriptionId, subscription);
+    this.#byId.set(request.subscriptionId, { subscription, callerNodeId });
+    // Callers without an id cannot be told apart, and each has its own marks.
+    if (callerNodeId >= 0)
+      this.#byCaller.set(callerNodeId, [...(this.#byCaller.get(callerNodeId) ?? []), subscription]);
     this.#endIfSilent(request.subscriptionId, -1);
     return subscription;
   }
 
   #endIfSilent(id: number, earlierSequence: number): void {
-    const sequence = this.#byId.get(id)?.nextSequence;
+    const sequence = this.#byId.get(id)?.subscription.nextSequence;
     if (sequence === undefined || sequence === earlierSequence) this.#end(id);
     else this.core.timers.after(SILENCE_MS, () => this.#endIfSilent(id, sequence));
   }
 
   #end(id: number): void {
-    this.#byId.get(id)?.end();
+    const known = this.#byId.get(id);
+    if (known === undefined) return;
+    const { subscription, callerNodeId } = known;
+    subscription.end();
     this.#byId.delete(id);
+    const others = this.#byCaller.get(callerNodeId)?.filter((each) => each !== subscription) ?? [];
+    if (others.length > 0) this.#byCaller.set(callerNodeId, others);
+    else this.#byCaller.delete(callerNodeId);
   }
 
   /** A topic's metrics count what consumers receive, however many of them share an update. */

@@ -190,14 +190,14 @@ async function append({ hosted, shared }: LedPartition, batches: Uint8Array): Pr
   for (const { header, position } of batchesOf(batches)) {
     const { baseOffset, sizeBytes, maxTimestamp, partitionLeaderEpoch: leaderEpoch } = header;
     const marker = isControl(header.attributes) ? readControlMarker(batches, position, header) : undefined;
-    snapshots.beforeAppend({ sizeBytes, maxTimestamp, lastOffset: lastOffset(header) });
+    snapshots.beforeAppend({ sizeBytes, maxTimestamp, lastOffset: lastOffset(header) }, nowMs);
     const taken = replica.appendAsFollower(header, marker, nowMs);
     if (!taken)
       throw new Error(`the remote batch at offset ${baseOffset} in epoch ${leaderEpoch} does not fit the log`);
     const bytes = batches.subarray(position, position + sizeBytes);
-    writes.push(
-      log.append([{ bytes, baseOffset, lastOffset: lastOffset(header), maxTimestamp, leaderEpoch, ...taken }]),
-    );
+    const part = { bytes, baseOffset, lastOffset: lastOffset(header), maxTimestamp, leaderEpoch, ...taken };
+    const written = log.append([part], nowMs);
+    if (written !== undefined) writes.push(written);
     snapshots.afterAppend(sizeBytes);
   }
   await Promise.all(writes);

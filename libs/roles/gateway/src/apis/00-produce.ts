@@ -9,9 +9,9 @@
  * (record errors), 951 (leader hints), 516 (topic ids, v13).
  */
 import { KafkaError, type KafkaErrorCode, type NodeId, ZERO_UUID } from "@moldau/base";
-import { type AppendPartition, newAppendResult } from "@moldau/contracts";
-import { LoopTurn, mapInTurns } from "@moldau/host";
-import { isInternalTopic } from "@moldau/metadata";
+import { type AppendPartition, newAppendResult, type RecordError } from "@moldau/contracts";
+import { LoopTurn, mapInTurns, TURN_PARTS } from "@moldau/host";
+import { isInternalTopic, type MetadataImage } from "@moldau/metadata";
 import { type ProduceRequest, readProduceRequest, writeProduceResponse } from "@moldau/protocol";
 import { isTransactional, Layout, readInt32 } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
@@ -22,23 +22,19 @@ import { noteFailure } from "../requests/request-trace";
 import { mayUse, TOPIC_DENIED, TRANSACTIONAL_ID } from "../requests/authorization";
 import { givesTopicIds } from "../requests/visible-error";
 import { AppendOrder } from "../routing/append-order";
-import { hasFailed, type PartitionAppend, PartitionAppends } from "../routing/partition-appends";
+import { type Delivery, type PartitionAppend, PartitionAppends } from "../routing/partition-appends";
 import { type LeaderRoute, routeToLeader } from "../routing/routes";
 
 /** From this version on, the response names the new leader and its endpoint. */
 const LEADER_HINT_VERSION = 10;
 /** From this version on, a leader requires a transactional producer that it does not know to start at sequence 0 (KIP-890). */
 const TRANSACTIONS_V2_VERSION = 12;
-/** A response with more partitions is built over several event-loop iterations. */
-const PARTITIONS_AT_ONCE = 256;
+const NONE: never[] = [];
 const NO_RECORDS = new Uint8Array(0);
 const NO_LEADER = { topicId: ZERO_UUID, leaderId: -1, leaderEpoch: -1 };
 
-/**
- * Connections whose large request is being split over several event-loop iterations, or is held for a mirror's promotion.
- * Their next requests wait until its records are sent on, since the requests of one connection must keep their order.
- */
-const beingSplit = new WeakMap<object, Promise<void>>();
+type TopicData = ProduceRequest["topicData"][number];
+type PartitionResponse = ReturnType<typeof partitionResponse>;
 
 /** The figures for `countProduced` are noted during routing, while their memory is in the processor's cache. */
 interface Item extends PartitionAppend {
@@ -47,74 +43,135 @@ interface Item extends PartitionAppend {
   readonly recordCount: number;
 }
 
-export async function produce(call: Call, gateway: Gateway): Promise<ResponseFrame> {
-  const request = decode(call, readProduceRequest);
-  const bandwidthThrottleMs = gateway.quotas.countProduce(call);
-  const items = await appendToLeaders(call, gateway, request);
-  countProduced(call, gateway, items);
-  const failed = items.find(hasFailed);
-  if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
-  if (request.acks === 0) return endWithoutResponse(call, gateway, failed);
-  const describe = (item: PartitionAppend) => partitionResponse(call, item);
-  const partitions =
-    items.length > PARTITIONS_AT_ONCE ? await mapInTurns(gateway.clock, items, describe) : items.map(describe);
-  return encodeResponse(call, writeProduceResponse, {
-    throttleTimeMs: gateway.quotas.produceThrottleMs(call, bandwidthThrottleMs),
-    responses: groupByTopic(request, partitions),
-    nodeEndpoints: failed === undefined ? [] : hintedEndpoints(call, gateway, items),
-  });
+export function produce(call: Call, gateway: Gateway): Promise<ResponseFrame> {
+  return new ProduceCall(call, gateway).serve();
 }
 
-/** Checks and routes the records of each partition, and sends them. Resolves with the results, in the order of the request. */
-async function appendToLeaders(call: Call, gateway: Gateway, request: ProduceRequest): Promise<readonly Item[]> {
-  const { client } = call;
-  const sampled = gateway.producerTraces.joinTraces(call, request);
-  const isUnauthorized = isUnauthorizedTransaction(call, gateway, request);
-  while (beingSplit.has(client)) await beingSplit.get(client);
-  const held = gateway.mirrors.holdOf(request)?.then(() => void beingSplit.delete(client));
-  if (held !== undefined) {
-    beingSplit.set(client, held);
-    await held;
+/** One Produce request: routes the records of each partition, has `PartitionAppends` deliver them, and builds the response. */
+class ProduceCall implements Delivery<ResponseFrame> {
+  readonly items: Item[] = [];
+  readonly #request: ProduceRequest;
+  readonly #order: AppendOrder;
+  readonly #bandwidthThrottleMs: number;
+  readonly #sampled: ReturnType<Gateway["producerTraces"]["joinTraces"]>;
+  readonly #isUnauthorized: boolean;
+
+  constructor(
+    private readonly call: Call,
+    private readonly gateway: Gateway,
+  ) {
+    const request = (this.#request = decode(call, readProduceRequest));
+    this.#order = call.client.appendOrder ??= new AppendOrder();
+    this.#bandwidthThrottleMs = gateway.quotas.countProduce(call);
+    this.#sampled = gateway.producerTraces.joinTraces(call, request);
+    this.#isUnauthorized = isUnauthorizedTransaction(call, gateway, request);
   }
-  const { image } = gateway;
-  const byId = givesTopicIds(call);
-  const order = (client.appendOrder ??= new AppendOrder());
-  order.beginRequest();
-  const leaderChecksStart = request.transactionalId !== null && call.version >= TRANSACTIONS_V2_VERSION;
-  const turn = new LoopTurn(gateway.clock);
-  const items: Item[] = [];
-  let endSplit: (() => void) | undefined;
-  let delivered: Promise<readonly PartitionAppend[]>;
-  try {
-    for (const { name, topicId, partitionData } of request.topicData) {
-      const topic = byId ? image.topicsById.get(topicId)?.name : name;
-      const topicError = isUnauthorized
-        ? KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-        : checkTopic(call, gateway, topic, request.acks);
-      for (const { index, records } of partitionData) {
-        if (turn.isOver()) {
-          if (!endSplit) beingSplit.set(client, new Promise((resolve) => (endSplit = resolve)));
-          await turn.next();
+
+  serve(): Promise<ResponseFrame> {
+    const { call, gateway } = this;
+    const request = this.#request;
+    let parts = 0;
+    for (const { partitionData } of request.topicData) parts += 1 + partitionData.length;
+    if (parts > TURN_PARTS || call.client.routing !== undefined || gateway.mirrors.holdOf(request) !== undefined)
+      return this.#serveInTurns();
+    const { image } = gateway;
+    this.#order.beginRequest();
+    for (const topic of request.topicData) {
+      const error = this.#topicError(image, topic);
+      for (const partition of topic.partitionData) this.#route(image, topic, partition, error);
+    }
+    return this.#deliver();
+  }
+
+  /**
+   * For a request that is split over several event-loop iterations, or is held for a mirror's promotion. The connection's next requests
+   * wait until its records are sent on, since they must keep their order.
+   */
+  async #serveInTurns(): Promise<ResponseFrame> {
+    const { call, gateway } = this;
+    const { client } = call;
+    const earlier = client.routing;
+    let endRouting!: () => void;
+    const routing = (client.routing = new Promise<void>((resolve) => (endRouting = resolve)));
+    try {
+      if (earlier !== undefined) await earlier;
+      const held = gateway.mirrors.holdOf(this.#request);
+      if (held !== undefined) await held;
+      const { image } = gateway;
+      const turn = new LoopTurn(gateway.clock);
+      this.#order.beginRequest();
+      for (const topic of this.#request.topicData) {
+        const error = this.#topicError(image, topic);
+        for (const partition of topic.partitionData) {
+          if (turn.isOver()) await turn.next();
+          this.#route(image, topic, partition, error);
         }
-        const route = routeToLeader(image, byId ? { id: topicId } : { name }, index);
-        const bytes = records ?? NO_RECORDS;
-        // Without responses a client retries nothing, and may disconnect before a delayed batch is sent.
-        const sequenced =
-          request.acks === 0 ? undefined : order.enter(byId ? topicId : name, index, bytes, leaderChecksStart);
-        const exists = byId || route.error === undefined || image.topicsByName.has(name);
-        items.push(routed(route, exists ? topic : undefined, index, bytes, sequenced, topicError));
-        if (sampled?.has(bytes)) items.at(-1)!.append.sampled = { records: sampled.get(bytes)! };
       }
-    }
-    delivered = new PartitionAppends(call, gateway, request, order).deliver(items);
-  } finally {
-    if (endSplit) {
-      beingSplit.delete(client);
-      endSplit();
+      return this.#deliver();
+    } finally {
+      if (client.routing === routing) client.routing = undefined;
+      endRouting();
     }
   }
-  await delivered;
-  return items;
+
+  #deliver(): Promise<ResponseFrame> {
+    return new PartitionAppends(this.call, this.gateway, this.#request, this.#order, this).deliver();
+  }
+
+  #nameOf(image: MetadataImage, { name, topicId }: TopicData): string | undefined {
+    return givesTopicIds(this.call) ? image.topicsById.get(topicId)?.name : name;
+  }
+
+  #topicError(image: MetadataImage, topic: TopicData): KafkaErrorCode | undefined {
+    if (this.#isUnauthorized) return KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    return checkTopic(this.call, this.gateway, this.#nameOf(image, topic), this.#request.acks);
+  }
+
+  #route(
+    image: MetadataImage,
+    topic: TopicData,
+    { index, records }: TopicData["partitionData"][number],
+    topicError: KafkaErrorCode | undefined,
+  ): void {
+    const { acks, transactionalId } = this.#request;
+    const { name, topicId } = topic;
+    const byId = givesTopicIds(this.call);
+    const route = routeToLeader(image, byId ? { id: topicId } : { name }, index);
+    const bytes = records ?? NO_RECORDS;
+    const leaderChecksStart = transactionalId !== null && this.call.version >= TRANSACTIONS_V2_VERSION;
+    // Without responses a client retries nothing, and may disconnect before a delayed batch is sent.
+    const sequenced =
+      acks === 0 ? undefined : this.#order.enter(byId ? topicId : name, index, bytes, leaderChecksStart);
+    const exists = byId || route.error === undefined || image.topicsByName.has(name);
+    const item = routed(route, exists ? this.#nameOf(image, topic) : undefined, index, bytes, sequenced, topicError);
+    if (this.#sampled?.has(bytes)) item.append.sampled = { records: this.#sampled.get(bytes)! };
+    this.items.push(item);
+  }
+
+  onDelivered(failed: PartitionAppend | undefined): Promise<ResponseFrame> | ResponseFrame {
+    const { call, gateway, items } = this;
+    countProduced(call, gateway, items);
+    if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
+    if (this.#request.acks === 0) return endWithoutResponse(call, gateway, failed);
+    if (items.length > TURN_PARTS) return this.#respondInTurns(failed);
+    const partitions: PartitionResponse[] = [];
+    for (const item of items) partitions.push(partitionResponse(call, item));
+    return this.#respond(partitions, failed);
+  }
+
+  async #respondInTurns(failed: PartitionAppend | undefined): Promise<ResponseFrame> {
+    const { call, gateway, items } = this;
+    return this.#respond(await mapInTurns(gateway.clock, items, (item) => partitionResponse(call, item)), failed);
+  }
+
+  #respond(partitions: PartitionResponse[], failed: PartitionAppend | undefined): ResponseFrame {
+    const { call, gateway } = this;
+    return encodeResponse(call, writeProduceResponse, {
+      throttleTimeMs: gateway.quotas.produceThrottleMs(call, this.#bandwidthThrottleMs),
+      responses: groupByTopic(this.#request, partitions),
+      nodeEndpoints: failed === undefined ? NONE : hintedEndpoints(call, gateway, this.items),
+    });
+  }
 }
 
 function countProduced(call: Call, { pipeline }: Gateway, items: readonly Item[]): void {
@@ -136,7 +193,9 @@ function claimedRecordCount(records: Uint8Array): number {
 function isUnauthorizedTransaction(call: Call, gateway: Gateway, request: ProduceRequest): boolean {
   const { transactionalId: id, topicData } = request;
   if (id !== null && gateway.access.allows(call.requester, AclOperation.WRITE, TRANSACTIONAL_ID, id)) return false;
-  return topicData.some(({ partitionData }) => partitionData.some(({ records }) => claimsTransaction(records)));
+  for (const { partitionData } of topicData)
+    for (const { records } of partitionData) if (claimsTransaction(records)) return true;
+  return false;
 }
 
 /** Whether a client's records claim to belong to a transaction. The broker validates everything else. */
@@ -176,13 +235,19 @@ function endWithoutResponse(call: Call, gateway: Gateway, failed: PartitionAppen
 }
 
 /** `partitions` are in the order of the request. */
-function groupByTopic<T>({ topicData }: ProduceRequest, partitions: readonly T[]) {
+function groupByTopic<T>({ topicData }: ProduceRequest, partitions: T[]) {
+  const topics = [];
   let next = 0;
-  return topicData.map(({ name, topicId, partitionData }) => ({
-    name,
-    topicId,
-    partitionResponses: partitions.slice(next, (next += partitionData.length)),
-  }));
+  for (const { name, topicId, partitionData } of topicData) {
+    const from = next;
+    next += partitionData.length;
+    topics.push({
+      name,
+      topicId,
+      partitionResponses: topicData.length === 1 ? partitions : partitions.slice(from, next),
+    });
+  }
+  return topics;
 }
 
 function partitionResponse(call: Call, item: PartitionAppend) {
@@ -193,13 +258,14 @@ function partitionResponse(call: Call, item: PartitionAppend) {
     baseOffset: result.baseOffset,
     logAppendTimeMs: result.logAppendTimeMs,
     logStartOffset: result.logStartOffset,
-    recordErrors: result.recordErrors.map((error) => ({
-      batchIndex: error.batchIndex,
-      batchIndexErrorMessage: error.message === "" ? null : error.message,
-    })),
+    recordErrors: result.recordErrors.length === 0 ? NONE : result.recordErrors.map(recordError),
     errorMessage: result.errorMessage === "" ? null : result.errorMessage,
     currentLeader: leaderHint(call, item),
   };
+}
+
+function recordError({ batchIndex, message }: RecordError) {
+  return { batchIndex, batchIndexErrorMessage: message === "" ? null : message };
 }
 
 function leaderHint(call: Call, { result }: PartitionAppend): { leaderId: NodeId; leaderEpoch: number } | undefined {

@@ -9,7 +9,7 @@
  */
 import { KafkaError, type NodeId, type Piece } from "@moldau/base";
 import type { LocalReadResult } from "@moldau/contracts";
-import { LoopTurn } from "@moldau/host";
+import { LoopTurn, TURN_PARTS } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
 import {
   type FetchRequest,
@@ -29,12 +29,12 @@ import {
 import { mayUse, mayUseCluster } from "../requests/authorization";
 import { noteFailure } from "../requests/request-trace";
 import { givesTopicIds } from "../requests/visible-error";
-import type { AdvertisedEndpoints } from "../advertise";
 import type { FetchContext, FetchSessionRequest, WantedPartition } from "../fetch-sessions";
 import type { Gateway } from "../gateway";
 import { consumerOf, readPartitions } from "../routing/partition-reads";
 import { bytesOf, type PartitionRead, routeRead } from "../routing/read-routes";
 import type { Fetch } from "../subscriptions/subscriptions";
+import type { TailingConsumer } from "../subscriptions/tailing-consumer";
 
 const leaderHintVersion = 16;
 const divergenceVersion = 12;
@@ -43,60 +43,70 @@ const readCommitted = 1;
 /** The log's offsets in a response with an error. */
 const unknownOffsets = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
 
-export async function fetch(call: Call, gateway: Gateway): Promise<ResponseFrame> {
+export function fetch(call: Call, gateway: Gateway): Promise<ResponseFrame> | ResponseFrame {
   const request = decode(call, readFetchRequest);
-  const { image, quotas, subscriptions } = gateway;
   call.requestedWaitMs = request.maxWaitMs;
-  const byId = givesTopicIds(call);
+  const { image } = gateway;
+  let parts = 0;
+  for (const { partitions } of request.topics) parts += 1 + partitions.length;
+  if (parts > TURN_PARTS) return fetchInTurns(call, gateway, request);
+  const wanted: WantedPartition[] = [];
+  for (const topic of request.topics) {
+    const topicName = topicNameOf(topic, givesTopicIds(call), image);
+    for (const asked of topic.partitions) wanted.push(wantedPartition(topic.topicId, topicName, asked));
+  }
+  return fetchWanted(call, gateway, request, wanted);
+}
+
+async function fetchInTurns(call: Call, gateway: Gateway, request: FetchRequest): Promise<ResponseFrame> {
+  const { image } = gateway;
   const turn = new LoopTurn(gateway.clock);
   const wanted: WantedPartition[] = [];
   for (const topic of request.topics) {
-    const topicName = topicNameOf(topic, byId, image);
+    const topicName = topicNameOf(topic, givesTopicIds(call), image);
     for (const asked of topic.partitions) {
       if (turn.isOver()) await turn.next();
       wanted.push(wantedPartition(topic.topicId, topicName, asked));
     }
   }
-  const session = gateway.sessions.resolve(sessionRequest(request, wanted, byId, image), gateway.clock.monotonicMs());
-  if ("error" in session) return emptyAnswer(call, quotas.countFetch(call, 0), session.error, 0);
+  return fetchWanted(call, gateway, request, wanted);
+}
 
+function fetchWanted(
+  call: Call,
+  gateway: Gateway,
+  request: FetchRequest,
+  wanted: readonly WantedPartition[],
+): Promise<ResponseFrame> | ResponseFrame {
+  const byId = givesTopicIds(call);
+  const session = gateway.sessions.resolve(sessionRequest(request, wanted, byId, gateway.image), call.startedMs);
+  if ("error" in session) return emptyAnswer(call, gateway.quotas.countFetch(call, 0), session.error, 0);
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });
   const asked = { call, request, session, consumer };
-  const tailing = subscriptions.seek(asked, topicAuthorizer(call, gateway, replicaId));
-  const deadlineMs = call.startedMs + request.maxWaitMs;
-  const waiting = tailing?.wait(deadlineMs);
-  if (waiting !== undefined) {
-    await waiting;
-    request.maxWaitMs = Math.max(0, Math.ceil(deadlineMs - gateway.clock.monotonicMs()));
-  }
-  const reads =
-    (tailing && subscriptions.read(tailing, Math.min(request.maxBytes, quotas.fetchBytesMax(call)))) ??
-    (await readFromBrokers(asked, gateway));
-
-  const recordBytes = reads.reduce((sum, { result }) => sum + bytesOf(result!), 0);
-  const throttleTimeMs = quotas.countFetch(call, recordBytes);
-  if (throttleTimeMs > 0) {
-    subscriptions.release(call.client);
-    return emptyAnswer(call, throttleTimeMs, KafkaError.NONE, session.emptyAnswer());
-  }
-
-  // A subscription returns only the topics that have changed.
-  for (const topic of tailing?.topics.keys() ?? [])
-    gateway.pipeline.traffic.count(call, "fetch", topic, 0, KafkaError.NONE);
-  countFetched(call, gateway, reads);
-  const response = new FetchResponseBuilder(call, gateway, session, request.isolationLevel === readCommitted);
-  const answering = new LoopTurn(gateway.clock);
-  for (const read of reads) {
-    if (answering.isOver()) await answering.next();
-    response.add(read.wanted, read.result!);
-  }
-  const full = response.build(throttleTimeMs);
-  quotas.countFetchOverhead(call, full, recordBytes);
-  return full;
+  const tailing = gateway.subscriptions.seek(asked, topicAuthorizer(call, gateway, replicaId));
+  const waiting = tailing?.wait(call.startedMs + request.maxWaitMs);
+  if (waiting === undefined) return readFromBrokers(asked, gateway);
+  return waiting.then(() => readFromTails(asked, gateway, tailing!));
 }
 
-async function readFromBrokers(asked: Fetch, gateway: Gateway): Promise<PartitionRead[]> {
+function readFromTails(
+  asked: Fetch,
+  gateway: Gateway,
+  tailing: TailingConsumer,
+): Promise<ResponseFrame> | ResponseFrame {
+  const { call, request } = asked;
+  const reads = gateway.subscriptions.read(tailing, Math.min(request.maxBytes, gateway.quotas.fetchBytesMax(call)));
+  if (reads === undefined) {
+    request.maxWaitMs = Math.max(0, Math.ceil(call.startedMs + request.maxWaitMs - gateway.clock.monotonicMs()));
+    return readFromBrokers(asked, gateway);
+  }
+  // A subscription returns only the topics that have changed.
+  for (const topic of tailing.topics.keys()) gateway.pipeline.traffic.count(call, "fetch", topic, 0, KafkaError.NONE);
+  return respond(asked, gateway, reads);
+}
+
+async function readFromBrokers(asked: Fetch, gateway: Gateway): Promise<ResponseFrame> {
   const { call, request, session, consumer } = asked;
   const { image, subscriptions } = gateway;
   subscriptions.release(call.client);
@@ -109,7 +119,41 @@ async function readFromBrokers(asked: Fetch, gateway: Gateway): Promise<Partitio
   }
   await readPartitions(call, gateway, reads, request, consumer.rackId);
   subscriptions.noteReads(asked, reads, image);
-  return reads;
+  return respond(asked, gateway, reads);
+}
+
+function respond(
+  asked: Fetch,
+  gateway: Gateway,
+  reads: readonly PartitionRead[],
+): Promise<ResponseFrame> | ResponseFrame {
+  const { call, request, session } = asked;
+  let recordBytes = 0;
+  for (const { result } of reads) recordBytes += bytesOf(result!);
+  const throttleTimeMs = gateway.quotas.countFetch(call, recordBytes);
+  if (throttleTimeMs > 0) {
+    gateway.subscriptions.release(call.client);
+    return emptyAnswer(call, throttleTimeMs, KafkaError.NONE, session.emptyAnswer());
+  }
+  countFetched(call, gateway, reads);
+  const response = new FetchResponseBuilder(call, gateway, session, request.isolationLevel === readCommitted);
+  if (reads.length > TURN_PARTS) return respondInTurns(response, gateway, reads, recordBytes);
+  for (const { wanted, result } of reads) response.add(wanted, result!);
+  return response.build(recordBytes);
+}
+
+async function respondInTurns(
+  response: FetchResponseBuilder,
+  { clock }: Gateway,
+  reads: readonly PartitionRead[],
+  recordBytes: number,
+): Promise<ResponseFrame> {
+  const turn = new LoopTurn(clock);
+  for (const { wanted, result } of reads) {
+    if (turn.isOver()) await turn.next();
+    response.add(wanted, result!);
+  }
+  return response.build(recordBytes);
 }
 
 /**
@@ -167,83 +211,74 @@ function sessionRequest(
   byId: boolean,
   image: MetadataImage,
 ): FetchSessionRequest {
-  return {
-    sessionId: request.sessionId,
-    sessionEpoch: request.sessionEpoch,
-    usesTopicIds: byId,
-    wanted,
-    forgotten: request.forgottenTopicsData.flatMap((topic) =>
-      topic.partitions.map((partition) => ({
-        topicId: topic.topicId,
-        topicName: topicNameOf(topic, byId, image),
-        partition,
-      })),
-    ),
-  };
+  const forgotten: Pick<WantedPartition, "topicId" | "topicName" | "partition">[] = [];
+  for (const topic of request.forgottenTopicsData) {
+    const topicName = topicNameOf(topic, byId, image);
+    for (const partition of topic.partitions) forgotten.push({ topicId: topic.topicId, topicName, partition });
+  }
+  return { sessionId: request.sessionId, sessionEpoch: request.sessionEpoch, usesTopicIds: byId, wanted, forgotten };
 }
 
 function emptyAnswer(call: Call, throttleTimeMs: number, errorCode: number, sessionId: number): ResponseFrame {
   return encodeResponse(call, writeFetchResponse, { throttleTimeMs, errorCode, sessionId, responses: [] });
 }
 
+interface TopicData {
+  topic: string;
+  topicId: string;
+  partitions: ReturnType<typeof partitionData>[];
+}
+
 /** Collects the partitions of a response by topic, except the partitions that the session may omit. */
 class FetchResponseBuilder {
-  readonly #endpoints: AdvertisedEndpoints;
   /** The leaders that the response names. */
-  readonly #hinted: NodeId[] = [];
-  readonly #topics = new Map<
-    string,
-    { topic: string; topicId: string; partitions: ReturnType<typeof partitionData>[] }
-  >();
+  #hinted: NodeId[] | undefined;
+  readonly #topics: TopicData[] = [];
+  /** Created for the second topic. */
+  #byKey: Map<string, TopicData> | undefined;
 
   constructor(
     private readonly call: Call,
     private readonly gateway: Gateway,
     private readonly session: FetchContext,
     private readonly isReadCommitted: boolean,
-  ) {
-    this.#endpoints = gateway.endpointsForClient(call);
-  }
+  ) {}
 
   add(wanted: WantedPartition, result: LocalReadResult): void {
     const { version } = this.call;
     noteFailure(this.call, result.errorCode);
-    const answered = {
-      errorCode: result.errorCode,
-      highWatermark: result.highWatermark,
-      lastStableOffset: result.lastStableOffset,
-      logStartOffset: result.logStartOffset,
-      recordBytes: bytesOf(result),
-      diverging: result.divergingEpoch >= 0,
-      redirected: result.preferredReadReplica >= 0,
-    };
-    if (!this.session.include(wanted, answered)) return;
+    if (!this.session.include(wanted, result, bytesOf(result))) return;
     const hint = version >= leaderHintVersion && namesNewLeader(result);
-    if (hint) this.#hinted.push(result.currentLeaderId);
+    if (hint) (this.#hinted ??= []).push(result.currentLeaderId);
     this.gateway.sentFromFiles.value += result.recordsInFile?.length ?? 0;
     if (result.sampled !== undefined)
       this.gateway.deliveries.add(this.call, { topic: wanted.topicName, partition: wanted.partition }, result.sampled);
-    this.#partitionsOf(wanted).push(partitionData(result, hint, version, this.isReadCommitted));
+    this.#topicOf(wanted).partitions.push(partitionData(result, hint, version, this.isReadCommitted));
   }
 
-  build(throttleTimeMs: number): Piece[] {
-    return encodeResponseWithFiles(this.call, writeFetchResponse, {
-      throttleTimeMs,
+  build(recordBytes: number): Piece[] {
+    const { call, gateway } = this;
+    const response = encodeResponseWithFiles(call, writeFetchResponse, {
+      throttleTimeMs: 0,
       errorCode: 0,
       sessionId: this.session.sessionId,
-      responses: [...this.#topics.values()],
-      nodeEndpoints: nodeEndpoints(this.#hinted, this.#endpoints),
+      responses: this.#topics,
+      nodeEndpoints: this.#hinted === undefined ? [] : nodeEndpoints(this.#hinted, gateway.endpointsForClient(call)),
     });
+    gateway.quotas.countFetchOverhead(call, response, recordBytes);
+    return response;
   }
 
-  #partitionsOf({ topicId, topicName }: WantedPartition): ReturnType<typeof partitionData>[] {
-    const key = givesTopicIds(this.call) ? topicId : topicName;
-    let topic = this.#topics.get(key);
-    if (!topic) {
-      topic = { topic: topicName, topicId, partitions: [] };
-      this.#topics.set(key, topic);
-    }
-    return topic.partitions;
+  #topicOf({ topicId, topicName }: WantedPartition): TopicData {
+    const byId = givesTopicIds(this.call);
+    const key = byId ? topicId : topicName;
+    const first = this.#topics[0];
+    if (first !== undefined && key === (byId ? first.topicId : first.topic)) return first;
+    let topic = this.#byKey?.get(key);
+    if (topic !== undefined) return topic;
+    this.#topics.push((topic = { topic: topicName, topicId, partitions: [] }));
+    if (first !== undefined) (this.#byKey ??= new Map()).set(key, topic);
+    return topic;
   }
 }
 

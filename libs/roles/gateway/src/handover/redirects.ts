@@ -1,4 +1,4 @@
-import { type Clock, InFlightSet } from "@moldau/base";
+import { type Clock } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
 import type { ResponseFrame, Call, ClientInformation } from "../requests/call";
 import { isLibrdkafka, keepsAddresses } from "./client-families";
@@ -20,11 +20,17 @@ const REDIRECT_MS = 50;
  */
 export type RedirectStage = "none" | "some" | "all";
 
+interface WaitingFetch {
+  readonly call: Call;
+  readonly resolve: (response: ResponseFrame) => void;
+}
+
 /** Rejects requests so that clients look up the addresses of other gateways, mainly when this one stops. */
 export class Redirects {
   private stage: RedirectStage = "none";
   private listeners: ReadonlySet<string> = new Set();
-  private readonly waitingFetches = new InFlightSet<() => void>();
+  /** The fetch that each consumer's connection is waiting for. An entry outlasts its fetch, since a Map with many deletions is costly. */
+  private readonly fetches = new Map<ClientInformation, WaitingFetch | undefined>();
   /** Connections of group members that keep addresses, and that would send their next heartbeat here. */
   private readonly members = new Set<ClientInformation>();
   private readonly pairs = new ConnectionPairs();
@@ -38,7 +44,11 @@ export class Redirects {
   enter(stage: RedirectStage, listeners: ReadonlySet<string>): void {
     this.stage = stage;
     this.listeners = listeners;
-    for (const check of this.waitingFetches.values()) check();
+    for (const fetch of this.fetches.values()) {
+      if (fetch === undefined || !this.rejectsRecords(fetch.call)) continue;
+      this.endWait(fetch);
+      fetch.resolve(redirectFetch(fetch.call));
+    }
   }
 
   /** Passes a request to its handler, unless it is rejected. */
@@ -86,6 +96,7 @@ export class Redirects {
    * because it has rejoined through another gateway.
    */
   disconnected(client: ClientInformation): void {
+    this.fetches.delete(client);
     if (this.members.delete(client) && this.stage === "none") this.lostMemberMs = this.clock.monotonicMs();
   }
 
@@ -119,22 +130,30 @@ export class Redirects {
     return response;
   }
 
-  private untilRejected(call: Call, fetching: Promise<ResponseFrame> | ResponseFrame): Promise<ResponseFrame> {
+  /** A connection has one fetch at a time. */
+  private untilRejected(
+    call: Call,
+    fetching: Promise<ResponseFrame> | ResponseFrame,
+  ): Promise<ResponseFrame> | ResponseFrame {
+    if (!(fetching instanceof Promise) || (!this.fetches.has(call.client) && call.signal.aborted)) return fetching;
     return new Promise((resolve, reject) => {
-      const check = () => {
-        if (this.rejectsRecords(call) && this.waitingFetches.delete(check)) resolve(redirectFetch(call));
-      };
-      this.waitingFetches.add(check);
-      Promise.resolve(fetching).then(
+      const fetch = { call, resolve };
+      this.fetches.set(call.client, fetch);
+      fetching.then(
         (response) => {
-          this.waitingFetches.delete(check);
+          this.endWait(fetch);
           resolve(response);
         },
         (error: Error) => {
-          this.waitingFetches.delete(check);
+          this.endWait(fetch);
           reject(error);
         },
       );
     });
+  }
+
+  private endWait(fetch: WaitingFetch): void {
+    const { client } = fetch.call;
+    if (this.fetches.get(client) === fetch) this.fetches.set(client, undefined);
   }
 }

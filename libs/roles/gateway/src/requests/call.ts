@@ -119,6 +119,8 @@ export interface ClientInformation {
   redirectedUntilMs?: number;
   /** Created by its first Produce request. */
   appendOrder?: AppendOrder;
+  /** Set while a Produce request is routed over several event-loop iterations. Resolves when the latest one has been sent on. */
+  routing?: Promise<void> | undefined;
   sampler?: BatchSampler;
   /** By topic, for the search for trace contexts. */
   writers?: Map<string, TopicWriter>;

@@ -18,7 +18,7 @@ import { countLoad } from "../pools/client-load";
 import type { RequestMetrics } from "./request-metrics";
 import { controllerApis } from "./controller-apis";
 import { endFailed, endWithResponse, recordLate } from "./request-trace";
-import { servedApis } from "./served-apis";
+import { type ServedApi, servedApis } from "./served-apis";
 
 /** What a request needs from its connection. */
 export interface Origin {
@@ -31,19 +31,53 @@ export interface Origin {
   signal: AbortSignal;
   memory: ExchangeMemory;
   channel: Channel;
+  /** A request fails, and closes the connection. */
+  onFailure?: ((error: unknown) => void) | undefined;
 }
 
 /**
  * Handles one request frame. For an unknown version of ApiVersions, the response lists the supported versions. Any
  * other unknown API or version, and a malformed request, closes the connection.
- * @throws CloseConnection
+ * Rejects with CloseConnection, after a call of `origin.onFailure`.
  */
-export async function dispatch(
+export function dispatch(
   frame: Uint8Array,
   origin: Origin,
   gateway: Gateway,
   metrics: RequestMetrics,
 ): Promise<ResponseFrame> {
+  let call: Call | undefined;
+  try {
+    const opened = openCall(frame, origin, gateway, metrics);
+    if ("response" in opened) return Promise.resolve(opened.response);
+    const { served } = opened;
+    const started = (call = opened.call);
+    const { quotas, redirects } = gateway;
+    quotas.follow(gateway.image);
+    const handled = redirects ? redirects.serve(call, gateway, served.handler) : served.handler(call, gateway);
+    if (quotas.enabled) call.workMs = gateway.clock.monotonicMs() - call.startedMs;
+    return Promise.resolve(handled).then(
+      (response) => {
+        try {
+          return finish(started, served, response, gateway, metrics);
+        } catch (error) {
+          return fail(started, error, origin, gateway, metrics);
+        }
+      },
+      (error: unknown) => fail(started, error, origin, gateway, metrics),
+    );
+  } catch (error) {
+    return fail(call, error, origin, gateway, metrics);
+  }
+}
+
+/** Reads the header. Returns a response only for an unknown version of ApiVersions. */
+function openCall(
+  frame: Uint8Array,
+  origin: Origin,
+  gateway: Gateway,
+  metrics: RequestMetrics,
+): { call: Call; served: ServedApi } | { response: ResponseFrame } {
   const { identity } = origin;
   const startedMs = gateway.clock.monotonicMs();
   let header: RequestHeader;
@@ -63,7 +97,8 @@ export async function dispatch(
   }
   const served = (origin.forControllers === true ? controllerApis : servedApis).get(header.apiKey);
   if (!served || header.apiVersion < served.min || header.apiVersion > served.max) {
-    if (served && header.apiKey === ApiKey.ApiVersions) return unsupportedApiVersions(header.correlationId, served);
+    if (served && header.apiKey === ApiKey.ApiVersions)
+      return { response: unsupportedApiVersions(header.correlationId, served) };
     metrics.closing("unsupported");
     throw new CloseConnection(
       served
@@ -77,10 +112,9 @@ export async function dispatch(
     const { client } = origin;
     client.share ??= shareOf(header.clientId, client.address ?? identity.requester.host);
   }
-  const name = metrics.nameOf(header.apiKey);
   const { tracing } = gateway.context.telemetry;
   const span = tracing.samples(parent)
-    ? tracing.open(`kafka.${name}`, parent, {
+    ? tracing.open(`kafka.${metrics.nameOf(header.apiKey)}`, parent, {
         kind: "server",
         startMs: startedMs,
         attributes: { "moldau.node.id": gateway.context.nodeId },
@@ -113,31 +147,46 @@ export async function dispatch(
     channel: origin.channel,
     workMs: 0,
   };
-  const { quotas } = gateway;
-  quotas.follow(gateway.image);
-  try {
-    const handled = gateway.redirects
-      ? gateway.redirects.serve(call, gateway, served.handler)
-      : served.handler(call, gateway);
-    if (quotas.enabled) call.workMs = gateway.clock.monotonicMs() - startedMs;
-    let answered = await handled;
-    if (gateway.policy.kind !== "self") countLoad(call, answered);
-    gateway.audit?.record(call, answered);
-    if (quotas.enabled) {
-      if (served.throttling === "exempt") quotas.countExemptWork(call);
-      else if (served.throttling !== "own") answered = quotas.countWork(call, answered);
-    }
-    const tookMs = gateway.clock.monotonicMs() - startedMs;
-    metrics.answered(header.apiKey, header.apiVersion, tookMs);
-    if (call.span !== undefined) endWithResponse(call, call.span);
-    else if (call.failure !== undefined || tookMs - call.requestedWaitMs > tracing.slowMs)
-      recordLate(call, gateway.context, name);
-    return answered;
-  } catch (error) {
-    metrics.failed(header.apiKey);
+  return { call, served };
+}
+
+/** Counts and records a request that has its response, and returns the response with its throttle time. */
+function finish(
+  call: Call,
+  { throttling }: ServedApi,
+  response: ResponseFrame,
+  gateway: Gateway,
+  metrics: RequestMetrics,
+): ResponseFrame {
+  const { quotas, context } = gateway;
+  if (gateway.policy.kind !== "self") countLoad(call, response);
+  gateway.audit?.record(call, response);
+  if (quotas.enabled) {
+    if (throttling === "exempt") quotas.countExemptWork(call);
+    else if (throttling !== "own") response = quotas.countWork(call, response);
+  }
+  const tookMs = gateway.clock.monotonicMs() - call.startedMs;
+  metrics.answered(call.apiKey, call.version, tookMs);
+  if (call.span !== undefined) endWithResponse(call, call.span);
+  else if (call.failure !== undefined || tookMs - call.requestedWaitMs > context.telemetry.tracing.slowMs)
+    recordLate(call, context, metrics.nameOf(call.apiKey));
+  return response;
+}
+
+/** `call` is undefined if the header was rejected, which is counted already. */
+function fail(
+  call: Call | undefined,
+  error: unknown,
+  origin: Origin,
+  gateway: Gateway,
+  metrics: RequestMetrics,
+): Promise<never> {
+  if (call !== undefined) {
+    metrics.failed(call.apiKey);
     if (error instanceof CloseConnection) metrics.closing(error.reason);
     if (call.span !== undefined) endFailed(call, call.span, error);
-    else if (!origin.signal.aborted) recordLate(call, gateway.context, name, error);
-    throw error;
+    else if (!origin.signal.aborted) recordLate(call, gateway.context, metrics.nameOf(call.apiKey), error);
   }
+  origin.onFailure?.(error);
+  return Promise.reject(error as Error);
 }

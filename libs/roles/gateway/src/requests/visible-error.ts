@@ -2,11 +2,8 @@ import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { ApiKey } from "@moldau/protocol";
 import type { Call } from "./call";
 
-/** From which version on a request gives topics by id (KIP-516). All other APIs that leaders answer give names. */
-const topicIdsSince: ReadonlyMap<number, number> = new Map([
-  [ApiKey.Produce, 13],
-  [ApiKey.Fetch, 13],
-]);
+/** From this version on, Produce and Fetch give topics by id (KIP-516). All other APIs that leaders answer give names. */
+const topicIdsSince = 13;
 /** Clients of older Fetch versions do not know KAFKA_STORAGE_ERROR, and would give up. */
 const storageErrorSince = 6;
 /** The same for ListOffsets and OFFSET_NOT_AVAILABLE (KIP-207). */
@@ -14,7 +11,7 @@ const offsetNotAvailableSince = 5;
 
 /** Whether this request gives topics by their ids, not by their names. */
 export function givesTopicIds({ apiKey, version }: Pick<Call, "apiKey" | "version">): boolean {
-  return version >= (topicIdsSince.get(apiKey) ?? Infinity);
+  return version >= topicIdsSince && (apiKey === ApiKey.Produce || apiKey === ApiKey.Fetch);
 }
 
 /**

@@ -1,13 +1,13 @@
 import { KafkaError, type NodeId } from "@moldau/base";
-import { type AppendPartition, type AppendResult, newAppendResult } from "@moldau/contracts";
+import { type AppendPartition, type AppendRequest, type AppendResult, newAppendResult } from "@moldau/contracts";
 import type { ProduceRequest } from "@moldau/protocol";
 import { Layout } from "@moldau/record-batch";
 import type { Gateway } from "../gateway";
 import { type Call, callContext, CloseConnection } from "../requests/call";
 import { openHop } from "../requests/request-trace";
+import { visibleError } from "../requests/visible-error";
 import type { AppendOrder, SequencedBatch } from "./append-order";
-import { askLeader } from "./ask-leader";
-import { codeOf, deadlineFor } from "./forward";
+import { codeOf, deadlineFor, unavailabilityOf } from "./forward";
 import { groupByNode, leaderAfter } from "./routes";
 
 /** How long a rejection waits for the metadata by which the broker is no longer the leader. */
@@ -29,40 +29,70 @@ export interface PartitionAppend {
   result: AppendResult | undefined;
 }
 
-export function hasFailed({ result }: PartitionAppend): boolean {
+/** The partitions of a request, and what follows their appends. */
+export interface Delivery<T> {
+  readonly items: readonly PartitionAppend[];
+  /** Every item has a result. `failed` is the first with an error. */
+  onDelivered(failed: PartitionAppend | undefined): T | Promise<T>;
+}
+
+function hasFailed({ result }: PartitionAppend): boolean {
   return result!.errorCode !== KafkaError.NONE;
 }
 
 /** The calls to partition leaders for one Produce request. */
-export class PartitionAppends {
+export class PartitionAppends<T> {
   constructor(
     private readonly call: Call,
     private readonly gateway: Gateway,
     private readonly request: Pick<ProduceRequest, "acks" | "timeoutMs" | "transactionalId">,
     private readonly order: AppendOrder,
+    private readonly delivery: Delivery<T>,
   ) {}
 
   /**
-   * Gives every item a result. Those that need not wait for an earlier request are sent before this function returns.
-   * @throws CloseConnection if the client has disconnected
+   * Gives every item a result, and continues with `onDelivered`. Items that need not wait for an earlier request are sent before this
+   * function returns. Rejects with CloseConnection if the client has disconnected.
    */
-  async deliver(items: readonly PartitionAppend[]): Promise<readonly PartitionAppend[]> {
+  deliver(): Promise<T> {
+    const { items } = this.delivery;
+    if (this.gateway.mirrors.areFollowing) for (const item of items) this.#routeToSource(item);
+    // The usual request is for one leader, and continues directly from its reply.
+    if (!items.some(mustWait) && this.#admit(items))
+      return this.#append(items[0]!.leaderId, items, PartitionAppends.#afterAttempt);
+    return this.#sendInOrder(items).then(
+      () => PartitionAppends.#afterAttempt(this),
+      (error: unknown) => {
+        this.#complete();
+        throw error;
+      },
+    );
+  }
+
+  static #afterAttempt<T>(this: void, appends: PartitionAppends<T>): T | Promise<T> {
+    if (appends.delivery.items.some(hasFailed)) return appends.#recover();
+    // Only then: after a timeout the append may still be in the log's queue and read this memory.
+    appends.call.memory.frameIsFree();
+    appends.#complete();
+    return appends.delivery.onDelivered(undefined);
+  }
+
+  async #recover(): Promise<T> {
+    const { items } = this.delivery;
     try {
-      if (this.gateway.mirrors.areFollowing) for (const item of items) this.#routeToSource(item);
-      await this.#sendInOrder(items);
-      if (!items.some(hasFailed)) {
-        // Only then: after a timeout the append may still be in the log's queue and read this memory.
-        this.call.memory.frameIsFree();
-        return items;
-      }
       await this.#resendToNewLeaders(items);
       await this.#hideSequenceGaps(items);
-      return items;
     } finally {
-      for (const { sequenced, result } of items) sequenced?.complete(result?.errorCode ?? KafkaError.REQUEST_TIMED_OUT);
-      this.order.progress();
-      this.order.trim();
+      this.#complete();
     }
+    return this.delivery.onDelivered(items.find(hasFailed));
+  }
+
+  #complete(): void {
+    for (const { sequenced, result } of this.delivery.items)
+      sequenced?.complete(result?.errorCode ?? KafkaError.REQUEST_TIMED_OUT);
+    this.order.progress();
+    this.order.trim();
   }
 
   #sendInOrder(items: readonly PartitionAppend[]): Promise<unknown> {
@@ -91,25 +121,34 @@ export class PartitionAppends {
     if (this.gateway.mirrors.forwards(item.append.topicId)) item.leaderEpoch = FORWARDED;
   }
 
-  /** Sends the items that have no result to their leaders, except for those whose predecessor has failed. */
-  #send(items: readonly PartitionAppend[]): Promise<unknown> {
+  /**
+   * Rejects the items that have no leader or whose predecessor has failed, and notes that the others are sent now. Returns whether all
+   * items go to one leader.
+   */
+  #admit(items: readonly PartitionAppend[]): boolean {
+    let haveOneLeader = items.length > 0;
     for (const item of items) {
-      if (item.result !== undefined) continue;
-      const earlierError = item.sequenced?.predecessor?.retriableError;
-      if (earlierError !== undefined || item.leaderId < 0) item.result = this.#retryLater(item, earlierError);
-      else if (item.sequenced !== undefined) item.sequenced.sentInEpoch = item.leaderEpoch;
+      if (item.result === undefined) {
+        const earlierError = item.sequenced?.predecessor?.retriableError;
+        if (earlierError !== undefined || item.leaderId < 0) item.result = this.#retryLater(item, earlierError);
+        else if (item.sequenced !== undefined) item.sequenced.sentInEpoch = item.leaderEpoch;
+      }
+      haveOneLeader &&= item.result === undefined && item.leaderId === items[0]!.leaderId && !isForwarded(item);
     }
-    // The requests that wait resume after the calls below have started.
+    // The requests that wait resume after the caller has started its calls.
     this.order.progress();
-    const leaderId = items[0]?.leaderId ?? -1;
-    const haveOneLeader =
-      leaderId >= 0 &&
-      items.every((item) => item.result === undefined && item.leaderId === leaderId && !isForwarded(item));
-    if (haveOneLeader) return this.#append(leaderId, items);
+    return haveOneLeader;
+  }
+
+  /** Sends the items that `#admit` leaves without a result to their leaders. */
+  #send(items: readonly PartitionAppend[]): Promise<unknown> {
+    this.#admit(items);
     const open = items.filter((item) => item.result === undefined);
     const byLeader = groupByNode(open, (item) => (isForwarded(item) ? FORWARDED : item.leaderId));
     return Promise.all(
-      [...byLeader].map(([nodeId, own]) => (nodeId === FORWARDED ? this.#forward(own) : this.#append(nodeId, own))),
+      [...byLeader].map(([nodeId, own]) =>
+        nodeId === FORWARDED ? this.#forward(own) : this.#append(nodeId, own, () => undefined),
+      ),
     );
   }
 
@@ -171,43 +210,74 @@ export class PartitionAppends {
     return addressed === undefined ? undefined : leaderAfter(this.gateway.image, append, addressed);
   }
 
-  #append(leaderId: NodeId, items: readonly PartitionAppend[]): Promise<void> {
+  /** Calls one leader. Afterwards each item has a result with a code that the client's version knows, and `next` is called. */
+  #append<R>(
+    leaderId: NodeId,
+    items: readonly PartitionAppend[],
+    next: (appends: PartitionAppends<T>) => R | Promise<R>,
+  ): Promise<R> {
     const { call, gateway } = this;
     const { acks, timeoutMs, transactionalId } = this.request;
-    const request = {
+    const partitions: AppendPartition[] = [];
+    const sent = gateway.rackTraffic.with(leaderId).produce;
+    for (const { append } of items) {
+      partitions.push(append);
+      sent.value += append.records.length;
+    }
+    const metadataOffset = gateway.image.offset;
+    const request: AppendRequest = {
       acks,
       timeoutMs,
       transactionalId: transactionalId ?? "",
-      partitions: items.map((item) => item.append),
+      partitions,
       produceVersion: call.version,
       internal: false,
-      metadataOffset: gateway.image.offset,
+      metadataOffset,
+      fetchMark: gateway.subscriptions.fetchMark,
     };
-    const sent = gateway.rackTraffic.with(leaderId).produce;
-    for (const { append } of items) sent.value += append.records.length;
     const hop = openHop(call, gateway, "broker call", leaderId);
     const lingerMs = gateway.appendLinger?.lingerMsOf(leaderId, call.client, call.startedMs);
     const context = callContext(call, gateway, deadlineFor(timeoutMs), hop, lingerMs);
-    return askLeader(call, gateway, leaderId, items, {
-      hop,
-      ask: async (broker) => {
-        const { partitions, metadataOffset = -1 } = await broker.append(request, context);
-        // A client retries at once only the first time, so that retry has to reach the new leader.
-        if (metadataOffset > request.metadataOffset) {
-          await gateway.context.observer.waitFor(metadataOffset, METADATA_WAIT_MS).catch(() => undefined);
-        }
-        return partitions;
-      },
-      missing: (item) => newAppendResult(item.append, KafkaError.UNKNOWN_SERVER_ERROR),
-      failed: (item, unavailable, error) => {
-        const moved = unavailable && leaderAfter(gateway.image, item.append, leaderId);
-        if (moved) return { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
-        if (!unavailable) return newAppendResult(item.append, codeOf(error));
-        // The records may have been written.
-        const code = unavailable.mayHaveBeenSent ? KafkaError.REQUEST_TIMED_OUT : KafkaError.NOT_LEADER_OR_FOLLOWER;
-        return newAppendResult(item.append, code);
-      },
-    });
+    return gateway.context.peers
+      .broker(leaderId)
+      .append(request, context)
+      .then(
+        (reply) => {
+          hop?.end();
+          this.#takeResults(items, reply.partitions);
+          if (reply.metadataOffset === undefined || reply.metadataOffset <= metadataOffset) return next(this);
+          return this.#awaitMetadata(reply.metadataOffset).then(() => next(this));
+        },
+        (error: unknown) => {
+          hop?.end(String(error));
+          this.#takeFailure(leaderId, items, error);
+          return next(this);
+        },
+      );
+  }
+
+  #takeResults(items: readonly PartitionAppend[], results: readonly AppendResult[]): void {
+    for (let i = 0; i < items.length; i++) {
+      const item = items[i]!;
+      const result = (item.result = results[i] ?? newAppendResult(item.append, KafkaError.UNKNOWN_SERVER_ERROR));
+      if (result.errorCode !== KafkaError.NONE) result.errorCode = visibleError(this.call, result.errorCode);
+    }
+  }
+
+  /** A client retries at once only the first time, so that retry has to reach the new leader. */
+  async #awaitMetadata(offset: number): Promise<void> {
+    await this.gateway.context.observer.waitFor(offset, METADATA_WAIT_MS).catch(() => undefined);
+  }
+
+  #takeFailure(leaderId: NodeId, items: readonly PartitionAppend[], error: unknown): void {
+    const unavailable = unavailabilityOf(this.call, this.gateway, error, `broker ${leaderId}`);
+    // The records may have been written.
+    const lost = unavailable?.mayHaveBeenSent ? KafkaError.REQUEST_TIMED_OUT : KafkaError.NOT_LEADER_OR_FOLLOWER;
+    for (const item of items) {
+      const moved = unavailable && leaderAfter(this.gateway.image, item.append, leaderId);
+      if (moved) item.result = { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...moved };
+      else item.result = newAppendResult(item.append, unavailable ? lost : codeOf(error));
+    }
   }
 }
 

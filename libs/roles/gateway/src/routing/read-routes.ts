@@ -57,7 +57,9 @@ export function routeRead(
 /** The bytes of a partition's records. */
 export function bytesOf({ records, recordsInFile, recordsPassedOn }: LocalReadResult): number {
   const pieces: readonly Piece[] = recordsPassedOn ?? records;
-  return pieces.reduce((sum, piece) => sum + piece.length, recordsInFile?.length ?? 0);
+  let bytes = recordsInFile?.length ?? 0;
+  for (const piece of pieces) bytes += piece.length;
+  return bytes;
 }
 
 export function failedRead(

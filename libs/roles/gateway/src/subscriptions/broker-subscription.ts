@@ -1,6 +1,7 @@
 import { type Clock, Lent, type NodeId } from "@moldau/base";
 import type { BrokerDefinition, NewRecords, ReadResult, SubscribeReply, SubscribeRequest } from "@moldau/contracts";
 import type { CallContext, Service } from "@moldau/rpc";
+import { type FetchMarks, MarkAnnouncements } from "./fetch-marks";
 import { PartitionTail, TAIL_AGE_MS } from "./partition-tail";
 
 /** Each waiting call allows the broker one update. They are replaced together, so that they share a message. */
@@ -19,7 +20,14 @@ export interface SubscriptionOptions {
   readonly broker: () => Service<typeof BrokerDefinition>;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly memory: { bytes: number };
+  readonly marks: FetchMarks;
   readonly onReceived: (sizeBytes: number) => void;
+}
+
+/** A fetch whose records are in the tails, which may however be older than the request. */
+export interface UnconfirmedFetch {
+  /** `confirmedMark` has risen. */
+  onConfirmed(): void;
 }
 
 class WaitingCall extends Lent implements CallContext {
@@ -35,6 +43,13 @@ class WaitingCall extends Lent implements CallContext {
 /** The gateway's end of `Broker.Subscribe`. After any failure it ends with all its tails, and consumers read from the broker. */
 export class BrokerSubscription {
   hasEnded = false;
+  /** The broker is older than 0.6, and cannot tell how recent its updates are. */
+  isUnsupported = false;
+  /** The tails are recent enough for the fetches up to this mark; see `FetchMarks`. */
+  confirmedMark = -1;
+  readonly announcements = new MarkAnnouncements();
+  #requestedMark = -1;
+  #unconfirmed: UnconfirmedFetch[] = [];
   /** By topic id and partition. */
   readonly #tails = new Map<string, Map<number, PartitionTail>>();
   readonly #byHandle = new Map<number, PartitionTail>();
@@ -62,7 +77,20 @@ export class BrokerSubscription {
         this.#subscribe(result, leaderEpoch);
       }
     }
-    if (this.#changes.added.length > 0) this.#call();
+    if (this.#changes.added.length > 0) this.#refill();
+  }
+
+  /** Requests an update for the fetch with this mark, unless one is on its way. */
+  confirm(fetch: UnconfirmedFetch, mark: number): void {
+    this.#unconfirmed.push(fetch);
+    if (mark <= this.#requestedMark || this.hasEnded) return;
+    this.#requestedMark = this.options.marks.latest;
+    this.#call(true);
+  }
+
+  /** A fetch begins to wait. */
+  noteWait(): void {
+    if (this.announcements.takeNext() && !this.hasEnded) this.#call(undefined);
   }
 
   /** Call every second. Drops what is not used, and reports to the broker. */
@@ -74,7 +102,7 @@ export class BrokerSubscription {
       tail.isWanted = false;
     }
     if (this.#byHandle.size === 0 || ++this.#idleSweeps > IDLE_SWEEPS) this.end();
-    else this.#call();
+    else this.#refill();
   }
 
   dropOlderThan(limitMs: number): void {
@@ -85,7 +113,8 @@ export class BrokerSubscription {
     if (this.hasEnded) return;
     this.hasEnded = true;
     for (const tail of this.#byHandle.values()) this.#remove(tail);
-    this.#call();
+    this.#unconfirmed = [];
+    this.#call(undefined);
   }
 
   #endOf(result: NewRecords): number {
@@ -128,26 +157,36 @@ export class BrokerSubscription {
   }
 
   /** Sends the changes, and further calls until `CALLS_MAX` are waiting. */
-  #call(): void {
-    const { subscriptionId, isolationLevel, rackId, callerNodeId } = this.options;
-    const broker = this.options.broker();
-    do {
-      const call = new WaitingCall(callerNodeId);
-      const request = {
-        subscriptionId,
-        sequence: this.#sequence++,
-        isolationLevel,
-        rackId,
-        ends: this.hasEnded,
-        ...this.#changes,
-      };
-      this.#changes = noChanges();
-      this.#calls.push(call);
-      broker.subscribe(request, call).then(
+  #refill(): void {
+    do this.#call(undefined);
+    while (this.#calls.length < CALLS_MAX && !this.hasEnded);
+  }
+
+  #call(confirms: true | undefined): void {
+    const { subscriptionId, isolationLevel, rackId, callerNodeId, marks } = this.options;
+    const { added, removed, served } = this.#changes;
+    const call = new WaitingCall(callerNodeId);
+    const request: SubscribeRequest = {
+      subscriptionId,
+      sequence: this.#sequence++,
+      isolationLevel,
+      rackId,
+      added,
+      removed,
+      served,
+      ends: this.hasEnded,
+      fetchMark: marks.latest,
+      confirms,
+    };
+    this.#changes = noChanges();
+    this.#calls.push(call);
+    this.options
+      .broker()
+      .subscribe(request, call)
+      .then(
         (reply) => this.#onReply(call, reply),
         () => this.#onReply(call, { updates: [], hasEnded: true }),
       );
-    } while (this.#calls.length < CALLS_MAX && !this.hasEnded);
   }
 
   /** Replies may overtake each other, and are applied in the order of the calls. */
@@ -159,10 +198,18 @@ export class BrokerSubscription {
       this.#apply(first.reply!);
       first.giveBack();
     }
-    if (this.#calls.length <= CALLS_MIN && !this.hasEnded) this.#call();
+    if (this.#calls.length <= CALLS_MIN && !this.hasEnded) this.#refill();
   }
 
-  #apply({ updates }: SubscribeReply): void {
+  #apply({ updates, fetchMark }: SubscribeReply): void {
+    if (fetchMark === undefined) {
+      this.isUnsupported ||= updates.length > 0;
+      if (this.isUnsupported) this.end();
+      return;
+    }
+    // Readers continue only after this call, when all tails have the update. A higher mark is from an earlier process of this node.
+    if (fetchMark <= this.options.marks.latest) this.confirmedMark = fetchMark;
+    else return this.end();
     const nowMs = this.options.clock.monotonicMs();
     let sizeBytes = 0;
     for (const { handle, result } of updates) {
@@ -172,6 +219,7 @@ export class BrokerSubscription {
         tail?.append(result, this.#endOf(result), nowMs);
       } else if (tail !== undefined) this.#remove(tail);
     }
+    if (this.#unconfirmed.length > 0) for (const fetch of this.#unconfirmed.splice(0)) fetch.onConfirmed();
     if (sizeBytes === 0) return;
     this.#idleSweeps = 0;
     this.options.onReceived(sizeBytes);

@@ -55,7 +55,7 @@ export class PartitionTail {
     this.dropOlderThan(nowMs - TAIL_AGE_MS);
     if (endOffset > this.#endOffset) {
       const { records, aborted, sampled } = update;
-      const bytes = Buffer.concat(records);
+      const bytes = copyOf(records);
       this.#received.push({ fromOffset: this.#endOffset, receivedMs: nowMs, bytes, aborted, sampled });
       this.memory.bytes += bytes.length + UPDATE_OVERHEAD_BYTES;
       this.#endOffset = endOffset;
@@ -110,4 +110,11 @@ export class PartitionTail {
     }
     return result;
   }
+}
+
+function copyOf(chunks: readonly Uint8Array[]): Uint8Array {
+  if (chunks.length !== 1) return Buffer.concat(chunks);
+  const copy = Buffer.allocUnsafe(chunks[0]!.length);
+  copy.set(chunks[0]!);
+  return copy;
 }

@@ -9,6 +9,7 @@ import type { Call, ClientInformation } from "../requests/call";
 import { bytesOf, type Consumer, type PartitionRead, rackWithoutNodes } from "../routing/read-routes";
 import type { RackTraffic } from "../routing/rack-traffic";
 import { BrokerSubscription } from "./broker-subscription";
+import { FetchMarks } from "./fetch-marks";
 import { TAIL_AGE_MS } from "./partition-tail";
 import { TailingConsumer } from "./tailing-consumer";
 
@@ -30,13 +31,14 @@ export interface Fetch {
 
 /**
  * Serves consumers that keep up with their partitions from one copy of the new records, which brokers send unrequested.
- * Only records are served that way: every error, and every empty response, comes from a read at the broker.
+ * Every error comes from a read at the broker, and so does a response for which the copy is not known to be recent enough.
  */
 export class Subscriptions {
   readonly #subscriptions = new Map<string, BrokerSubscription>();
   readonly #consumers = new Map<ClientInformation, TailingConsumer>();
   readonly #memory = { bytes: 0 };
   readonly #served: Cell;
+  readonly #marks: FetchMarks;
   #isEnabled: boolean;
   #sweeping: NodeJS.Timeout | undefined;
 
@@ -46,12 +48,18 @@ export class Subscriptions {
     private readonly random: () => number,
   ) {
     this.#isEnabled = context.config.boolean("moldau.gateway.subscriptions.enable");
+    this.#marks = new FetchMarks(context.clock.nowMs());
     this.#served = context.telemetry.metrics
       .counter(
         "moldau_gateway_subscribed_fetches_total",
         "Fetch requests served from a subscription, without a call to a broker",
       )
       .cell();
+  }
+
+  /** The fetch mark for an append; undefined if no subscription needs one. */
+  get fetchMark(): number | undefined {
+    return this.#subscriptions.size === 0 ? undefined : this.#marks.latest;
   }
 
   /** The consumer that can serve a fetch, at its new positions. Undefined if the broker has to. */
@@ -66,7 +74,7 @@ export class Subscriptions {
       terms.isolationLevel === request.isolationLevel &&
       terms.consumer.rackId === consumer.rackId &&
       terms.consumer.usesTopicIds === consumer.usesTopicIds;
-    if (!isSame || session.size === 0 || !tailing.seek(session)) return undefined;
+    if (!isSame || session.size === 0 || !tailing.seek(session, this.#marks.next())) return undefined;
     for (const topic of tailing.topics.keys()) if (!mayRead(topic)) return undefined;
     return tailing;
   }
@@ -87,11 +95,17 @@ export class Subscriptions {
       waitsForAnyRecord(fetch) &&
       reads.every((read) => read.result!.isAtEnd && read.nodeId === nodeId);
     const sizeBytes = isAtEnd ? reads.reduce((sum, { result }) => sum + bytesOf(result!), 0) : 0;
-    client.smallReads = sizeBytes === 0 || sizeBytes > SMALL_READ_BYTES ? 0 : (client.smallReads ?? 0) + 1;
-    if (client.smallReads < SMALL_READS || signal.aborted) return;
     const { consumer } = fetch;
     const { isolationLevel } = fetch.request;
-    const subscription = this.#subscriptionAt(nodeId, isolationLevel, subscribedRack(consumer, image));
+    const rackId = subscribedRack(consumer, image);
+    const key = `${nodeId} ${isolationLevel} ${rackId}`;
+    const known = this.#subscriptions.get(key);
+    // A pause does not end a subscription that records keep alive, but does not begin one either.
+    if (!isAtEnd || sizeBytes > SMALL_READ_BYTES || (sizeBytes === 0 && known?.hasEnded !== false))
+      client.smallReads = 0;
+    else client.smallReads = (client.smallReads ?? 0) + (sizeBytes > 0 ? 1 : 0);
+    if (client.smallReads < SMALL_READS || signal.aborted || known?.isUnsupported) return;
+    const subscription = known?.hasEnded === false ? known : this.#subscribe(key, { nodeId, isolationLevel, rackId });
     subscription.follow(
       reads.map(({ topicId, wanted, result }) => ({
         result: result!,
@@ -107,7 +121,11 @@ export class Subscriptions {
 
   /** The connection has closed, or its next fetch has to go to the broker. */
   release(client: ClientInformation): void {
-    this.#consumers.get(client)?.close();
+    const tailing = this.#consumers.get(client);
+    if (tailing === undefined) return;
+    // Whatever has ended the tail may end the next one too.
+    if (tailing.hasLostTail) client.smallReads = 0;
+    tailing.close();
     this.#consumers.delete(client);
   }
 
@@ -118,10 +136,8 @@ export class Subscriptions {
     for (const subscription of this.#subscriptions.values()) subscription.end();
   }
 
-  #subscriptionAt(nodeId: NodeId, isolationLevel: number, rackId: string): BrokerSubscription {
-    const key = `${nodeId} ${isolationLevel} ${rackId}`;
-    const known = this.#subscriptions.get(key);
-    if (known?.hasEnded === false) return known;
+  #subscribe(key: string, terms: { nodeId: NodeId; isolationLevel: number; rackId: string }): BrokerSubscription {
+    const { nodeId, isolationLevel, rackId } = terms;
     const { peers, clock, nodeId: callerNodeId } = this.context;
     const traffic = this.rackTraffic.with(nodeId).fetch;
     const subscription = new BrokerSubscription({
@@ -132,6 +148,7 @@ export class Subscriptions {
       broker: () => peers.broker(nodeId),
       clock,
       memory: this.#memory,
+      marks: this.#marks,
       onReceived: (sizeBytes) => {
         traffic.value += sizeBytes;
         if (this.#memory.bytes > MEMORY_BYTES_MAX) this.#freeMemory();

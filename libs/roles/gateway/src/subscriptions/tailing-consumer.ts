@@ -2,7 +2,7 @@ import { type Clock, type NodeId, timerMs } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
 import type { FetchContext, WantedPartition } from "../fetch-sessions";
 import { bytesOf, type Consumer, type PartitionRead, routeRead } from "../routing/read-routes";
-import type { BrokerSubscription } from "./broker-subscription";
+import type { BrokerSubscription, UnconfirmedFetch } from "./broker-subscription";
 import type { PartitionTail, TailReader } from "./partition-tail";
 
 /** What a consumer's last read from a broker was based on. If any of it changes, the broker decides again. */
@@ -18,9 +18,9 @@ const always = (): boolean => true;
 
 /**
  * A connection whose fetches are served from the tails of a subscription. With a fetch session, a fetch examines only the
- * partitions that its request names, and those that have changed.
+ * partitions that its request names, and those that have changed. It is served only if the tails are newer than the request (`FetchMarks`).
  */
-export class TailingConsumer implements TailReader {
+export class TailingConsumer implements TailReader, UnconfirmedFetch {
   /** By name: how many of a topic's partitions are fetched, and a tail that counts those fetches for the broker. */
   readonly topics = new Map<string, { partitions: number; tail: PartitionTail }>();
   /** Whether it has fetched since the last sweep. */
@@ -30,6 +30,10 @@ export class TailingConsumer implements TailReader {
   readonly #changed = new Set<PartitionTail>();
   #session: FetchContext | undefined;
   #isClosed = false;
+  /** Of the current fetch. */
+  #mark = Infinity;
+  #awaitsConfirmation = false;
+  #hasLostTail = false;
   #wake: (() => void) | undefined;
   #deadlineMs = 0;
   /** It outlives a wait, because nearly all waits end early, and a timer for each would cost more than the wait. */
@@ -44,8 +48,14 @@ export class TailingConsumer implements TailReader {
     return this.#wake !== undefined;
   }
 
+  /** Whether one of its partitions has left the subscription. */
+  get hasLostTail(): boolean {
+    return this.#hasLostTail;
+  }
+
   /** Takes the positions of a request. Returns false if a partition has no tail. */
-  seek(session: FetchContext): boolean {
+  seek(session: FetchContext, mark: number): boolean {
+    this.#mark = mark;
     const previous = this.#session;
     this.#session = session;
     this.isActive = true;
@@ -53,11 +63,19 @@ export class TailingConsumer implements TailReader {
     if (
       increment !== undefined &&
       previous?.sessionId === session.sessionId &&
-      previous.increment?.epoch === increment.epoch - 1
+      previous.increment?.sessionEpoch === increment.sessionEpoch - 1
     )
-      return (
-        increment.forgotten.every((each) => this.#forget(each)) && increment.wanted.every((each) => this.#want(each))
-      );
+      return this.#seekChanges(increment);
+    return this.#seekAll(session);
+  }
+
+  #seekChanges({ forgotten, wanted }: NonNullable<FetchContext["increment"]>): boolean {
+    for (const each of forgotten) if (!this.#forget(each)) return false;
+    for (const each of wanted) if (!this.#want(each)) return false;
+    return true;
+  }
+
+  #seekAll(session: FetchContext): boolean {
     this.#changed.clear();
     const partitions = session.partitions();
     if (!partitions.every((each) => this.#want(each)) || this.#changed.size < partitions.length) return false;
@@ -68,7 +86,9 @@ export class TailingConsumer implements TailReader {
 
   /** Resolves when `read` has records or fails, or at the deadline. Undefined if there is nothing to wait for. */
   wait(deadlineMs: number): Promise<void> | undefined {
-    for (const tail of this.#changed) if (this.#isReady(tail)) return undefined;
+    if (this.#hasLostTail) return undefined;
+    if (this.#hasRecords()) this.#confirm();
+    else this.terms.subscription.noteWait();
     const isEarlier = deadlineMs < this.#deadlineMs;
     this.#deadlineMs = deadlineMs;
     return new Promise((resolve) => {
@@ -77,9 +97,9 @@ export class TailingConsumer implements TailReader {
     });
   }
 
-  /** The changed partitions. Undefined if they have no records, or more than the request allows, or a tail lacks them. */
+  /** The changed partitions. Undefined if they may be outdated, have more records than the request allows, or a tail lacks them. */
   read(maxBytes: number): PartitionRead[] | undefined {
-    if (this.#isClosed) return undefined;
+    if (this.#isClosed || this.#hasLostTail || !this.#isConfirmed) return undefined;
     const nowMs = this.clock.monotonicMs();
     const reads: PartitionRead[] = [];
     let totalBytes = 0;
@@ -92,7 +112,7 @@ export class TailingConsumer implements TailReader {
       totalBytes += sizeBytes;
       reads.push({ wanted, topicId: result.topicId, nodeId: this.terms.nodeId, result });
     }
-    if (totalBytes === 0 || totalBytes > maxBytes) return undefined;
+    if (totalBytes > maxBytes) return undefined;
     let i = 0;
     for (const tail of this.#changed) {
       const sizeBytes = bytesOf(reads[i++]!.result!);
@@ -106,7 +126,20 @@ export class TailingConsumer implements TailReader {
 
   onChange(tail: PartitionTail): void {
     this.#changed.add(tail);
-    if (this.#isReady(tail)) this.#endWait();
+    this.#hasLostTail ||= tail.hasEnded;
+    if (this.#wake === undefined) return;
+    if (tail.hasEnded) return this.#endWait();
+    if (!this.#hasRecordsIn(tail) || this.#awaitsConfirmation) return;
+    this.terms.subscription.announcements.noteWakeUp(this.#isConfirmed);
+    if (this.#isConfirmed) this.#endWait();
+    else this.#confirm();
+  }
+
+  onConfirmed(): void {
+    this.#awaitsConfirmation = false;
+    if (this.#wake === undefined || !this.#hasRecords()) return;
+    if (this.#isConfirmed) this.#endWait();
+    else this.#confirm();
   }
 
   close(): void {
@@ -125,8 +158,24 @@ export class TailingConsumer implements TailReader {
     }
   }
 
-  #isReady(tail: PartitionTail): boolean {
-    return tail.hasEnded || tail.endOffset !== this.#positions.get(tail)!.fetchOffset;
+  get #isConfirmed(): boolean {
+    return this.terms.subscription.confirmedMark >= this.#mark;
+  }
+
+  #confirm(): void {
+    if (this.#awaitsConfirmation) return;
+    this.#awaitsConfirmation = true;
+    this.terms.subscription.confirm(this, this.#mark);
+  }
+
+  #hasRecords(): boolean {
+    for (const tail of this.#changed) if (this.#hasRecordsIn(tail)) return true;
+    return false;
+  }
+
+  /** Also if the consumer is ahead of the tail, which only the broker can explain. */
+  #hasRecordsIn(tail: PartitionTail): boolean {
+    return tail.endOffset !== this.#positions.get(tail)!.fetchOffset;
   }
 
   #want(wanted: WantedPartition): boolean {

@@ -1,9 +1,10 @@
 import type { ReadResult } from "@moldau/contracts";
-import { BrokerSubscription } from "@moldau/roles-gateway";
+import { BrokerSubscription, FetchMarks } from "@moldau/roles-gateway";
 import type { Client } from "./client";
 
 /** Continues a consumer's reads of one partition with a gateway's subscription, so that both of its ends meet the faults. */
 export class SubscribedReads {
+  readonly #marks = new FetchMarks(0);
   #followed: { subscription: BrokerSubscription; result: ReadResult } | undefined;
 
   constructor(
@@ -21,6 +22,7 @@ export class SubscribedReads {
       broker: () => peers.broker(leader),
       clock: { monotonicMs: () => options.time.nowMs },
       memory: { bytes: 0 },
+      marks: this.#marks,
       onReceived: () => undefined,
     });
     subscription.follow([{ result, leaderEpoch }]);
@@ -32,9 +34,13 @@ export class SubscribedReads {
     if (this.#followed === undefined) return undefined;
     const { subscription, result: first } = this.#followed;
     const tail = subscription.tailOf(first.topicId, first.partition);
+    const mark = this.#marks.next();
+    subscription.confirm({ onConfirmed: () => undefined }, mark);
+    const isConfirmed = () => subscription.confirmedMark >= mark;
     // Polling lets several updates share a result.
-    for (let polls = 0; polls < 4 && tail?.endOffset === fetchOffset; polls++) await this.client.sleep(waitMs / 4);
-    const result = tail?.read(fetchOffset, this.client.options.time.nowMs);
+    for (let polls = 0; polls < 4 && (!isConfirmed() || tail?.endOffset === fetchOffset); polls++)
+      await this.client.sleep(waitMs / 4);
+    const result = isConfirmed() ? tail?.read(fetchOffset, this.client.options.time.nowMs) : undefined;
     if (result?.records.length) return result;
     subscription.end();
     this.#followed = undefined;

@@ -20,7 +20,8 @@ function sizeAppendRequest(message: AppendRequest): number {
     stringFieldSize(message.transactionalId) +
     numberFieldSize(message.produceVersion) +
     numberFieldSize(message.internal ? 1 : 0) +
-    optionalFieldSize(message.metadataOffset);
+    optionalFieldSize(message.metadataOffset) +
+    optionalFieldSize(message.fetchMark);
   for (const item of message.partitions) size += delimitedSize(sizeAppendPartition(item));
   return size;
 }
@@ -37,6 +38,7 @@ function writeAppendRequest(message: AppendRequest, target: Buffer, position: nu
   position = writeNumberField(target, position, 0x28, message.produceVersion);
   position = writeNumberField(target, position, 0x30, message.internal ? 1 : 0);
   position = writeOptionalField(target, position, 0x38, message.metadataOffset);
+  position = writeOptionalField(target, position, 0x40, message.fetchMark);
   return position;
 }
 
@@ -49,6 +51,7 @@ function readAppendRequest(reader: WireReader): AppendRequest {
     produceVersion: 0,
     internal: false,
     metadataOffset: undefined,
+    fetchMark: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.acks = reader.int32();
@@ -62,6 +65,7 @@ function readAppendRequest(reader: WireReader): AppendRequest {
     else if (tag === 0x28) message.produceVersion = reader.int32();
     else if (tag === 0x30) message.internal = reader.bool();
     else if (tag === 0x38) message.metadataOffset = reader.int64();
+    else if (tag === 0x40) message.fetchMark = reader.int64();
     else reader.skip(tag);
   }
   return message;
@@ -603,7 +607,9 @@ function sizeSubscribeRequest(message: SubscribeRequest): number {
     numberFieldSize(message.sequence) +
     numberFieldSize(message.isolationLevel) +
     stringFieldSize(message.rackId) +
-    numberFieldSize(message.ends ? 1 : 0);
+    numberFieldSize(message.ends ? 1 : 0) +
+    optionalFieldSize(message.fetchMark) +
+    optionalFieldSize(message.confirms === undefined ? undefined : Number(message.confirms));
   for (const item of message.added) size += delimitedSize(sizeSubscribedPartition(item));
   for (const item of message.removed) size += delimitedSize(sizeUnsubscribedPartition(item));
   for (const item of message.served) size += delimitedSize(sizeServedRecords(item));
@@ -631,6 +637,8 @@ function writeSubscribeRequest(message: SubscribeRequest, target: Buffer, positi
     position = writeServedRecords(item, target, position);
   }
   position = writeNumberField(target, position, 0x40, message.ends ? 1 : 0);
+  position = writeOptionalField(target, position, 0x48, message.fetchMark);
+  position = writeOptionalField(target, position, 0x50, message.confirms === undefined ? undefined : Number(message.confirms));
   return position;
 }
 
@@ -644,6 +652,8 @@ function readSubscribeRequest(reader: WireReader): SubscribeRequest {
     removed: [],
     served: [],
     ends: false,
+    fetchMark: undefined,
+    confirms: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.subscriptionId = reader.int64();
@@ -666,6 +676,8 @@ function readSubscribeRequest(reader: WireReader): SubscribeRequest {
       reader.leave(outer);
     }
     else if (tag === 0x40) message.ends = reader.bool();
+    else if (tag === 0x48) message.fetchMark = reader.int64();
+    else if (tag === 0x50) message.confirms = reader.bool();
     else reader.skip(tag);
   }
   return message;
@@ -766,7 +778,8 @@ export const subscribeReply: TwoPasses<SubscribeReply> = {
 };
 
 function sizeSubscribeReply(message: SubscribeReply): number {
-  let size = numberFieldSize(message.hasEnded ? 1 : 0);
+  let size = numberFieldSize(message.hasEnded ? 1 : 0) +
+    optionalFieldSize(message.fetchMark);
   for (const item of message.updates) size += delimitedSize(sizePartitionUpdate(item));
   return size;
 }
@@ -778,6 +791,7 @@ function writeSubscribeReply(message: SubscribeReply, target: Buffer, position: 
     position = writePartitionUpdate(item, target, position);
   }
   position = writeNumberField(target, position, 0x10, message.hasEnded ? 1 : 0);
+  position = writeOptionalField(target, position, 0x18, message.fetchMark);
   return position;
 }
 
@@ -785,6 +799,7 @@ function readSubscribeReply(reader: WireReader): SubscribeReply {
   const message: SubscribeReply = {
     updates: [],
     hasEnded: false,
+    fetchMark: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -793,6 +808,7 @@ function readSubscribeReply(reader: WireReader): SubscribeReply {
       reader.leave(outer);
     }
     else if (tag === 0x10) message.hasEnded = reader.bool();
+    else if (tag === 0x18) message.fetchMark = reader.int64();
     else reader.skip(tag);
   }
   return message;

@@ -1,7 +1,7 @@
 import type { BatchRange } from "@moldau/partition";
 
 /**
- * An appended batch that streams send from the producer's memory, at the end of the event-loop iteration. The append must not
+ * An appended batch that streams send from the producer's memory, later in the same event-loop iteration. The append must not
  * complete before that, because its caller then reuses the memory.
  */
 export class PushedBatch implements BatchRange {
@@ -25,9 +25,13 @@ export class PushedBatch implements BatchRange {
     if (--this.#borrowers === 0) this.#onFree?.();
   }
 
-  /** Calls `done` when no stream reads the bytes any more; usually at once. */
+  /** Whether a stream still has to read the bytes. */
+  get isBorrowed(): boolean {
+    return this.#borrowers > 0;
+  }
+
+  /** Calls `done` when the last stream has given the batch back. Call it only while the batch is borrowed. */
   whenFree(done: () => void): void {
-    if (this.#borrowers === 0) done();
-    else this.#onFree = done;
+    this.#onFree = done;
   }
 }

@@ -1,6 +1,12 @@
 import { backoffMs, type NodeId } from "@moldau/base";
-import { codecs, type JoinedPartition, type LeaderPush, type PushedPartition } from "@moldau/contracts";
-import { type StreamSender, writeAtEndOfTurn } from "@moldau/rpc";
+import {
+  codecs,
+  type JoinedPartition,
+  type LeaderPush,
+  type PartitionProgress,
+  type PushedPartition,
+} from "@moldau/contracts";
+import { CoalescedWrite, type StreamSender } from "@moldau/rpc";
 import { hasSpaceFor } from "../../directories/disk-space";
 import type { HostedPartition } from "../../partitions/hosted-partition";
 import { appendReplicated } from "../append-replicated";
@@ -9,6 +15,7 @@ import { JoinedReplica } from "./joined-replica";
 
 /** The delay before a stream is opened again doubles with each failure, up to this value. */
 const REOPEN_DELAY_MAX_MS = 60_000;
+const NO_RECORDS: readonly Uint8Array[] = [];
 
 /**
  * Transitions:
@@ -20,7 +27,7 @@ type Connection = { at: "closed"; notBeforeMs: number } | { at: "opening" | "ope
 
 /**
  * The follower's end of the replication stream from one leader: appends what the leader pushes, and reports the partitions that have
- * moved once in each event-loop iteration.
+ * moved: after the push if the stream is quiet, otherwise once in each event-loop iteration.
  */
 export class StreamFromLeader {
   readonly #options: FetchOptions;
@@ -37,7 +44,9 @@ export class StreamFromLeader {
   /** The contents of the next report. */
   #joined: JoinedPartition[] = [];
   #queued: JoinedReplica[] = [];
-  #isReportDue = false;
+  readonly #reports: CoalescedWrite;
+  /** While a push is applied: whether it has caused something to report. */
+  #push: "none" | "unchanged" | "changed" = "none";
   /** Partitions that are about to be fetched again. */
   #returning: JoinedReplica[] = [];
 
@@ -45,6 +54,7 @@ export class StreamFromLeader {
     this.#options = options;
     this.#leaderId = leaderId;
     this.#resumeFetching = resumeFetching;
+    this.#reports = new CoalescedWrite(options.context.clock, () => this.#report());
   }
 
   /** The partitions on the stream. */
@@ -75,7 +85,7 @@ export class StreamFromLeader {
     this.#byPartition.set(following.hosted, replica);
     following.hosted.addStream(replica);
     this.#joined.push(replica.join());
-    this.#reportAtEndOfTurn();
+    this.#reportSoon();
   }
 
   /** This broker no longer follows this leader for the partition. */
@@ -127,30 +137,42 @@ export class StreamFromLeader {
     }
     connection.at = "open";
     this.#failures = 0;
-    const released = this.#released;
-    let users = 1;
-    const done = (): void => {
-      if (--users > 0) return;
-      release();
-      if (push.windowBytes === 0) return;
-      released.bytes += push.windowBytes;
-      this.#reportAtEndOfTurn();
-    };
+    this.#push = "unchanged";
+    let writes: Promise<void>[] | undefined;
     let position = 0;
     for (const pushed of push.partitions) {
-      const records = pushed.sizeBytes === 0 ? [] : [push.records.subarray(position, position + pushed.sizeBytes)];
+      const records = pushed.sizeBytes === 0 ? NO_RECORDS : [sliceOf(push.records, position, pushed.sizeBytes)];
       position += pushed.sizeBytes;
       const replica = this.#byHandle.get(pushed.handle);
       const written = replica && this.#take(replica, pushed, records);
-      if (written === undefined) continue;
-      users++;
-      void written.then(done);
+      if (written !== undefined) (writes ??= []).push(written);
     }
-    done();
+    if (writes === undefined) this.#release(this.#released, push, release);
+    else this.#releaseAfter(writes, push, release);
+    this.#endPush();
+  }
+
+  #endPush(): void {
+    const hasChanged = this.#push === "changed";
+    this.#push = "none";
+    if (hasChanged) this.#reports.requestLast();
+  }
+
+  /** The logs write from the memory of the push. */
+  #releaseAfter(writes: readonly Promise<void>[], push: LeaderPush, release: () => void): void {
+    const released = this.#released;
+    void Promise.all(writes).then(() => this.#release(released, push, release));
+  }
+
+  #release(released: { bytes: number }, { windowBytes }: LeaderPush, release: () => void): void {
+    release();
+    if (windowBytes === 0) return;
+    released.bytes += windowBytes;
+    this.#reportSoon();
   }
 
   /** Resolves when the batches are written; undefined if there is nothing to wait for. */
-  #take(replica: JoinedReplica, pushed: PushedPartition, records: Uint8Array[]): Promise<void> | undefined {
+  #take(replica: JoinedReplica, pushed: PushedPartition, records: readonly Uint8Array[]): Promise<void> | undefined {
     const { hosted } = replica.following;
     let reason = pushed.endReason;
     let written: Promise<void> | undefined;
@@ -201,25 +223,28 @@ export class StreamFromLeader {
   readonly #enqueue = (replica: JoinedReplica): void => {
     if (!replica.isQueued) this.#queued.push(replica);
     replica.isQueued = true;
-    this.#reportAtEndOfTurn();
+    this.#reportSoon();
   };
 
-  #reportAtEndOfTurn(): void {
-    if (this.#isReportDue) return;
-    this.#isReportDue = true;
-    writeAtEndOfTurn(this.#report);
+  #reportSoon(): void {
+    if (this.#push === "none") this.#reports.request();
+    else this.#push = "changed";
   }
 
-  readonly #report = (): void => {
-    this.#isReportDue = false;
-    const progress = this.#queued.map((replica) => {
+  #report(): void {
+    const progress: PartitionProgress[] = [];
+    for (const replica of this.#queued) {
       replica.isQueued = false;
-      return replica.progress();
-    });
+      progress.push(replica.progress());
+    }
     const replicaEpoch = this.#options.registration.nodeEpoch;
     const report = { replicaEpoch, releasedBytes: this.#released.bytes, joined: this.#joined, progress };
     this.#joined = [];
     this.#queued = [];
     if (this.#connection.at === "open") this.#connection.sender.send([codecs.FollowerReport.encode(report)]);
-  };
+  }
+}
+
+function sliceOf(bytes: Uint8Array, position: number, length: number): Uint8Array {
+  return length === bytes.length ? bytes : bytes.subarray(position, position + length);
 }

@@ -3,7 +3,7 @@ import { codecs, type FollowerReport, type JoinedPartition, pushAround, type Pus
 import { Semaphore } from "@moldau/disk";
 import { isActive } from "@moldau/metadata";
 import { StreamWindow } from "@moldau/partition";
-import { type StreamReceiver, type StreamSender, writeAtEndOfTurn } from "@moldau/rpc";
+import { CoalescedWrite, type StreamReceiver, type StreamSender } from "@moldau/rpc";
 import type { BrokerCore } from "../../broker-core";
 import { endOfEpochIn } from "../../mirroring/local-access";
 import type { PushedBatch } from "./pushed-batch";
@@ -18,7 +18,7 @@ const PUSH_BYTES = 1024 * 1024;
 
 /**
  * The leader's end of the replication stream of one follower. What its partitions append in one event-loop iteration is sent as one
- * push. A partition to which nothing happens causes no work.
+ * push, unless the stream is quiet (`CoalescedWrite`). A partition to which nothing happens causes no work.
  */
 export class StreamToFollower implements StreamReceiver, PushQueue {
   readonly followerId: NodeId;
@@ -26,12 +26,12 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
   readonly #core: BrokerCore;
   readonly #sender: StreamSender;
   readonly #window: StreamWindow;
+  readonly #pushes: CoalescedWrite;
   readonly #replicas = new Map<number, StreamedReplica>();
   /** The contents of the next push. */
   #queued: StreamedReplica[] = [];
   #rejected: PushedPartition[] = [];
   #borrowed: PushedBatch[] = [];
-  #isFlushDue = false;
   #delay: NodeJS.Timeout | undefined;
   #hasSentDuringDelay = false;
 
@@ -43,6 +43,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     this.followerId = followerId;
     this.#sender = sender;
     this.#window = new StreamWindow(windowBytes);
+    this.#pushes = new CoalescedWrite(core.clock, () => this.flush());
     sender.send(pushAround({ partitions: [], windowBytes: 0 }, []));
   }
 
@@ -69,8 +70,8 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     if (!replica.isQueued) this.#queued.push(replica);
     replica.isQueued = true;
     if (this.#window.unsentBytes >= PUSH_BYTES) this.flush();
-    else if (isUrgent) this.#flushAtEndOfTurn();
-    else if (!this.#isFlushDue && this.#delay === undefined) this.#startDelay();
+    else if (isUrgent) this.#pushes.request();
+    else if (!this.#pushes.isDue && this.#delay === undefined) this.#startDelay();
   }
 
   borrow(batch: PushedBatch): void {
@@ -125,19 +126,8 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
   /** The follower's next fetch finds out what is wrong. */
   #reject(handle: number): void {
     this.#rejected.push(Object.assign(emptyEntry(handle, -1), { endReason: "rejected" }));
-    this.#flushAtEndOfTurn();
+    this.#pushes.request();
   }
-
-  #flushAtEndOfTurn(): void {
-    if (this.#isFlushDue) return;
-    this.#isFlushDue = true;
-    writeAtEndOfTurn(this.#onEndOfTurn);
-  }
-
-  readonly #onEndOfTurn = (): void => {
-    this.#isFlushDue = false;
-    this.flush();
-  };
 
   /** The timer is not cancelled by a push: on a busy stream, that would cost a timer for each. */
   #startDelay(): void {

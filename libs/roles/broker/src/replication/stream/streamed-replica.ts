@@ -60,8 +60,8 @@ export class StreamedReplica implements StreamListener {
     if (this.#stream.state.at === "joining") void this.#pushBacklog();
   }
 
-  onWritten(batch: PushedBatch): void {
-    if (!this.#offer(batch)) return;
+  onWritten(batch: PushedBatch, nowMs: number): void {
+    if (!this.#offer(batch, nowMs)) return;
     this.#batches.push(batch.bytes);
     this.#queue.borrow(batch);
     this.#queue.enqueue(this, true);
@@ -97,7 +97,12 @@ export class StreamedReplica implements StreamListener {
   /** Returns this partition's entry of the push, and adds its batches to `batches`. */
   take(batches: Uint8Array[]): PushedPartition {
     const next = this.#next;
-    const entry = { ...next };
+    const entry = emptyEntry(this.handle, next.fromOffset);
+    entry.endOffset = next.endOffset;
+    entry.sizeBytes = next.sizeBytes;
+    entry.highWatermark = next.highWatermark;
+    entry.logStartOffset = next.logStartOffset;
+    entry.endReason = next.endReason;
     if (next.sizeBytes === 0) return entry;
     for (const batch of this.#batches) batches.push(batch);
     this.#batches = [];
@@ -118,8 +123,8 @@ export class StreamedReplica implements StreamListener {
     this.#next.logStartOffset = replica.logStartOffset;
   }
 
-  #offer(range: BatchRange): boolean {
-    if (!this.#hosted.replica.offerToStream(this.#stream, range, this.#core.clock.nowMs())) return false;
+  #offer(range: BatchRange, nowMs: number): boolean {
+    if (!this.#hosted.replica.offerToStream(this.#stream, range, nowMs)) return false;
     this.#next.endOffset = range.endOffset;
     this.#next.sizeBytes += range.sizeBytes;
     return true;
@@ -144,7 +149,9 @@ export class StreamedReplica implements StreamListener {
     const maxBytes = Math.min(READ_BYTES_MAX, roomBytes);
     const read = await hosted.log.read({ fetchOffset: fromOffset, upToOffset, maxBytes, atLeastOne: true });
     if (read.sizeBytes === 0) this.end("gap");
-    else if (this.#offer({ fromOffset, endOffset: read.nextOffset, sizeBytes: read.sizeBytes })) {
+    else if (
+      this.#offer({ fromOffset, endOffset: read.nextOffset, sizeBytes: read.sizeBytes }, this.#core.clock.nowMs())
+    ) {
       for (const chunk of read.chunks) this.#batches.push(chunk);
       this.#queue.enqueue(this, true);
       this.#queue.flush();
@@ -165,5 +172,6 @@ export function emptyEntry(handle: number, offset: number): PushedPartition {
     logStartOffset: 0,
     traceparent: "",
     endReason: "",
+    sampled: undefined,
   };
 }

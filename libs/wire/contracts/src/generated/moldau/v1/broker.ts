@@ -23,7 +23,11 @@ export interface AppendRequest {
    * Offset of the metadata by which the caller has chosen this broker. A broker that is behind waits briefly for them
    * before it says that it is not the leader.
    */
-  metadataOffset?: number | undefined;
+  metadataOffset?:
+    | number
+    | undefined;
+  /** As in SubscribeRequest, for all subscriptions of the caller. */
+  fetchMark?: number | undefined;
 }
 
 export interface AppendPartition {
@@ -147,6 +151,12 @@ export interface SubscribeRequest {
   /** What the gateway's consumers have received since its last report. */
   served: ServedRecords[];
   ends: boolean;
+  /** A gateway numbers the Fetch requests that it receives. It has received this one, and all with lower numbers. */
+  fetchMark?:
+    | number
+    | undefined;
+  /** Requests an update now, even if nothing has changed. */
+  confirms?: boolean | undefined;
 }
 
 export interface SubscribedPartition {
@@ -172,6 +182,11 @@ export interface ServedRecords {
 export interface SubscribeReply {
   updates: PartitionUpdate[];
   hasEnded: boolean;
+  /**
+   * The highest fetch mark that had arrived when the updates were read. With the earlier replies, they contain every record that
+   * was committed before those Fetch requests were sent. Brokers before 0.6 do not set it.
+   */
+  fetchMark?: number | undefined;
 }
 
 export interface PartitionUpdate {
@@ -676,6 +691,7 @@ function createBaseAppendRequest(): AppendRequest {
     produceVersion: 0,
     internal: false,
     metadataOffset: undefined,
+    fetchMark: undefined,
   };
 }
 
@@ -701,6 +717,9 @@ export const AppendRequest: MessageFns<AppendRequest> = {
     }
     if (message.metadataOffset !== undefined) {
       writer.uint32(56).int64(message.metadataOffset);
+    }
+    if (message.fetchMark !== undefined) {
+      writer.uint32(64).int64(message.fetchMark);
     }
     return writer;
   },
@@ -772,6 +791,14 @@ export const AppendRequest: MessageFns<AppendRequest> = {
             }
 
             message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.fetchMark = longToNumber(reader.int64());
             continue;
           }
         }
@@ -1772,6 +1799,8 @@ function createBaseSubscribeRequest(): SubscribeRequest {
     removed: [],
     served: [],
     ends: false,
+    fetchMark: undefined,
+    confirms: undefined,
   };
 }
 
@@ -1800,6 +1829,12 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
     }
     if (message.ends !== false) {
       writer.uint32(64).bool(message.ends);
+    }
+    if (message.fetchMark !== undefined) {
+      writer.uint32(72).int64(message.fetchMark);
+    }
+    if (message.confirms !== undefined) {
+      writer.uint32(80).bool(message.confirms);
     }
     return writer;
   },
@@ -1879,6 +1914,22 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
             }
 
             message.ends = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.fetchMark = longToNumber(reader.int64());
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.confirms = reader.bool();
             continue;
           }
         }
@@ -2110,7 +2161,7 @@ export const ServedRecords: MessageFns<ServedRecords> = {
 };
 
 function createBaseSubscribeReply(): SubscribeReply {
-  return { updates: [], hasEnded: false };
+  return { updates: [], hasEnded: false, fetchMark: undefined };
 }
 
 export const SubscribeReply: MessageFns<SubscribeReply> = {
@@ -2120,6 +2171,9 @@ export const SubscribeReply: MessageFns<SubscribeReply> = {
     }
     if (message.hasEnded !== false) {
       writer.uint32(16).bool(message.hasEnded);
+    }
+    if (message.fetchMark !== undefined) {
+      writer.uint32(24).int64(message.fetchMark);
     }
     return writer;
   },
@@ -2151,6 +2205,14 @@ export const SubscribeReply: MessageFns<SubscribeReply> = {
             }
 
             message.hasEnded = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.fetchMark = longToNumber(reader.int64());
             continue;
           }
         }
