@@ -20,7 +20,7 @@ import { dialledBy, replaceConnect } from "./connections/grpc-connections";
 import { lookup } from "./connections/lookup";
 import type { LookupFunction } from "node:net";
 import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
-import { messageMemory, poolReceived } from "./pipe/message-memory";
+import { messageMemory, onEachMessage, poolReceived } from "./pipe/message-memory";
 import { asSerialized, pipePath, serviceOf, type Method, type ServiceDefinition } from "./method";
 import { type PipeTransport, TICK_MS } from "./pipe/pipe";
 import { PipeCaller, type PipeEvents } from "./pipe/pipe-caller";
@@ -275,7 +275,7 @@ export class Link {
       if (ticket !== undefined) bulk?.offered(ticket, localSocket);
     };
     stream.once("metadata", greeted);
-    stream.on("data", events.receive);
+    onEachMessage(stream, events.receive);
     stream.on("error", (error: ServiceError) => events.closed(reasonOf(error)));
     stream.on("end", () => events.closed("ended the connection"));
     return {

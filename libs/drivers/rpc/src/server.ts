@@ -21,7 +21,7 @@ import { peerOf } from "./connections/peer-of";
 import { prepareHttp2Server } from "./connections/http2-server";
 import { sortConnection, type Sorted } from "./connections/sort-connections";
 import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
-import { collectReceived, poolSent, shrinkMessageMemory } from "./pipe/message-memory";
+import { collectReceived, onEachMessage, poolSent, shrinkMessageMemory } from "./pipe/message-memory";
 import { asSerialized, methodsOf, pipePath, type Method, type ServiceDefinition } from "./method";
 import { TICK_MS } from "./pipe/pipe";
 import { PipeResponder } from "./pipe/pipe-responder";
@@ -314,7 +314,7 @@ function addService(
       };
       pipes.add(open);
       callers.set(callerNodeId, open, "connected");
-      call.on("data", (bytes: Buffer) => {
+      onEachMessage(call, (bytes) => {
         if (silent) {
           silent = false;
           callers.set(callerNodeId, open, "connected");

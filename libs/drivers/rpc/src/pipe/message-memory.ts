@@ -1,4 +1,4 @@
-import type { ServerDuplexStream } from "@grpc/grpc-js";
+import type { ClientDuplexStream, ServerDuplexStream } from "@grpc/grpc-js";
 import { StreamDecoder } from "@grpc/grpc-js/build/src/stream-decoder";
 import { BufferPool } from "@moldau/base";
 import type { Outgoing } from "@moldau/contracts";
@@ -36,6 +36,15 @@ interface DecoderInternals {
   write(piece: Buffer): Buffer[];
   /** Added by this file. */
   assembler?: MessageAssembler;
+  /** How many messages grpc-js has been given to deliver. */
+  passedOn?: number;
+  /** Gets the messages instead, without their headers. */
+  receiver?: ((message: Buffer) => void) | undefined;
+}
+
+/** The path from a client's stream to its decoder, once the response has begun. */
+interface ClientStreamInternals {
+  call?: { call?: { child?: { underlyingCalls?: { call: { child?: { decoder?: DecoderInternals } } }[] } } };
 }
 
 interface ServerCallInternals {
@@ -54,8 +63,53 @@ export function poolReceived(): void {
   if (typeof prototype.write !== "function" || probe.maxReadMessageLength !== 7) throw changed("receives messages");
   prototype.write = function (this: DecoderInternals, piece) {
     this.assembler ??= new MessageAssembler(this.maxReadMessageLength, messageMemory);
-    return this.assembler.push(piece);
+    const messages = this.assembler.push(piece);
+    let delivered = 0;
+    // A compressed message needs grpc-js, and later ones must not overtake it.
+    while (this.receiver !== undefined && messages[delivered]?.[0] === 0)
+      deliver(this.receiver, messages[delivered++]!);
+    if (delivered === messages.length) return NO_MESSAGES;
+    this.receiver = undefined;
+    this.passedOn = (this.passedOn ?? 0) + messages.length - delivered;
+    return messages.slice(delivered);
   };
+}
+
+const NO_MESSAGES: Buffer[] = [];
+
+function deliver(receiver: (message: Buffer) => void, message: Buffer): void {
+  try {
+    receiver(message.subarray(HEAD_BYTES));
+  } catch (error) {
+    // grpc-js would report a bug of the receiver to the peer, as a message that is too long.
+    process.nextTick(() => {
+      throw error;
+    });
+  }
+}
+
+/**
+ * Like `stream.on("data", receiver)`, for a pipe. For each message, grpc-js pauses and resumes the HTTP/2 stream, and passes the message
+ * through several promises and a second stream. A pipe has its own flow control and never pauses, so its messages go from the decoder
+ * to `receiver` directly, as soon as grpc-js holds no earlier one.
+ */
+export function onEachMessage(
+  stream: ServerDuplexStream<Buffer, Outgoing> | ClientDuplexStream<Outgoing, Buffer>,
+  receiver: (message: Buffer) => void,
+): void {
+  let received = 0;
+  stream.on("data", (message: Buffer) => {
+    receiver(message);
+    const decoder = "sendMetadata" in stream ? internalsOf(stream).decoder : clientDecoderOf(stream);
+    if (++received === decoder.passedOn) decoder.receiver = receiver;
+  });
+}
+
+function clientDecoderOf(stream: ClientDuplexStream<Outgoing, Buffer>): DecoderInternals {
+  const attempts = (stream as ClientStreamInternals).call?.call?.child?.underlyingCalls;
+  const decoder = attempts?.at(-1)?.call.child?.decoder;
+  if (decoder === undefined) throw changed("keeps the calls of a client");
+  return decoder;
 }
 
 /**
