@@ -2,6 +2,7 @@
 // while, because their writer may not have switched yet.
 import { stat } from "node:fs/promises";
 import { type Context, type Position, reportIncident } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { type Bookmark, bookmarksOf, offsetOf } from "./bookmark";
 import { type Line, LineReader } from "./line-reader";
 import { siblingsOf, successorsOf } from "./rotated-files";
@@ -142,10 +143,6 @@ export class FollowedFiles {
 
   private reportGap(position: number): void {
     const { log, config } = this.context;
-    reportIncident(log, {
-      key: "replaced-file",
-      message: `${config.file} was truncated or replaced while the task was stopped or behind, and its folder has no copy. Any lines after byte ${position} of the old file are missing. The task reads the new file from the start.`,
-      repair: "Produce those lines from an archive of the old file, if it had any, and acknowledge the incident.",
-    });
+    reportIncident(log, incident("replaced-file", { file: config.file, position }));
   }
 }

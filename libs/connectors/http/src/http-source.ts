@@ -1,5 +1,6 @@
 import { ConfigError, defineSource, errorKindOf, parseJson, reportIncident } from "@moldau/connect";
-import type { Context, Incident, Position, RetriableError, Value } from "@moldau/connect";
+import type { Context, Position, RetriableError, Value } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { ApiClient, ignoredApiKeys, unsupportedApiKeys } from "./api-client";
 import { ListEnd } from "./list-end";
 import { OrderedChain } from "./ordered-chain";
@@ -143,9 +144,10 @@ function pageReader(
 ): (position: PagePosition) => Promise<Page> {
   const mode = config["http.offset.mode"];
   const request = (offset: string, link?: string) => requestPage(api, { entityName: name, offset, link }, config);
-  const report = (incident: Incident) =>
-    reportIncident(log, { ...incident, key: `${incident.key}:${topic}`, topics: [topic] });
-  const chain = new OrderedChain({ request, report }, config);
+  const about = { subject: topic, topics: [topic] };
+  const reportGap = (gap: { message: string; offset: string }) =>
+    reportIncident(log, incident("full-page", { ...about, ...gap }));
+  const chain = new OrderedChain({ request, reportGap }, config);
   const end = new ListEnd(request);
   return async (position) => {
     if (mode === "CHAINING") return chain.next(position);
@@ -153,14 +155,7 @@ function pageReader(
     const isLink = mode === "LINK_HEADER" || (mode === "CURSOR_PAGINATION" && isUrl(offset, config));
     let page = pageOf(await request(offset, isLink ? offset : undefined), position, config);
     if (mode === "SIMPLE_INCREMENTING") page = await end.review(page, position);
-    if (page.hasShifted) {
-      report({
-        key: "newest-first",
-        message: `The API adds records at the start of its pages, so ${mode} misses them and repeats old ones.`,
-        repair:
-          "Set http.offset.mode=CHAINING and http.offset.order=increasing, with http.offset.json.pointer for an id or a time, and reset the connector's offsets.",
-      });
-    }
+    if (page.hasShifted) reportIncident(log, incident("newest-first", { mode, ...about }));
     return page;
   };
 }

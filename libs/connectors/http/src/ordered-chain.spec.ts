@@ -38,7 +38,7 @@ function setUp(api: {
     { config: sourceKeys },
     { url: "http://localhost", "http.offset.mode": "CHAINING", "http.offset.json.pointer": "/at" },
   );
-  const start = () => new OrderedChain({ request, report: ({ key }) => incidents.push(key) }, settings);
+  const start = () => new OrderedChain({ request, reportGap: () => incidents.push("full-page") }, settings);
   const task = { chain: start(), position: { offset: "", skip: 0 } as PagePosition };
   return {
     items,

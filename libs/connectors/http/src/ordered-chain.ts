@@ -3,7 +3,7 @@
 //
 // Each request therefore overlaps the records that were read: it names the time before the latest one, until the API proves to
 // include the time that it is given. Fingerprints identify the records at the latest time.
-import { ConfigError, type Decimal, type Incident, type Value } from "@moldau/connect";
+import { ConfigError, type Decimal, type Value } from "@moldau/connect";
 import { looksLikeTime, rankOf, successorOf } from "./ordered-offsets";
 import { fingerprintOf, offsetIn, type Page, pageOf, type PagePosition, type Response } from "./paging";
 import type { SourceSettings } from "./source-config";
@@ -11,7 +11,8 @@ import type { SourceSettings } from "./source-config";
 export interface ChainApi {
   /** Requests the first page for an offset, or the page at a URL. */
   request(offset: string, url?: string): Promise<Response>;
-  report(incident: Incident): void;
+  /** The records after `offset` cannot all be reached. */
+  reportGap(gap: { message: string; offset: string }): void;
 }
 
 interface Item {
@@ -213,8 +214,7 @@ export class OrderedChain {
   }
 
   private reportGap(message: string, from: string): void {
-    const repair = `Request larger pages, or set http.next.page.json.pointer to the URL of the next page. Then set the connector's offset to ${JSON.stringify({ offset: from })}.`;
-    this.api.report({ key: "full-page", message, repair });
+    this.api.reportGap({ message, offset: from });
   }
 }
 

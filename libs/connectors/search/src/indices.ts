@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { BoundedMap } from "@moldau/base";
 import { ConfigError, type Log, reportIncident } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { additionOf, type Fit } from "./documents";
 import { describe, type Failure, verdictOf } from "./failures";
 import type { Mapping } from "./field-types";
@@ -104,12 +105,10 @@ export class Indices {
     for (const { field, type, loss } of fit.losses) {
       if (!this.isNew(`${name} ${field} ${loss}`)) continue;
       const subject = `The field ${field} of the index ${name} is mapped as ${type}`;
-      const repair = "Write to a new index, and reset the connector's offsets.";
-      if (loss === "fraction") {
-        const message = `${subject}, so queries and sums ignore the fractions of its values.`;
-        reportIncident(this.log, { key: `mapping:${name}:${field}`, ifChanged: true, message, repair });
-      } else if (loss === "meaning")
-        this.log.warn(`${subject}, so queries do not see the type of its values. ${repair}`);
+      const lossy = incident("mapping", { subject: `${name}:${field}`, mapping: subject });
+      if (loss === "fraction") reportIncident(this.log, lossy);
+      else if (loss === "meaning")
+        this.log.warn(`${subject}, so queries do not see the type of its values. ${lossy.repair}`);
       else this.log.warn(`${subject}, so ranges and sums round some of its values. The documents keep all digits.`);
     }
   }

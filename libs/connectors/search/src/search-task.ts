@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, reportIncident } from "@moldau/connect";
 import type { Context, PartitionOffset, SinkContext, SinkRecord, SinkTask, TopicPartition } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { BulkWriter, type Outcome } from "./bulk-writer";
 import type { SearchConfig } from "./config";
 import { describe, type Failure } from "./failures";
@@ -238,11 +239,8 @@ export class SearchTask implements SinkTask {
     if (behavior !== "WARN") return this.context.reject(record, new DataError(message));
     if (this.isOrderedByOffset(operation) && this.foreignIndex !== operation.target.name) {
       this.foreignIndex = operation.target.name;
-      reportIncident(log, {
-        key: `skipped-documents:${operation.target.name}`,
-        message: `Records are skipped, starting with ${positionOf(record)}, because the versions of their documents are not offsets. ${message}`,
-        repair: "Set write.method=UPSERT or write to a new index, and reset the connector's offsets.",
-      });
+      const subject = operation.target.name;
+      reportIncident(log, incident("skipped-documents", { subject, position: positionOf(record), error: message }));
     }
     this.countConflict("Skipped", record);
   }

@@ -1,6 +1,7 @@
 // The newer record of a key that has moved to another partition may be written by another task, and with a lower version.
 // A task therefore reads ahead in that partition: before it writes the older record, and again afterwards.
 import { errorKindOf, reportIncident, type SinkContext, type SinkRecord } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import type { Operation, OperationOf } from "./operations";
 import { overlapOf, type Paths, writtenPaths } from "./written-fields";
 
@@ -96,11 +97,6 @@ export class Successors {
   private report({ originalTopic: topic }: SinkRecord, cause: string): void {
     if (this.reportedTopic === topic && !this.hasGivenUp) return;
     this.reportedTopic = topic;
-    reportIncident(this.context.log, {
-      key: `moved-keys:${topic}`,
-      message: `Keys of ${topic} have moved to other partitions, and ${cause}, so documents may be outdated.`,
-      repair:
-        "When the sink has caught up, produce the latest record of each key again; for change capture, `moldau connect snapshot` does that. Then acknowledge the incident.",
-    });
+    reportIncident(this.context.log, incident("moved-keys", { subject: topic, reason: cause }));
   }
 }

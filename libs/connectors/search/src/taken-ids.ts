@@ -1,6 +1,7 @@
 // A data stream rejects a document whose ID it has. That is harmless for a repeated record, but loses any other: a second record
 // of a key, or one whose offset was used before the topic was recreated or restored.
 import { type Log, reportIncident } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { describe, verdictOf } from "./failures";
 import { type Operation, positionOf } from "./operations";
 import { errorOf, type SearchClient } from "./search-client";
@@ -29,11 +30,8 @@ export async function reviewTakenIds(client: SearchClient, rejected: readonly Op
       lost = operations.find(({ id, lines }) => differs(JSON.parse(lines.split("\n")[1]!) as Source, stored.get(id)));
     }
     if (!lost) continue;
-    reportIncident(log, {
-      key: `taken-ids:${name}`,
-      message: `The data stream ${name} has other documents with the IDs of new records, which are skipped, starting with ${positionOf(lost.record)}.`,
-      repair: `${lost.hasOwnId ? "Roll the data stream over" : "Set key.ignore=true"}, and move the connector back to that offset.`,
-    });
+    const { record, hasOwnId } = lost;
+    reportIncident(log, incident("taken-ids", { subject: name, position: positionOf(record), hasOwnId }));
   }
 }
 

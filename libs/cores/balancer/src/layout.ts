@@ -216,17 +216,8 @@ export class Layout {
     this.record(slot, { from: replicas, to: replicas, bytes, places: [place], ...purpose });
   }
 
-  /** Notes an obstacle that ends by itself. */
-  wait(goal: BalancerGoal, message: string, slot?: Slot): void {
-    this.note({ goal, message, needsOperator: false, partitions: 0, examples: [] }, slot);
-  }
-
-  /** Notes an obstacle that an operator has to remove. */
-  block(goal: BalancerGoal, message: string, slot?: Slot): void {
-    this.note({ goal, message, needsOperator: true, partitions: 0, examples: [] }, slot);
-  }
-
-  private note(first: BalancerObstacle, slot: Slot | undefined): void {
+  /** Counts the partitions that the same obstacle affects. */
+  note(first: BalancerObstacle, slot?: Slot): void {
     const key = `${first.goal} ${first.message}`;
     const obstacle = this.obstacles.get(key) ?? first;
     this.obstacles.set(key, obstacle);

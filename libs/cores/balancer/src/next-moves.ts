@@ -1,5 +1,6 @@
-import { durationText, type NodeId, type Steps } from "@moldau/base";
+import type { NodeId, Steps } from "@moldau/base";
 import type { BalancerBroker } from "@moldau/extensions";
+import { obstacle } from "@moldau/problems";
 import type { ClusterState, Plan, PlanSettings } from "./cluster";
 import { usageOf } from "./disks";
 import { evenLoad } from "./goals/even-load";
@@ -40,7 +41,8 @@ export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): S
     yield* relieveDisks(layout);
     if (mode === "repair") allowed = result();
     const delay = reasonToDelayBalancing(layout, restarting);
-    if (layout.targets.length > 1 && delay !== undefined) layout.wait("replicas", `balancing waits ${delay}`);
+    if (layout.targets.length > 1 && delay !== undefined)
+      layout.note(obstacle("balancing-delayed", { goal: "replicas", delay }));
     else if (layout.targets.length > 1) uneven = yield* evenLoad(layout, cluster.evening ?? new Set());
     if (mode === "full") allowed = result();
   }
@@ -69,23 +71,23 @@ function isSingleFailure(members: readonly Broker[]): boolean {
 
 function noteOutage(layout: Layout, members: readonly Broker[], isOutage: boolean): void {
   const down = members.filter(({ state }) => !isRunning(state));
-  const message = `a third of the machines or more are down (${named(down)}), so nothing is moved`;
-  if (!isOutage) layout.wait("repair", "an outage has just ended, so moves wait until the cluster has settled");
-  else if (down.every(({ state }) => state.state === "down")) layout.wait("repair", message);
+  const outage = { goal: "repair", brokers: named(down) } as const;
+  if (!isOutage) layout.note(obstacle("outage-settling", outage));
   else
-    layout.block("repair", `${message}; start them, or add replacements and decommission those that will not return`);
+    layout.note(
+      obstacle(down.every(({ state }) => state.state === "down") ? "outage-ongoing" : "outage-lasting", outage),
+    );
 }
 
 function* notePendingRepairs(layout: Layout, { repairAfterMs }: PlanSettings): Steps<void> {
-  const delay = `its replicas count as lost after ${durationText(repairAfterMs)}`;
   for (const slot of layout.slots) {
     yield;
     for (const id of slot.replicas) {
       const { state, isDraining } = layout.broker(id);
       if (isDraining || isLost(layout, slot, id)) continue;
-      if (state.state === "down") layout.wait("repair", `broker ${id} is down; ${delay}`, slot);
-      else if (slot.state.failed.includes(id))
-        layout.wait("repair", `a log directory of broker ${id} is offline; ${delay}`, slot);
+      const isDown = state.state === "down";
+      if (isDown || slot.state.failed.includes(id))
+        layout.note(obstacle("repair-pending", { goal: "repair", id, isDown, afterMs: repairAfterMs }), slot);
     }
   }
 }

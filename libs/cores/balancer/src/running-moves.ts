@@ -1,5 +1,6 @@
 import type { NodeId, Steps } from "@moldau/base";
 import type { BalancerGoal, BalancerMode } from "@moldau/extensions";
+import { obstacle } from "@moldau/problems";
 import type { Cancellation } from "./cluster";
 import { isLost } from "./goals/replace";
 import { isRunning, type Layout, type Slot } from "./layout";
@@ -22,7 +23,7 @@ export function* reviewRunningMoves(layout: Layout, mode: BalancerMode): Steps<C
     const { topic, partition, ownGoal, leader, removing, failed } = slot.state;
     if (ownGoal === undefined) {
       const drains = removing.some((id) => layout.broker(id).isDraining);
-      if (drains) layout.wait("drain", "an operator's reassignment is moving the replica", slot);
+      if (drains) layout.note(obstacle("reassignment-moves-replica", { goal: "drain" }), slot);
       continue;
     }
     const reason = GOALS_OF_MODE[mode].includes(ownGoal) ? reasonToCancel(layout, slot) : `the mode is now ${mode}`;
@@ -32,15 +33,11 @@ export function* reviewRunningMoves(layout: Layout, mode: BalancerMode): Steps<C
       slot.isTaken = true;
       cancellations.push({ topic, partition, reason });
     } else if (leader < 0) {
-      layout.block(ownGoal, "a running move has no replica to copy from; start a broker that has one", slot);
+      layout.note(obstacle("move-lacks-source", { goal: ownGoal }), slot);
     } else if (absent !== undefined) {
-      layout.wait(ownGoal, `a running move cannot finish while the replica on broker ${absent} is offline`, slot);
+      layout.note(obstacle("move-replica-offline", { goal: ownGoal, id: absent }), slot);
     } else if (full !== undefined) {
-      layout.block(
-        ownGoal,
-        `a running move cannot finish while the disk of broker ${full} is full; free space on it`,
-        slot,
-      );
+      layout.note(obstacle("move-disk-full", { goal: ownGoal, id: full }), slot);
     }
   }
   return cancellations;

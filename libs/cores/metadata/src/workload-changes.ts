@@ -1,5 +1,6 @@
 // The effect of a change on a workload's record. The controller stores it, and gateways skip the changes without effect.
 import {
+  FURTHER_INCIDENTS,
   type Incident,
   openIncidentsOf,
   WORKLOAD_LIMITS,
@@ -109,16 +110,10 @@ function withIncident(
   if (known && (!known.isAcknowledged || isRepeated)) return incidents;
   const others = incidents.filter((each) => each !== known);
   const kept = others.length < WORKLOAD_LIMITS.incidents ? others : openIncidentsOf({ incidents: others });
-  if (kept.length >= WORKLOAD_LIMITS.incidents && key !== OVERFLOW.key)
-    return withIncident(kept, { ...OVERFLOW, atMs });
+  if (kept.length >= WORKLOAD_LIMITS.incidents && key !== FURTHER_INCIDENTS.key)
+    return withIncident(kept, { ...FURTHER_INCIDENTS, atMs });
   return [...kept, { key, message: cut(message), repair: cut(repair), topics, atMs }];
 }
-
-const OVERFLOW = {
-  key: "further-incidents",
-  message: `It has had more than ${WORKLOAD_LIMITS.incidents} incidents.`,
-  repair: "Find the others in its log, and acknowledge this one when they are repaired.",
-};
 
 function acknowledged(incident: Incident): Incident {
   return { ...incident, isAcknowledged: true };

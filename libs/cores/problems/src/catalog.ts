@@ -1,21 +1,25 @@
 // All problems in one form, for `moldau explain` and the manual.
+import { BALANCER_OBSTACLES } from "./declarations/balancer-obstacles";
 import { DOCTOR_PROBLEMS } from "./declarations/doctor";
-import type { DoctorProblemId } from "./diagnoses";
-import { HEALTH_PROBLEMS, type HealthProblemId } from "./findings";
+import { MIRROR_NOTES } from "./declarations/mirror-notes";
+import { STREAMS_WARNINGS } from "./declarations/streams-warnings";
+import { HEALTH_PROBLEMS } from "./findings";
+import { INCIDENT_PROBLEMS } from "./incidents";
 import type { Declaration } from "./problem";
 
-export type ProblemId = HealthProblemId | DoctorProblemId;
-
-/** The output of `moldau explain --output json`, so it may only gain fields. */
+/** The output of `moldau explain --json`, so it may only gain fields. */
 export interface CatalogEntry {
   id: string;
   /** What reports the problem. */
-  source: "health" | "doctor";
+  source: "health" | "doctor" | "incident" | "streams" | "mirror" | "balancer";
   level: string;
   /** The condition under which it is only a warning. */
   mildIf: string | null;
   /** The checks that report it. */
   checks: readonly string[];
+  /** Of an incident: the kind of workload that reports it, and the form of its key. */
+  workload: string | null;
+  key: string | null;
   cause: string;
   remedy: string;
   alerts: readonly string[];
@@ -23,15 +27,50 @@ export interface CatalogEntry {
   page: string | null;
 }
 
-type Entry = Declaration & { level: string; mildIf?: string; checks?: readonly string[]; check?: string };
-
-function entriesOf(source: CatalogEntry["source"], problems: Readonly<Record<string, Entry>>): CatalogEntry[] {
-  return Object.entries(problems).map(([id, problem]) => {
-    const { level, mildIf = null, check, checks = check ? [check] : [], cause, remedy, alerts = [], page } = problem;
-    return { id, source, level, mildIf, checks, cause, remedy, alerts, page: page ? `docs/${page}` : null };
-  });
-}
+type Entry = Declaration &
+  Partial<Record<"level" | "mildIf" | "check" | "workload" | "subject", string>> & { checks?: readonly string[] };
 
 export function catalog(): CatalogEntry[] {
-  return [...entriesOf("health", HEALTH_PROBLEMS), ...entriesOf("doctor", DOCTOR_PROBLEMS)];
+  const { level, checks, alerts, page } = HEALTH_PROBLEMS["incident-open"];
+  return [
+    ...entriesOf("health", HEALTH_PROBLEMS),
+    ...entriesOf("doctor", DOCTOR_PROBLEMS),
+    ...entriesOf("incident", INCIDENT_PROBLEMS, { level, checks, alerts, page }),
+    ...entriesOf("streams", STREAMS_WARNINGS),
+    ...entriesOf("mirror", MIRROR_NOTES, { page: "operations/mirroring.md" }),
+    ...entriesOf("balancer", BALANCER_OBSTACLES, { page: "operations/balancer.md" }),
+  ];
+}
+
+function entriesOf(
+  source: CatalogEntry["source"],
+  problems: Readonly<Record<string, Entry>>,
+  defaults: Partial<Entry> = {},
+): CatalogEntry[] {
+  return Object.entries(problems).map(([id, own]) => {
+    const problem = { ...defaults, ...own };
+    const {
+      level = "warning",
+      mildIf = null,
+      check,
+      checks = check ? [check] : [],
+      workload = null,
+      subject,
+    } = problem;
+    const { cause, remedy, alerts = [], page } = problem;
+    const key = workload && (subject ? `${id}:${subject}` : id);
+    return {
+      id,
+      source,
+      level,
+      mildIf,
+      checks,
+      workload,
+      key,
+      cause,
+      remedy,
+      alerts,
+      page: page ? `docs/${page}` : null,
+    };
+  });
 }

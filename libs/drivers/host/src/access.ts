@@ -47,7 +47,7 @@ export function createAccess({ config, clock, telemetry, audit }: AccessParts, i
     const stored = storedAclPolicy((seen = image()));
     if (isSameAclPolicy(stored, policy)) return access;
     if (policy === undefined)
-      telemetry.log.warn("this node has no authorizer.class.name, so it enforces ACLs with the controllers' settings");
+      telemetry.log.info("this node has no authorizer.class.name, so it enforces ACLs with the controllers' settings");
     policy = stored;
     return (access = stored === undefined ? openAccess : accessBy(stored));
   }

@@ -2,6 +2,7 @@ import { type Config, definitionsOf, resourceProblem } from "@moldau/config";
 import { apiError, type ConfigRules, type ControlSettings } from "@moldau/control";
 import { ConfigResourceType } from "@moldau/metadata";
 
+const STATE_KEY = "moldau.state.topic.replication.factor";
 const GRACE_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
 
 /** The part of the controller's configuration that `libs/cores/control` needs. */
@@ -10,6 +11,7 @@ export function controlSettingsOf(config: Config): ControlSettings {
   return {
     defaultPartitions: config.number("num.partitions"),
     defaultReplicationFactor: config.number("default.replication.factor"),
+    ...(config.isSet(STATE_KEY) && { stateTopicReplicationFactor: config.number(STATE_KEY) }),
     deleteTopicEnabled: config.boolean("delete.topic.enable"),
     ...(config.isSet(GRACE_KEY) && { deletedTopicRetentionMs: config.number(GRACE_KEY) }),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),

@@ -11,6 +11,7 @@ import type {
   NewTopic,
 } from "@moldau/host";
 import { type Mirror, mirroredTopicOf, mirrorsOf } from "@moldau/metadata";
+import { mirrorNote } from "@moldau/problems";
 import { handleRequest } from "./admin/handle-request";
 import { createAtSource } from "./copy/create-at-source";
 import { FetchMemory } from "./copy/fetch-limits";
@@ -63,9 +64,12 @@ class Agent implements MirrorAgent {
       return await RunningMirror.start(this.local, mirror, this.#memory);
     } catch (error) {
       const { name } = mirror;
-      const message = `Gateway ${this.local.context.nodeId} cannot use the source's settings: ${messageOf(error)} Give them again with moldau mirror update.`;
-      this.local.context.telemetry.log.error({ mirror: name }, message);
-      const notes = [{ level: "problem", kind: "source", subject: "", message } as const];
+      const note = mirrorNote("source-settings-unusable", {
+        nodeId: this.local.context.nodeId,
+        error: messageOf(error),
+      });
+      this.local.context.telemetry.log.error({ mirror: name }, note.message);
+      const notes = [note];
       this.local.change(name, { kind: "notes", task: "source", notes }).catch(() => undefined);
       return undefined;
     }

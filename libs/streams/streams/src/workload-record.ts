@@ -1,19 +1,10 @@
 import { createWorkloadReporter, type WorkloadDeclaration } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
+import { incident, STREAMS_WARNINGS } from "@moldau/problems";
 import type { TopologyOptions } from "./api/options";
 import type { StreamsWarning } from "./api/status";
 import { emitWarning } from "./runtime/hosted-topology";
 import type { RuntimeSettings } from "./settings";
-import { resetAdvice } from "./topics/state-fit";
-
-/** The warnings after which results lack data, with the keys of their incidents. */
-const INCIDENTS: Partial<Record<StreamsWarning["code"], string>> = {
-  OFFSET_RESET: "lost-input",
-  MISPLACED_KEYS: "misplaced-keys",
-  STATE_LOST: "lost-state",
-  UNMERGED_INPUT: "unmerged-input",
-};
-
 interface Application {
   readonly runtime: RuntimeSettings;
   readonly topology: TopologyOptions;
@@ -36,8 +27,9 @@ export function withWorkloadRecord(plan: TopologyPlan, { runtime, topology }: Ap
   let closed: Promise<void> | undefined;
 
   const onWarning = (warning: StreamsWarning): void => {
-    const key = INCIDENTS[warning.code];
-    if (key && !warning.isLossless) reporter.openIncident({ key, message: warning.message, repair: resetAdvice(name) });
+    const declared = STREAMS_WARNINGS[warning.code];
+    if ("incident" in declared && !warning.isLossless)
+      reporter.openIncident(incident(declared.incident, { message: warning.message, applicationId: name }));
     emitWarning(runtime.onWarning, warning);
   };
   const onStateChange: TopologyOptions["onStateChange"] = (state, previous) => {

@@ -92,6 +92,8 @@ export interface MirrorNote {
   affectsData?: boolean;
   /** Something is not copied yet, but will be without an administrator. */
   isPending?: boolean;
+  /** The problem in the catalog of `moldau explain`. An `info` has none, nor has a note of release 0.5 or earlier. */
+  id?: string;
 }
 
 export interface MirrorPreview {

@@ -15,6 +15,13 @@ export const WORKLOAD_TITLES: Readonly<Record<WorkloadKind, string>> = {
 /** Longer texts and lists are cut. Further incidents of a workload are combined into one. */
 export const WORKLOAD_LIMITS = { textLength: 1_000, listLength: 1_000, incidents: 100 } as const;
 
+/** The incident that replaces those beyond the limit. */
+export const FURTHER_INCIDENTS = {
+  key: "further-incidents",
+  message: `It has had more than ${WORKLOAD_LIMITS.incidents} incidents.`,
+  repair: "Find the others in its log, and acknowledge this one when they are repaired.",
+};
+
 export interface WorkloadId {
   kind: WorkloadKind;
   /** The name of a query or connector. Any other workload is named by its group id. */

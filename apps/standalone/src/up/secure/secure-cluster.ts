@@ -68,7 +68,6 @@ export function findSecureCluster(
       ["authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"],
       ["super.users", `User:${ADMINISTRATOR}`],
       ["sasl.enabled.mechanisms", "SCRAM-SHA-512,SCRAM-SHA-256"],
-      ["ssl.keystore.type", "PEM"],
       ["ssl.keystore.location", keystore],
     ]),
     settingsOf: ({ nodeId }) => [["moldau.cluster.certificates", join(folder, `node-${nodeId}`)]],

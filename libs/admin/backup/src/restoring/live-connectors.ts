@@ -1,8 +1,7 @@
 // A restore can stop only the connectors whose config topic it writes. Those that the target already has get an incident.
-import { shellWord } from "@moldau/base";
 import type { Incident, WorkloadRecord } from "@moldau/extensions";
 import { type Findings, printable } from "@moldau/workloads";
-import { some } from "../backup-error";
+import { incident } from "@moldau/problems";
 import type { PlannedRestore } from "./review-snapshot";
 
 const UNCHECKED =
@@ -36,12 +35,7 @@ function damageOf(record: WorkloadRecord, restored: ReadonlySet<string>): Omit<I
   const topics = (isSink ? record.inputs : record.outputs).filter((name) => restored.has(name));
   if (topics.length === 0 || (isSink && !record.offsetsTarget)) return undefined;
   // The key names a topic, so that the restore of another one does not replace this incident.
-  const key = `restored-topic:${topics[0]}`;
-  const reset = `run \`moldau connect offsets ${shellWord(record.name)} --reset\`, resume it, and acknowledge the incident.`;
-  if (isSink) {
-    const message = `Its target identifies records by their offsets, which a restore of ${some(topics)} renumbers.`;
-    return { key, message, repair: `Stop it, configure a new ${record.offsetsTarget}, ${reset}`, topics: [] };
-  }
-  const message = `A restore of ${some(topics)} keeps its offsets, so it does not repeat what it wrote after the backup.`;
-  return { key, message, repair: `Stop it, ${reset}`, topics };
+  const about = { subject: topics[0]!, connectorName: record.name, names: topics };
+  const offsetsTarget = isSink ? record.offsetsTarget : undefined;
+  return incident("restored-topic", { offsetsTarget, topics: isSink ? [] : topics, ...about });
 }

@@ -1,6 +1,6 @@
 // Decides which workload records a restore writes. An incident follows the data that it affects, under any name.
 import { type Incident, isRepartitionTopic, withDerivedTopics, type WorkloadRecord } from "@moldau/extensions";
-import { some } from "../backup-error";
+import { incident } from "@moldau/problems";
 import type { Snapshot } from "../format/snapshot";
 
 type Contents = Pick<Snapshot, "topics" | "groups" | "shareGroups">;
@@ -45,11 +45,11 @@ export function planWorkloads(
     const hasState = copiesOf(record.stateTopics).length > 0;
     // The offsets of a query or connector are of no use without its service.
     const continues = hasState || copiesOf(record.outputs).length > 0 || (hasOffsets && record.service === undefined);
-    const incidents = earlier.flatMap((incident) => {
-      const affected = incident.topics ?? record.outputs;
+    const incidents = earlier.flatMap((each) => {
+      const affected = each.topics ?? record.outputs;
       const copies = copiesOf(withDerivedTopics(affected, workloads));
       const applies = copies.length > 0 || hasState || (continues && affected.length === 0);
-      return applies ? { ...incident, topics: copies } : [];
+      return applies ? { ...each, topics: copies } : [];
     });
     if (continues && prefix === "") return { ...record, incidents: [...incidents, ...gaps] };
     const open = incidents.filter(({ isAcknowledged }) => !isAcknowledged);
@@ -58,14 +58,9 @@ export function planWorkloads(
 }
 
 function lostInputIncident({ kind }: WorkloadRecord, topics: string[], atMs: number): Incident {
-  return {
-    key: "lost-input-before-restore",
-    message: `Records of ${some(topics)} were deleted before it had processed them, so the backup lacks them.`,
-    repair: "Send them again if they are needed, and acknowledge the incident.",
-    // The only output of a queue or a sink has its dead letters.
-    topics: kind === "queue" || kind === "connector" ? [] : undefined,
-    atMs,
-  };
+  // The only output of a queue or a sink has its dead letters.
+  const affected = kind === "queue" || kind === "connector" ? [] : undefined;
+  return { ...incident("lost-input-before-restore", { names: topics, topics: affected }), atMs };
 }
 
 /** It keeps the inputs, because their ACLs protect the texts of its incidents. */

@@ -1,39 +1,28 @@
 // The ways in which a consumer passes over records: its offset leaves the log, the log is truncated, or it starts at the end of a new partition.
-import { shellWord } from "@moldau/base";
 import { type LogTruncation, LogTruncationError } from "@moldau/client";
 import { type PartitionOffset, reportIncident, type TopicPartition } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import type { Connector } from "../connector/connector";
 import { partitionName, partitionsOf } from "../connector/topics";
 
 /** The consumer has moved from `offset`, which is no longer in the log, to `nextOffset`. */
 export function reportReset({ name, scope, clients }: Connector, lost: PartitionOffset, nextOffset: number): void {
   const { topic, offset } = lost;
-  const partition = partitionName(lost);
-  if (nextOffset > offset) {
-    return reportIncident(scope.log, {
-      key: `missed-records:${topic}`,
-      ifChanged: true,
-      message: `The sink has missed offsets ${offset} to ${nextOffset - 1} of ${partition}, because retention or a deletion removed its next record.`,
-      repair: `Produce the records again; for change capture, \`moldau connect snapshot\` does that. Raise the retention of ${topic}, and run \`moldau workload acknowledge ${shellWord(name)}\`.`,
-    });
-  }
-  const message = `${partition} ends before the sink's offset ${offset}, so the sink continues at offset ${nextOffset}.`;
-  if (clients.consumer.offsetReset === "earliest") return scope.log.warn(message);
-  reportIncident(scope.log, {
-    key: `missed-records:${topic}`,
-    ifChanged: true,
-    message,
-    repair: `To write the earlier records, stop the connector and move it back with \`moldau connect offsets ${shellWord(name)} --set\`.`,
+  const missed = incident("missed-records", {
+    subject: topic,
+    connectorName: name,
+    partition: partitionName(lost),
+    offset,
+    nextOffset,
   });
+  if (nextOffset <= offset && clients.consumer.offsetReset === "earliest") scope.log.warn(missed.message);
+  else reportIncident(scope.log, missed);
 }
 
 export function reportTruncation({ name, scope }: Connector, truncation: LogTruncation): void {
-  const { topic, divergingOffset } = truncation;
-  reportIncident(scope.log, {
-    key: `truncated-log:${topic}`,
-    message: `The sink continues at offset ${divergingOffset}, because ${new LogTruncationError(truncation).message}.`,
-    repair: `The target may have records that the topic has lost, and a sink that identifies records by their offsets may omit the new ones. Compare the target with ${topic}, and run \`moldau workload acknowledge ${shellWord(name)}\`.`,
-  });
+  const { topic: subject, divergingOffset: offset } = truncation;
+  const reason = new LogTruncationError(truncation).message;
+  reportIncident(scope.log, incident("truncated-log", { subject, offset, reason, connectorName: name }));
 }
 
 /**

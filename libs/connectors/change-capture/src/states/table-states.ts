@@ -7,10 +7,11 @@
 //   STALE → REPAIRING             a snapshot of the whole table is requested
 //   REPAIRING → IN_SYNC, STALE    it has ended; it has failed, was stopped, or began before another migration
 import { reportIncident, type SourceContext, type TableStatus, type TopicComparison } from "@moldau/connect";
+import { incident, incidentKeyOf } from "@moldau/problems";
 import type { ChangeCaptureConfig } from "../config";
 import { tableTopic } from "../names";
 import { qualifiedName, type TableId } from "../table";
-import { snapshotCommand, staleRowsKey, surplusRows } from "./incidents";
+import { snapshotCommand } from "./incidents";
 
 export type StatesContext = Pick<
   SourceContext<ChangeCaptureConfig>,
@@ -281,7 +282,7 @@ export class TableStates {
     const { isCovered, suspicion } = this.entries.get(name) ?? {};
     if (!isCovered) return;
     // The incident outlasts the entry if the offsets are reset.
-    this.context.log.incidents?.resolve(staleRowsKey(name));
+    this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
     const remaining = suspicion?.reach === "removed" ? suspicion : undefined;
     this.update(name, {
       staleBecause: undefined,
@@ -298,21 +299,22 @@ export class TableStates {
 
   private reportSurplus(name: string, cause: { message: string }): void {
     this.update(name, { hasSurplus: true });
-    reportIncident(this.context.log, surplusRows(name, cause));
+    reportIncident(this.context.log, incident("surplus-rows", { subject: name, message: cause.message }));
   }
 
   private reportStale(table: TableId, message: string): void {
     const { log, config } = this.context;
     const command = snapshotCommand(this.context, qualifiedName(table));
-    const incident = { key: staleRowsKey(qualifiedName(table)), message, topics: [tableTopic(config, table)] };
-    if (!this.repairsItself)
-      return reportIncident(log, { ...incident, repair: `To read them again, run: \`${command}\`` });
+    const [subject, topics, isRepairing] = [qualifiedName(table), [tableTopic(config, table)], this.repairsItself];
+    const stale = incident("stale-rows", { subject, message, command, isRepairing, topics });
+    if (!isRepairing) return reportIncident(log, stale);
     log.info(message);
-    log.incidents?.open({ ...incident, repair: `The connector is repairing them. If that fails, run: \`${command}\`` });
+    log.incidents?.open(stale);
   }
 
   private resolve(name: string): void {
-    if (this.entries.get(name)?.staleBecause) this.context.log.incidents?.resolve(staleRowsKey(name));
+    if (this.entries.get(name)?.staleBecause)
+      this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
     this.update(name, { staleBecause: undefined, isCovered: undefined });
   }
 

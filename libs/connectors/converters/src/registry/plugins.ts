@@ -1,6 +1,7 @@
 // The converters that use a schema registry, under Confluent's class names. Their code is loaded on first use.
 import { reportIncident } from "@moldau/connect";
 import type { TimeDigits } from "@moldau/rows";
+import { incident } from "@moldau/problems";
 import { type ConverterContext, type ConverterPlugin, defineConverter } from "../converter";
 import { jsonKeys } from "../json/json-converter";
 import type { Format } from "./format";
@@ -114,11 +115,7 @@ const protobufConverter = defineConverter({
       onDroppedDigits(fieldName) {
         if (!reportsDroppedDigits || !context.log) return;
         reportsDroppedDigits = false;
-        reportIncident(context.log, {
-          key: "protobuf-times",
-          message: `The field ${fieldName} has times that are finer than milliseconds, and those digits are dropped.`,
-          repair: `Set ${context.part}.converter.time.digits to 6 or 9 and reset the offsets, or set it to 3 to accept that.`,
-        });
+        reportIncident(context.log, incident("protobuf-times", { field: fieldName, part: context.part }));
       },
       nullables: config["wrapper.for.nullables"] ? "wrapper" : optional,
       isExact: config["exact.schemas"],

@@ -1,5 +1,6 @@
 // The warnings and incidents of the sink.
 import { type Incident, type Log, reportIncident, type TaskContext } from "@moldau/connect";
+import { incident, incidentKeyOf } from "@moldau/problems";
 import { type Change, isFromMysql, type Skip } from "./changes";
 import type { WaitingRows } from "./constraints/waiting-rows";
 import type { Overlap } from "./overlaps";
@@ -32,49 +33,25 @@ export class Reports {
   /** A loss that the user has selected is no incident. */
   skipped({ because: key }: Skip, topic: string): void {
     if (key === undefined || this.context.properties[key] !== undefined) return;
-    const what = key === "delete.enabled" ? "deletes" : "truncations";
-    this.open({
-      key: `skipped-${what}:${topic}`,
-      message: `The ${what} in ${topic} are skipped, because ${key} is false, so the copy keeps rows that the source no longer has.`,
-      repair: `Set ${key} to true and delete those rows, or set it to false explicitly to keep them. Then acknowledge the incident.`,
-    });
+    this.open(incident(key === "delete.enabled" ? "skipped-deletes" : "skipped-truncations", { subject: topic }));
   }
 
   readonly unmatched = (problem: "no row" | "incomplete row" | undefined, table: string): void => {
-    if (problem === "no row")
-      this.open({
-        key: `skipped-updates:${table}`,
-        message: `An update matched no row of ${table}, so its record is skipped.`,
-        repair: "Use insert.mode=upsert to add such rows, or filter their records out. Then acknowledge the incident.",
-      });
-    else if (problem === "incomplete row")
-      this.open({
-        key: `incomplete-rows:${table}`,
-        message: `A new row of ${table} lacks a large value that the source did not send.`,
-        repair: "Set the source table's REPLICA IDENTITY to FULL, take a snapshot of it, and acknowledge the incident.",
-      });
+    if (problem === "no row") this.open(incident("skipped-updates", { subject: table }));
+    else if (problem === "incomplete row") this.open(incident("incomplete-rows", { subject: table }));
   };
 
   rounded(column: string, { message }: Error): void {
-    this.open({
-      key: `rounded-values:${column}`,
-      message: `The database rounds values of ${column}. ${message}`,
-      repair:
-        "Widen the column or set auto.evolve, write the rows again, and acknowledge the incident. To accept the rounding, set rounding.enabled.",
-    });
+    this.open(incident("rounded-values", { subject: column, error: message }));
   }
 
   overlap({ table, partition }: Overlap): void {
-    this.open({
-      key: `attached-partition:${partition}`,
-      ifChanged: true,
-      message: `${partition} is a partition of ${table} in the copy, but has its own events, so either table can differ from the source.`,
-      repair: `If the source has detached ${partition}, detach it in the copy too, and take a snapshot of it. Then acknowledge the incident.`,
-    });
+    this.open(incident("attached-partition", { subject: partition, table }));
   }
 
   waiting({ oldest }: WaitingRows): void {
-    const key = `waiting-rows:${this.context.taskId}`;
+    const subject = String(this.context.taskId);
+    const key = incidentKeyOf("waiting-rows", { subject });
     if (oldest === undefined && this.mayHaveReportedWaiting) {
       this.context.log.incidents?.resolve(key);
       this.openedMs.delete(key);
@@ -82,12 +59,7 @@ export class Reports {
     }
     if (oldest === undefined || performance.now() - oldest.sinceMs < WAITING_MS_MAX) return;
     this.mayHaveReportedWaiting = true;
-    this.open({
-      key,
-      message: `A row of ${oldest.change.table} has not been written for a minute. ${oldest.cause}`,
-      repair:
-        "Drop the unique index if the source does not have it, or else delete the copy's other row with that value.",
-    });
+    this.open(incident("waiting-rows", { subject, table: oldest.change.table, error: oldest.cause }));
   }
 
   boundByForeignKeys(name: string, { ties }: TargetTable): void {
@@ -133,10 +105,10 @@ export class Reports {
   }
 
   /** An acknowledged incident is opened again if its cause persists. */
-  private open(incident: Incident): void {
-    if (performance.now() - (this.openedMs.get(incident.key) ?? -Infinity) < REPEAT_MS) return;
-    this.openedMs.set(incident.key, performance.now());
-    reportIncident(this.context.log, incident);
+  private open(raised: Incident): void {
+    if (performance.now() - (this.openedMs.get(raised.key) ?? -Infinity) < REPEAT_MS) return;
+    this.openedMs.set(raised.key, performance.now());
+    reportIncident(this.context.log, raised);
   }
 
   private warnOnce(message: string): void {

@@ -13,6 +13,7 @@ import {
   type Value,
 } from "@moldau/connect";
 import { DAY_MS, int64, type Zone, zoneOf } from "@moldau/rows";
+import { incident } from "@moldau/problems";
 import type { Cell, Column, Database } from "../database/database";
 import { formatDate, formatTimestamp, type Instant } from "../database/times";
 import type { SourceSettings } from "./config";
@@ -104,13 +105,10 @@ export class Poller {
     for await (const { rows } of this.database.select(sql, 2)) missed = Number(rows[0]![0]) - range.rows;
     if (missed <= 0) return;
     this.ranges.forget(range);
-    reportIncident(this.context.log, {
-      key: `late-rows:${name}`,
-      message: `Polling has missed at least ${missed} of the rows of ${name} after the offset ${formatJson(range.from)}, which were committed after later rows had been read.`,
-      repair:
-        "Use change capture, or a timestamp mode with a longer timestamp.delay.interval.ms. Move the offset back with moldau connect offsets, and acknowledge the incident.",
-      topics: [topic],
-    });
+    reportIncident(
+      this.context.log,
+      incident("late-rows", { subject: name, missed, offset: formatJson(range.from), topics: [topic] }),
+    );
   }
 
   /** The schema keeps its identity while the columns are unchanged. */

@@ -1,6 +1,7 @@
 import { ConfigError, errorKindOf, reportIncident } from "@moldau/connect";
 import { qualifiedName, type TableId, tableTopic } from "@moldau/connectors-change-capture";
 import type { ForeignKey } from "@moldau/connectors-kit";
+import { incident } from "@moldau/problems";
 import { describeTable, hasColumnNames } from "../binlog/describe-table";
 import { type BinlogEvent, tableNumberOf } from "../binlog/events";
 import { rowReader } from "../binlog/row-reader";
@@ -101,13 +102,7 @@ export class MappedTables {
 
   private reportVersioned(id: TableId): void {
     const { log, config } = this.options.context;
-    reportIncident(log, {
-      key: `versioned-table:${qualifiedName(id)}`,
-      ifChanged: true,
-      message: `${qualifiedName(id)} is system-versioned, so its history appears as inserts, and its deletes as updates.`,
-      repair: "Add it to table.exclude.list, correct its copies, and acknowledge the incident.",
-      topics: [tableTopic(config, id)],
-    });
+    reportIncident(log, incident("versioned-table", { subject: qualifiedName(id), topics: [tableTopic(config, id)] }));
   }
 
   private async describe(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableDefinition> {

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { reportIncident } from "@moldau/connect";
 import { qualifiedName, tableTopic } from "@moldau/connectors-change-capture";
+import { incident } from "@moldau/problems";
 import type { RawRow, TableDefinition } from "../columns/definition";
 import type { ReadContext } from "../config";
 import type { Dependent } from "../server/catalog";
@@ -22,13 +23,8 @@ export function cascadeReporter(
     for (const child of unreported) {
       if (!/CASCADE|SET/.test(after ? child.onUpdate : child.onDelete)) continue;
       unreported.delete(child);
-      reportIncident(log, {
-        key: `unlogged-cascades:${qualifiedName(child)}`,
-        message: `A change of ${qualifiedName(parent)} may have triggered a foreign key's action on ${qualifiedName(child)}. The server does not log that, so the topic may have outdated rows.`,
-        repair:
-          "Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys. Check the copies with moldau connect verify, and acknowledge the incident.",
-        topics: [tableTopic(config, child)],
-      });
+      const tables = { subject: qualifiedName(child), parent: qualifiedName(parent) };
+      reportIncident(log, incident("unlogged-cascades", { topics: [tableTopic(config, child)], ...tables }));
     }
   };
 }

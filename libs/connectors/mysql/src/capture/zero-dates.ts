@@ -1,5 +1,6 @@
 import { type Log, reportIncident } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
+import { incident } from "@moldau/problems";
 import type { ZeroDateReplacement } from "../columns/representations";
 
 const REMEDY = "Update those rows, or set zero.date.handling.mode to substitute.";
@@ -23,11 +24,9 @@ export function zeroDateReporter(
     const sentence = `${qualifiedName(table)}.${column} has ${CAUSES[replacement]}.`;
     if (replacement === "null") return log.warn(`${sentence} ${REMEDY}`);
     losses.push(sentence);
-    reportIncident(log, {
-      key: `zero-dates:${qualifiedName(table)}`,
-      message: losses.join(" "),
-      repair: `${REMEDY} Then acknowledge the incident.`,
-      topics: [topic],
-    });
+    reportIncident(
+      log,
+      incident("zero-dates", { subject: qualifiedName(table), message: losses.join(" "), topics: [topic] }),
+    );
   };
 }

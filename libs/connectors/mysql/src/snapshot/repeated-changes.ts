@@ -1,6 +1,7 @@
 // Only InnoDB has read views. A snapshot of another engine can contain changes that the binlog then repeats.
 import { reportIncident } from "@moldau/connect";
 import { qualifiedName, type TableId, tableTopic } from "@moldau/connectors-change-capture";
+import { incident } from "@moldau/problems";
 import { dumpBinlog, type DumpStart } from "../binlog/dump";
 import { comparePositions, EventType } from "../binlog/events";
 import { parseTableId } from "../binlog/table-map";
@@ -15,12 +16,8 @@ export async function reportRepeatedChanges(task: Task, id: TableId, viewPositio
   if (definition === undefined || context.isDryRun || context.config["snapshot.mode"] === "initial_only") return;
   const { isSkipped, layout } = selection.table(definition, "snapshot").events;
   if (isSkipped || layout.keyFields.length > 0 || !(await hasChangedSince(task, id, viewPosition))) return;
-  reportIncident(context.log, {
-    key: `repeated-rows:${qualifiedName(id)}`,
-    message: `${qualifiedName(id)} has no key and does not use InnoDB, so the rows that changed during the snapshot can appear twice.`,
-    repair: "Remove the repeated rows from its copies, and acknowledge the incident.",
-    topics: [tableTopic(context.config, id)],
-  });
+  const topics = [tableTopic(context.config, id)];
+  reportIncident(context.log, incident("repeated-rows", { subject: qualifiedName(id), topics }));
 }
 
 async function hasChangedSince({ context, connection, settings }: Task, id: TableId, start: DumpStart) {

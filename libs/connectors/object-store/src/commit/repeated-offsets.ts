@@ -9,6 +9,7 @@ import {
   type SinkRecord,
   type TopicPartition,
 } from "@moldau/connect";
+import { incident, incidentKeyOf } from "@moldau/problems";
 import type { FileStore } from "../stores/file-store";
 import type { Commit } from "./commit-log";
 
@@ -17,7 +18,7 @@ export interface Surroundings extends Pick<SinkContext<unknown>, "connectorName"
 }
 
 export function rewoundKey({ topic, partition }: TopicPartition): string {
-  return `rewound:${topic}-${partition}`;
+  return incidentKeyOf("rewound", { subject: `${topic}-${partition}` });
 }
 
 /** For a task that starts before the end of the commit. @throws ConfigError */
@@ -32,12 +33,7 @@ export async function reviewRepetition(sink: Surroundings, commit: Commit, first
   const repair = `To write them again, stop the connector, remove their files, and run \`${resetCommand(sink)}\`.`;
   if (!last || (await sink.store.exists(last.file)))
     return sink.log.warn(`${message} That is expected after a crash. ${repair}`);
-  reportIncident(sink.log, {
-    key: rewoundKey(first),
-    ifChanged: true,
-    message: `${message} Their last file is gone.`,
-    repair,
-  });
+  reportIncident(sink.log, incident("rewound", { subject: `${topic}-${partition}`, skipped: message, advice: repair }));
 }
 
 /** For each record before the end of the commit. @throws ConfigError */

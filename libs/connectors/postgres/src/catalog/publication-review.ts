@@ -5,6 +5,7 @@ import {
   snapshotCommand,
   type TableId,
 } from "@moldau/connectors-change-capture";
+import { incident, incidentKeyOf } from "@moldau/problems";
 import type { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
 import { reviewStorage } from "../events/storage-review";
@@ -167,20 +168,16 @@ function reportRejectedUpdates(
   rejected: ReturnType<typeof rejectedUpdates>,
   { isStart }: { isStart: boolean },
 ): void {
-  const key = "rejected-updates";
+  const key = incidentKeyOf("rejected-updates", {});
   const message = rejected.map((each) => each.message).join(" ");
   const hasChanged = message !== (state?.get(key) ?? "");
   if (hasChanged) state?.set(key, message || null);
   // The previous task may have stored the incident, and ended before it committed its state.
   if (message === "" && (hasChanged || isStart)) log.incidents?.resolve(key);
   if (message === "" || !hasChanged) return;
-  log.incidents?.open({
-    key,
-    ifChanged: true,
-    message,
-    repair: `${rejected.map(({ remedy }) => remedy).join(" ")} If the tables receive only inserts, acknowledge the incident.`,
-    topics: [],
-  });
+  log.incidents?.open(
+    incident("rejected-updates", { message, remedies: rejected.map(({ remedy }) => remedy), topics: [] }),
+  );
 }
 
 function unpublishedTables(scope: TableScope, publication: Publication, all: readonly ListedTable[]): ListedTable[] {

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, formatJson, type Schema, type Value } from "@moldau/connect";
 import { qualifiedName, type Row, type TableEvents, type TableId, tableTopic } from "@moldau/connectors-change-capture";
 import { Placeholder } from "@moldau/connectors-kit";
+import { incident } from "@moldau/problems";
 import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
 import { type ColumnType, columnType, unknownType } from "../types/column-type";
@@ -149,14 +150,10 @@ export class CapturedTable {
     const { scope, table, omissions } = this;
     const { log, properties } = scope.context;
     if (omissions.length === 0 || properties["include.unknown.datatypes"] !== undefined) return;
-    log.incidents?.open({
-      key: `omitted-columns:${qualifiedName(table)}`,
-      ifChanged: true,
-      message: omissions.join(" "),
-      repair:
-        "Set include.unknown.datatypes to true and take a snapshot of the table, or to false if such columns are not needed. Then acknowledge the incident.",
-      topics: [tableTopic(scope.config, table)],
-    });
+    const topics = [tableTopic(scope.config, table)];
+    log.incidents?.open(
+      incident("omitted-columns", { subject: qualifiedName(table), message: omissions.join(" "), topics }),
+    );
   }
 
   private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Row[number] {

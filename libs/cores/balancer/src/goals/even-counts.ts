@@ -1,5 +1,6 @@
 // Evens out the numbers of replicas: those of each topic, and the totals.
-import { countText, type Steps } from "@moldau/base";
+import type { Steps } from "@moldau/base";
+import { obstacle } from "@moldau/problems";
 import { best, stepsFor } from "../choose";
 import { percent, USAGE_TARGET } from "../disks";
 import { type Broker, type Layout, replicaRateOf, type Route, type Slot } from "../layout";
@@ -44,10 +45,8 @@ export function* evenTotals(layout: Layout): Steps<void> {
   if (yield* level(layout, { goal: "replicas", band, gapMax: 1, loadOf: countOf, slotsOf, transfer })) return;
   for (const { id, slots } of layout.targets) {
     if (slots.size >= band.low || layout.moves.length + layout.reassigning.length > 0) continue;
-    layout.wait(
-      "replicas",
-      `broker ${id} has ${countText(slots.size, "replica")}, and the mean is ${Math.round(mean)}; each further one would ` +
-        `lose a rack or a machine, fill the disk above ${percent(USAGE_TARGET)}, or was moved within moldau.balancer.rest.ms`,
+    layout.note(
+      obstacle("replicas-uneven", { goal: "replicas", id, count: slots.size, mean, limit: percent(USAGE_TARGET) }),
     );
   }
 }

@@ -1,4 +1,5 @@
 import type { Steps } from "@moldau/base";
+import { obstacle } from "@moldau/problems";
 import { best } from "../choose";
 import type { Plan, TrafficGoal } from "../cluster";
 import { percent } from "../disks";
@@ -34,7 +35,7 @@ export function* evenLoad(layout: Layout, evening: ReadonlySet<TrafficGoal>): St
     const { goal, name, tolerance } = measure;
     if (!layout.hasTraffic || deviationOf(layout, measure) <= (evening.has(goal) ? tolerance : DEVIATION_MAX)) return;
     uneven.add(goal);
-    if (!evening.has(goal)) layout.wait(goal, `${name} is uneven; balancing starts if that lasts`);
+    if (!evening.has(goal)) layout.note(obstacle("traffic-uneven", { goal, name }));
     else if (mayMove) yield* evenWeights(layout, measure);
   };
   yield* even(clientTraffic, true);
@@ -80,5 +81,6 @@ function* explain(layout: Layout, { goal, name, loadOf, weightOf }: Measure): St
     weightOf(busiest) > mean / 2
       ? `${nameOf(busiest)} alone has ${percent(weightOf(busiest) / mean)}, and a partition cannot be divided`
       : "racks, disk space or moldau.balancer.rest.ms allow no move that would help";
-  layout.wait(goal, `broker ${broker.id} has ${percent(loadOf(broker) / mean)} of the mean ${name}; ${cause}`);
+  const share = percent(loadOf(broker) / mean);
+  layout.note(obstacle("traffic-stays-uneven", { goal, id: broker.id, share, name, reason: cause }));
 }

@@ -1,4 +1,5 @@
 import type { Steps } from "@moldau/base";
+import { obstacle } from "@moldau/problems";
 import { best } from "../choose";
 import type { DirectoryState } from "../cluster";
 import { percent, USAGE_HIGH, USAGE_TARGET, usageOf } from "../disks";
@@ -44,7 +45,7 @@ function* relieve(layout: Layout, from: Broker, directory: DirectoryState): Step
     layout.replace(slot, { from, to }, purpose);
   }
   if (disks.finalUsage(directory) <= USAGE_HIGH) return;
-  layout.block("disk", `${reason}, and no move can relieve it; add a broker or disk space, or shorten the retention`);
+  layout.note(obstacle("disk-unrelieved", { goal: "disk", reason }));
 }
 
 /** Those whose size is closest to the excess come first. Sizes are grouped by powers of two, because a sort cannot pause. */

@@ -1,6 +1,7 @@
 // Repairs and drains: both replace the replicas that cannot stay where they are.
 import type { NodeId, Steps } from "@moldau/base";
 import type { BalancerGoal } from "@moldau/extensions";
+import { obstacle } from "@moldau/problems";
 import { best, DEFERRED_MAX } from "../choose";
 import { percent, USAGE_MAX, USAGE_TARGET } from "../disks";
 import { type Broker, isReassigning, isRunning, isUrgent, type Layout, type Slot } from "../layout";
@@ -47,21 +48,19 @@ function promote(layout: Layout, slot: Slot, leaving: NodeId | undefined): void 
 function mayStart(layout: Layout, slot: Slot, goal: BalancerGoal, leaving: readonly NodeId[]): boolean {
   const { state } = slot;
   if (state.leader < 0) {
-    layout.block(goal, "no replica is available to copy from; start a broker that has one, or delete the topic", slot);
+    layout.note(obstacle("no-replica-to-copy", { goal }), slot);
     return false;
   }
   if (isReassigning(state) && state.ownGoal === undefined) {
-    const message = "an operator's reassignment keeps a replica that has to be replaced";
-    if (leaving.some((id) => isLost(layout, slot, id))) layout.block(goal, `${message}; change or cancel it`, slot);
-    else layout.wait(goal, `${message}, and has to finish first`, slot);
+    const keepsLost = leaving.some((id) => isLost(layout, slot, id));
+    layout.note(obstacle(keepsLost ? "reassignment-keeps-lost-replica" : "reassignment-keeps-replica", { goal }), slot);
     return false;
   }
   // A reassignment ends only when all remaining replicas are in sync. A missing replica is worth adding anyway.
   const absent = slot.replicas.find((id) => !leaving.includes(id) && !isRunning(layout.broker(id).state));
   if (absent === undefined || leaving.some((id) => !state.isr.includes(id))) return true;
-  const message = `broker ${absent} has another replica and is down`;
-  if (isLost(layout, slot, absent)) layout.block(goal, `${message}; start it, or decommission it too`, slot);
-  else layout.wait(goal, message, slot);
+  const problem = isLost(layout, slot, absent) ? "other-replica-lost" : "other-replica-down";
+  layout.note(obstacle(problem, { goal, id: absent }), slot);
   return false;
 }
 
@@ -79,12 +78,11 @@ function* replace(
     const kept = replicas.filter((each) => !leaving.includes(each));
     const target = yield* targetFor(layout, slot, { kept, isMissing: !isr.includes(id) });
     if (target === undefined) {
-      const message = layout.targets.every((each) => replicas.includes(each.id))
-        ? `every usable broker has a replica already, so none can replace broker ${id}; add a broker`
-        : `no broker can replace broker ${id} without filling its disk above ${percent(USAGE_MAX)}; add a broker or disk space`;
-      layout.block(goal, message, slot);
+      const hasSpare = layout.targets.some((each) => !replicas.includes(each.id));
+const facts = { goal, id, limit: percent(USAGE_MAX) };
+layout.note(obstacle(hasSpare ? "no-room-for-replica" : "no-spare-broker", facts), slot);
     } else if (!isRunning(target.state)) {
-      layout.wait(goal, `broker ${target.id} is the safest place for the new replica and is down`, slot);
+      layout.note(obstacle("target-down", { goal, id: target.id }), slot);
     } else if (layout.isBusy(target, goal) && !isr.includes(target.id)) {
       return "deferred";
     } else {

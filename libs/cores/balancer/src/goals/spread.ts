@@ -1,4 +1,5 @@
 import type { Steps } from "@moldau/base";
+import { obstacle } from "@moldau/problems";
 import { DEFERRED_MAX, stepsFor } from "../choose";
 import { percent, USAGE_TARGET } from "../disks";
 import type { Layout, Slot } from "../layout";
@@ -24,15 +25,14 @@ export function* spreadReplicas(layout: Layout): Steps<void> {
         break;
       }
       if (slot.state.resting?.replicas) {
-        layout.wait("spread", "replicas can fail together, but were moved within moldau.balancer.rest.ms", slot);
+        layout.note(obstacle("spread-resting", { goal: "spread" }), slot);
         break;
       }
       const from = layout.broker(ideal.from);
       const roomy = targets.filter((to) => layout.hasRoom(slot, { from, to })).map(({ id }) => id);
       const move = domains.saferMove(slot.replicas, roomy, loadOf);
       if (move === undefined) {
-        const message = `replicas can fail together, and the safer brokers' disks would be more than ${percent(USAGE_TARGET)} full; add disk space`;
-        layout.block("spread", message, slot);
+        layout.note(obstacle("spread-lacks-space", { goal: "spread", limit: percent(USAGE_TARGET) }), slot);
         break;
       }
       const route = { from: layout.broker(move.from), to: layout.broker(move.to) };

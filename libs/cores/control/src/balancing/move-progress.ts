@@ -1,10 +1,9 @@
 import type { BalancerObstacle, BalancerStatus } from "@moldau/extensions";
 import { type MetadataImage, type OwnMove, ownMovesOf } from "@moldau/metadata";
+import { obstacle } from "@moldau/problems";
 import type { ClusterLoad } from "./cluster-load";
 import { isOwnReassignment } from "./execute-plan";
 
-const FALLING_BEHIND = "a copy is not catching up with its partition; raise moldau.balancer.throttle.bytes.per.second";
-const PAUSED = "a copy is not advancing; other copies use up the throttle, or its broker cannot reach the leader";
 const EXAMPLES_MAX = 3;
 
 /** Follows the copies of the balancer's moves, and finds those that do not get closer to their end. */
@@ -36,11 +35,10 @@ export class MoveProgress {
       if (nowMs - best.atMs < patienceMs) continue;
       // A copy that gets nothing while others gain ground only waits for its turn.
       const needsOperator = leftBytes > best.leftBytes && (copiedBytes > best.copiedBytes || !isAnyGaining);
-      const { goal } = move;
-      const message = needsOperator ? FALLING_BEHIND : PAUSED;
-      const obstacle = obstacles.get(goal + message) ?? { goal, message, needsOperator, partitions: 0, examples: [] };
-      obstacles.set(goal + message, obstacle);
-      if (obstacle.partitions++ < EXAMPLES_MAX) obstacle.examples.push(`${move.topic}-${move.partition}`);
+      const first = obstacle(needsOperator ? "copy-falling-behind" : "copy-paused", move);
+      const shared = obstacles.get(first.goal + first.message) ?? first;
+      obstacles.set(first.goal + first.message, shared);
+      if (shared.partitions++ < EXAMPLES_MAX) shared.examples.push(`${move.topic}-${move.partition}`);
     }
     this.closest = closest;
     this.obstacles = [...obstacles.values()];

@@ -8,6 +8,8 @@ export interface ControlSettings {
   readonly defaultPartitions: number;
   /** default.replication.factor */
   readonly defaultReplicationFactor: number;
+  /** moldau.state.topic.replication.factor */
+  readonly stateTopicReplicationFactor?: number;
   /** delete.topic.enable */
   readonly deleteTopicEnabled: boolean;
   /** How long a deleted topic stays in the bucket, unless a dynamic setting overrides it. Absent if it is not configured. */

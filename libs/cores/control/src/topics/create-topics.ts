@@ -27,6 +27,7 @@ import {
 } from "../decision";
 import { isActiveBroker, onlyDirectory } from "../replicas/leadership";
 import { AclOperation } from "@moldau/security";
+import { hasStateTopicName } from "@moldau/extensions";
 import { type MayUseTopic, mayUseAnyTopic } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
@@ -242,8 +243,9 @@ function placedAutomatically(context: CreateTopicsContext, request: CreateTopics
     return { error: apiError(KafkaError.INVALID_PARTITIONS, message) };
   }
   const partitions = request.numPartitions === -1 ? settings.defaultPartitions : request.numPartitions;
+  const ofState = hasStateTopicName(request.name) ? settings.stateTopicReplicationFactor : undefined;
   const replicationFactor =
-    request.replicationFactor === -1 ? settings.defaultReplicationFactor : request.replicationFactor;
+    request.replicationFactor === -1 ? (ofState ?? settings.defaultReplicationFactor) : request.replicationFactor;
   return placeReplicas(image, { partitions, replicationFactor }, random);
 }
 

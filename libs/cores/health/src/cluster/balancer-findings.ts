@@ -26,6 +26,11 @@ export function* balancerFindings(status: BalancerStatus | undefined): Generator
   for (const obstacle of obstacles) {
     const { goal, needsOperator } = obstacle;
     if (goal !== "drain" && !(repairs && (needsOperator || goal === "repair"))) continue;
-    yield finding("balancer-obstacle", { check: checkOf(goal), needsOperator, obstacle: obstacleText(obstacle) });
+    const found = finding("balancer-obstacle", {
+      check: checkOf(goal),
+      needsOperator,
+      obstacle: obstacleText(obstacle),
+    });
+    yield { ...found, id: obstacle.id ?? found.id };
   }
 }

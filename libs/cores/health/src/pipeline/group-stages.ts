@@ -1,7 +1,7 @@
 // Consumer groups, streams applications and job queues as stages.
 import { countText } from "@moldau/base";
 import { isRepartitionTopic, type WorkloadId, type WorkloadRecord } from "@moldau/extensions";
-import { finding } from "@moldau/problems";
+import { finding, incidentIdOf } from "@moldau/problems";
 import type { GroupFacts } from "./pipeline-facts";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 
@@ -82,7 +82,7 @@ function judgeQueue(stage: Stage, group: GroupFacts, around: GroupSurroundings, 
 
   const title = `queue ${groupId}`;
   // An incident reports the same loss, and can be acknowledged.
-  const hasIncident = around.recordOf(stage.workload!)?.incidents.some(({ key }) => key.startsWith("lost-jobs:"));
+  const hasIncident = around.recordOf(stage.workload!)?.incidents.some(({ key }) => incidentIdOf(key) === "lost-jobs");
   const lost = hasIncident ? 0 : (around.lostJobs.get(groupId) ?? 0);
   const seconds = (group.lagSeconds ?? 0) - Number(config.get("moldau.share.delivery.delay.ms") ?? 0) / 1000;
   const isPaused = config.get("moldau.share.paused") === "true";

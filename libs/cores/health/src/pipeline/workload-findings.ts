@@ -7,15 +7,21 @@ import {
   type WorkloadRecord,
 } from "@moldau/extensions";
 import { isActive, type MetadataImage } from "@moldau/metadata";
-import { finding } from "@moldau/problems";
+import { finding, incidentIdOf } from "@moldau/problems";
 import { groupBy } from "./stage";
 
 export function workloadFindings(record: WorkloadRecord, image: MetadataImage): HealthFinding[] {
   const subject = record.name;
   const title = `${WORKLOAD_TITLES[record.kind]} ${subject}`;
-  const incidents = openIncidentsOf(record).map((incident) =>
-    finding("incident-open", { subject, title, message: incident.message, repair: repairOf(record, incident) }),
-  );
+  const incidents = openIncidentsOf(record).map((incident) => {
+    const found = finding("incident-open", {
+      subject,
+      title,
+      message: incident.message,
+      repair: repairOf(record, incident),
+    });
+    return { ...found, id: incidentIdOf(incident.key) ?? found.id };
+  });
   const lacking = [...groupBy(lackingReplicas(record, image), ({ replicas }) => String(replicas)).values()].map(
     (topics) =>
       finding("state-topics-lack-replicas", { subject, title, names: topics.map(({ topic }) => topic), ...topics[0]! }),

@@ -77,6 +77,14 @@ export const moldauRows: readonly ConfigDefinition[] = [
       "unless it shows a sign of loss, so a disk that was reverted to a snapshot can override complete replicas.",
   ),
   define(
+    "int",
+    "moldau.state.topic.replication.factor",
+    null,
+    "Default replication factor for the state topics of queries and streams applications, whose names end in -changelog or -repartition. " +
+      "If it is not set, default.replication.factor applies.",
+    { min: 1 },
+  ),
+  define(
     "long",
     "moldau.set.aside.retention.ms",
     604_800_000,

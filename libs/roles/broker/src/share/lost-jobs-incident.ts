@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { type RoleContext, storeWorkloadChanges } from "@moldau/host";
 import { workloadOf } from "@moldau/metadata";
+import { incident } from "@moldau/problems";
 
 /** Each attempt waits for the controller. If all fail, the health checks still warn of the loss from its metric. */
 const ATTEMPTS = 30;
@@ -13,17 +14,10 @@ export async function reportLostJobs(
   const workload = { kind: "queue", name: groupId } as const;
   const record = workloadOf(context.observer.image, workload);
   if (record === undefined || record.target === "retired") return;
-  const incident = {
-    key: `lost-jobs:${topic}`,
-    message: `Jobs in ${topic} were deleted before they were finished.`,
-    repair:
-      "Send them again, and acknowledge the incident. A dead-letter topic protects a queue's jobs from retention.",
-    topics: [],
-    atMs: context.clock.nowMs(),
-  };
+  const lost = { atMs: context.clock.nowMs(), ...incident("lost-jobs", { subject: topic, topics: [] }) };
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const { errorCode } = await storeWorkloadChanges(context, record.owner, [
-      { action: "open-incident", workload, incident },
+      { action: "open-incident", workload, incident: lost },
     ]);
     if (errorCode !== KafkaError.REQUEST_TIMED_OUT) return;
   }

@@ -3,10 +3,10 @@ import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { type AclEntry, aclsOfMirror, copiedAclOf, type MirrorAcl, mirrorsOfAcl } from "@moldau/metadata";
 import { aclsNotIn, aclVerdict, planAcls } from "@moldau/mirror";
 import { AclPermission } from "@moldau/security";
+import { listed, mirrorNote } from "@moldau/problems";
 import { MirrorError } from "../mirror-error";
 import type { Session, Task } from "../session";
 import { mirrorsAt } from "../supervise/failback-plan";
-import { someOf } from "./notes";
 import { readSourceAcls, scopeOf, textOf } from "./source-acls";
 
 /** Each change is one entry of the metadata log. */
@@ -40,12 +40,9 @@ export function followAcls(session: Omit<Session, "signal">): Task {
     notes.push(
       ...differenceNote(
         revoked.filter(({ id }) => !plan.removed.includes(id)),
-        "These permissions were revoked here, but the source still grants them",
+        { areRevoked: true },
       ),
-      ...differenceNote(
-        aclsNotIn(own, { others: wanted }),
-        "These ACLs of mirrored resources exist only here, and stay in force after a takeover",
-      ),
+      ...differenceNote(aclsNotIn(own, { others: wanted }), { areRevoked: false }),
     );
     while (plan.added.length + plan.removed.length > 0) {
       const added = plan.added.splice(0, ACLS_PER_CHANGE);
@@ -60,9 +57,8 @@ function allows({ permissionType }: MirrorAcl): boolean {
   return permissionType === AclPermission.ALLOW;
 }
 
-function differenceNote(acls: readonly MirrorAcl[], finding: string): MirrorNote[] {
-  const message = `${finding}: ${someOf(acls.map(textOf).sort())}. Compare them with moldau acl list.`;
-  return acls.length === 0 ? [] : [{ level: "warning", kind: "acl", subject: "", message }];
+function differenceNote(acls: readonly MirrorAcl[], { areRevoked }: { areRevoked: boolean }): MirrorNote[] {
+  return acls.length === 0 ? [] : [mirrorNote("acls-differ", { areRevoked, list: listed(acls.map(textOf).sort()) })];
 }
 
 /** Stores the contents of the copies that release 0.4 has made, and once in a failback claims what the source had copied. */

@@ -7,10 +7,11 @@ import {
   writeDescribeUserScramCredentialsRequest,
 } from "@moldau/protocol";
 import { AclPermission } from "@moldau/security";
+import { mirrorNotes } from "@moldau/problems";
 import { callOf } from "../calls";
 import type { LocalCluster } from "../local-cluster";
 import type { Source } from "../source/source";
-import { noteAbout } from "./notes";
+import { infoAbout } from "./notes";
 
 const describeUsers = callOf(
   ApiKey.DescribeUserScramCredentials,
@@ -36,10 +37,8 @@ export async function missingAccounts(
   const missing = (users: Iterable<string>) =>
     [...new Set(users)].filter((user) => user !== source.user && !local.image.scramCredentials.has(user)).sort();
   return [
-    ...noteAbout(missing(scramUsers), { level: "warning", kind: "user" }, (names) => {
-      return `These SCRAM users of the source have no account here: ${names}. Passwords cannot be copied, so create each account with moldau user create.`;
-    }),
-    ...noteAbout(missing(named), { level: "info", kind: "user" }, (names) => {
+    ...mirrorNotes("accounts-missing", { names: missing(scramUsers) }),
+    ...infoAbout(missing(named), "user", (names) => {
       return `Copied ACLs name users who have no SCRAM account here: ${names}. Unless they authenticate in another way, create each account with moldau user create.`;
     }),
   ];

@@ -1,22 +1,24 @@
 import type { MirrorNote } from "@moldau/extensions";
+import { listed } from "@moldau/problems";
 import type { Source } from "../source/source";
 
 const NAMES_SHOWN = 5;
 
-/** The first few names, so that a note about thousands stays readable. */
-export function someOf(names: readonly string[]): string {
-  const shown = names.slice(0, NAMES_SHOWN).join(", ");
-  return names.length > NAMES_SHOWN ? `${shown} and ${names.length - NAMES_SHOWN} more` : shown;
-}
-
-/** One note about all subjects; none if there are none. */
-export function noteAbout(
+/** One note of the level `info` about all subjects; none if there are none. The catalog declares the other notes. */
+export function infoAbout(
   subjects: readonly string[],
-  { level, kind }: Pick<MirrorNote, "level" | "kind">,
+  kind: MirrorNote["kind"],
   messageOf: (names: string) => string,
 ): MirrorNote[] {
   if (subjects.length === 0) return [];
-  return [{ level, kind, subject: subjects.length === 1 ? subjects[0]! : "", message: messageOf(someOf(subjects)) }];
+  return [
+    { level: "info", kind, subject: subjects.length === 1 ? subjects[0]! : "", message: messageOf(listed(subjects)) },
+  ];
+}
+
+/** For an occasion on which a declared note is harmless. */
+export function asInfo({ kind, subject, message }: MirrorNote): MirrorNote {
+  return { level: "info", kind, subject, message };
 }
 
 type Resource = "cluster" | { type: "topic" | "group"; names: readonly string[] };

@@ -4,12 +4,13 @@ import { accountsProblem, type MirrorAcl, topicsOfMirror } from "@moldau/metadat
 import { aclPrefixOf, type AclScope, type AclVerdict, aclVerdict, selectsTopic } from "@moldau/mirror";
 import { ApiKey, readDescribeAclsResponse, writeDescribeAclsRequest } from "@moldau/protocol";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, wordOfCode } from "@moldau/security";
+import { listed, mirrorNote, mirrorNotes } from "@moldau/problems";
 import { callOf } from "../calls";
 import type { LocalCluster } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
 import type { Source } from "../source/source";
 import { missingAccounts } from "./missing-accounts";
-import { grantRemedy, noteAbout } from "./notes";
+import { grantRemedy, infoAbout } from "./notes";
 
 // Version 0 omits prefixed ACLs.
 const describeAcls = callOf(ApiKey.DescribeAcls, writeDescribeAclsRequest, readDescribeAclsResponse, { min: 1 });
@@ -41,19 +42,13 @@ interface AclsOfMirror {
 export async function readSourceAcls(local: LocalCluster, source: Source, mirror: AclsOfMirror): Promise<SourceAcls> {
   const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
   const hasAuthorizer = local.context.access.isOn;
-  const without = (level: MirrorNote["level"], message: string, kind: MirrorNote["kind"] = "acl"): SourceAcls => {
-    return { wanted: undefined, notes: [{ level, kind, subject: "", message }] };
-  };
+  const without = (note: MirrorNote): SourceAcls => ({ wanted: undefined, notes: [note] });
   if (errorCode === KafkaError.SECURITY_DISABLED) {
     if (!hasAuthorizer) return { wanted: undefined, notes: [] };
-    return without(
-      "warning",
-      "The source has no authorizer, so it has no ACLs to copy. This cluster has one: give the applications their permissions with moldau acl add.",
-    );
+    return without(mirrorNote("acls-absent-at-source", {}));
   }
   if (errorCode === KafkaError.CLUSTER_AUTHORIZATION_FAILED) {
-    const cause = "ACLs are not copied, because the mirror's user lacks Describe on the source's cluster.";
-    return without("warning", `${cause} ${grantRemedy(source, ["Describe"], "cluster")}`, "permission");
+    return without(mirrorNote("acls-denied", { grant: grantRemedy(source, ["Describe"], "cluster") }));
   }
   if (errorCode !== KafkaError.NONE) {
     throw new MirrorError(`The source did not list its ACLs: ${kafkaErrorName(errorCode)}.`);
@@ -67,13 +62,10 @@ export async function readSourceAcls(local: LocalCluster, source: Source, mirror
     }
   }
   if (!hasAuthorizer) {
-    return without(
-      "warning",
-      "The source has an authorizer, but this cluster has none, so ACLs are not copied and every client may read the mirrored topics. Set authorizer.class.name here, or pass --no-acls.",
-    );
+    return without(mirrorNote("acls-unenforced", {}));
   }
   const problem = accountsProblem(local.image);
-  if (problem !== undefined) return without("warning", `ACLs are not copied. ${problem}`);
+  if (problem !== undefined) return without(mirrorNote("acls-unstorable", { problem }));
   const notes = [
     ...skippedNotes(sorted),
     ...widerNotes(sorted.copied, scope),
@@ -94,14 +86,16 @@ export function scopeOf({ image }: LocalCluster, { name, options, isFailback, to
 }
 
 function skippedNotes({ unselected, administrative, invalid }: Record<AclVerdict, MirrorAcl[]>): MirrorNote[] {
-  const skipped = (acls: MirrorAcl[], level: MirrorNote["level"], reason: string) =>
-    noteAbout(acls.map(textOf).sort(), { level, kind: "acl" }, (list) => {
+  const skipped = (acls: MirrorAcl[], reason: string) =>
+    infoAbout(acls.map(textOf).sort(), "acl", (list) => {
       return `The mirror skips ${countText(acls.length, "ACL")} ${reason}: ${list}.`;
     }).map((note) => ({ ...note, subject: "" }));
   return [
-    ...skipped(invalid, "warning", "that this cluster does not support"),
-    ...skipped(administrative, "info", "for administering the source"),
-    ...skipped(unselected, "info", "of topics and groups that it does not copy"),
+    ...(invalid.length > 0
+      ? [mirrorNote("acls-unsupported", { count: invalid.length, list: listed(invalid.map(textOf).sort()) })]
+      : []),
+    ...skipped(administrative, "for administering the source"),
+    ...skipped(unselected, "of topics and groups that it does not copy"),
   ];
 }
 
@@ -118,7 +112,5 @@ function widerNotes(copied: readonly MirrorAcl[], { options, localTopics }: AclS
   const prefixes = [...new Set(ofTopics.flatMap((acl) => aclPrefixOf(acl) ?? []))];
   const isOwn = (name: string) => !name.startsWith("__") && name !== options.schemaTopic;
   const covered = [...localTopics].filter((name) => isOwn(name) && prefixes.some((each) => name.startsWith(each)));
-  return noteAbout(covered.sort(), { level: "warning", kind: "acl" }, (names) => {
-    return `The source's ACLs for a prefix or for * also apply to topics of this cluster that the mirror does not copy: ${names}. Review them with moldau acl list, or pass --no-acls.`;
-  });
+  return mirrorNotes("acls-too-wide", { names: covered.sort() });
 }

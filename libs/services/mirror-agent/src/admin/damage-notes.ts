@@ -10,7 +10,7 @@ import {
   topicsOfMirror,
   workloadsOf,
 } from "@moldau/metadata";
-import { noteAbout } from "../access/notes";
+import { mirrorNotes } from "@moldau/problems";
 import type { LocalCluster } from "../local-cluster";
 import { nameOf, partitionsOf } from "../mirrored-partitions";
 
@@ -22,11 +22,9 @@ export function damageNotes({ image, context }: LocalCluster, { name, phase }: M
     context.clock.nowMs() - overlapMs < OVERLAP_NOTE_MS ? groupId : [],
   );
   return [
-    ...noteAbout(overlapped.sort(), { level: "warning", kind: "group" }, (list) => {
-      return `These groups had members in both clusters, and may have processed records twice: ${list}. The members here were fenced. Run each group in one cluster.`;
-    }),
+    ...mirrorNotes("groups-overlapped", { names: overlapped.sort() }),
     ...(phase === "failed-over" ? failoverNotes(image, name) : []),
-  ].map((note) => ({ affectsData: true, ...note }));
+  ];
 }
 
 function failoverNotes(image: MetadataImage, name: string): MirrorNote[] {
@@ -44,13 +42,8 @@ function failoverNotes(image: MetadataImage, name: string): MirrorNote[] {
     const { stableOffset = 0, endOffset = 0 } = handoverOf(image, each) ?? {};
     return stableOffset < endOffset && !checked.has(each.topic);
   });
-  const remedy = "Correct the data. Deleting the mirror ends this warning, but a failback needs the mirror.";
   return [
-    ...noteAbout(stopped.sort(), { level: "warning", kind: "topic" }, (list) => {
-      return `These partitions had stopped before the failover, and lack records or deletions of the source: ${list}. ${remedy}`;
-    }),
-    ...noteAbout(aborted.map(nameOf).sort(), { level: "warning", kind: "topic" }, (list) => {
-      return `The failover has aborted transactions in ${list}, which may be committed in other partitions. ${remedy}`;
-    }),
+    ...mirrorNotes("stopped-before-failover", { names: stopped.sort() }),
+    ...mirrorNotes("transactions-aborted", { names: aborted.map(nameOf).sort() }),
   ];
 }

@@ -10,8 +10,9 @@ import type { MirrorOutcome } from "@moldau/host";
 import { isFollowing, matchesPattern, type Mirror, mirroredTopicOf, mirrorsOf, topicsOfMirror } from "@moldau/metadata";
 import { copiesServices } from "@moldau/mirror";
 import { within } from "@moldau/timers";
+import { listed } from "@moldau/problems";
 import { followAcls } from "../access/follow-acls";
-import { grantRemedy, someOf } from "../access/notes";
+import { grantRemedy } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf, MirrorError } from "../mirror-error";
 import { followingTopics, nameOf, partitionsOf } from "../mirrored-partitions";
@@ -153,7 +154,7 @@ async function checkPatterns(local: LocalCluster, name: string, patterns: readon
   const names = topicsOfMirror(local.image, name).map(({ topic }) => topic.name);
   const unmatched = patterns.filter((pattern) => !names.some((topic) => matchesPattern(pattern, topic)));
   if (unmatched.length > 0)
-    throw new MirrorError(`Mirror ${name} has no topic ${someOf(unmatched)}.`, KafkaError.RESOURCE_NOT_FOUND);
+    throw new MirrorError(`Mirror ${name} has no topic ${listed(unmatched)}.`, KafkaError.RESOURCE_NOT_FOUND);
 }
 
 /** A source that still responds may have revoked permissions since the last round. */
@@ -185,7 +186,7 @@ async function checkCutover(local: LocalCluster, mirror: Mirror): Promise<void> 
   });
   if (behind.length > 0) {
     throw new MirrorError(
-      `These partitions have not caught up with the source: ${someOf(behind.map(nameOf))}. Wait with moldau mirror status ${name} --wait.`,
+      `These partitions have not caught up with the source: ${listed(behind.map(nameOf))}. Wait with moldau mirror status ${name} --wait.`,
     );
   }
   const names = topics.flatMap((topic) =>
@@ -199,7 +200,7 @@ async function checkCutover(local: LocalCluster, mirror: Mirror): Promise<void> 
     );
     if (denied.length === 0) return;
     const remedy = grantRemedy(source, ["Write"], { type: "topic", names: denied });
-    throw new MirrorError(`The mirror's user may not forward writes to ${someOf(denied)}. ${remedy}`);
+    throw new MirrorError(`The mirror's user may not forward writes to ${listed(denied)}. ${remedy}`);
   });
 }
 

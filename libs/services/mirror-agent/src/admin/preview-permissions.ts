@@ -1,6 +1,7 @@
 import { hasCode, KafkaError } from "@moldau/base";
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
-import { grantRemedy, noteAbout } from "../access/notes";
+import { mirrorNotes } from "@moldau/problems";
+import { grantRemedy } from "../access/notes";
 import type { Source } from "../source/source";
 
 /** What the mirror's user lacks at the source for these topics, and for the list of groups. Source: KIP-430. */
@@ -23,16 +24,16 @@ export async function permissionNotes(
       const operations: readonly string[] = allowed.topics.get(name) ?? [];
       return operations.length > 0 && !operations.includes(operation);
     });
-  const note = (level: MirrorNote["level"], operation: string, names: readonly string[], effect: string) =>
-    noteAbout(names, { level, kind: "permission" }, (list) => {
-      const remedy = grantRemedy(source, [operation], { type: "topic", names });
-      return `The mirror's user lacks ${operation} on ${list}, ${effect}. ${remedy}`;
-    });
+  const lack = <Operation extends string>(operation: Operation, names: readonly string[]) => ({
+    operation,
+    names,
+    grant: grantRemedy(source, [operation], { type: "topic", names }),
+  });
   const unwritable = lacking("write").filter((name) => name !== options.schemaTopic);
   const notes = [
-    ...note("problem", "Read", lacking("read"), "so the records cannot be copied"),
-    ...note("problem", "DescribeConfigs", lacking("describe-configs"), "so the settings cannot be copied"),
-    ...note("warning", "Write", unwritable, "which only moldau mirror cutover needs, to forward writes"),
+    ...mirrorNotes("source-topics-unreadable", lack("Read", lacking("read"))),
+    ...mirrorNotes("source-topics-unreadable", lack("DescribeConfigs", lacking("describe-configs"))),
+    ...mirrorNotes("source-topics-unwritable", lack("Write", unwritable)),
   ];
   if (options.groups.length > 0 && !allowed.cluster.includes("describe")) {
     const remedy = grantRemedy(source, ["Describe"], { type: "group", names: ["*"] });

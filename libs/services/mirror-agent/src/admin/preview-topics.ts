@@ -4,7 +4,8 @@ import { hasRole, mirroredTopicOf } from "@moldau/metadata";
 import { copiesServices, matchesTopic, selectsTopic, SERVICE_TOPICS } from "@moldau/mirror";
 import { Layout } from "@moldau/record-batch";
 import { forEachLimited } from "@moldau/timers";
-import { grantRemedy, noteAbout } from "../access/notes";
+import { mirrorNote, mirrorNotes } from "@moldau/problems";
+import { grantRemedy, infoAbout } from "../access/notes";
 import { REQUESTS_AT_ONCE } from "../groups/scheduling";
 import type { LocalCluster } from "../local-cluster";
 import { nameOf } from "../mirrored-partitions";
@@ -14,9 +15,6 @@ import type { Source, TopicAtSource } from "../source/source";
 import { readAtSource } from "../supervise/compare-logs";
 
 const FORMAT_CHECK_MS = 4_000;
-const PROBLEM = { level: "problem", kind: "topic" } as const;
-const WARNING = { level: "warning", kind: "topic" } as const;
-
 /** Explains the patterns that select none of the source's topics. */
 export async function unmatchedNotes(
   source: Source,
@@ -32,18 +30,12 @@ export async function unmatchedNotes(
   const isHidden = ({ errorCode }: TopicAtSource) => errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED;
   const hidden = asked.filter(isHidden).map(({ name }) => name);
   const missing = asked.filter((topic) => !isHidden(topic)).map(({ name }) => name);
+  const grant = grantRemedy(source, ["Read", "DescribeConfigs"], { type: "topic", names: hidden });
   return [
-    ...noteAbout(hidden, { level: "problem", kind: "permission" }, (list) => {
-      const remedy = grantRemedy(source, ["Read", "DescribeConfigs"], { type: "topic", names: hidden });
-      return `The mirror's user has no permission on ${list}. ${remedy}`;
-    }),
-    ...noteAbout(missing, PROBLEM, (list) => `The source has no topic ${list}. Correct the name, or create the topic.`),
-    ...noteAbout(excluded, PROBLEM, (list) => {
-      return `These topics are excluded, or hold the internal state of the source: ${list}. Remove them from --topic.`;
-    }),
-    ...noteAbout(wildcards, WARNING, (list) => {
-      return `No topic that the mirror's user may describe matches ${list}. Matching topics are copied when they appear.`;
-    }),
+    ...mirrorNotes("source-topics-hidden", { names: hidden, grant }),
+    ...mirrorNotes("source-topics-missing", { names: missing }),
+    ...mirrorNotes("topics-excluded", { names: excluded }),
+    ...mirrorNotes("pattern-unmatched", { names: wildcards }),
   ];
 }
 
@@ -60,35 +52,21 @@ export async function conflictNotes(
   });
   const idle = copiesServices(options) ? idleServiceTopics(local.image) : new Set();
   const others = existing.filter((topic) => topic !== options.schemaTopic && !idle.has(topic));
-  const notes = noteAbout(others, PROBLEM, (list) => {
-    return `These topics exist in this cluster: ${list}. Delete them here, or omit them with --exclude-topic. To return to this cluster after a failover or a promotion, pass --failback.`;
-  });
-  notes.push(
-    ...noteAbout(
-      existing.filter((topic) => idle.has(topic)),
-      WARNING,
-      (list) => {
-        return `This cluster's services have no connectors or queries, so the source's replace ${list}. Their records are saved to NAME.unmirrored-N, and the services wait for a takeover.`;
-      },
-    ),
-  );
+  const notes = [
+    ...mirrorNotes("topics-exist", { names: others }),
+    ...mirrorNotes("service-topics-replaced", { names: existing.filter((topic) => idle.has(topic)) }),
+  ];
   const subject = existing.find((topic) => topic === options.schemaTopic);
   if (subject === undefined) return notes;
-  const mayReplace = await mayReplaceSchemaTopic(local, subject);
-  const message = mayReplace
-    ? `This cluster's topic ${subject} has no schemas, and is replaced by the source's. The registry here is read-only until the mirror is promoted.`
-    : `This cluster's topic ${subject} has schemas, whose ids would conflict with the source's, or belongs to another mirror. Pass --no-schemas. The source's schemas can then be registered here with their ids in IMPORT mode, where those are free.`;
-  return [...notes, { level: mayReplace ? "info" : "problem", kind: "schema", subject, message }];
+  if (!(await mayReplaceSchemaTopic(local, subject))) return [...notes, mirrorNote("schemas-conflict", { subject })];
+  const message = `This cluster's topic ${subject} has no schemas, and is replaced by the source's. The registry here is read-only until the mirror is promoted.`;
+  return [...notes, { level: "info", kind: "schema", subject, message }];
 }
 
 export function replicationNotes({ image }: LocalCluster, topics: readonly TopicAtSource[]): MirrorNote[] {
   const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker") && !node.fenced).length;
   const reduced = topics.filter(({ partitions }) => partitions.some(({ replicas }) => replicas > brokers));
-  return noteAbout(
-    reduced.map(({ name }) => name),
-    WARNING,
-    (list) => `These topics have more replicas than this cluster has brokers, and get ${brokers} here: ${list}.`,
-  );
+  return mirrorNotes("replicas-reduced", { names: reduced.map(({ name }) => name), brokers });
 }
 
 /** Reads the oldest batch of partitions, beginning with one of each topic. Moldau stores no older formats. */
@@ -111,14 +89,8 @@ export async function formatNotes(source: Source, topics: readonly TopicAtSource
     if ((bytes?.[Layout.magic] ?? 2) < 2) old.add(each.topic);
   });
   return [
-    ...noteAbout([...old].sort(), WARNING, (list) => {
-      return `These topics begin with a message format from before Kafka 0.11, so their partitions will stop: ${list}. Raise their message.format.version and delete the old records, or omit them with --exclude-topic.`;
-    }),
-    ...noteAbout(
-      [...unread].map(nameOf),
-      { level: "info", kind: "topic" },
-      (list) => `The message format of ${list} was not checked.`,
-    ),
+    ...mirrorNotes("old-message-format", { names: [...old].sort() }),
+    ...infoAbout([...unread].map(nameOf), "topic", (list) => `The message format of ${list} was not checked.`),
   ];
 }
 
@@ -146,9 +118,7 @@ export async function measureTopics(
       const { records, bytes } = sizes.get(name)!;
       return { name, partitions: partitions.length, records, bytes: Number.isNaN(bytes) ? null : bytes };
     }),
-    notes: noteAbout(unavailable, WARNING, (list) => {
-      return `The leaders of these partitions did not report their offsets: ${list}. This cluster must be able to reach the advertised address of every broker of the source.`;
-    }),
+    notes: mirrorNotes("source-leaders-unreachable", { names: unavailable }),
   };
 }
 

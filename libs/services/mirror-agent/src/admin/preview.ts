@@ -2,8 +2,10 @@ import { countText, KafkaError } from "@moldau/base";
 import type { MirrorNote, MirrorOptions, MirrorPreview, NewMirror } from "@moldau/extensions";
 import { mirrorCreationError } from "@moldau/metadata";
 import { copiesServices, selectsTopic } from "@moldau/mirror";
+import { mirrorNote, mirrorNotes } from "@moldau/problems";
+
+import { asInfo } from "../access/notes";
 import { missingAccounts } from "../access/missing-accounts";
-import { noteAbout } from "../access/notes";
 import { readSourceAcls } from "../access/source-acls";
 import { listSourceGroups } from "../groups";
 import type { LocalCluster } from "../local-cluster";
@@ -31,20 +33,18 @@ export async function previewMirror(
   source: Source,
   request: NewMirror,
 ): Promise<{ preview: MirrorPreview; options?: MirrorOptions }> {
-  const rejected = (message: string) => {
-    const notes: MirrorNote[] = [{ level: "problem", kind: "source", subject: "", message }];
+  const rejected = (note: MirrorNote) => {
+    const notes = [note];
     return { preview: { sourceClusterId: source.clusterId, topics: [], groups: [], acls: 0, notes } };
   };
   let all: TopicAtSource[];
   try {
     all = await source.refresh(null);
   } catch (error) {
-    return rejected(
-      `This cluster cannot connect to the source: ${causeOf(error)}. Check --source and --source-config. The connection is made by this cluster's gateways.`,
-    );
+    return rejected(mirrorNote("source-unreachable", { error: causeOf(error) }));
   }
   if (source.clusterId === local.image.clusterId) {
-    return rejected(`The source has this cluster's id, ${source.clusterId}. Name another cluster with --source.`);
+    return rejected(mirrorNote("source-is-this-cluster", { clusterId: source.clusterId }));
   }
   const options = await optionsOfNewMirror(local, source, request);
   const topics = all
@@ -66,7 +66,11 @@ async function examine(
   /** A check that fails becomes a note of this level, so that the others are still reported. */
   const check = (what: string, level: MirrorNote["level"], run: () => Promise<MirrorNote[]>) =>
     run().catch((error: unknown): MirrorNote[] => {
-      return [{ level, kind: "source", subject: "", message: `The ${what} could not be checked: ${causeOf(error)}.` }];
+      const note = mirrorNote(level === "problem" ? "preview-failed" : "preview-incomplete", {
+        what,
+        error: causeOf(error),
+      });
+      return [level === "info" ? asInfo(note) : note];
     });
   const notes = await Promise.all([
     Promise.resolve(definitionNotes(local, source, wanted)),
@@ -117,7 +121,7 @@ async function examine(
 
 function definitionNotes({ image }: LocalCluster, source: Source, wanted: Wanted): MirrorNote[] {
   const error = mirrorCreationError(image, { ...wanted, sourceClusterId: source.clusterId });
-  return error === undefined ? [] : [{ level: "problem", kind: "source", subject: "", message: error.message }];
+  return error === undefined ? [] : [mirrorNote("mirror-rejected", { message: error.message })];
 }
 
 /** The request needs DescribeConfigs on the cluster, which a mirror does not need otherwise. */
@@ -131,9 +135,7 @@ async function quotaNotes(source: Source): Promise<MirrorNote[]> {
 async function transactionNotes(source: Source, topics: readonly string[]): Promise<MirrorNote[]> {
   if (topics.length === 0) return [];
   const ids = (await source.admin.listTransactions()).map(({ transactionalId }) => transactionalId);
-  return noteAbout(ids, { level: "warning", kind: "write" }, (list) => {
-    return `The source has transactional producers: ${list}. Their records are copied, but their writes cannot be forwarded. If they write to mirrored topics, stop them before the promotion, and start them here after it.`;
-  });
+  return mirrorNotes("transactional-producers", { names: ids });
 }
 
 /** The client names its own options before Kafka's keys, and only the keys can be set for a mirror. */

@@ -12,7 +12,7 @@ import {
   writeReadShareGroupStateRequest,
   writeWriteShareGroupStateRequest,
 } from "@moldau/protocol";
-import { noteAbout } from "../access/notes";
+import { mirrorNotes } from "@moldau/problems";
 import { callOf } from "../calls";
 import { MirrorError } from "../mirror-error";
 import type { Session } from "../session";
@@ -156,7 +156,5 @@ export async function jobStateNotes({ local, name, source }: Session): Promise<M
     isShareGroup && state === "following" ? groupId : [],
   );
   if (queues.length === 0 || ((await source.isMoldau()) && !denying.has(source))) return [];
-  return noteAbout(queues.sort(), { level: "warning", kind: "group" }, (list) => {
-    return `The source shows only the start offsets of ${list}, so finished records after an unfinished one are delivered again here. Let these share groups finish their records before they move.`;
-  });
+  return mirrorNotes("job-states-uncopied", { names: queues.sort() });
 }

@@ -5,7 +5,8 @@ import { definitionsOf } from "@moldau/config";
 import { ConfigResourceType, groupsOfMirror } from "@moldau/metadata";
 import { selectsGroup } from "@moldau/mirror";
 import { ApiKey, readIncrementalAlterConfigsResponse, writeIncrementalAlterConfigsRequest } from "@moldau/protocol";
-import { grantRemedy, noteAbout } from "../access/notes";
+import { mirrorNote, mirrorNotes } from "@moldau/problems";
+import { asInfo, grantRemedy } from "../access/notes";
 import { callOf, calls } from "../calls";
 import type { Session } from "../session";
 import { batchesOf } from "./scheduling";
@@ -83,26 +84,14 @@ export class GroupConfigs {
     const all = [...this.#findings].sort(([a], [b]) => (a < b ? -1 : 1));
     const idsWith = (wanted: Finding) => all.filter(([, finding]) => finding === wanted).map(([id]) => id);
     const [denied, groups] = [idsWith("denied"), groupsOfMirror(local.image, name)];
-    const level = denied.some((id) => groups.get(id)?.isShareGroup) ? "warning" : "info";
-    const rejected = all.flatMap(([subject, finding]): MirrorNote[] => {
-      if (typeof finding !== "object") return [];
-      return [
-        {
-          level: "warning",
-          kind: "config",
-          subject,
-          message: `Settings of group ${subject} are not copied. ${finding.reason}`,
-        },
-      ];
-    });
+    const grant = grantRemedy(source, ["DescribeConfigs"], { type: "group", names: denied });
+    const hasQueue = denied.some((id) => groups.get(id)?.isShareGroup);
+    const rejected = all.flatMap(([subject, finding]) =>
+      typeof finding === "object" ? mirrorNote("group-settings-rejected", { subject, reason: finding.reason }) : [],
+    );
     return [
-      ...noteAbout(denied, { level, kind: "config" }, (list) => {
-        const remedy = grantRemedy(source, ["DescribeConfigs"], { type: "group", names: denied });
-        return `If the groups ${list} have settings of their own, those are not copied. ${remedy}`;
-      }),
-      ...noteAbout(idsWith("differs"), { level: "warning", kind: "config" }, (list) => {
-        return `These groups have other settings here than at the source, and keep them: ${list}.`;
-      }),
+      ...mirrorNotes("group-settings-denied", { names: denied, grant }).map((note) => (hasQueue ? note : asInfo(note))),
+      ...mirrorNotes("group-settings-differ", { names: idsWith("differs") }),
       ...rejected.slice(0, 20),
     ];
   }

@@ -1,17 +1,14 @@
 import { hasCode, KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
-import { grantRemedy, noteAbout } from "../access/notes";
+import { mirrorNotes } from "@moldau/problems";
+import { grantRemedy } from "../access/notes";
 import { messageOf, MirrorError } from "../mirror-error";
 import type { Source } from "../source/source";
 
 type Failures = ReadonlyMap<string, unknown>;
 
-const WARNING = { level: "warning", kind: "group" } as const;
-
 export function localGroupNotes(groupIds: readonly string[]): MirrorNote[] {
-  return noteAbout(groupIds.toSorted(), WARNING, (list) => {
-    return `The offsets of ${list} are not copied, because this cluster has its own group with the same id. To copy them, delete the group here; to keep it, add --exclude-group with moldau mirror update.`;
-  });
+  return mirrorNotes("group-exists", { names: groupIds.toSorted() });
 }
 
 export function uncopiedNotes(source: Source, failures: Failures): MirrorNote[] {
@@ -21,9 +18,7 @@ export function uncopiedNotes(source: Source, failures: Failures): MirrorNote[] 
   const fenced = idsWith(failures, hasMembers);
   const others = new Map([...failures].filter(([, error]) => !hasMembers(error)));
   return [
-    ...noteAbout(fenced, WARNING, (list) => {
-      return `The source has taken ${list} back. The offsets are copied again when the former members in this cluster have left or timed out.`;
-    }).map((note) => ({ isPending: true, ...note })),
+    ...mirrorNotes("group-taken-back", { names: fenced }),
     ...failureNotes(source, others, { operation: "Describe", effect: "cannot be copied" }),
   ];
 }
@@ -42,15 +37,11 @@ function failureNotes(
   const isDenied = (error: unknown) => hasCode(error, KafkaError.GROUP_AUTHORIZATION_FAILED);
   const denied = idsWith(failures, isDenied);
   const failed = idsWith(failures, (error) => !isDenied(error));
+  const grant = grantRemedy(source, [operation], { type: "group", names: denied });
+  const error = failed.length === 0 ? "" : messageOf(failures.get(failed[0]!)).replace(/\.$/, "");
   return [
-    ...noteAbout(denied, { level: "warning", kind: "permission" }, (list) => {
-      const remedy = grantRemedy(source, [operation], { type: "group", names: denied });
-      return `The mirror's user lacks ${operation} on ${list}, whose offsets ${effect}. ${remedy}`;
-    }),
-    ...noteAbout(failed, WARNING, (list) => {
-      const cause = messageOf(failures.get(failed[0]!)).replace(/\.$/, "");
-      return `The offsets of ${list} ${effect}: ${cause}. The mirror tries again.`;
-    }),
+    ...mirrorNotes("group-denied", { names: denied, operation, effect, grant }),
+    ...mirrorNotes("group-offsets-failing", { names: failed, effect, error }),
   ];
 }
 

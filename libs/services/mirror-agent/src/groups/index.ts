@@ -1,6 +1,6 @@
 // Consumer groups and share groups under a mirror. See docs/internals/mirrored-groups.md.
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
-import { someOf } from "../access/notes";
+import { listed } from "@moldau/problems";
 import { messageOf } from "../mirror-error";
 import { pause } from "../periodic";
 import type { Session, Task } from "../session";
@@ -51,7 +51,7 @@ export async function finishGroups(session: Session, { isForced }: { isForced: b
 
 function reasonsIn({ source }: Session, { activeAtSource, ahead, uncopied }: Findings): string[] {
   const about = (groupIds: readonly string[], reason: (list: string) => string) =>
-    groupIds.length === 0 ? [] : [reason(someOf(groupIds.toSorted()))];
+    groupIds.length === 0 ? [] : [reason(listed(groupIds.toSorted()))];
   return [
     ...about(activeAtSource, (list) => {
       return `These groups still have members at the source: ${list}. Move their consumers to this cluster, or stop them.`;

@@ -2,7 +2,7 @@
 import { type MirroredGroupState, stateTopicsByApplication } from "@moldau/extensions";
 import { belongsToSource, type MirroredGroup, workloadsOf } from "@moldau/metadata";
 import { type GroupOffset, offsetKeyOf, selectsGroup } from "@moldau/mirror";
-import { someOf } from "../access/notes";
+import { listed } from "@moldau/problems";
 import type { Session } from "../session";
 import type { SourcePartition } from "../source/source";
 import {
@@ -68,7 +68,7 @@ async function examine(session: Session, groupId: string): Promise<Readiness> {
     ...(await awaitedOffsets(session, group.offsets, highWatermarkOf)),
     ...state.filter((each, i) => (highWatermarkOf(each) ?? -1) < (stateEnds[i] ?? Infinity)),
   ];
-  if (behind.length > 0) return { obstacle: `the mirror has not copied enough of ${someOf(behind.map(offsetKeyOf))}` };
+  if (behind.length > 0) return { obstacle: `the mirror has not copied enough of ${listed(behind.map(offsetKeyOf))}` };
   return { wanted: group.offsets, highWatermarkOf };
 }
 

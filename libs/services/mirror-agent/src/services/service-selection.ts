@@ -10,7 +10,8 @@ import {
 } from "@moldau/extensions";
 import { matchesPattern, type MetadataImage, type Mirror, mirrorsOf, workloadsOf } from "@moldau/metadata";
 import { copiesServices, DEFAULT_OPTIONS, selectsTopic, SERVICE_TOPICS } from "@moldau/mirror";
-import { noteAbout, someOf } from "../access/notes";
+import { listed, mirrorNotes } from "@moldau/problems";
+import { infoAbout } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";
 import type { Source } from "../source/source";
 import { mirrorsAt, readHandovers } from "../supervise/failback-plan";
@@ -114,9 +115,11 @@ export async function leftBehindNotes(
       .filter((each) => each.target !== "retired" && isRunBy(each, { service }))
       .map((each) => each.name);
     const topics = service.stateTopics.filter((topic) => omitted.includes(topic));
-    return noteAbout(work.length > 0 ? topics : [], { level: "warning", kind: "topic" }, (list) => {
-      const what = service.kind === "sql" ? "queries" : "connectors";
-      return `The ${what} ${someOf(work)} of the ${WORKLOAD_TITLES[service.kind]} ${service.name} stay behind, because these topics are not copied: ${list}. ${remedyFor(topics)}`;
+    const workloads = `The ${service.kind === "sql" ? "queries" : "connectors"} ${listed(work)} of the ${WORKLOAD_TITLES[service.kind]} ${service.name}`;
+    return mirrorNotes("services-left-behind", {
+      names: work.length > 0 ? topics : [],
+      workloads,
+      advice: remedyFor(topics),
     });
   });
   // Release 0.4 has no workload records.
@@ -125,13 +128,11 @@ export async function leftBehindNotes(
   );
   return [
     ...ofServices,
-    ...noteAbout(undeclared, { level: "warning", kind: "topic" }, (list) => {
-      return `Connectors or queries stay behind, because these topics are not copied: ${list}. ${remedyFor(undeclared)}`;
+    ...mirrorNotes("services-left-behind", {
+      names: undeclared,
+      workloads: "Connectors or queries",
+      advice: remedyFor(undeclared),
     }),
-    ...noteAbout(
-      omitted,
-      { level: "info", kind: "topic" },
-      (list) => `These topics of the source are not selected: ${list}.`,
-    ),
+    ...infoAbout(omitted, "topic", (list) => `These topics of the source are not selected: ${list}.`),
   ];
 }

@@ -2,6 +2,7 @@
 import type { MirrorNote, MirrorSource } from "@moldau/extensions";
 import { seal, type Sealed, unseal } from "@moldau/config";
 import { mirrorSourceOf, type StoredMirrorSource } from "@moldau/metadata";
+import { mirrorNote } from "@moldau/problems";
 import type { LocalCluster } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
 
@@ -29,6 +30,5 @@ export function credentialNotes(
   { properties = {} }: StoredMirrorSource = { bootstrap: [] },
 ): MirrorNote[] {
   if (!Object.keys(properties).some((key) => /^sasl\.|^ssl\.key/.test(key))) return [];
-  const message = `The credentials for the source are stored unencrypted. Set ${KEY} on all gateways, and run moldau mirror update ${name} --source-config FILE.`;
-  return [{ level: "warning", kind: "user", subject: "", message }];
+  return [mirrorNote("credentials-unencrypted", { name })];
 }

@@ -5,6 +5,7 @@ import { describeTopic } from "@moldau/config";
 import { ConfigResourceType, hasRole, isActive, TIERING_FEATURE } from "@moldau/metadata";
 import type { ConfigTarget, SourceConfig } from "@moldau/mirror";
 import { within } from "@moldau/timers";
+import { mirrorNote } from "@moldau/problems";
 import { calls } from "../calls";
 import type { LocalCluster } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
@@ -69,8 +70,7 @@ export async function brokerSettingNotes(local: LocalCluster, source: Source): P
     const there = atSource.find(({ name }) => name === key)?.value;
     const here = there && (await settingsOf(local, role, [key]))[0]?.value;
     if (!there || !here || !isWorse({ here, there })) continue;
-    const message = `The setting ${key} is ${there} at the source, but ${here} here, so after a takeover ${effect}. Change it on this cluster's ${role}s.`;
-    notes.push({ level: "warning", kind: "config", subject: key, message });
+    notes.push(mirrorNote("broker-setting-weaker", { subject: key, there, here, effect, role }));
   }
   return notes;
 }

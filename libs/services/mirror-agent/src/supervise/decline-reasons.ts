@@ -3,7 +3,7 @@ import { isRunBy, WORKLOAD_TITLES } from "@moldau/extensions";
 import { isPromoted, type MetadataImage, mirrorStopOf, topicsOfMirror } from "@moldau/metadata";
 import { type LeaderReport, type Obstacle, selectsTopic } from "@moldau/mirror";
 import { within } from "@moldau/timers";
-import { someOf } from "../access/notes";
+import { listed } from "@moldau/problems";
 import { isActiveState } from "../groups/group-calls";
 import { followingTopics, nameOf, partitionsOf } from "../mirrored-partitions";
 import type { Session } from "../session";
@@ -52,7 +52,7 @@ export async function uncopiedReasons({ local, name, mirror, source }: Session):
     .map((topic) => topic.name);
   return uncopied.length === 0
     ? []
-    : [`These topics are not being copied: ${someOf(uncopied)}. See moldau mirror status ${name}.`];
+    : [`These topics are not being copied: ${listed(uncopied)}. See moldau mirror status ${name}.`];
 }
 
 /** A workload needs all its state in one cluster. A service would start its work here while it still runs at the source. */
@@ -65,14 +65,14 @@ export async function workloadReasons({ local, name, mirror, source }: Session):
     const left = state.filter((topic) => !isPromoted(mirror, topic));
     if (left.length === state.length) continue;
     const subject = `The ${WORKLOAD_TITLES[record.kind]} ${record.name}`;
-    if (left.length > 0) reasons.push(`${subject} also has state in ${someOf(left)}. Promote these topics too.`);
+    if (left.length > 0) reasons.push(`${subject} also has state in ${listed(left)}. Promote these topics too.`);
     const running = records
       .filter((each) => each.target === "running" && isRunBy(each, { service: record }))
       .map((each) => each.name);
     if (record.target !== "running" || running.length === 0) continue;
     if ((await source.admin.listGroups()).some(({ groupId, state }) => groupId === record.name && isActiveState(state)))
       reasons.push(
-        `${subject} still runs ${someOf(running)} at the source. Stop its processes; it continues here after the promotion.`,
+        `${subject} still runs ${listed(running)} at the source. Stop its processes; it continues here after the promotion.`,
       );
   }
   return reasons;
@@ -81,7 +81,7 @@ export async function workloadReasons({ local, name, mirror, source }: Session):
 export async function obstacleReasons(source: Source, hindered: readonly Hindered[]): Promise<string[]> {
   const about = (kind: Obstacle["kind"], sentence: (names: string, first: Hindered) => string) => {
     const found = hindered.filter(({ obstacle }) => obstacle.kind === kind);
-    return found.length === 0 ? [] : [sentence(someOf(found.map(({ partition }) => partition)), found[0]!)];
+    return found.length === 0 ? [] : [sentence(listed(found.map(({ partition }) => partition)), found[0]!)];
   };
   return [
     ...(await writerReasons(source, hindered)),
@@ -120,6 +120,6 @@ async function writerReasons(source: Source, hindered: readonly Hindered[]): Pro
     const remedy = isTransactional
       ? "Stop it, and start it here after the promotion."
       : "Point it to this cluster during a cut-over, or stop it.";
-    return `${who} still writes to the source: to ${someOf(partitions)}, last ${durationText(ageMs)} ago. ${remedy}`;
+    return `${who} still writes to the source: to ${listed(partitions)}, last ${durationText(ageMs)} ago. ${remedy}`;
   });
 }

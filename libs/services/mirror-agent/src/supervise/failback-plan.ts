@@ -2,7 +2,8 @@ import { hasCode, KafkaError, type Uuid } from "@moldau/base";
 import type { MirrorHandover, MirrorNote, MirrorOptions, MirrorStatus } from "@moldau/extensions";
 import { mirroredTopicOf } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
-import { grantRemedy, noteAbout } from "../access/notes";
+import { mirrorNotes } from "@moldau/problems";
+import { grantRemedy, infoAbout } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";
 import { MirrorError } from "../mirror-error";
 import type { Source } from "../source/source";
@@ -50,15 +51,10 @@ export async function planFailback(
   const names = shared.filter(({ id }) => handovers.has(id)).map(({ name }) => name);
   const others = shared.filter(({ id, name }) => !handovers.has(id) && name !== options.schemaTopic && !idle.has(name));
   const notes = [
-    ...noteAbout(names, { level: "info", kind: "topic" }, (list) => {
+    ...infoAbout(names, "topic", (list) => {
       return `These topics become read-only copies of the source's: ${list}. Records that only this cluster has are first saved to NAME.unmirrored-N.`;
     }),
-    ...noteAbout(
-      others.map(({ name }) => name),
-      { level: "problem", kind: "topic" },
-      (list) =>
-        `The source has no record of taking these topics over from this cluster: ${list}. Promote or fail over its mirror, and do not delete it before the failback; or omit them with --exclude-topic.`,
-    ),
+    ...mirrorNotes("topics-not-taken-over", { names: others.map(({ name }) => name) }),
   ];
   return { topics: names.map((name) => ({ name })), notes };
 }

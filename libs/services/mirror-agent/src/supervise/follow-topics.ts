@@ -10,7 +10,8 @@ import {
   writesOffsetsBack,
 } from "@moldau/metadata";
 import { copiesServices, selectsTopic } from "@moldau/mirror";
-import { grantRemedy, noteAbout } from "../access/notes";
+import { mirrorNote, mirrorNotes } from "@moldau/problems";
+import { asInfo, grantRemedy, infoAbout } from "../access/notes";
 import { deleteRetentionMs } from "../copy/missed-deletions";
 import { messageOf, MirrorError } from "../mirror-error";
 import { followingTopics, partitionsOf } from "../mirrored-partitions";
@@ -58,14 +59,10 @@ export class TopicFollower {
     const unread = due.filter((topic) => !read.has(topic) && !local.image.topicsByName.has(topic));
     const deselected = [...following].filter((topic) => !selectsTopic(mirror.options, topic));
     return [
-      ...noteAbout(outcome.conflicts.sort(), { level: "problem", kind: "topic" }, (list) => {
-        return `These topics are not copied, because this cluster has its own: ${list}. Delete them here, or omit them with moldau mirror update ${name} --exclude-topic.`;
-      }),
-      ...noteAbout(unread, { level: "problem", kind: "topic" }, (list) => {
-        return `These topics are not copied, because their settings cannot be read: ${list}.`;
-      }),
+      ...mirrorNotes("topics-conflict", { names: outcome.conflicts.sort(), name }),
+      ...mirrorNotes("topics-uncopied", { names: unread }),
       ...outcome.failures.sort((a, b) => (a.subject < b.subject ? -1 : 1)).slice(0, FAILURES_MAX),
-      ...noteAbout(deselected, { level: "info", kind: "topic" }, (list) => {
+      ...infoAbout(deselected, "topic", (list) => {
         return `These topics are no longer selected, but are still copied: ${list}. End that with moldau mirror failover ${name} --topic.`;
       }),
       ...localOnlyNotes(this.session, new Set(atSource)),
@@ -89,12 +86,15 @@ export class TopicFollower {
     } catch (error) {
       const isOutdated = error instanceof MirrorError && error.code === KafkaError.INVALID_UPDATE_VERSION;
       if (isOutdated) throw error;
-      const message = `Topic ${topic.name} does not follow the source yet: ${messageOf(error).replace(/\.$/, "")}.`;
+      const note = mirrorNote("topic-not-following", {
+        subject: topic.name,
+        error: messageOf(error).replace(/\.$/, ""),
+      });
       // A topic that is being saved prevents a promotion by its state.
       const { image } = this.session.local;
       const isSaving = mirroredTopicOf(image, image.topicsByName.get(topic.name)?.id ?? "")?.state === "saving";
       const isPassing = isSaving && error instanceof MirrorError && error.code === KafkaError.LEADER_NOT_AVAILABLE;
-      outcome.failures.push({ level: isPassing ? "info" : "problem", kind: "topic", subject: topic.name, message });
+      outcome.failures.push(isPassing ? asInfo(note) : note);
     }
   }
 
@@ -218,8 +218,8 @@ function localOnlyNotes({ local: { image }, mirror, source }: Session, atSource:
     )
     .map(({ name }) => name)
     .sort();
-  return noteAbout(names, { level: "warning", kind: "topic" }, (list) => {
-    const remedy = grantRemedy(source, ["Create"], { type: "topic", names: ["*"] });
-    return `Only this cluster has ${list}, so going back would leave their records here. The source gets new topics if the mirror's user has Create. ${remedy}`;
+  return mirrorNotes("topics-only-here", {
+    names,
+    grant: grantRemedy(source, ["Create"], { type: "topic", names: ["*"] }),
   });
 }

@@ -4,7 +4,7 @@ import type { MirrorNote } from "@moldau/extensions";
 import { handoverOf, isFollowing, isOwnProducerId, type TopicOfMirror, topicsOfMirror } from "@moldau/metadata";
 import { selectsTopic } from "@moldau/mirror";
 import { batchesOf, isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
-import { someOf } from "../access/notes";
+import { listed, mirrorNote } from "@moldau/problems";
 import { nameOf, type NamedPartition, partitionsOf } from "../mirrored-partitions";
 import type { Session, Task } from "../session";
 import type { TopicAtSource } from "../source/source";
@@ -13,8 +13,6 @@ import { mirrorsAt } from "./failback-plan";
 
 const NOTES_MAX = 20;
 const SAMPLE_BYTES = 1024 * 1024;
-const REMEDY = "Stop the producers that still write there, and copy the records that you need.";
-
 /** What the source's partition had when it ended at `end`. */
 interface Verdict {
   readonly end: number;
@@ -46,7 +44,7 @@ export function watchLateWrites(session: Session): Task {
 }
 
 function noteOn(subject: string, finding: string): MirrorNote {
-  return { level: "warning", kind: "write", subject, message: `${finding} ${REMEDY}` };
+  return mirrorNote("source-written", { subject, finding });
 }
 
 async function notesOnNewPartitions(
@@ -63,7 +61,7 @@ async function notesOnNewPartitions(
   const [starts, ends] = [await source.offsets(absent, "start"), await source.offsets(absent, "end")];
   const written = absent.filter((_, i) => Number(ends[i]) > Number(starts[i]));
   return [...new Set(written.map(({ topic }) => topic))].sort().map((topic) => {
-    const names = someOf(written.filter((each) => each.topic === topic).map(nameOf));
+    const names = listed(written.filter((each) => each.topic === topic).map(nameOf));
     return noteOn(topic, `The source has records in ${names}, which this cluster does not have.`);
   });
 }
@@ -122,7 +120,7 @@ async function notesOnTopic(
     later.length > 0 &&
       `The source has ${countText(offsets, "offset")} of ${topic.name} that this cluster lacks: in ${later[0]}${more}.`,
     other.length > 0 &&
-      `The source has other records than this cluster in ${someOf(other)}, at offsets that were copied.`,
+      `The source has other records than this cluster in ${listed(other)}, at offsets that were copied.`,
   ].filter(Boolean);
   return findings.length === 0 ? [] : [noteOn(topic.name, findings.join(" "))];
 }

@@ -7,7 +7,7 @@ import type { MirrorNote } from "@moldau/extensions";
 import { isPromoted, type Promotion } from "@moldau/metadata";
 import { PromotionChecks } from "@moldau/mirror";
 import { within } from "@moldau/timers";
-import { someOf } from "../access/notes";
+import { listed } from "@moldau/problems";
 import { finishGroups } from "../groups";
 import { messageOf } from "../mirror-error";
 import { followingTopics, nameOf, type NamedPartition, partitionsOf } from "../mirrored-partitions";
@@ -114,7 +114,7 @@ class Drain {
   async run(): Promise<boolean> {
     const { source, local, signal } = this.session;
     const partitions = copiedPartitions(this.session);
-    const where = (is: (i: number) => boolean) => someOf(partitions.filter((_, i) => is(i)).map(nameOf));
+    const where = (is: (i: number) => boolean) => listed(partitions.filter((_, i) => is(i)).map(nameOf));
     let before: (number | string)[] = [];
     for (; !this.#isOver && !signal.aborted; await pause(SETTLE_MS, signal)) {
       const ends = await source.offsets(partitions, "end");

@@ -4,7 +4,8 @@ import { resourceProblem } from "@moldau/config";
 import { ConfigResourceType, copiedConfigsOf, hasRole, type MetadataImage, type SourceTopic } from "@moldau/metadata";
 import { selectConfigs } from "@moldau/mirror";
 import { withoutAddingReplicas } from "@moldau/client";
-import { grantRemedy, noteAbout, someOf } from "../access/notes";
+import { listed, mirrorNote, mirrorNotes } from "@moldau/problems";
+import { asInfo, grantRemedy } from "../access/notes";
 import { calls } from "../calls";
 import type { LocalCluster } from "../local-cluster";
 import { followingTopics } from "../mirrored-partitions";
@@ -63,8 +64,9 @@ export async function readSourceTopics(
     }
   }
   const skipped = [...skippedIn].map(([key, topics]): MirrorNote => {
-    const message = `The setting ${key} of ${someOf(topics)} is not copied, because ${HARMFUL_OMISSIONS.get(key) ?? "it does not apply to this cluster"}.`;
-    return { level: HARMFUL_OMISSIONS.has(key) ? "warning" : "info", kind: "config", subject: key, message };
+    const reason = HARMFUL_OMISSIONS.get(key) ?? "it does not apply to this cluster";
+    const note = mirrorNote("topic-setting-omitted", { subject: key, list: listed(topics), reason });
+    return HARMFUL_OMISSIONS.has(key) ? note : asInfo(note);
   });
   return { topics, notes: [...[...failedWith].flatMap((each) => unreadNotes(source, ...each)), ...skipped] };
 }
@@ -78,11 +80,9 @@ export function overrideNotes(image: MetadataImage, name: string): MirrorNote[] 
       if (own.get(key) !== value && !changedIn.get(key)?.push(topic.name)) changedIn.set(key, [topic.name]);
     }
   }
-  return [...changedIn].map(([key, topics]) => {
-    const effect = key.startsWith("retention.") ? " It takes effect at the takeover, and may then delete records." : "";
-    const message = `The setting ${key} of ${someOf(topics)} was changed here, and differs from the source's.${effect}`;
-    return { level: "warning", kind: "config", subject: key, message };
-  });
+  return [...changedIn].map(([key, topics]) =>
+    mirrorNote("topic-setting-overridden", { subject: key, list: listed(topics) }),
+  );
 }
 
 function unreadNotes(source: Source, errorCode: number, names: readonly string[]): MirrorNote[] {
@@ -90,9 +90,7 @@ function unreadNotes(source: Source, errorCode: number, names: readonly string[]
   const remedy = isDenied
     ? grantRemedy(source, ["DescribeConfigs"], { type: "topic", names })
     : "The mirror tries again.";
-  return noteAbout(names, { level: "warning", kind: "config" }, (list) => {
-    return `The source does not return the settings of ${list}: ${kafkaErrorName(errorCode)}. ${remedy}`;
-  });
+  return mirrorNotes("topic-settings-unread", { names, error: kafkaErrorName(errorCode), advice: remedy });
 }
 
 /** The replication factors of the topics whose partitions may all have additional replicas, because they are being moved. */

@@ -1,6 +1,7 @@
 import { isRetriable, KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { isFollowing, type Mirror, mirrorNotesOf, type MirrorTask } from "@moldau/metadata";
+import { mirrorNote } from "@moldau/problems";
 import { followAcls } from "../access/follow-acls";
 import { followGroups } from "../groups";
 import { followWorkloads } from "../groups/follow-workloads";
@@ -136,14 +137,11 @@ export class Supervisor {
     const notes = await run().catch((error: unknown): MirrorNote[] | undefined => {
       if (task !== "source" && (isTransient(error) || !source.isReachable)) return undefined;
       const { kind, what } = SUBJECTS[task];
-      return [
-        {
-          level: task === "source" ? "problem" : "warning",
-          kind,
-          subject: "",
-          message: `${what}: ${messageOf(error)}`,
-        },
-      ];
+      const note = mirrorNote(task === "source" ? "source-failing" : "mirror-task-failing", {
+        what,
+        error: messageOf(error),
+      });
+      return [{ ...note, kind }];
     });
     if (notes === undefined || signal.aborted) return;
     // A message may contain a duration, which would write to the metadata log in each round.

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { StoredRecord } from "@moldau/services-kit";
 import { COMMAND_LOG_VERSION, type LoggedCommand, loggedCommand } from "@moldau/sql";
+import type { IncidentId } from "@moldau/problems";
 import type { Grant } from "../security/acl-grants";
 
 /** A topic for whose partitions a query has had offsets since its creation. */
@@ -37,7 +38,12 @@ export interface ServerRecord {
   readonly commandVersion?: number;
 }
 
-export const INCIDENT_KINDS = ["lost_input", "misplaced_key", "invalid_row", "inexact_value"] as const;
+export const INCIDENT_KINDS = [
+  "lost_input",
+  "misplaced_key",
+  "invalid_row",
+  "inexact_value",
+] as const satisfies IncidentId[];
 
 export type IncidentKind = (typeof INCIDENT_KINDS)[number];
 

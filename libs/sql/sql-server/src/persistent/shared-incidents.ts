@@ -1,9 +1,10 @@
 // The command topic has the incidents of queries, also with Apache Kafka. The leader copies them to the queries' workload
 // records, and deletes those that were acknowledged there. Every server learns which topics other incidents affect.
-import { shellWord, timerMs } from "@moldau/base";
+import { timerMs } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import { type Admin, createAdmin, type Incident, type WorkloadRecord } from "@moldau/client";
 import { quoteName } from "@moldau/sql";
+import { incident } from "@moldau/problems";
 import type { CommandStore } from "../commands/command-store";
 import { INCIDENT_KINDS, incidentKey, type IncidentRecord } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
@@ -67,20 +68,6 @@ export class SharedIncidents {
 }
 
 function incidentOf({ id, sink }: StoredQuery, { kind, message, timestampMs }: IncidentRecord): Incident {
-  const common = { key: kind, atMs: timestampMs };
-  if (kind === "lost_input" || kind === "misplaced_key")
-    return { ...common, message, repair: `To recompute ${quoteName(sink.name)}, drop it and create it again.` };
-  const resume = `moldau sql -e ${shellWord(`RESUME ${quoteName(id)}`)}`;
-  if (kind === "inexact_value") {
-    return {
-      ...common,
-      message: "A value has overflowed, was cut or could not be computed. The processing log names it.",
-      repair: `Create ${quoteName(sink.name)} again with a larger type or, when all values fit, run \`${resume}\`.`,
-    };
-  }
-  return {
-    ...common,
-    message: `Its result lacks data (${message}). The processing log lists the records.`,
-    repair: `When they are corrected, run \`${resume}\`.`,
-  };
+  const facts = { message, query: quoteName(id), sink: quoteName(sink.name) };
+return { ...incident(kind, facts), atMs: timestampMs };
 }

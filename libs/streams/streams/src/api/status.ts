@@ -15,24 +15,7 @@ export type StreamsState =
   | "ERROR";
 
 export interface StreamsWarning {
-  /**
-   * - RETRY: a request has failed and is repeated.
-   * - ROLLED_BACK: uncommitted work was discarded, and its input is processed again.
-   * - OFFSET_RESET: a committed offset no longer exists, so `offsetReset` applies, or an input was truncated below it.
-   * - STATE_REBUILT: local state was discarded, and is restored from the changelog.
-   * - STATE_LOST: a changelog was deleted or truncated, or a store without one is outdated.
-   * - TOPICS: a topic has changed, or an internal topic is unused or cannot be purged.
-   * - VERSION: other instances run another version of the topology, so this one has no tasks.
-   * - BLOCKED: synchronous work has outlasted a timeout, and is repeated with longer timeouts.
-   * - NO_TRANSACTIONS: with at-least-once, the cluster does not permit the transactions that keep changelogs consistent.
-   * - UNKNOWN_OPTION: an option of a step, window or store has no effect.
-   * - LATE_RECORD: a record has come after its grace period.
-   * - UNMERGED_INPUT: such a record was dropped, and its topic has too many writers to be merged by time.
-   * - FUTURE_TIMESTAMP: a timestamp is too far ahead to advance stream time.
-   * - WAITING: a task has waited a minute for an upstream task.
-   * - MISPLACED_KEYS: joined topics were written with different partitioners.
-   * - LISTENER: a listener, a query or the `close` of a processor has thrown.
-   */
+  /** `moldau explain CODE` and docs/reference/problems.md have the cause and the remedy of each. */
   readonly code:
     | "RETRY"
     | "ROLLED_BACK"

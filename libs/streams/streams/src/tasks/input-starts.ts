@@ -2,13 +2,13 @@
 import type { Admin, CommittedOffset, TopicPartitionName } from "@moldau/client";
 import type { StateDirectory } from "@moldau/state-store";
 import type { OffsetReset, TaskPosition, TopologyPlan } from "@moldau/topology";
+import { resetAdvice } from "@moldau/problems";
 import type { TopologyOptions } from "../api/options";
 import type { StreamsWarning } from "../api/status";
 import { StreamsRuntimeError } from "../errors";
 import type { OffsetLookup } from "../reading/offset-lookup";
 import { type InputHistory, presenceIn, type Suspect } from "../topics/input-history";
 import type { Topics } from "../topics/prepare-topics";
-import { resetAdvice } from "../topics/state-fit";
 import { inputStart } from "./start-offsets";
 
 export interface InputServices {

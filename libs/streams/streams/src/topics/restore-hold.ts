@@ -1,7 +1,6 @@
 import { STOPPED_BY_RESTORE } from "@moldau/extensions";
+import { resetAdvice } from "@moldau/problems";
 import { StreamsRuntimeError } from "../errors";
-import { resetAdvice } from "./state-fit";
-
 /** @throws StreamsRuntimeError if a restore of the cluster has left a marker topic for the application */
 export function checkRestoreHold(applicationId: string, topics: readonly { name: string }[]): void {
   const marker = applicationId + STOPPED_BY_RESTORE;

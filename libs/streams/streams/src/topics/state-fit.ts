@@ -1,4 +1,5 @@
 // Decides whether a topology fits the state that an earlier version has left in the cluster.
+import { resetAdvice } from "@moldau/problems";
 import type { StreamsWarning } from "../api/status";
 import { StreamsRuntimeError } from "../errors";
 import type { StoreEntry } from "./store-manifest";
@@ -22,13 +23,6 @@ export interface ClusterState {
   readonly manifest: readonly StoreEntry[];
   /** The topics for which the application has committed offsets. */
   readonly committedTopics: ReadonlySet<string>;
-}
-
-export function resetAdvice(applicationId: string): string {
-  return (
-    "To start again from the input topics, stop all instances and run " +
-    `"moldau kafka-streams-application-reset --application-id ${applicationId} --input-topics …", or use a new applicationId.`
-  );
 }
 
 /** Returns warnings. @throws StreamsRuntimeError if starting would lose or misread state */

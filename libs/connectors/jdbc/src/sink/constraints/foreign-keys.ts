@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { reportIncident, type TaskContext } from "@moldau/connect";
 import { cascadesFrom, type ForeignKey } from "@moldau/connectors-kit";
+import { incident } from "@moldau/problems";
 import { type Change, isFromMysql, partitionOf, rowBefore } from "../changes";
 import type { Target } from "../target";
 import type { RowEdit } from "./cascades";
@@ -11,8 +12,6 @@ export interface Cascade {
   readonly edit: RowEdit;
   readonly keys: readonly ForeignKey[];
 }
-
-const ONE_PARTITION = "Route these tables to one topic with one partition, as moldau connect copy does.";
 
 export class ForeignKeys {
   /** By table, the last change that was written, and the last one whose actions have reached it. */
@@ -76,11 +75,7 @@ export class ForeignKeys {
   private reportDisorder(table: string): void {
     if (this.reported.has(table)) return;
     this.reported.add(table);
-    reportIncident(this.context.log, {
-      key: `unordered-cascade:${table}`,
-      message: `The source does not log the actions of foreign keys, and the sink could not repeat one in order with the changes of ${table}, so its rows may differ.`,
-      repair: `${ONE_PARTITION} Set tasks.max to 1, check the copy with moldau connect verify, and acknowledge the incident.`,
-    });
+    reportIncident(this.context.log, incident("unordered-cascade", { subject: table }));
   }
 
   /** PostgreSQL logs the actions, so only the tables that the sink does not copy need them. */

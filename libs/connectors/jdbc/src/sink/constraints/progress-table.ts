@@ -1,5 +1,6 @@
 // Keeps the progress of each partition in the target, in the transaction of its rows.
 import { type Context, errorKindOf, reportIncident, type TopicPartition } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { type ColumnType, type Database, quoteTable, type TableName } from "../../database/database";
 import { type Change, partitionOf } from "../changes";
 import type { Target } from "../target";
@@ -131,12 +132,7 @@ export class ProgressTable {
   private reportRewind({ table }: Change): void {
     if (this.reported.has(table)) return;
     this.reported.add(table);
-    reportIncident(this.owner.log, {
-      key: `rewound-cascade:${table}`,
-      message: `The sink was moved back to before a cascade into ${table}. The source does not log the rows of a cascade, so the repeated events may undo it.`,
-      repair:
-        "When the sink has caught up, run moldau connect verify with --sink. Delete the extra rows, take a snapshot if others differ, and acknowledge the incident.",
-    });
+    reportIncident(this.owner.log, incident("rewound-cascade", { subject: table }));
   }
 
   private async create(): Promise<boolean> {

@@ -1,0 +1,297 @@
+// The incidents of the built-in connectors, and of the worker that runs them.
+import { shellWord } from "@moldau/base";
+import type { IncidentProblem } from "../incidents";
+import { verbatim } from "../problem";
+
+type Subject = { subject: string };
+type Reset = { connectorName: string; partition: string; offset: number; nextOffset: number };
+
+/** For a repair that needs no facts, and that is therefore the remedy too. */
+const repairedBy = (remedy: string) => ({ remedy, repair: () => remedy });
+
+const CAPTURE = { workload: "Change capture", page: "connect/copies.md" } as const;
+const POSTGRESQL = { workload: "PostgreSQL capture", page: "connect/postgresql.md" } as const;
+const MYSQL = { workload: "MySQL capture", subject: "TABLE", page: "connect/mysql.md" } as const;
+const JDBC_SINK = { workload: "JDBC sink", subject: "TABLE", page: "connect/jdbc.md#sink" } as const;
+const SEARCH = { workload: "Search sink", page: "connect/elasticsearch.md" } as const;
+const HTTP = { workload: "HTTP source", subject: "TOPIC", page: "connect/http.md" } as const;
+
+const skippedEvents = (what: string, key: string) => ({
+  ...JDBC_SINK,
+  subject: "TOPIC",
+  text: ({ subject }: Subject) =>
+    `The ${what} in ${subject} are skipped, because ${key} is false, so the copy keeps rows that the source no longer has.`,
+  cause: `The sink skips ${what}, because \`${key}\` is not set, so the copy keeps rows that the source no longer has.`,
+  ...repairedBy(
+    `Set ${key} to true and delete those rows, or set it to false explicitly to keep them. Then acknowledge the incident.`,
+  ),
+});
+
+export const CONNECTOR_INCIDENTS = {
+  "stale-rows": {
+    ...CAPTURE,
+    subject: "TABLE",
+    text: verbatim,
+    repair: ({ command, isRepairing }: { command: string; isRepairing: boolean }) =>
+      `${isRepairing ? "The connector is repairing them. If that fails" : "To read them again"}, run: \`${command}\``,
+    cause: "A migration has changed rows without events.",
+    remedy:
+      "Run `moldau connect snapshot` for the whole table, or set `stale.rows.handling.mode=snapshot`. The incident then ends by itself.",
+  },
+  "surplus-rows": {
+    ...CAPTURE,
+    subject: "TABLE",
+    text: verbatim,
+    cause: "Rows have left the table without events. A snapshot does not remove them from a copy.",
+    ...repairedBy("Delete those rows from the copies unless they are wanted, and acknowledge the incident."),
+  },
+  "missed-changes": {
+    ...CAPTURE,
+    text: verbatim,
+    cause:
+      "A part of the database's log was skipped, or no longer existed. No snapshot repairs that, because deletions are missing too.",
+    ...repairedBy("Find the rows that differ with moldau connect verify, correct them, and acknowledge the incident."),
+  },
+  "rejected-updates": {
+    ...POSTGRESQL,
+    page: "connect/postgresql.md#setup",
+    ifChanged: true,
+    text: verbatim,
+    repair: ({ remedies }: { remedies: readonly string[] }) =>
+      `${remedies.join(" ")} If the tables receive only inserts, acknowledge the incident.`,
+    cause: "The publication makes PostgreSQL reject updates of tables without a usable replica identity.",
+    remedy: "Give the tables a primary key or a replica identity. The incident then ends by itself.",
+  },
+  "omitted-columns": {
+    ...POSTGRESQL,
+    subject: "TABLE",
+    ifChanged: true,
+    text: verbatim,
+    cause: "A column's type has no mapping, and `include.unknown.datatypes` is not set.",
+    ...repairedBy(
+      "Set include.unknown.datatypes to true and take a snapshot of the table, or to false if such columns are not needed. Then acknowledge the incident.",
+    ),
+  },
+  "zero-dates": {
+    ...MYSQL,
+    text: verbatim,
+    cause: "Events have another date in place of a zero date, or lack a partial date.",
+    ...repairedBy("Update those rows, or set zero.date.handling.mode to substitute. Then acknowledge the incident."),
+  },
+  "unlogged-cascades": {
+    ...MYSQL,
+    text: ({ subject, parent }: Subject & { parent: string }) =>
+      `A change of ${parent} may have triggered a foreign key's action on ${subject}. The server does not log that, so the topic may have outdated rows.`,
+    cause: "Events lack the action of a foreign key, which the server does not log.",
+    ...repairedBy(
+      "Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys. Check the copies with moldau connect verify, and acknowledge the incident.",
+    ),
+  },
+  "repeated-rows": {
+    ...MYSQL,
+    text: ({ subject }: Subject) =>
+      `${subject} has no key and does not use InnoDB, so the rows that changed during the snapshot can appear twice.`,
+    cause: "Events repeat rows of the snapshot, because the table has no key and does not use InnoDB.",
+    ...repairedBy("Remove the repeated rows from its copies, and acknowledge the incident."),
+  },
+  "versioned-table": {
+    ...MYSQL,
+    ifChanged: true,
+    text: ({ subject }: Subject) =>
+      `${subject} is system-versioned, so its history appears as inserts, and its deletes as updates.`,
+    cause: "Events include the history of a system-versioned table.",
+    ...repairedBy("Add it to table.exclude.list, correct its copies, and acknowledge the incident."),
+  },
+  "late-rows": {
+    workload: "JDBC source",
+    subject: "TABLE",
+    text: ({ subject, missed, offset }: Subject & { missed: number; offset: string }) =>
+      `Polling has missed at least ${missed} of the rows of ${subject} after the offset ${offset}, which were committed after later rows had been read.`,
+    cause: "Polling has missed rows that were committed late.",
+    ...repairedBy(
+      "Use change capture, or a timestamp mode with a longer timestamp.delay.interval.ms. Move the offset back with moldau connect offsets, and acknowledge the incident.",
+    ),
+    page: "connect/jdbc.md",
+  },
+  "skipped-deletes": skippedEvents("deletes", "delete.enabled"),
+  "skipped-truncations": skippedEvents("truncations", "truncate.enabled"),
+  "skipped-updates": {
+    ...JDBC_SINK,
+    text: ({ subject }: Subject) => `An update matched no row of ${subject}, so its record is skipped.`,
+    cause: "An update matched no row, so its record was skipped.",
+    ...repairedBy(
+      "Use insert.mode=upsert to add such rows, or filter their records out. Then acknowledge the incident.",
+    ),
+  },
+  "incomplete-rows": {
+    ...JDBC_SINK,
+    text: ({ subject }: Subject) => `A new row of ${subject} lacks a large value that the source did not send.`,
+    cause: "A new row lacks a large value that the source did not send.",
+    ...repairedBy(
+      "Set the source table's REPLICA IDENTITY to FULL, take a snapshot of it, and acknowledge the incident.",
+    ),
+  },
+  "rounded-values": {
+    ...JDBC_SINK,
+    subject: "COLUMN",
+    text: ({ subject, error }: Subject & { error: string }) => `The database rounds values of ${subject}. ${error}`,
+    cause: "The database rounds the values of a column.",
+    ...repairedBy(
+      "Widen the column or set auto.evolve, write the rows again, and acknowledge the incident. To accept the rounding, set rounding.enabled.",
+    ),
+  },
+  "unordered-cascade": {
+    ...JDBC_SINK,
+    text: ({ subject }: Subject) =>
+      `The source does not log the actions of foreign keys, and the sink could not repeat one in order with the changes of ${subject}, so its rows may differ.`,
+    cause: "The sink could not repeat the action of a foreign key in order with the other changes.",
+    ...repairedBy(
+      "Route these tables to one topic with one partition, as moldau connect copy does. Set tasks.max to 1, check the copy with moldau connect verify, and acknowledge the incident.",
+    ),
+  },
+  "rewound-cascade": {
+    ...JDBC_SINK,
+    text: ({ subject }: Subject) =>
+      `The sink was moved back to before a cascade into ${subject}. The source does not log the rows of a cascade, so the repeated events may undo it.`,
+    cause: "The sink was moved back to before a cascade, which the repeated events may undo.",
+    ...repairedBy(
+      "When the sink has caught up, run moldau connect verify with --sink. Delete the extra rows, take a snapshot if others differ, and acknowledge the incident.",
+    ),
+  },
+  "attached-partition": {
+    ...JDBC_SINK,
+    ifChanged: true,
+    text: ({ subject, table }: Subject & { table: string }) =>
+      `${subject} is a partition of ${table} in the copy, but has its own events, so either table can differ from the source.`,
+    repair: ({ subject }: Subject) =>
+      `If the source has detached ${subject}, detach it in the copy too, and take a snapshot of it. Then acknowledge the incident.`,
+    cause: "A table is a partition of another in the copy, but has its own events.",
+    remedy:
+      "If the source has detached it, detach it in the copy too, and take a snapshot of it. Then acknowledge the incident.",
+  },
+  "waiting-rows": {
+    ...JDBC_SINK,
+    subject: "TASK",
+    text: ({ table, error }: { table: string; error: string }) =>
+      `A row of ${table} has not been written for a minute. ${error}`,
+    cause: "A row violates a unique index of the copy. The incident ends by itself when the row is written.",
+    ...repairedBy(
+      "Drop the unique index if the source does not have it, or else delete the copy's other row with that value.",
+    ),
+  },
+  "missed-records": {
+    workload: "Sink",
+    subject: "TOPIC",
+    ifChanged: true,
+    text: ({ partition, offset, nextOffset }: Reset) =>
+      nextOffset > offset
+        ? `The sink has missed offsets ${offset} to ${nextOffset - 1} of ${partition}, because retention or a deletion removed its next record.`
+        : `${partition} ends before the sink's offset ${offset}, so the sink continues at offset ${nextOffset}.`,
+    repair: ({ subject, connectorName, offset, nextOffset }: Subject & Reset) =>
+      nextOffset > offset
+        ? `Produce the records again; for change capture, \`moldau connect snapshot\` does that. Raise the retention of ${subject}, and run \`moldau workload acknowledge ${shellWord(connectorName)}\`.`
+        : `To write the earlier records, stop the connector and move it back with \`moldau connect offsets ${shellWord(connectorName)} --set\`.`,
+    cause: "Records were deleted before the sink read them, or a partition ends before the sink's offset.",
+    remedy:
+      "Produce the records again, or move the sink back with `moldau connect offsets`. Then acknowledge the incident.",
+  },
+  "truncated-log": {
+    workload: "Sink",
+    subject: "TOPIC",
+    text: ({ offset, reason }: { offset: number; reason: string }) =>
+      `The sink continues at offset ${offset}, because ${reason}.`,
+    repair: ({ subject, connectorName }: Subject & { connectorName: string }) =>
+      `The target may have records that the topic has lost, and a sink that identifies records by their offsets may omit the new ones. Compare the target with ${subject}, and run \`moldau workload acknowledge ${shellWord(connectorName)}\`.`,
+    cause: "The log has lost records that the sink had read, so the target may have records that the topic lacks.",
+    remedy: "Compare the target with the topic, and acknowledge the incident.",
+  },
+  "protobuf-times": {
+    workload: "Sink",
+    text: ({ field }: { field: string }) =>
+      `The field ${field} has times that are finer than milliseconds, and those digits are dropped.`,
+    repair: ({ part }: { part: string }) =>
+      `Set ${part}.converter.time.digits to 6 or 9 and reset the offsets, or set it to 3 to accept that.`,
+    cause: "The Protobuf converter drops the digits of times that are finer than milliseconds.",
+    remedy:
+      "Set the converter's `time.digits` to 6 or 9 and reset the offsets, or set it to 3. Then acknowledge the incident.",
+    page: "connect/converters.md",
+  },
+  rewound: {
+    workload: "S3, HDFS or directory sink",
+    subject: "TOPIC-PARTITION",
+    ifChanged: true,
+    text: ({ skipped }: { skipped: string }) => `${skipped} Their last file is gone.`,
+    repair: ({ advice }: { advice: string }) => advice,
+    cause: "The group was moved back, and the files of those records are gone.",
+    remedy:
+      "Stop the connector, remove the remaining files, and run `moldau connect offsets NAME --reset`. The incident then ends by itself.",
+    page: "connect/s3.md",
+  },
+  mapping: {
+    ...SEARCH,
+    subject: "INDEX:FIELD",
+    ifChanged: true,
+    text: ({ mapping }: { mapping: string }) => `${mapping}, so queries and sums ignore the fractions of its values.`,
+    repair: () => "Write to a new index, and reset the connector's offsets.",
+    cause: "The index ignores the fractions of a field's values.",
+    remedy: "Write to a new index, reset the connector's offsets, and acknowledge the incident.",
+  },
+  "skipped-documents": {
+    ...SEARCH,
+    subject: "INDEX",
+    text: ({ position, error }: { position: string; error: string }) =>
+      `Records are skipped, starting with ${position}, because the versions of their documents are not offsets. ${error}`,
+    repair: () => "Set write.method=UPSERT or write to a new index, and reset the connector's offsets.",
+    cause: "The index rejects new records as old, because the versions of their documents are not offsets.",
+    remedy:
+      "Set `write.method=UPSERT` or write to a new index, reset the connector's offsets, and acknowledge the incident.",
+  },
+  "taken-ids": {
+    ...SEARCH,
+    subject: "STREAM",
+    text: ({ subject, position }: Subject & { position: string }) =>
+      `The data stream ${subject} has other documents with the IDs of new records, which are skipped, starting with ${position}.`,
+    repair: ({ hasOwnId }: { hasOwnId: boolean }) =>
+      `${hasOwnId ? "Roll the data stream over" : "Set key.ignore=true"}, and move the connector back to that offset.`,
+    cause: "A data stream has other documents with the IDs of new records, which are skipped.",
+    remedy:
+      "Roll the data stream over or set `key.ignore=true`, move the connector back, and acknowledge the incident.",
+  },
+  "moved-keys": {
+    ...SEARCH,
+    subject: "TOPIC",
+    text: ({ subject, reason }: Subject & { reason: string }) =>
+      `Keys of ${subject} have moved to other partitions, and ${reason}, so documents may be outdated.`,
+    cause: "Keys have moved to other partitions, so documents may be outdated.",
+    ...repairedBy(
+      "When the sink has caught up, produce the latest record of each key again; for change capture, `moldau connect snapshot` does that. Then acknowledge the incident.",
+    ),
+  },
+  "replaced-file": {
+    workload: "File source",
+    text: ({ file, position }: { file: string; position: number }) =>
+      `${file} was truncated or replaced while the task was stopped or behind, and its folder has no copy. Any lines after byte ${position} of the old file are missing. The task reads the new file from the start.`,
+    cause: "The file was truncated or replaced before all of its lines were read.",
+    ...repairedBy("Produce those lines from an archive of the old file, if it had any, and acknowledge the incident."),
+    page: "connect/file.md",
+  },
+  "full-page": {
+    ...HTTP,
+    text: verbatim,
+    repair: ({ offset }: { offset: string }) =>
+      `Request larger pages, or set http.next.page.json.pointer to the URL of the next page. Then set the connector's offset to ${JSON.stringify({ offset })}.`,
+    cause: "Records can no longer be reached, because they did not fit on a page.",
+    remedy:
+      "Request larger pages, or set `http.next.page.json.pointer`. Set the connector's offset back, and acknowledge the incident.",
+  },
+  "newest-first": {
+    ...HTTP,
+    text: ({ mode }: { mode: string }) =>
+      `The API adds records at the start of its pages, so ${mode} misses them and repeats old ones.`,
+    repair: () =>
+      "Set http.offset.mode=CHAINING and http.offset.order=increasing, with http.offset.json.pointer for an id or a time, and reset the connector's offsets.",
+    cause: "The API adds records at the start of its pages, so the source misses them.",
+    remedy:
+      "Set `http.offset.mode=CHAINING`, `http.offset.order=increasing` and `http.offset.json.pointer`. Reset the connector's offsets, and acknowledge the incident.",
+  },
+} as const satisfies Record<string, IncidentProblem>;

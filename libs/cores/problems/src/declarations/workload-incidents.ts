@@ -1,0 +1,108 @@
+// The incidents of queries, streams applications and queues, and those that a restore opens.
+import { shellWord } from "@moldau/base";
+import { FURTHER_INCIDENTS } from "@moldau/extensions";
+import type { IncidentProblem } from "../incidents";
+import { listed, verbatim } from "../problem";
+
+/** Both names are quoted for SQL. */
+type Query = { query: string; sink: string };
+type Restored = { connectorName: string; names: readonly string[]; offsetsTarget: string | undefined };
+
+const resume = ({ query }: Query) => `\`moldau sql -e ${shellWord(`RESUME ${query}`)}\``;
+
+export function resetAdvice(applicationId: string): string {
+  return (
+    "To start again from the input topics, stop all instances and run " +
+    `"moldau kafka-streams-application-reset --application-id ${applicationId} --input-topics …", or use a new applicationId.`
+  );
+}
+
+const QUERY = { workload: "Query", page: "sql/server.md#results-that-are-out-of-date" } as const;
+const RECOMPUTED = {
+  ...QUERY,
+  text: verbatim,
+  repair: ({ sink }: Query) => `To recompute ${sink}, drop it and create it again.`,
+  remedy: "Drop the result with `DELETE TOPIC`, and create it again. `RESUME` accepts the result as it is.",
+} as const;
+const APPLICATION = {
+  workload: "Streams application",
+  text: verbatim,
+  repair: ({ applicationId }: { applicationId: string }) => resetAdvice(applicationId),
+  remedy: "Reset the application, with `--input-topics` to their beginning.",
+  page: "streams/running.md#resetting-an-application",
+} as const;
+
+export const WORKLOAD_INCIDENTS = {
+  lost_input: { ...RECOMPUTED, cause: "Input was deleted before the query had read it." },
+  misplaced_key: { ...RECOMPUTED, cause: "A key is not in the partition in which the query expects it." },
+  invalid_row: {
+    ...QUERY,
+    text: ({ message }: { message: string }) =>
+      `Its result lacks data (${message}). The processing log lists the records.`,
+    repair: (query: Query) => `When they are corrected, run ${resume(query)}.`,
+    cause: "The query has skipped records that it cannot read or write. The processing log lists them.",
+    remedy: "Correct the records, and run `RESUME` for the query.",
+  },
+  inexact_value: {
+    ...QUERY,
+    text: () => "A value has overflowed, was cut or could not be computed. The processing log names it.",
+    repair: (query: Query) =>
+      `Create ${query.sink} again with a larger type or, when all values fit, run ${resume(query)}.`,
+    cause: "A value has overflowed, was cut or could not be computed. The processing log names it.",
+    remedy: "Create the result again with a larger type or, when all values fit, run `RESUME` for the query.",
+  },
+  "lost-input": {
+    ...APPLICATION,
+    cause: "The warning `OFFSET_RESET` has occurred, and records may have been skipped or an input was truncated.",
+  },
+  "lost-state": { ...APPLICATION, cause: "The warning `STATE_LOST` has occurred." },
+  "misplaced-keys": {
+    ...APPLICATION,
+    cause: "Joined topics were written with different partitioners.",
+    remedy: "Repartition one of the topics, and reset the application.",
+  },
+  "unmerged-input": {
+    ...APPLICATION,
+    cause: "Late records were dropped after a topic with too many writers.",
+    remedy: "Lengthen the grace period, and reset the application.",
+    page: "streams/time.md#limits",
+  },
+  "lost-jobs": {
+    workload: "Queue",
+    subject: "TOPIC",
+    text: ({ subject }: { subject: string }) => `Jobs in ${subject} were deleted before they were finished.`,
+    repair: () =>
+      "Send them again, and acknowledge the incident. A dead-letter topic protects a queue's jobs from retention.",
+    cause: "Unfinished jobs were deleted, also with their topic.",
+    remedy: "Send them again, and acknowledge the incident.",
+    page: "guides/queues.md#retention",
+  },
+  "restored-topic": {
+    workload: "Connector",
+    subject: "TOPIC",
+    text: ({ names, offsetsTarget }: Restored) =>
+      offsetsTarget
+        ? `Its target identifies records by their offsets, which a restore of ${listed(names)} renumbers.`
+        : `A restore of ${listed(names)} keeps its offsets, so it does not repeat what it wrote after the backup.`,
+    repair: ({ connectorName, offsetsTarget }: Restored) =>
+      `Stop it, ${offsetsTarget ? `configure a new ${offsetsTarget}, ` : ""}run \`moldau connect offsets ${shellWord(connectorName)} --reset\`, resume it, and acknowledge the incident.`,
+    cause: "A restore of its topic has invalidated its offsets.",
+    remedy: "Stop it, give a sink a new target, reset its offsets, resume it, and acknowledge the incident.",
+    page: "operations/after-a-restore.md#connectors",
+  },
+  "lost-input-before-restore": {
+    workload: "Any with a group",
+    text: ({ names }: { names: readonly string[] }) =>
+      `Records of ${listed(names)} were deleted before it had processed them, so the backup lacks them.`,
+    repair: () => "Send them again if they are needed, and acknowledge the incident.",
+    cause: "Its input was deleted unread before the backup that has been restored.",
+    remedy: "Send the records again if they are needed, and acknowledge the incident.",
+  },
+  "further-incidents": {
+    workload: "Any",
+    text: () => FURTHER_INCIDENTS.message,
+    repair: () => FURTHER_INCIDENTS.repair,
+    cause: "A workload has more open incidents than its record can hold.",
+    remedy: FURTHER_INCIDENTS.repair,
+  },
+} as const satisfies Record<string, IncidentProblem>;

@@ -1,0 +1,29 @@
+import type { BalancerGoal, BalancerObstacle } from "@moldau/extensions";
+import { BALANCER_OBSTACLES } from "./declarations/balancer-obstacles";
+import type { Declaration, FactsOf, Text } from "./problem";
+
+/** Why the balancer cannot do something, or not yet. */
+export interface ObstacleProblem extends Declaration {
+  /** `waiting` ends by itself, and `blocked` needs an operator. */
+  readonly level: "waiting" | "blocked";
+  readonly text: Text;
+}
+
+type Problems = typeof BALANCER_OBSTACLES;
+export type ObstacleId = keyof Problems;
+
+/** It affects no partitions yet. */
+export function obstacle<Id extends ObstacleId>(
+  id: Id,
+  facts: FactsOf<Problems[Id]["text"]> & { goal: BalancerGoal },
+): BalancerObstacle {
+  const { level, text }: ObstacleProblem = BALANCER_OBSTACLES[id];
+  return {
+    goal: facts.goal,
+    message: text(facts as never),
+    needsOperator: level === "blocked",
+    partitions: 0,
+    examples: [],
+    id,
+  };
+}
