@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import * as client from "@moldau/client";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
-import { simulateDelay } from "@moldau/e2e-support";
+import { remedied, simulateDelay } from "@moldau/e2e-support";
 import { type KafkaStreams, StreamsBuilder, StreamsRuntime, TimeWindows, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text, wordCount } from "./testing/fixture";
 
@@ -365,11 +365,18 @@ test("on a secured cluster the documented ACLs suffice, and a missing one stops 
   await fixture.send("secured.lines", "a");
   await eventually(counts, { a: "1" });
   await withoutTransactions.close();
-  expect(fixture.warnings.splice(0)).toMatchObject([{ code: "NO_TRANSACTIONS" }]);
-  await allow("transactional-id", "secured-", "write");
-  await start();
-  await fixture.send("secured.lines", "a");
-  await eventually(counts, { a: "2" });
+  expect(fixture.warnings).toMatchObject([{ code: "NO_TRANSACTIONS" }]);
+  await remedied(
+    "NO_TRANSACTIONS",
+    () => fixture.reported(),
+    async () => {
+      fixture.warnings.length = 0;
+      await allow("transactional-id", "secured-", "write");
+      await start();
+      await fixture.send("secured.lines", "a");
+      await eventually(counts, { a: "2" });
+    },
+  );
   expect(fixture.warnings).toEqual([]);
 });
 

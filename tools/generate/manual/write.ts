@@ -12,6 +12,7 @@ import { withKeys } from "./connector-keys";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
 import { performancePlot } from "./performance-plot";
+import { alertEntries, checksTable, problemsPage } from "./problems";
 import { sqlFunctionsPage } from "./sql-functions";
 import { serviceKeyTables } from "./service-keys";
 import { typeScriptPages } from "./typescript-api";
@@ -37,6 +38,9 @@ async function main(check: boolean): Promise<void> {
     "keys-without-effect.md": keysWithoutEffectPage(),
     "resources.schema.json": resourceSchema(),
     "metrics.md": metricsPage(),
+    "problems.md": problemsPage(),
+    "../operations/monitoring.md": withSection("../operations/monitoring.md", "checks", checksTable()),
+    "../operations/troubleshooting.md": withSection("../operations/troubleshooting.md", "alerts", alertEntries()),
     "../how-to/upgrade.md": withSection("../how-to/upgrade.md", "defaults", conflictingDefaultsTable()),
     "../sql/functions.md": sqlFunctionsPage(),
     ...Object.fromEntries(serviceKeyTables().map(([page, keys]) => [page, withSection(page, "keys", keys)])),

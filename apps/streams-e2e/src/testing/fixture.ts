@@ -216,6 +216,9 @@ export class Fixture {
       ...flags,
     ];
     return runKafkaTool("kafka-streams-application-reset", args, terminal as unknown as Terminal);
+  } /** The warnings as problems of the catalog. */
+  reported() {
+    return this.warnings.map(({ code, message }) => ({ id: code, message }));
   }
 
   warningCodes(): string[] {

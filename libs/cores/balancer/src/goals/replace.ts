@@ -79,8 +79,8 @@ function* replace(
     const target = yield* targetFor(layout, slot, { kept, isMissing: !isr.includes(id) });
     if (target === undefined) {
       const hasSpare = layout.targets.some((each) => !replicas.includes(each.id));
-const facts = { goal, id, limit: percent(USAGE_MAX) };
-layout.note(obstacle(hasSpare ? "no-room-for-replica" : "no-spare-broker", facts), slot);
+      const facts = { goal, id, limit: percent(USAGE_MAX) };
+      layout.note(obstacle(hasSpare ? "no-room-for-replica" : "no-spare-broker", facts), slot);
     } else if (!isRunning(target.state)) {
       layout.note(obstacle("target-down", { goal, id: target.id }), slot);
     } else if (layout.isBusy(target, goal) && !isr.includes(target.id)) {

@@ -2,6 +2,7 @@ import { planNextMoves } from "@moldau/balancer";
 import { atOnce, KafkaError } from "@moldau/base";
 import type { DecommissionRequest } from "@moldau/extensions";
 import { cordonedBrokers, isCordoned, ownMovesOf } from "@moldau/metadata";
+import { remedied } from "@moldau/e2e-support";
 import { on, World } from "../testing/world";
 import { alterPartitionReassignments } from "../topics/reassign-partitions";
 import { BalancerMemory, type BalancerSettings } from "./balancer-memory";
@@ -139,7 +140,7 @@ it("steady traffic needs no new plan, and idle partitions cost no work", () => {
   expect([stepsWith(0), stepsWith(0), memory.load.version]).toEqual([1, 0, version + 1]);
 });
 
-it("a copy needs an operator only if its partition grows faster than it", () => {
+it("a copy needs an operator only if its partition grows faster than it", async () => {
   decommission(3);
   const { topicId, partition } = execute(planAt(0))[0]!.move;
   const progress = new MoveProgress(memory.load);
@@ -148,12 +149,23 @@ it("a copy needs an operator only if its partition grows faster than it", () => 
     const report = { elapsedMs: 1, directories: [], partitions, copies: [{ topicId, partition, sizeBytes: copied }] };
     atOnce(memory.load.update(world.image, new Map([[4, report]]), { weight: 1, idleRate: 10 }));
     progress.update(world.image, { nowMs, patienceMs: 10 });
-    return progress.obstacles.map(({ needsOperator }) => needsOperator);
+    return progress.obstacles;
   };
   expect(obstaclesAt(0, { sizeBytes: 100, copied: 10 })).toEqual([]);
-  expect(obstaclesAt(10, { sizeBytes: 100, copied: 10 })).toEqual([false]);
-  expect(obstaclesAt(20, { sizeBytes: 200, copied: 50 })).toEqual([true]);
-  expect(obstaclesAt(30, { sizeBytes: 200, copied: 150 })).toEqual([]);
+  let obstacles = obstaclesAt(10, { sizeBytes: 100, copied: 10 });
+  expect(obstacles).toMatchObject([{ needsOperator: false }]);
+  await remedied(
+    "copy-paused",
+    () => obstacles,
+    () => (obstacles = obstaclesAt(20, { sizeBytes: 200, copied: 50 })),
+  );
+  expect(obstacles).toMatchObject([{ needsOperator: true }]);
+  await remedied(
+    "copy-falling-behind",
+    () => obstacles,
+    () => (obstacles = obstaclesAt(30, { sizeBytes: 200, copied: 150 })),
+  );
+  expect(obstacles).toEqual([]);
 });
 
 it("a growing partition whose copy waits behind another one needs no operator", () => {

@@ -16,6 +16,7 @@ export interface ReplicaFacts {
   topic: string;
   partition: number;
   bytes: number;
+  isFuture?: boolean;
   remote?: { bytes: number; uploadLagBytes: number; uploadLagMs: number; error: string | null } | undefined;
   damage?: { state: string; from: number; to: number } | undefined;
 }

@@ -56,7 +56,7 @@ it.each([
   [1, "unhealthy", "writes are rejected"],
   [2, "degraded", "other replicas lead"],
 ])("judges the full disk of broker %i by whether it has a leader", (fullId, status, effect) => {
-  const replicas = [{ topic: "a", partition: 0, sizeBytes: 1, offsetLag: 0, isFuture: false }];
+  const replicas = [{ topic: "a", partition: 0, bytes: 1, offsetLag: 0, isFuture: false }];
   const logDirs = [1, 2].map((brokerId) => ({
     brokerId,
     dirs: [{ path: "/data", error: null, totalBytes: 9, usableBytes: brokerId === fullId ? 0 : 9, replicas }],

@@ -3,7 +3,6 @@ import type { Endpoint } from "@moldau/contracts";
 import { advertisedEndpoints, type RoleContext } from "@moldau/host";
 import type { Connection, KafkaServer } from "@moldau/net";
 import { closedPortMarker } from "@moldau/metadata";
-import { finding } from "@moldau/problems";
 import { type GatewayPolicy, nodeOfName } from "../advertise";
 import type { ClientListeners } from "./client-listeners";
 import type { SharedListener } from "./listener-policies";
@@ -55,10 +54,7 @@ export function nodeAddresses(
     context.telemetry.log,
     (nodeIds) => context.markers?.set(listener.name, nodeIds.map(markerOf)),
   );
-  const subject = String(context.nodeId);
-  context.facts?.provide(() => ({
-    findings: ports.problems().map((problem) => finding("gateway-port-unavailable", { subject, problem })),
-  }));
+  context.facts?.provide(() => ({ findings: ports.findings(context.nodeId) }));
   return {
     policy: { kind, listener: listener.name, own, pool },
     endpoint,

@@ -1,4 +1,4 @@
-import { until } from "@moldau/e2e-support";
+import { remedied, until } from "@moldau/e2e-support";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { NodePorts } from "./node-ports";
 
@@ -21,10 +21,17 @@ it("a port that is taken is opened as soon as it is free", async () => {
   ports.follow([1, 2].map((nodeId) => ({ nodeId, portOffset: nodeId })));
   await until("a port is open", () => ports.missing([1, 2]).length < 2);
   expect(ports.missing([1, 2])).toEqual(["port 9094 of node 2 is not open"]);
-  expect([taken, ports.problems()]).toEqual([[2], [expect.stringContaining("port 9094 of node 2")]]);
-  free.add(9094);
+  expect([taken, ports.findings(7)]).toMatchObject([
+    [2],
+    [{ message: expect.stringContaining("port 9094 of node 2") }],
+  ]);
+  await remedied(
+    "gateway-port-unavailable",
+    () => ports.findings(7),
+    () => free.add(9094),
+  );
   await until(() => ports.missing([1, 2]).length === 0);
-  expect([taken, ports.problems()]).toEqual([[], []]);
+  expect([taken, ports.findings(7)]).toEqual([[], []]);
   expect(opened).toEqual([9093, 9094]);
   expect([ports.nodeAt(9092), ports.nodeAt(9094)]).toEqual([undefined, 2]);
   ports.follow([{ nodeId: 57_001, portOffset: 2 }]);

@@ -1,5 +1,7 @@
 import { type NodeId, timerMs } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
+import type { HealthFinding } from "@moldau/extensions";
+import { finding } from "@moldau/problems";
 
 /** How soon a port that was taken is tried again. */
 const AGAIN_MS = 1_000;
@@ -44,9 +46,11 @@ export class NodePorts {
       .map(([port, nodeId]) => `port ${port} of node ${nodeId} is not open`);
   }
 
-  /** One message for each port that cannot be opened. */
-  problems(): string[] {
-    return this.closed().map(([port, nodeId]) => problemOf({ port, nodeId }));
+  /** One for each port that this gateway cannot open. */
+  findings(gatewayId: NodeId): HealthFinding[] {
+    return this.closed().map(([port, nodeId]) =>
+      finding("gateway-port-unavailable", { subject: String(gatewayId), problem: problemOf({ port, nodeId }) }),
+    );
   }
 
   private closed(): [port: number, nodeId: NodeId][] {

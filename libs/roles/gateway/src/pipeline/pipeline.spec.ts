@@ -12,6 +12,8 @@ import {
   storeWorkload,
 } from "@moldau/metadata";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
+import { remedied } from "@moldau/e2e-support";
+import { finding } from "@moldau/problems";
 import { ServiceReports } from "./service-reports";
 import { visiblePipeline } from "./visible-pipeline";
 
@@ -363,3 +365,10 @@ it.each<Partial<GroupFacts>>([{ kind: "streams" }, { kind: "queue" }, { groupId:
     expect(findingsIn("failed-over")).toMatchObject([{ level: "degraded" }]);
   },
 );
+
+it("names the topic of a hanging transaction only to a user who may describe it", async () => {
+  const facts = { subject: "in", topic: "in", partition: 0, producerId: 7, firstOffset: 3, abortedAfterMs: undefined };
+  const describes = [CLUSTER_NAME];
+  const observe = () => examine({ findings: [finding("transaction-hanging", facts)], describes }).findings;
+  await remedied("hidden-transaction-hanging", observe, () => describes.push("in"));
+});

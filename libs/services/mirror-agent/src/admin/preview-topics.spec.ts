@@ -1,4 +1,5 @@
 import { buildBatch } from "@moldau/record-batch";
+import { remedied } from "@moldau/e2e-support";
 import type { Source, TopicAtSource } from "../source/source";
 import { formatNotes } from "./preview-topics";
 
@@ -40,4 +41,9 @@ test("names the topics that begin with an old message format, and the partitions
     { level: "warning", message: expect.stringMatching(/will stop: v0(,| and) v1\./) },
     { level: "info", message: "The message format of v2-2 was not checked." },
   ]);
+  await remedied(
+    "old-message-format",
+    () => formatNotes(source, Object.keys(logs).map(topic)),
+    () => Object.assign(logs, { v0: [batch], v1: [batch, batch] }),
+  );
 });

@@ -3,9 +3,8 @@ import type { MirrorNote, MirrorOptions, MirrorPreview, NewMirror } from "@molda
 import { mirrorCreationError } from "@moldau/metadata";
 import { copiesServices, selectsTopic } from "@moldau/mirror";
 import { mirrorNote, mirrorNotes } from "@moldau/problems";
-
-import { asInfo } from "../access/notes";
 import { missingAccounts } from "../access/missing-accounts";
+import { asInfo } from "../access/notes";
 import { readSourceAcls } from "../access/source-acls";
 import { listSourceGroups } from "../groups";
 import type { LocalCluster } from "../local-cluster";

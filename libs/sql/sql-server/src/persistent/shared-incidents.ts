@@ -69,5 +69,5 @@ export class SharedIncidents {
 
 function incidentOf({ id, sink }: StoredQuery, { kind, message, timestampMs }: IncidentRecord): Incident {
   const facts = { message, query: quoteName(id), sink: quoteName(sink.name) };
-return { ...incident(kind, facts), atMs: timestampMs };
+  return { ...incident(kind, facts), atMs: timestampMs };
 }

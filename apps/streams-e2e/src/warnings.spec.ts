@@ -1,0 +1,122 @@
+// A warning is an event, so each remedy is followed by more work, which must not cause the warning again.
+import { remedied } from "@moldau/e2e-support";
+import { type KafkaStreamsOptions, TimeWindows, type Topology } from "@moldau/streams";
+import { counting, Fixture, text, topologyOf } from "./testing/fixture";
+
+const fixture = new Fixture();
+const warnings = () => fixture.reported();
+
+/** Forgets the earlier warnings, and runs an instance until it has processed records with these timestamps. */
+async function run(app: string, topology: Topology, options: Partial<KafkaStreamsOptions> = {}, times = [Date.now()]) {
+  fixture.warnings.length = 0;
+  const streams = await fixture.start(app, topology, options);
+  await fixture.producer.send(times.map((timeMs) => ({ topic: `${app}.in`, key: "k", value: String(timeMs) })));
+  await fixture.processed(app, `${app}.in`);
+  await streams.close();
+}
+
+const windowed = (app: string, windows: Parameters<typeof TimeWindows.of>[0]) =>
+  topologyOf((builder) =>
+    builder
+      .stream(`${app}.in`, { ...text, timestamp: ({ value }) => Number(value) })
+      .groupByKey()
+      .windowedBy(TimeWindows.of(windows))
+      .count({ name: "counts" }),
+  );
+
+test("a misspelled option, a late record and a wrong clock", async () => {
+  await fixture.createTopics(1, "timed.in");
+  const misspelled = { sizeMs: 100, gracems: 10_000 };
+  const corrected = windowed("timed", { sizeMs: 100, graceMs: 10_000 });
+  await run("timed", windowed("timed", misspelled), {}, [5_000, 1_000]);
+  await remedied("UNKNOWN_OPTION", warnings, () =>
+    remedied("LATE_RECORD", warnings, () => run("timed", corrected, {}, [9_000, 6_000])),
+  );
+  await run("timed", corrected, {}, [2 * Date.now()]);
+  await remedied("FUTURE_TIMESTAMP", warnings, () => run("timed", corrected));
+});
+
+test("a listener that throws, and a service that is down", async () => {
+  await fixture.createTopics(1, "failing.in");
+  const onStateChange = () => {
+    throw new Error("broken");
+  };
+  await run("failing", counting("failing"), { onStateChange });
+  await remedied("LISTENER", warnings, () => run("failing", counting("failing"), { onStateChange() {} }));
+
+  const outage = Object.assign(new Error("unavailable"), { retriable: true });
+  const value = { ...text.value, deserialize: jest.fn().mockRejectedValueOnce(outage).mockResolvedValue("read") };
+  const topology = topologyOf((builder) => builder.stream("retried.in", { value }).foreach(() => {}));
+  await fixture.createTopics(1, "retried.in");
+  await run("retried", topology, { waitsDuringOutages: true });
+  await remedied("RETRY", warnings, () => run("retried", topology));
+});
+
+test("a changelog with the wrong cleanup policy", async () => {
+  await fixture.createTopics(1, "policy.in");
+  const runWith = async (policy: string) => {
+    await fixture.admin.alterConfigs({ type: "topic", name: "policy-state-changelog" }, { "cleanup.policy": policy });
+    await run("policy", counting("policy"));
+  };
+  await run("policy", counting("policy"));
+  await runWith("delete");
+  await remedied("TOPICS", warnings, () => runWith("compact"));
+});
+
+test("input and state that were deleted", async () => {
+  await fixture.createTopics(1, "deleted.in");
+  const topology = counting("deleted");
+  await run("deleted", topology);
+  await fixture.send("deleted.in", "unread", "unread");
+  await fixture.admin.deleteRecords([{ topic: "deleted.in", partition: 0, beforeOffset: 3 }]);
+  await run("deleted", topology, { offsetReset: "earliest" });
+  await remedied("OFFSET_RESET", warnings, async () => {
+    expect(await fixture.reset("deleted", "deleted.in")).toBe(0);
+    await run("deleted", topology);
+  });
+  await remedied("STATE_REBUILT", warnings, () => run("deleted", topology));
+
+  await fixture.createTopics(1, "unlogged.in");
+  const unlogged = counting("unlogged", { logging: false });
+  await fixture.run("unlogged", unlogged, {}, [["k", "v"]]);
+  await fixture.run("unlogged", unlogged, { instance: "b" }, [["k", "v"]]);
+  await run("unlogged", unlogged);
+  await remedied("STATE_LOST", warnings, async () => {
+    expect(await fixture.reset("unlogged", "unlogged.in")).toBe(0);
+    await run("unlogged", unlogged);
+  });
+});
+
+test("work that outlasts the session", async () => {
+  await fixture.createTopics(1, "slow.in");
+  const options = { processingGuarantee: "at_least_once", sessionTimeoutMs: 1500 } as const;
+  const blocking = (ms: number) =>
+    topologyOf((builder) =>
+      builder
+        .stream("slow.in", text)
+        .peek(() => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms))
+        .groupByKey()
+        .count({ name: "state", caching: false }),
+    );
+  await run("slow", blocking(options.sessionTimeoutMs), options);
+  await remedied("BLOCKED", warnings, () => remedied("ROLLED_BACK", warnings, () => run("slow", blocking(0))));
+});
+
+test("a table of another partitioner", async () => {
+  await fixture.createTopics(2, "placed.users");
+  const partition = 1 - (await fixture.producer.send({ topic: "placed.users", key: "k", value: "" })).partition;
+  await fixture.producer.send({ topic: "placed.users", partition, key: "k", value: "Ada" });
+  await fixture.createTopics(1, "placed.in");
+  const joining = (repartition: boolean) =>
+    topologyOf((builder) => {
+      const users = builder.table("placed.users", { name: "users", repartition, ...text });
+      const stream = builder.stream("placed.in", text).selectKey(() => "k");
+      stream.leftJoin(users, (_time, name) => name, { name: "lookup", ...text }).foreach(() => {});
+    });
+  const first = await fixture.start("placed", joining(false));
+  await remedied("MISPLACED_KEYS", warnings, async () => {
+    await first.close();
+    expect(await fixture.reset("placed", "placed.in,placed.users")).toBe(0);
+    await run("placed", joining(true));
+  });
+});

@@ -1,0 +1,99 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { catalog } from "./catalog";
+import { incident, incidentIdOf } from "./incidents";
+
+const root = join(__dirname, "../../../..");
+
+function filesIn(folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return ["node_modules", "dist", "testdata"].includes(entry.name) ? [] : filesIn(path);
+    return path.endsWith(".ts") ? path : [];
+  });
+}
+
+const files = ["libs", "apps", "tools/verify/problems"]
+  .flatMap(filesIn)
+  .filter((path) => !path.startsWith("libs/cores/problems/"));
+const read = (path: string) => readFileSync(join(root, path), "utf8");
+const sources = files
+  .filter((path) => !/\.spec\.ts$|\/testing\//.test(path))
+  .map((path) => ({ path, text: read(path) }));
+const ids = catalog().map(({ id }) => id);
+
+/** These have no scenario yet. Remove an id when it gets one, and add none. */
+const WITHOUT_SCENARIO: string[] = [
+  "UNMERGED_INPUT",
+  "VERSION",
+  "WAITING",
+  "acls-unstorable",
+  "acls-unsupported",
+  "credentials-unencrypted",
+  "group-denied",
+  "group-offsets-failing",
+  "group-settings-denied",
+  "group-settings-differ",
+  "group-settings-rejected",
+  "group-taken-back",
+  "groups-overlapped",
+  "job-states-uncopied",
+  "mirror-task-failing",
+  "preview-incomplete",
+  "service-topics-replaced",
+  "services-left-behind",
+  "source-leaders-unreachable",
+  "source-settings-unusable",
+  "stopped-before-failover",
+  "topic-not-following",
+  "topic-setting-omitted",
+  "topics-only-here",
+  "transaction-hanging",
+  "transactional-producers",
+  "transactions-aborted",
+];
+
+it("each problem has its own id, and complete sentences", () => {
+  expect(ids.filter((id, i) => ids.findIndex((other) => other.toLowerCase() === id.toLowerCase()) !== i)).toEqual([]);
+  expect(
+    catalog()
+      .flatMap(({ cause, remedy }) => [cause, remedy])
+      .filter((text) => !/^[A-Z`].*\.$/.test(text)),
+  ).toEqual([]);
+});
+
+it("each problem has a scenario in which it appears, and its remedy ends it", () => {
+  const covered = files
+    .filter((path) => path.endsWith(".spec.ts"))
+    .flatMap((path) => {
+      const text = read(path);
+      const rows = path.endsWith("/problem-scenarios.spec.ts") ? text.matchAll(/^ {2}"?([\w-]+)"?: /gm) : [];
+      return [...rows, ...text.matchAll(/\bremedied\(\s*"([\w-]+)"/g)].map(([, id]) => id);
+    });
+  expect(ids.filter((id) => !covered.includes(id)).sort()).toEqual(WITHOUT_SCENARIO.toSorted());
+});
+
+it("some code raises each problem", () => {
+  const quoted = new Set(sources.flatMap(({ text }) => text.match(/(?<=")[\w-]+(?=")/g) ?? []));
+  // The declarations of the Streams warnings name these.
+  const indirect = ["lost-input", "lost-state", "misplaced-keys", "unmerged-input"];
+  expect(ids.filter((id) => !quoted.has(id))).toEqual(indirect);
+});
+
+it("no code writes an incident or a finding of its own", () => {
+  const handwritten =
+    /\bkey: [`"][^\n]*,\s+(?:ifChanged: true,\s+)?message[^]{0,400}?\brepair\b|\bcheck: "\w+",\s+level: "(?:unhealthy|degraded|warning|error)"/;
+  const paths = sources.filter(({ text }) => handwritten.test(text)).map(({ path }) => path);
+  // The controller's core needs the one for an overflow, and the catalog takes its texts from there.
+  expect(paths).toEqual(["libs/wire/extensions/src/workloads.ts"]);
+});
+
+it("the key of an incident begins with its id", () => {
+  expect(incident("skipped-deletes", { subject: "orders" }).key).toBe("skipped-deletes:orders");
+  expect(["mapping:orders:price", "lost_input", "custom:x", "toString"].map(incidentIdOf)).toEqual([
+    "mapping",
+    "lost_input",
+    undefined,
+    undefined,
+  ]);
+});

@@ -1,0 +1,190 @@
+// Problems of health and doctor on a real cluster.
+import { execFile } from "node:child_process";
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { type Admin, createAdmin, createWorkloadReporter } from "@moldau/client";
+import { remedied } from "@moldau/e2e-support";
+import { STOPPED_BY_RESTORE } from "@moldau/extensions";
+import { examineHealth } from "@moldau/inspect";
+import { type Diagnosis, incident, type IncidentId } from "@moldau/problems";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+const launcher = join(__dirname, "../../../apps/cli/bin/moldau.cjs");
+let cluster: TestCluster;
+let admin: Admin;
+
+beforeAll(async () => {
+  cluster = await startCluster({
+    brokers: 3,
+    offsetsTopic: false,
+    config: { "moldau.state.topic.replication.factor": "2" },
+  });
+  admin = createAdmin(cluster.client);
+});
+afterAll(async () => {
+  await admin.close();
+  await cluster.stop();
+});
+
+function moldau(command: string): Promise<{ stdout: string }> {
+  const env = { MOLDAU_BOOTSTRAP: cluster.bootstrap.join() };
+  return promisify(execFile)(process.execPath, [launcher, ...command.split(" ").slice(1)], { env });
+}
+
+const findingsOf = async (client: Admin) => (await examineHealth(client)).checks.flatMap(({ findings }) => findings);
+const health = () => findingsOf(admin);
+async function doctor() {
+  const { stdout } = await moldau("moldau doctor --output json").catch((failure: { stdout: string }) => failure);
+  return (JSON.parse(stdout) as Diagnosis[]).map(({ id, message, fix }) => ({ id, message: `${message} -> ${fix}` }));
+}
+
+it("gives state topics their own default, and names those that lack replicas in one line", async () => {
+  const stateTopics = ["app-a-changelog", "app-b-changelog", "app-c-changelog"];
+  await admin.createTopic({ name: "input", replicationFactor: 2 });
+  await admin.createTopic({ name: stateTopics[0]! });
+  for (const name of stateTopics.slice(1)) await admin.createTopic({ name, replicationFactor: 1 });
+  const declaration = { groups: ["app"], inputs: ["input"], outputs: [], stateTopics };
+  await admin.changeWorkload({ action: "declare", workload: { kind: "streams", name: "app" }, declaration });
+  await remedied("state-topics-lack-replicas", health, (message) => {
+    expect(message).toMatch(/^2 state topics of streams application app have 1 replica instead of 2/);
+    return moldau(/`(.*)`/.exec(message)![1]!);
+  });
+});
+
+it("ends the doctor's findings about a topic", async () => {
+  await admin.createTopic({ name: "single", configs: { "min.insync.replicas": "3" } });
+  await remedied("single-replica", doctor, (message) => moldau(message.split("-> ")[1]!.replace("NAME…", "single")));
+  await remedied("min-isr-too-high", doctor, () => moldau("moldau config set topic single min.insync.replicas=2"));
+});
+
+it("ends the hold of a restore with its topic", async () => {
+  await admin.createTopic({ name: `app${STOPPED_BY_RESTORE}`, replicationFactor: 3 });
+  await remedied("stopped-by-restore", health, (message) => admin.deleteTopic(/the topic (\S+)/.exec(message)![1]!));
+});
+
+it("reports the stray log with which a broker starts", async () => {
+  const stray = join(cluster.dataDir, "broker-3", `old-0.${"0".repeat(32)}-stray`);
+  mkdirSync(stray);
+  await cluster.restart();
+  await remedied("stray-logs", health, (message) => rmSync(/such as (.*);/.exec(message)![1]!, { recursive: true }));
+});
+
+it("reports the checks that a cluster does not support", async () => {
+  let client: Admin = { ...admin, describePipeline: () => Promise.resolve(undefined) };
+  await remedied(
+    "check-unsupported",
+    () => findingsOf(client),
+    () => (client = admin),
+  );
+});
+
+it("reports what a user may not see, until that user gets the permission", async () => {
+  const config = { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" };
+  await using secured = await startCluster({ config, offsetsTopic: false, sasl: { users: { eve: "eve-7Qm3" } } });
+  await using owner = createAdmin(secured.client);
+  await using eve = createAdmin({
+    ...secured.client,
+    sasl: { mechanism: "SCRAM-SHA-256", username: "eve", password: "eve-7Qm3" },
+  });
+  const grant = (resourceType: "cluster" | "group", resourceName: string) =>
+    owner.createAcls([
+      {
+        principal: "User:eve",
+        operation: "describe",
+        resourceType,
+        resourceName,
+        patternType: "literal",
+        host: "*",
+        permission: "allow",
+      },
+    ]);
+  const lost = { atMs: 1, ...incident("lost-jobs", { subject: "jobs" }) };
+  await owner.changeWorkload({ action: "open-incident", workload: { kind: "queue", name: "mails" }, incident: lost });
+  await remedied(
+    "check-denied",
+    () => findingsOf(eve),
+    () => grant("cluster", "kafka-cluster"),
+  );
+  await remedied(
+    "hidden-problem",
+    () => findingsOf(eve),
+    () => grant("group", "mails"),
+  );
+});
+
+// The specs of each connector provoke the causes. Here, the declared incidents are stored, reported and acknowledged.
+const [table, text] = [{ subject: "public.orders" }, { message: "Rows are missing." }];
+const [query, application] = [
+  { query: "Q", sink: "TOTALS", ...text },
+  { applicationId: "app", ...text },
+];
+const INCIDENTS: Record<IncidentId, object> = {
+  "stale-rows": { command: "moldau connect snapshot", ...table, ...text },
+  "surplus-rows": { ...table, ...text },
+  "missed-changes": text,
+  "rejected-updates": { remedies: ["Add a key."], ...text },
+  "omitted-columns": { ...table, ...text },
+  "zero-dates": { ...table, ...text },
+  "unlogged-cascades": { parent: "public.customers", ...table },
+  "repeated-rows": table,
+  "versioned-table": table,
+  "late-rows": { missed: 2, offset: "7", ...table },
+  "skipped-deletes": table,
+  "skipped-truncations": table,
+  "skipped-updates": table,
+  "incomplete-rows": table,
+  "rounded-values": { error: "It has two digits.", ...table },
+  "unordered-cascade": table,
+  "rewound-cascade": table,
+  "attached-partition": { table: "public.all", ...table },
+  "waiting-rows": { subject: "0", table: "orders", error: "It is not unique." },
+  "missed-records": { subject: "orders", connectorName: "sink", partition: "orders-0", offset: 1, nextOffset: 5 },
+  "truncated-log": { subject: "orders", connectorName: "sink", offset: 3, reason: "the log was truncated" },
+  "protobuf-times": { field: "at", part: "value" },
+  rewound: { subject: "orders-0", skipped: "Offsets are skipped.", advice: "Reset them." },
+  mapping: { subject: "orders:price", mapping: "The field is mapped as long" },
+  "skipped-documents": { subject: "orders", position: "orders-0@1", error: "It conflicts." },
+  "taken-ids": { subject: "orders", position: "orders-0@1" },
+  "moved-keys": { subject: "orders", reason: "the sink is behind" },
+  "replaced-file": { file: "app.log", position: 9 },
+  "full-page": { subject: "orders", offset: "7", ...text },
+  "newest-first": { subject: "orders", mode: "LINK_HEADER" },
+  lost_input: query,
+  misplaced_key: query,
+  invalid_row: query,
+  inexact_value: query,
+  "lost-input": application,
+  "lost-state": application,
+  "misplaced-keys": application,
+  "unmerged-input": application,
+  "lost-jobs": { subject: "jobs" },
+  "restored-topic": { subject: "orders", connectorName: "sink", names: ["orders"] },
+  "lost-input-before-restore": { names: ["orders"] },
+  "further-incidents": {},
+};
+
+it("reports each incident under its id, until it is acknowledged", async () => {
+  const workload = { kind: "streams", name: "damaged" } as const;
+  const reporter = createWorkloadReporter({ client: cluster.client, workload });
+  const raised = Object.entries(INCIDENTS).map(([id, facts]) => ({
+    id,
+    ...incident(id as IncidentId, facts as never),
+  }));
+  for (const each of raised) reporter.openIncident(each);
+  await reporter.flush();
+  // Concurrent scenarios share one examination of the cluster.
+  let examined: ReturnType<typeof health> | undefined;
+  const shared = () => (examined ??= health().finally(() => (examined = undefined)));
+  const scenarios = raised.map(({ id, key, message, repair }) =>
+    remedied(id, shared, (printed) => {
+      expect([printed, printed.includes("undefined")]).toEqual([
+        `streams application damaged: ${message} ${repair}`,
+        false,
+      ]);
+      return admin.changeWorkload({ action: "acknowledge", workload, key });
+    }),
+  );
+  await Promise.all(scenarios);
+  await reporter.close({ isClean: true });
+});
