@@ -1,6 +1,7 @@
 // Starts a benchmark with the source condition, so that it uses the same codecs as the cluster:
 //   npm run bench                     main.ts: Moldau's shapes against Apache Kafka, and the goals
 //   npm run bench -- production …     production/run.ts: three secured brokers under stock clients, beside Apache Kafka
+//   npm run bench -- together …       production/together.ts: those deployments of two checkouts, or beside Apache Kafka, at the same time
 //   npm run bench -- groups …         groups/groups.ts: heartbeats of many groups, takeover by another coordinator
 //   npm run bench -- compaction …     workloads/compaction.ts: produce and fetch during the compaction of another partition
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
@@ -29,6 +30,7 @@ import { verdictOnOtherWork, watchOtherWork } from "./figures/other-work.ts";
 const [first = "", ...rest] = process.argv.slice(2);
 const others = {
   production: "production/run.ts",
+  together: "production/together.ts",
   groups: "groups/groups.ts",
   compaction: "workloads/compaction.ts",
   recovery: "workloads/recovery.ts",

@@ -17,23 +17,29 @@ export function mainThreadSeconds(pid: number): number {
 /** Node starts V8's threads first: one for timers, and four that compile and help to collect garbage. They have no names of their own. */
 const V8_THREADS = 5;
 
-/** The part of `cpuSeconds` that the compilers of a JVM, or the threads of V8, have taken. */
-export function compilerSeconds(pid: number): number {
+/** The threads of a process, with the CPU time that each has taken. */
+export function threadsOf(pid: number): { id: number; kind: "v8" | "jvm-compiler" | "other"; seconds: number }[] {
   const isNode = readlinkSync(`/proc/${pid}/exe`) === process.execPath;
-  let seconds = 0;
   // Thread ids wrap around, so a later thread can have a lower id than the process.
-  const threads = readdirSync(`/proc/${pid}/task`)
+  const ids = readdirSync(`/proc/${pid}/task`)
     .map(Number)
     .sort((a, b) => ((a - pid) >>> 0) - ((b - pid) >>> 0));
-  for (const [i, thread] of threads.entries()) {
+  return ids.flatMap((id, i) => {
     try {
-      const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");
-      if (isNode ? i >= 1 && i <= V8_THREADS : /\(C[12] CompilerThre/.test(stat)) seconds += secondsIn(stat);
+      const stat = readFileSync(`/proc/${pid}/task/${id}/stat`, "utf8");
+      const isV8 = isNode && i >= 1 && i <= V8_THREADS;
+      const kind = isV8 ? "v8" : /\(C[12] CompilerThre/.test(stat) ? "jvm-compiler" : "other";
+      return [{ id, kind, seconds: secondsIn(stat) } as const];
     } catch {
       // The thread has ended.
+      return [];
     }
-  }
-  return seconds;
+  });
+}
+
+/** The part of `cpuSeconds` that the compilers of a JVM, or the threads of V8, have taken. */
+export function compilerSeconds(pid: number): number {
+  return threadsOf(pid).reduce((sum, { kind, seconds }) => (kind === "other" ? sum : sum + seconds), 0);
 }
 
 function secondsIn(stat: string): number {

@@ -86,10 +86,9 @@ public class Application {
     else producer.flush();
   }
 
-  String run(int rate, int count) throws Exception {
+  String run(long startNs, int rate, int count) throws Exception {
     int expected = count * groups;
     round = new Round(new long[expected], new AtomicInteger(), new CountDownLatch(expected));
-    long startNs = System.nanoTime();
     var senders = new ArrayList<Thread>();
     for (int i = 0; i < PRODUCERS; i++) {
       int index = i;
@@ -100,6 +99,21 @@ public class Application {
     double seconds = (System.nanoTime() - startNs) / 1e9;
     Arrays.sort(round.latenciesNs);
     return seconds + " " + round.latenciesNs[expected / 2] / 1e6 + " " + round.latenciesNs[(int) (expected * 0.99)] / 1e6;
+  }
+
+  /** At a rate, the records of the applications are due in turn, so that no system always finds the cores busy. */
+  static String runTogether(List<Application> applications, int rate, int count) throws Exception {
+    long firstNs = System.nanoTime(), stepNs = rate == 0 ? 0 : 1_000_000_000L / rate / applications.size();
+    var runs = new ArrayList<FutureTask<String>>();
+    for (var application : applications) {
+      long startNs = firstNs + runs.size() * stepNs;
+      var run = new FutureTask<>(() -> application.run(startNs, rate, count));
+      runs.add(run);
+      started(run);
+    }
+    var results = new StringJoiner("\t");
+    for (var run : runs) results.add(run.get());
+    return results.toString();
   }
 
   void close() throws Exception {
@@ -127,7 +141,7 @@ public class Application {
       var words = line.split("\t");
       switch (words[0]) {
         case "open" -> byName.put(words[1], new Application(Path.of(words[2]), words[3], Integer.parseInt(words[4]), words[5].equals("true")));
-        case "run" -> System.out.print(byName.get(words[1]).run(Integer.parseInt(words[2]), Integer.parseInt(words[3])));
+        case "run" -> System.out.print(runTogether(Arrays.stream(words[1].split(",")).map(byName::get).toList(), Integer.parseInt(words[2]), Integer.parseInt(words[3])));
         default -> byName.remove(words[1]).close();
       }
       System.out.println();

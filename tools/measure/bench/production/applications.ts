@@ -3,7 +3,7 @@
  * tab-separated commands, and prints one line for each:
  *
  *   open NAME FILE TOPIC GROUPS TRANSACTIONAL   connects, and waits until each member has partitions
- *   run NAME RATE COUNT                         prints the seconds, and the p50 and p99 from due time to delivery in ms
+ *   run NAME,… RATE COUNT                       prints for each the seconds, and the p50 and p99 from due time to delivery in ms
  *   close NAME
  */
 import { type ChildProcess, spawnSync } from "node:child_process";
@@ -11,7 +11,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { installPython, python } from "../../../verify/conformance/python.mjs";
-import { metered } from "../figures/meter";
+import { cpuFigures, watchCpuUse } from "../figures/cpu-use";
 import { eventCounts } from "../figures/process";
 import type { Figures } from "../measurement";
 import { classPath } from "../systems/apache-kafka";
@@ -59,33 +59,37 @@ export class Applications {
     const file = `${deployment.system.dir}.properties`;
     const settings = [...this.loginAt(deployment), ...(compression ? [`compression.type=${compression}`] : [])];
     writeFileSync(file, settings.join("\n"));
-    await this.send(deployment, "open", file, topic, groups, isTransactional);
+    await this.send([deployment], "open", file, topic, groups, isTransactional);
   }
 
-  async run(deployment: Deployment, { rate, count }: Load): Promise<Figures> {
-    const { system } = deployment;
-    const pids = system.processes().map(({ pid }) => pid);
-    const before = eventCounts(pids);
-    const run = await metered(system, () => this.send(deployment, "run", rate, count));
-    const after = eventCounts(pids);
-    const [seconds = NaN, p50Ms = NaN, p99Ms = NaN] = run.result.split(" ").map(Number);
-    const brokers = run.processes.filter(({ name }) => name.startsWith("broker"));
-    const usPerRecord = (cpuSeconds: number) => (cpuSeconds * (1 - run.compilerShare) * 1e6) / count;
-    return {
-      recordsPerSecond: count / seconds,
-      p50Ms,
-      p99Ms,
-      cpuUs: usPerRecord(run.systemCpuSeconds),
-      brokerUs: usPerRecord(brokers.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0)),
-      reads: (after.reads - before.reads) / count,
-      writes: (after.writes - before.writes) / count,
-      wakeUps: (after.wakeUps - before.wakeUps) / count,
-      compilerShare: run.compilerShare,
-    };
+  async run(deployment: Deployment, load: Load): Promise<Figures> {
+    return (await this.runTogether([deployment], load))[0]!;
+  }
+
+  /** Gives each deployment the whole load, at the same time. Only the Java clients can serve several at once. */
+  async runTogether(deployments: readonly Deployment[], { rate, count }: Load): Promise<Figures[]> {
+    const meters = deployments.map(({ system }) => {
+      const pids = system.processes().map(({ pid }) => pid);
+      return { pids, before: eventCounts(pids), cpuUse: watchCpuUse(system) };
+    });
+    const results = (await this.send(deployments, "run", rate, count)).split("\t");
+    return meters.map(({ pids, before, cpuUse }, i) => {
+      const after = eventCounts(pids);
+      const [seconds = NaN, p50Ms = NaN, p99Ms = NaN] = results[i]!.split(" ").map(Number);
+      return {
+        recordsPerSecond: count / seconds,
+        p50Ms,
+        p99Ms,
+        reads: (after.reads - before.reads) / count,
+        writes: (after.writes - before.writes) / count,
+        wakeUps: (after.wakeUps - before.wakeUps) / count,
+        ...cpuFigures(cpuUse(), count),
+      };
+    });
   }
 
   async close(deployment: Deployment): Promise<void> {
-    await this.send(deployment, "close");
+    await this.send([deployment], "close");
   }
 
   private loginAt({ address, ca }: Deployment): string[] {
@@ -97,10 +101,15 @@ export class Applications {
     return [...common, "ssl.truststore.type=PEM", `ssl.truststore.location=${ca}`, jaas];
   }
 
-  private async send({ system }: Deployment, command: string, ...args: (string | number | boolean)[]): Promise<string> {
-    this.child.stdin!.write(`${[command, system.name, ...args].join("\t")}\n`);
-    const line = await Promise.race([this.lines.next(), system.failed]);
-    if (line.done) throw new Error(`the ${this.library} clients have exited during "${command}" on ${system.name}`);
+  private async send(
+    deployments: readonly Deployment[],
+    command: string,
+    ...args: (string | number | boolean)[]
+  ): Promise<string> {
+    const names = deployments.map(({ system }) => system.name).join();
+    this.child.stdin!.write(`${[command, names, ...args].join("\t")}\n`);
+    const line = await Promise.race([this.lines.next(), ...deployments.map(({ system }) => system.failed)]);
+    if (line.done) throw new Error(`the ${this.library} clients have exited during "${command}" on ${names}`);
     return line.value;
   }
 }

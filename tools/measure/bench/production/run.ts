@@ -91,7 +91,9 @@ function loadOf(rate: number): Load {
 async function run(label: string, applications: Applications, deployment: Deployment, load: Load): Promise<Figures> {
   const otherWork = watchOtherWork();
   const figures = { ...(await applications.run(deployment, load)), otherCores: otherWork() };
-  const shown = Object.entries(figures).map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
+  const shown = Object.entries(figures)
+    .filter(([name]) => !name.includes(" of "))
+    .map(([name, value]) => `${name} ${Number(value.toPrecision(3))}`);
   say(`${label}, ${deployment.system.name}, rate ${load.rate}: ${shown.join(", ")}`);
   return figures;
 }
