@@ -76,7 +76,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private lastReadMs: number;
   /** When bytes were last sent, or when there was last nothing to send. */
   private lastWrittenMs: number;
-  private isLoggedIn: boolean;
+  isLoggedIn: boolean;
   private leaveAfterLogin: (() => void) | undefined;
   /** False until the owner has its state for the connection. */
   private isOpen = false;
@@ -200,6 +200,11 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     this.isLoggedIn = true;
     this.leaveAfterLogin?.();
     this.reader.limitTo(this.options.limits.maxFrameBytes, "socket.request.max.bytes");
+  }
+
+  /** Closes the connection for a limit on unauthenticated ones. */
+  evict(reason: string): void {
+    this.close(reason, "unauthenticated");
   }
 
   close(reason: string, endedBy: EndedBy = "owner"): void {

@@ -32,7 +32,7 @@ export interface Connection<D = unknown> {
   mute(ms: number): void;
   /** While a request is handed over: since when it may have waited for the end of a mute; 0 if it did not. Unit: ms of the server's clock. */
   readonly heldSinceMs: number;
-  /** The client has logged in, so the deadline for that (moldau.login.timeout.ms) no longer holds. */
+  /** The client has logged in, so the limits for unauthenticated connections no longer apply. */
   loggedIn(): void;
   /** Closes the connection; answers that have not been sent are lost. The reason goes to the log. */
   close(reason: string): void;
@@ -81,6 +81,7 @@ export type EndedBy =
   | "memory"
   | "max_connections"
   | "login_timeout"
+  | "unauthenticated"
   | "refused_login"
   | "port_closed"
   | "moved"

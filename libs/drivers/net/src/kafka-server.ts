@@ -1,6 +1,6 @@
-import { BufferPool, formatAddress, timerMs } from "@moldau/base";
+import { BufferPool, formatAddress } from "@moldau/base";
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import { within } from "@moldau/timers";
+import { repeatAligned, type Repetition, within } from "@moldau/timers";
 import { type Admission, PendingConnections, type RejectionReason } from "./pending-connections";
 import { ClientConnection } from "./client-connection";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
@@ -14,6 +14,7 @@ import { SharedTurn } from "./shared-turn";
 import { tuneSocket } from "./socket-handle";
 import { HandshakePace } from "./tls/handshake-pace";
 import { Handshakes, type TlsPort } from "./tls/handshakes";
+import { limitUnauthenticated } from "./unauthenticated";
 
 export interface KafkaServerOptions<D> {
   limits?: Partial<Limits>;
@@ -128,7 +129,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
   private readonly reclaimer: MemoryReclaimer;
   private readonly turn: SharedTurn;
   private readonly gathered = new GatheredRequests();
-  private readonly sweeper: NodeJS.Timeout;
+  private readonly sweeper: Repetition;
   private readonly perIp = new Map<string, number>();
   private readonly perLabel = new Map<string, number>();
   private openPorts: OpenPort[] = [];
@@ -155,8 +156,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
           ...[limits.maxIdleMs, limits.maxStallMs, limits.maxAgeMs, limits.loginTimeoutMs].map((ms) => ms / 10),
         ),
       );
-    this.sweeper = setInterval(() => this.sweep(), timerMs(sweepMs));
-    this.sweeper.unref();
+    this.sweeper = repeatAligned(sweepMs, () => this.sweep());
   }
 
   get ports(): number[] {
@@ -343,11 +343,16 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     }
   }
 
-  /** Closes idle and stalled connections, and from time to time releases idle memory. */
+  /** Closes idle, stalled and excess unauthenticated connections, and from time to time releases idle memory. */
   private sweep(): void {
     const now = this.nowMs();
-    for (const connection of this.connections) connection.sweep(now);
-    this.handshakes.sweep(now, this.limits.loginTimeoutMs);
+    this.handshakes.sweep(now, this.limits);
+    const unauthenticated = [...this.handshakes.all];
+    for (const connection of this.connections) {
+      connection.sweep(now);
+      if (!connection.isLoggedIn && !connection.closed) unauthenticated.push(connection);
+    }
+    if (unauthenticated.length > 0) limitUnauthenticated(unauthenticated, this.limits, now);
     for (const { proxied } of this.openPorts) proxied?.sweep(now, this.limits.loginTimeoutMs);
     if (now - this.shrunkMs < SHRINK_MS) return;
     this.shrunkMs = now;
@@ -359,7 +364,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     this.openPorts = [];
     this.handshakes.close();
     await this.end(() => true, graceMs, "the server is stopping");
-    clearInterval(this.sweeper);
+    this.sweeper.stop();
     this.reclaimer.end();
   }
 

@@ -16,7 +16,7 @@ export interface Limits extends ConnectionLimits {
   maxFrameBytes: number;
   /** A connection without traffic and without a request in flight is closed after this time (connections.max.idle.ms). */
   maxIdleMs: number;
-  /** How long a client may take for TLS handshake and login together (moldau.login.timeout.ms). */
+  /** How long a client may take for TLS handshake and login together (moldau.login.timeout.ms). Default: no limit. */
   loginTimeoutMs: number;
   /** TLS handshakes that may begin in a second (moldau.tls.max.handshake.rate); further clients wait. */
   maxHandshakeRate: number;
@@ -57,7 +57,7 @@ export const defaultLimits: Limits = {
   maxConnectionsPerIp: Number.MAX_SAFE_INTEGER,
   maxConnectionsOf: new Map(),
   maxIdleMs: 10 * 60 * 1000,
-  loginTimeoutMs: 10_000,
+  loginTimeoutMs: Infinity,
   maxHandshakeRate: 300,
   maxAgeMs: Infinity,
   maxStallMs: 60 * 1000,

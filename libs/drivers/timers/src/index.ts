@@ -1,2 +1,3 @@
+export { alignedDelayMs, repeatAligned, type Repetition } from "./aligned";
 export { forEachLimited } from "./for-each-limited";
 export { within, withinOrThrow } from "./within";

@@ -148,8 +148,9 @@ export const brokerNetworkRows: readonly ConfigDefinition[] = [
   define(
     "long",
     "moldau.login.timeout.ms",
-    10_000,
-    "How long a client may take for the TLS handshake and authentication before it is disconnected.",
+    null,
+    "How long a client may take for the TLS handshake and authentication before it is disconnected. If not set, only the " +
+      "number and the memory of unauthenticated connections are limited.",
     { min: 1 },
   ),
   define(

@@ -21,6 +21,8 @@ interface ProxiedConnectionsOptions {
 
 /** With more connections waiting, the oldest one is closed. */
 const WAITING_MAX = 1024;
+/** A load balancer sends its header at once, however slow its client is. */
+const TIMEOUT_MS = 10_000;
 const NO_HEADER =
   "no PROXY protocol header from an address in moldau.proxy.protocol.addresses: " +
   "enable the protocol on the load balancer, or set moldau.proxy.protocol.required=false";
@@ -51,7 +53,8 @@ export class ProxiedConnections {
     this.read(socket, Buffer.alloc(0));
   }
 
-  sweep(nowMs: number, timeoutMs: number): void {
+  sweep(nowMs: number, loginTimeoutMs: number): void {
+    const timeoutMs = loginTimeoutMs < Infinity ? loginTimeoutMs : TIMEOUT_MS;
     for (const [socket, { sinceMs }] of this.waiting) {
       if (nowMs - sinceMs < timeoutMs) return;
       this.refuse(socket, `no complete PROXY protocol header within ${timeoutMs} ms (moldau.login.timeout.ms)`);

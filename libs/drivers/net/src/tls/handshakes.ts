@@ -1,6 +1,9 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
+import type { Limits } from "../limits";
+import { clientOf } from "../remote-address";
+import type { Unauthenticated } from "../unauthenticated";
 import { onFirstBytes } from "./first-bytes";
 import { certificateProblem, handshakeProblem, notTls } from "./handshake-problem";
 import { SecureSocket } from "./secure-socket";
@@ -25,9 +28,8 @@ export interface HandshakeOutcome {
 /** With more handshakes under way, the oldest one ends: each takes some 100 KB, and anyone can begin them. */
 const UNDER_WAY_MAX = 1000;
 
-interface Handshake {
+interface Handshake extends Unauthenticated {
   readonly localPort: number;
-  readonly beganMs: number;
   fail(reason: string): void;
 }
 
@@ -42,12 +44,19 @@ export class Handshakes {
     return this.underWay.size;
   }
 
+  get all(): Iterable<Unauthenticated> {
+    return this.underWay;
+  }
+
   begin(accepted: Socket, localPort: number, port: TlsPort, { done, failed }: HandshakeOutcome): void {
     let socket: Socket = accepted;
     const settle = (): boolean => this.underWay.delete(handshake);
     const handshake: Handshake = {
       localPort,
-      beganMs: this.nowMs(),
+      remoteAddress: clientOf(accepted).address,
+      openedAtMs: this.nowMs(),
+      heldBytes: 0,
+      evict: (reason) => handshake.fail(reason),
       fail(reason) {
         if (!settle()) return;
         socket.destroy();
@@ -87,11 +96,13 @@ export class Handshakes {
     });
   }
 
-  /** Ends those that have taken `timeoutMs`. */
-  sweep(nowMs: number, timeoutMs: number): void {
+  /** Ends those that have taken too long. Without a deadline, a handshake counts as idle time. */
+  sweep(nowMs: number, { loginTimeoutMs, maxIdleMs }: Pick<Limits, "loginTimeoutMs" | "maxIdleMs">): void {
+    const [timeoutMs, key] =
+      loginTimeoutMs < Infinity ? [loginTimeoutMs, "moldau.login.timeout.ms"] : [maxIdleMs, "connections.max.idle.ms"];
     for (const handshake of this.underWay) {
-      if (nowMs - handshake.beganMs < timeoutMs) return;
-      handshake.fail(`no TLS handshake within ${timeoutMs} ms (moldau.login.timeout.ms)`);
+      if (nowMs - handshake.openedAtMs < timeoutMs) return;
+      handshake.fail(`no TLS handshake within ${timeoutMs} ms (${key})`);
     }
   }
 

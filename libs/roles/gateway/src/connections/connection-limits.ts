@@ -4,6 +4,7 @@ import { type ConnectionLimits, defaultLimits, type Limits } from "@moldau/net";
 import { lookup } from "node:dns/promises";
 
 const SEND_BUFFER = "socket.send.buffer.bytes";
+const LOGIN_TIMEOUT = "moldau.login.timeout.ms";
 const TOTAL = "max.connections";
 const PER_ADDRESS = "max.connections.per.ip";
 const OVERRIDES = "max.connections.per.ip.overrides";
@@ -23,7 +24,7 @@ export function clientLimits(
     maxIdleMs: idleMs < 0 ? Infinity : idleMs,
     maxAgeMs: isApart && ageMs >= 0 ? ageMs : Infinity,
     maxStallMs: config.number("moldau.connection.stall.ms"),
-    loginTimeoutMs: config.number("moldau.login.timeout.ms"),
+    loginTimeoutMs: config.isSet(LOGIN_TIMEOUT) ? config.number(LOGIN_TIMEOUT) : Infinity,
     maxHandshakeRate: config.number("moldau.tls.max.handshake.rate"),
     maxQueuedBytes: memoryBytes > 0 ? memoryBytes : defaultLimits.maxQueuedBytes,
     // With sendfile the buffer holds only references to pages, and a large one saves wake-ups.
