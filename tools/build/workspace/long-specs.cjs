@@ -4,7 +4,7 @@ exports.longSpecs = [
   // They start programs or clusters many times.
   "/apps/standalone/",
   "/apps/backup-e2e/src/(?!backup\\.spec)",
-  "/apps/cluster-e2e/src/(replica-comparison|testkit-processes)\\.spec",
+  "/apps/cluster-e2e/src/(idle-cluster|replica-comparison|testkit-processes)\\.spec",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
   "/apps/mirror-e2e/src/(access|diverged-storage|groups|replaced-topics|restored-source|schemas|secrets|services|standby)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",

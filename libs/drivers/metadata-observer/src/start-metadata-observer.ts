@@ -19,17 +19,17 @@ export interface MetadataObserverOptions {
   /** The first pause before reconnecting; it doubles up to 20 times as much. Default: 50 ms. */
   retryMs?: number;
   /**
-   * A stream that is silent for this long is closed; controllers send something twice a second. Default: 1.5 s. Any data on the
+   * A stream that is silent for this long is closed; controllers send something every second. Default: 1.5 s. Any data on the
    * connection count: over a slow link an update waits behind others.
    */
   silenceMs?: number;
 }
 
 /**
- * The silence is measured in this many parts. A process that was paused finds only one of them over, and reads what has arrived
- * before the next one ends.
+ * The silence is measured in these parts. A process that was paused finds only one of them over, and reads what has arrived before
+ * the next one ends. The first part is longer than the interval of a controller's updates, so no timer fires while those arrive.
  */
-const SILENCE_PARTS = 3;
+const SILENCE_PARTS = [0.8, 0.2];
 
 interface Waiter {
   offset: number;
@@ -178,14 +178,14 @@ class Observer implements RunningMetadataObserver {
   ): Promise<IteratorResult<MetadataUpdate> | undefined> {
     return new Promise((resolve, reject) => {
       let timer: NodeJS.Timeout | undefined;
-      const waitOn = (parts: number): void => {
-        if (parts === 0) return done(() => reject(new Error(`no update for ${silenceMs} ms`)));
-        timer = setTimeout(() => waitOn(parts - 1), timerMs(silenceMs / SILENCE_PARTS));
+      const waitOn = (part: number): void => {
+        if (part === SILENCE_PARTS.length) return done(() => reject(new Error(`no update for ${silenceMs} ms`)));
+        timer = setTimeout(() => waitOn(part + 1), timerMs(silenceMs * SILENCE_PARTS[part]!));
       };
       const onAbort = () => done(() => resolve(undefined));
       this.restartWait = () => {
         clearTimeout(timer);
-        waitOn(SILENCE_PARTS);
+        waitOn(0);
       };
       const done = (settle: () => void) => {
         this.restartWait = undefined;
@@ -193,7 +193,7 @@ class Observer implements RunningMetadataObserver {
         signal.removeEventListener("abort", onAbort);
         settle();
       };
-      waitOn(SILENCE_PARTS);
+      waitOn(0);
       signal.addEventListener("abort", onAbort);
       if (signal.aborted) onAbort();
       else

@@ -17,12 +17,13 @@ import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";
 import type { Received } from "./connections/receive-activity";
 import { Dialer } from "./connections/dialer";
 import { dialledBy, replaceConnect } from "./connections/grpc-connections";
+import { CONTROLLER_PING_TICKS, pingTicksOf, TICK_MS } from "./connections/liveness";
 import { lookup } from "./connections/lookup";
 import type { LookupFunction } from "node:net";
 import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
 import { messageMemory, onEachMessage, poolReceived } from "./pipe/message-memory";
 import { asSerialized, pipePath, serviceOf, type Method, type ServiceDefinition } from "./method";
-import { type PipeTransport, TICK_MS } from "./pipe/pipe";
+import type { PipeTransport } from "./pipe/pipe";
 import { PipeCaller, type PipeEvents } from "./pipe/pipe-caller";
 import { PeerUnavailable, type CallContext, type PeerState, type RpcAddress, type Service } from "./service";
 import type { StreamReceiver, StreamSender } from "./streams/stream";
@@ -176,10 +177,10 @@ export class Link {
   }
 
   /** Call every TICK_MS. */
-  tick(): void {
+  tick(isPingDue: boolean): void {
     const arrived = this.dialer.tick();
-    this.lanes.tick();
-    this.replication.tick();
+    this.lanes.tick(isPingDue);
+    this.replication.tick(isPingDue);
     for (const pipe of this.pipes.values()) pipe.tick(arrived);
     for (const tick of this.streams) tick(arrived);
   }
@@ -238,6 +239,7 @@ export class Link {
         peer: this.peer(definition),
         connectTimeoutMs: this.connectTimeoutMs(definition),
         windowBytes: windowOf(this.options),
+        pingTicks: failFast.has(definition.fullName) ? CONTROLLER_PING_TICKS : pingTicksOf(this.options),
         failAfterTicks: failFast.has(definition.fullName) ? FAIL_FAST_TICKS : undefined,
         open: (events) => this.openPipe(definition, events),
         onState: (state) => this.events.onState(created, state),

@@ -146,7 +146,7 @@ describe("a node in another process", () => {
     const watch = peers
       .controller()
       .watchMetadata(WatchMetadataRequest.decode(new Uint8Array()), context({ deadlineMs: 0 }));
-    await expect(watch[Symbol.asyncIterator]().next()).rejects.toThrow(/no connection|Unavail/);
+    await expect(watch[Symbol.asyncIterator]().next()).rejects.toThrow(/(no connection|not established) within 150 ms/);
     peers.close();
     silent.close();
     for (const socket of sockets) socket.destroy();

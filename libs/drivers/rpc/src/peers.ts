@@ -11,7 +11,7 @@ import { Link, type LinkOptions } from "./link";
 import { implementationOf, serviceOf, type ServiceDefinition } from "./method";
 import { PeerStates } from "./peer-states";
 import { shrinkMessageMemory } from "./pipe/message-memory";
-import { TICK_MS } from "./pipe/pipe";
+import { onTick, pingTicksOf } from "./connections/liveness";
 import { probeAddress } from "./connections/probe-address";
 import type { LocalServices } from "./registry";
 import { type ControllerAddress, PeerUnavailable, type Peers, type RpcAddress, type Service } from "./service";
@@ -52,8 +52,8 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   const links = new Map<NodeId, Link>();
   const stubs = new Map<ServiceDefinition, Map<NodeId, object>>();
   const states = new PeerStates();
-  // One timer for all pipes; it runs only while there are any.
-  let ticking: NodeJS.Timeout | undefined;
+  // Ticks begin with the first link.
+  let stopTicks: (() => void) | undefined;
   let closed = false;
 
   function link(nodeId: NodeId, definition: ServiceDefinition): Link {
@@ -75,10 +75,12 @@ export function createPeers(options: PeersOptions): OwnedPeers {
       onState: (pipe, state) => states.set(nodeId, pipe, state),
     });
     links.set(nodeId, opened);
-    ticking ??= setInterval(() => {
-      for (const open of links.values()) open.tick();
+    const pingTicks = pingTicksOf(options);
+    stopTicks ??= onTick((isPingDue) => {
+      const pings = isPingDue(pingTicks);
+      for (const open of links.values()) open.tick(pings);
       shrinkMessageMemory();
-    }, TICK_MS).unref();
+    });
     return opened;
   }
 
@@ -160,7 +162,7 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     close() {
       closed = true;
       states.stop();
-      clearInterval(ticking);
+      stopTicks?.();
       for (const open of links.values()) open.close("this process is stopping");
       links.clear();
     },

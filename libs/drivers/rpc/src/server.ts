@@ -8,7 +8,7 @@ import type {
   UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { formatAddress, type NodeId } from "@moldau/base";
-import { BrokerDefinition, type Outgoing } from "@moldau/contracts";
+import { BrokerDefinition, ControllerDefinition, QuorumDefinition, type Outgoing } from "@moldau/contracts";
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { within } from "@moldau/timers";
 import { CallGuard, CallRefused, REFUSED } from "./access/call-guard";
@@ -17,13 +17,13 @@ import { BULK_PROTOCOL } from "./access/greeting";
 import { secureConnections } from "./access/secure-server";
 import { type LaneOffer, LaneOffers } from "./bulk/lane-offers";
 import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";
+import { CONTROLLER_PING_TICKS, onTick, pingTicksOf } from "./connections/liveness";
 import { peerOf } from "./connections/peer-of";
 import { prepareHttp2Server } from "./connections/http2-server";
 import { sortConnection, type Sorted } from "./connections/sort-connections";
 import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
 import { collectReceived, onEachMessage, poolSent, shrinkMessageMemory } from "./pipe/message-memory";
 import { asSerialized, methodsOf, pipePath, type Method, type ServiceDefinition } from "./method";
-import { TICK_MS } from "./pipe/pipe";
 import { PipeResponder } from "./pipe/pipe-responder";
 import type { PeerStates } from "./peer-states";
 import type { LocalServices, OfferedService } from "./registry";
@@ -163,13 +163,22 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     sortConnection(socket, sorted);
   });
   const address = await listen(listener, options.host, options.port);
-  const ticking = setInterval(() => {
-    connections.tick();
-    lanes.tick();
-    streams.tick();
-    for (const pipe of pipes) pipe.tick(connections.heard(pipe.peer));
+  const usualPingTicks = pingTicksOf(options);
+  let isController = false;
+  services.onOffer(({ definition }) => {
+    isController ||= [ControllerDefinition.fullName, QuorumDefinition.fullName].some(
+      (name) => name === definition.fullName,
+    );
+  });
+  const stopTicks = onTick((isPingDue) => {
+    const pingTicks = isController ? CONTROLLER_PING_TICKS : usualPingTicks;
+    // A controller cannot skip a ping after traffic: too little of its second would be left for the next one.
+    connections.tick(!isPingDue(pingTicks) ? "none" : isController ? "all" : "quiet");
+    lanes.tick(isPingDue(usualPingTicks));
+    streams.tick(isPingDue(usualPingTicks));
+    for (const pipe of pipes) pipe.tick(connections.heard(pipe.peer), pingTicks);
     shrinkMessageMemory();
-  }, TICK_MS).unref();
+  });
 
   let stopped: Promise<void> | undefined;
   return {
@@ -189,7 +198,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     },
     stop(graceMs) {
       stopped ??= (async () => {
-        clearInterval(ticking);
+        stopTicks();
         const closed = new Promise<void>((resolve) => listener.close(() => resolve()));
         await within(graceMs, Promise.all([...pipes].map((pipe) => pipe.drain())), undefined);
         // A pipe closes after its last reply; a peer that does not read is cut off.
@@ -235,7 +244,7 @@ interface OpenPipe {
   /** The caller's address and port. */
   readonly peer: string;
   /** Call every TICK_MS. `heard`: something arrived on its connection since the last call. */
-  tick(heard: boolean): void;
+  tick(heard: boolean, pingTicks: number): void;
 }
 
 function addService(
@@ -302,8 +311,8 @@ function addService(
           return pipe.queued;
         },
         peer: call.getPeer(),
-        tick: (heard) => {
-          if (pipe.tick(heard) === silent) return;
+        tick: (heard, pingTicks) => {
+          if (pipe.tick(heard, pingTicks) === silent) return;
           silent = !silent;
           callers.set(callerNodeId, open, silent ? "silent" : "connected");
         },

@@ -81,7 +81,7 @@ export class RemoteError extends Error {
 
 /**
  * What the connections to or from a node say about its process. "connected": it sends. "silent": nothing has arrived for a second
- * although pings were sent, so it is paused, or the network is interrupted. "gone": the last connection has broken, so it may
+ * (1.5 s if the server is no controller) although pings were sent, so it is paused, or the network is interrupted. "gone": the last connection has broken, so it may
  * have ended. These are hints, not proof: see `Peers.probe`.
  */
 export type PeerState = "connected" | "silent" | "gone";

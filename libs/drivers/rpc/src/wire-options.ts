@@ -12,7 +12,7 @@ export interface WireOptions {
    * and what surrounds it. The other end is told, and refuses longer ones itself.
    */
   maxMessageBytes?: number;
-  /** A connection on which nothing arrives for this long is closed. Live peers are never silent for more than half a second. */
+  /** A connection on which nothing arrives for this long is closed. Live peers are never silent for much more than a second. */
   silenceMs?: number;
   /** Whether records may travel on bulk lanes; both ends must allow it. Default: true. */
   bulkLanes?: boolean;

@@ -20,6 +20,8 @@ export interface Repetition {
  * skipped. The wall clock is read only once, so setting it changes no interval. The timer does not keep the process alive.
  */
 export function repeatAligned(periodMs: number, work: (period: number) => void): Repetition {
+  // Like an interval, it must outlast a test that replaces these globals for a while.
+  const { setTimeout, clearTimeout, performance } = globalThis;
   const originMs = Date.now() - performance.now();
   let timer: NodeJS.Timeout;
   const arm = (nowMs: number): void => {

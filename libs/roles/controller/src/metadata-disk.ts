@@ -1,5 +1,6 @@
 import { type Disk, ResilientDisk } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
+import { repeatAligned, type Repetition } from "@moldau/timers";
 
 const CHECK_MS = 2_000;
 
@@ -30,17 +31,16 @@ export function metadataDisk(context: RoleContext, directory: string, hasOtherVo
   });
   if (hasOtherVoters && !config.list("process.roles").includes("broker")) disk.stopWaitingForSpace();
   const reserve = disk.reserveOf(directory)!;
-  let timer: NodeJS.Timeout | undefined;
+  let timer: Repetition | undefined;
   let checking: Promise<void> | undefined;
   return {
     disk,
     start() {
       const check = () => void (checking ??= reserve.check().finally(() => (checking = undefined)));
-      timer = setInterval(check, CHECK_MS);
-      timer.unref();
+      timer = repeatAligned(CHECK_MS, check);
     },
     async stop() {
-      clearInterval(timer);
+      timer?.stop();
       disk.stopWaitingForSpace();
       await checking;
     },

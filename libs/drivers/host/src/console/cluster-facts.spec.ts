@@ -36,7 +36,7 @@ function start(nodeId: number, processes: Map<number, ClusterFacts>): ClusterFac
 afterEach(() => jest.useRealTimers());
 
 it("counts each process once, names the missing ones, and remembers the services of a gateway that is gone", async () => {
-  jest.useFakeTimers();
+  jest.useFakeTimers({ now: 0 });
   const processes = new Map<number, ClusterFacts>();
   for (const id of [1, 2]) start(id, processes);
   const [asking, other] = [start(5, processes), start(6, processes)];

@@ -1,13 +1,14 @@
 // Collects the facts of all processes. Gateways also deposit theirs with two other nodes, for two reasons: a gateway
 // needs no RPC listener at which it could be asked, and a lost service must still be missed after a gateway's restart.
 import { randomUUID } from "node:crypto";
-import { BoundedMap, type Clock, type NodeId, timerMs } from "@moldau/base";
+import { BoundedMap, type Clock, type NodeId } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import type { KnownNode, ProcessReport } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import { noContext, type Peers } from "@moldau/rpc";
 import { differingSettings, type GatheredFacts, mergeFacts, type PipelineFacts } from "@moldau/health";
 import type { FactExchange, FactSource } from "./fact-exchange";
+import { repeatAligned, type Repetition } from "@moldau/timers";
 
 /** The facts of one process. Without node ids, they are only a part, and do not stand in for a response. */
 export interface ProcessPart {
@@ -46,7 +47,7 @@ export class ClusterFacts implements FactExchange {
   private readonly reports = new BoundedMap<string, ProcessReport>(DEPOSITS_MAX);
   private clientsDueMs = 0;
   private reportedStepMs: number | undefined;
-  private timer: NodeJS.Timeout | undefined;
+  private timer: Repetition | undefined;
   private services: (() => PipelineFacts["services"]) | undefined;
 
   constructor(private readonly around: Surroundings) {}
@@ -66,11 +67,11 @@ export class ClusterFacts implements FactExchange {
     const id = randomUUID();
     // The next deposit replaces one that has failed.
     const deposit = () => void this.deposit(id).catch(() => undefined);
-    this.timer = setInterval(deposit, timerMs(SERVICE_REPORT_INTERVAL_MS)).unref();
+    this.timer = repeatAligned(SERVICE_REPORT_INTERVAL_MS, deposit);
   }
 
   stop(): void {
-    clearInterval(this.timer);
+    this.timer?.stop();
   }
 
   keep(deposit: string): void {

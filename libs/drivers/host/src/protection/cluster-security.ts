@@ -1,7 +1,7 @@
-import { timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { ClusterTls, Refusal, RoleName } from "@moldau/rpc";
 import type { Logger, Metrics } from "@moldau/telemetry";
+import { repeatAligned } from "@moldau/timers";
 import { TrustedConnections } from "@moldau/tls";
 import { decideProtection, type Protection } from "./decide";
 import { hasEarlierData, markProtected } from "./earlier-data";
@@ -133,14 +133,14 @@ async function followedCertificate(
       complaint = complaint === message || complaint === `${message} (logged)` ? `${message} (logged)` : message;
     }
   };
-  const timer = setInterval(() => void check(), timerMs(checkMs)).unref();
+  const timer = repeatAligned(checkMs, () => void check());
   return {
     connections,
     get now() {
       return now;
     },
     close() {
-      clearInterval(timer);
+      timer.stop();
       now.credentials.close();
     },
   };

@@ -13,6 +13,7 @@ import {
   SHARE_FEATURE,
 } from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
+import { alignedDelayMs } from "@moldau/timers";
 import { isEveryAddress, isForControllers, type Listener, parseListeners } from "../parse-listeners";
 import type { RoleContext } from "../role";
 import { ownHostName } from "./host-name";
@@ -258,7 +259,7 @@ class Registration implements NodeRegistration {
       if (this.#stopped) return;
       if (failures > 0) await this.#sleep(backoffMs(BACKOFF, failures - 1, Math.random()));
       else if (this.#isFenced || this.#wantShutDown) await this.#sleep(FENCED_HEARTBEAT_MS);
-      else await this.#sleep(this.#intervalMs);
+      else await this.#sleep(alignedDelayMs(this.#intervalMs));
     }
   }
 

@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import type { Parcel } from "@moldau/contracts";
 import { type KernelPipes, type OutgoingParcel, ParcelSocket, type ReceivedParcel } from "@moldau/net";
 import { messageMemory } from "../pipe/message-memory";
-import { PING_TICKS, TICK_MS } from "../pipe/pipe";
+import { TICK_MS } from "../connections/liveness";
 import { maxMessageOf, silenceOf, windowOf, type WireOptions } from "../wire-options";
 import { type Claimant, type Lane, PARCEL_BYTES_MIN } from "./packing";
 
@@ -91,9 +91,10 @@ export class BulkLane implements Lane {
   }
 
   /** Call every TICK_MS: both ends send signs of life, and close a lane on which nothing arrives. */
-  tick(): void {
+  tick(isPingDue: boolean): void {
     const { reads } = this.socket;
-    if (++this.ticks % PING_TICKS === 0 && this.isOpen) this.socket.ping();
+    this.ticks++;
+    if (isPingDue && this.isOpen) this.socket.ping();
     if (reads > this.heard.reads) this.heard = { atTick: this.ticks, reads };
     const silentMs = (this.ticks - this.heard.atTick) * TICK_MS;
     if (silentMs >= silenceOf(this.options.wire)) this.socket.close(`nothing arrived for ${silentMs} ms`);

@@ -76,8 +76,8 @@ export class LaneOffers {
   }
 
   /** Call every TICK_MS. */
-  tick(): void {
-    for (const { lane } of this.offers.values()) lane?.tick();
+  tick(isPingDue: boolean): void {
+    for (const { lane } of this.offers.values()) lane?.tick(isPingDue);
   }
 
   close(): void {

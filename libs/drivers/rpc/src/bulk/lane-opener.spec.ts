@@ -1,5 +1,5 @@
 import type { Dialer } from "../connections/dialer";
-import { TICK_MS } from "../pipe/pipe";
+import { TICK_MS } from "../connections/liveness";
 import { LaneOpener } from "./lane-opener";
 import { newTicket } from "./preface";
 
@@ -16,14 +16,14 @@ async function pausesMsAfter(failuresMs: readonly number[], random: number): Pro
   opener.wanted();
   const pausesMs = [];
   for (const failureMs of failuresMs) {
-    for (let ms = 0; ms < failureMs; ms += TICK_MS) opener.tick();
+    for (let ms = 0; ms < failureMs; ms += TICK_MS) opener.tick(false);
     await new Promise<void>((resolve) => {
       onFailure = resolve;
       fail!(new Error("connection refused"));
     });
     let pauseMs = 0;
     for (fail = undefined; fail === undefined && pauseMs < 600_000; pauseMs += TICK_MS) {
-      opener.tick();
+      opener.tick(false);
       opener.wanted();
     }
     pausesMs.push(pauseMs);

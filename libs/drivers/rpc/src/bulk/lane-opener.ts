@@ -3,7 +3,7 @@ import { type Backoff, backoffMs } from "@moldau/base";
 import { connectLocally } from "@moldau/net";
 import type { Dialer } from "../connections/dialer";
 import { kernelPipes } from "../pipe/message-memory";
-import { TICK_MS } from "../pipe/pipe";
+import { TICK_MS } from "../connections/liveness";
 import type { WireOptions } from "../wire-options";
 import { BulkLane } from "./bulk-lane";
 import { writePreface } from "./preface";
@@ -68,10 +68,10 @@ export class LaneOpener {
   }
 
   /** Call every TICK_MS. */
-  tick(): void {
+  tick(isPingDue: boolean): void {
     this.ticks++;
     this.dialer.tick();
-    this.lane?.tick();
+    this.lane?.tick(isPingDue);
   }
 
   /** The pipe has closed. */

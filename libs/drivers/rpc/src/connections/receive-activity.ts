@@ -1,4 +1,4 @@
-import { TICK_MS } from "../pipe/pipe";
+import { TICK_MS } from "./liveness";
 
 /** Pings and their answers are smaller: a tick with at least this many bytes brought data. */
 const DATA_BYTES = 1024;
@@ -9,9 +9,6 @@ export type Received = "nothing" | "pings" | "data";
 /**
  * Watches the bytes that arrive on one connection. Any byte is a sign of life. The answer to a ping would prove less: it waits
  * behind data in transit, over a slow link for longer than a dead peer may go unnoticed.
- *
- * Silence is counted in ticks, not in milliseconds: a process that was paused itself finds one silent tick, and reads what has
- * arrived before the next one.
  */
 export class ReceiveActivity {
   private bytes = 0;

@@ -3,11 +3,11 @@ import type { Socket } from "node:net";
 import { ReceiveActivity } from "./receive-activity";
 import type { CertificateFacts } from "../access/cluster-tls";
 import type { NodeIdentity } from "../access/node-identity";
-import { PING_TICKS, TICK_MS } from "../pipe/pipe";
+import { CONTROLLER_PING_TICKS, TICK_MS } from "./liveness";
 import { peerOf } from "./peer-of";
 
 /** Unanswered pings that a connection may have while its caller sends data: as many as are sent in ten minutes. */
-export const PINGS_MAX = (10 * 60_000) / (PING_TICKS * TICK_MS);
+export const PINGS_MAX = (10 * 60_000) / (CONTROLLER_PING_TICKS * TICK_MS);
 
 interface Connection {
   readonly socket: Socket;
@@ -27,14 +27,10 @@ export interface Caller {
 
 const nobody: Caller = { identity: { clusterId: undefined, roles: [], nodeId: undefined }, certificate: undefined };
 
-/**
- * The connections to a server. After half a second without traffic in one direction it sends an HTTP/2 ping, so that live peers
- * always hear each other, and it closes connections on which nothing arrives.
- */
+/** The connections to a server. It sends HTTP/2 pings on them, and closes those on which nothing arrives (`liveness.ts`). */
 export class ServedConnections {
   /** By the peer's address and port, as grpc-js names the peer of a call. */
   private readonly connections = new Map<string, Connection>();
-  private ticks = 0;
 
   constructor(private readonly silenceMs: number) {}
 
@@ -65,9 +61,8 @@ export class ServedConnections {
     return this.connections.get(peer)?.heard ?? false;
   }
 
-  /** Call every TICK_MS. */
-  tick(): void {
-    const ping = ++this.ticks % PING_TICKS === 0;
+  /** Call every TICK_MS. `pings`: the connections that get a ping now; a quiet one had no traffic in one direction in the last tick. */
+  tick(pings: "none" | "quiet" | "all"): void {
     for (const connection of this.connections.values()) {
       const { socket, activity, session } = connection;
       connection.heard = activity.tick() !== "nothing";
@@ -75,10 +70,11 @@ export class ServedConnections {
         socket.destroy();
         continue;
       }
-      if (!ping) continue;
-      const sent = socket.bytesWritten > connection.sentBytes;
-      connection.sentBytes = socket.bytesWritten;
-      if (session !== undefined && !session.closed && !(sent && connection.heard)) session.ping(() => undefined);
+      const { bytesWritten } = socket;
+      const isQuiet = !connection.heard || bytesWritten === connection.sentBytes;
+      connection.sentBytes = bytesWritten;
+      if (session?.closed === false && (pings === "all" || (pings === "quiet" && isQuiet)))
+        session.ping(() => undefined);
     }
   }
 }

@@ -3,6 +3,7 @@ import { codecs, FrameKind, type Frame, type Outgoing } from "@moldau/contracts"
 import type { ReceivedParcel } from "@moldau/net";
 import { REFUSED } from "../access/call-guard";
 import { BULK_BYTES_MIN, pack, type Packed, unpack } from "../bulk/packing";
+import { CONTROLLER_PING_TICKS, silentTicksOf, TICK_MS } from "../connections/liveness";
 import type { Received } from "../connections/receive-activity";
 import type { Method } from "../method";
 import { HEAD_BYTES, LARGE_BYTES } from "./message-assembler";
@@ -13,12 +14,9 @@ import {
   frameCost,
   headOf,
   NO_PARCELS,
-  PING_TICKS,
   PIPE_WINDOW_BYTES,
   type PipeTransport,
   receivedCost,
-  SILENT_TICKS,
-  TICK_MS,
 } from "./pipe";
 import { MessageTooLong, PeerUnavailable, RemoteError, type CallContext, type PeerState } from "../service";
 
@@ -41,6 +39,8 @@ export interface PipeCallerOptions {
   windowBytes?: number;
   /** Bytes of requests that may wait for the connection or for the peer's window; further calls are refused. */
   queueBytesMax?: number;
+  /** Ticks between the pings of the server. Default: those of a controller. */
+  pingTicks?: number;
   /** Ticks of silence after which calls fail, new ones too until the peer sends something. Default: never. */
   failAfterTicks?: number;
   /** The peer's state has changed. Called in the middle of calls and frames, so it must not throw. */
@@ -179,21 +179,26 @@ export class PipeCaller {
   }
 
   /**
-   * Call every TICK_MS: sends pings on a quiet pipe and detects a silent peer. `arrived`: what the connection has received since
-   * the last call; part of a long answer is a sign of life too.
+   * Call every TICK_MS: detects a silent peer. `arrived`: what the connection has received since the last call; part of a long
+   * answer is a sign of life too. The caller sends pings in two cases: the server's pings wait behind a long answer, so that the
+   * server hears no response to them; or they do not arrive, as behind an HTTP/2 proxy.
    */
   tick(arrived: Received = "nothing"): void {
     const { state } = this;
     if (state.at === "connecting" && arrived === "data") state.timer.refresh();
     if (state.at !== "open") return;
     if (arrived !== "nothing") this.heard();
-    const nowMs = performance.now();
-    for (const call of this.sent.values()) if (!call.settled && nowMs >= call.expiresMs) this.expire(call);
+    if (this.sent.size > 0) {
+      const nowMs = performance.now();
+      for (const call of this.sent.values()) if (!call.settled && nowMs >= call.expiresMs) this.expire(call);
+    }
     this.heardTicks++;
     this.sentTicks++;
-    const quiet = this.heardTicks >= PING_TICKS && this.heardTicks % PING_TICKS === 0;
-    if (quiet || this.sentTicks >= PING_TICKS) this.sendFrame(state.transport, pingFrame);
-    if (this.heardTicks >= SILENT_TICKS) this.tell("silent");
+    const { pingTicks = CONTROLLER_PING_TICKS } = this.options;
+    const overdueTicks = this.heardTicks - silentTicksOf(pingTicks);
+    const isUnheard = arrived === "data" && this.sentTicks >= pingTicks;
+    if (isUnheard || (overdueTicks >= 0 && overdueTicks % pingTicks === 0)) this.sendFrame(state.transport, pingFrame);
+    if (overdueTicks >= 0) this.tell("silent");
     if (this.heardTicks < (this.options.failAfterTicks ?? Infinity) || state.silent) return;
     state.silent = true;
     for (const call of this.sent.values()) this.giveUp(call, this.unavailable(this.silence(), true));

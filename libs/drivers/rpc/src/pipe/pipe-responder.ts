@@ -1,3 +1,4 @@
+import { CONTROLLER_PING_TICKS, silentTicksOf } from "../connections/liveness";
 import { InFlightMap, InFlightSet, Lent, type NodeId } from "@moldau/base";
 import { codecs, FrameKind, type Frame } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
@@ -16,7 +17,6 @@ import {
   PIPE_WINDOW_BYTES,
   type PipeTransport,
   receivedCost,
-  SILENT_TICKS,
 } from "./pipe";
 import { TurnAllowance } from "./turn-allowance";
 import { type CallContext, NO_METHOD } from "../service";
@@ -170,9 +170,9 @@ export class PipeResponder {
    * Call every TICK_MS. Returns whether the caller counts as silent. `heard`: something arrived on its connection since the last
    * call.
    */
-  tick(heard = false): boolean {
+  tick(heard = false, pingTicks = CONTROLLER_PING_TICKS): boolean {
     this.quietTicks = heard ? 1 : this.quietTicks + 1;
-    return this.quietTicks >= SILENT_TICKS;
+    return this.quietTicks >= silentTicksOf(pingTicks);
   }
 
   /** The stream is gone; calls in progress need no answer. */

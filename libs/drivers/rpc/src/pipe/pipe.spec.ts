@@ -361,17 +361,29 @@ describe("silence", () => {
     return { pair, states, asked, reply };
   }
 
-  it("does not occur on an idle pipe: there is a ping each half second, answered at once", async () => {
+  it("does not occur on an idle pipe: the server's pings are enough, also if one is a tick late", async () => {
     const { pair, states } = await opened({ failAfterTicks: 6 });
+    for (const hasPing of [false, true, false, false, true, true, false, true]) {
+      pair.caller.tick(hasPing ? "pings" : "nothing");
+      expect(pair.answerer.tick(hasPing)).toBe(false);
+    }
+    expect(pair.there.waiting).toEqual([]);
+    expect(states).toEqual(["connected"]);
+  });
+
+  it.each([
+    ["the server's pings do not arrive", "nothing", 10],
+    ["the server's pings wait behind a long answer", "data", 20],
+  ] as const)("is prevented by the caller's pings if %s", async (_, arrived, expected) => {
+    const { pair, reply } = await opened({ failAfterTicks: 6 });
     let pings = 0;
     for (let i = 0; i < 40; i++) {
-      ticks(pair, 1);
+      pair.caller.tick(arrived);
       pings += kinds(pair.there.waiting).filter((kind) => kind === "PING").length;
       await pair.settle();
-      expect(pair.answerer.tick()).toBe(false);
     }
-    expect(pings).toBe(20);
-    expect(states).toEqual(["connected"]);
+    expect(pings).toBe(expected);
+    expect(reply.error).toBeUndefined();
   });
 
   it("needs no pings while calls and answers are exchanged", async () => {
@@ -426,7 +438,7 @@ describe("silence", () => {
     const { pair } = await opened();
     const silent = Array.from({ length: 5 }, () => pair.answerer.tick());
     expect(silent).toEqual([false, false, false, true, true]);
-    ticks(pair, 2);
+    ticks(pair, 4);
     await pair.settle();
     expect(pair.answerer.tick()).toBe(false);
   });

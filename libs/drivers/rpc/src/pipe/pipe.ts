@@ -11,7 +11,7 @@ import { type Claimant, type Lane, lengthOf } from "../bulk/packing";
  *                              <-      REPLY id payload | ERROR id text, in any order
  *   CANCEL id                  ->      the call's signal aborts; it is still answered, by an empty ERROR
  *   CREDIT bytes               ->      replies that the caller has read
- *   PING                       ->      after half a second without traffic in one direction
+ *   PING                       ->      if the server's HTTP/2 pings do not arrive, or wait behind data
  *                              <-      PONG, at once
  *   BUNDLE frames              <->     small frames in one message
  *
@@ -25,17 +25,8 @@ import { type Claimant, type Lane, lengthOf } from "../bulk/packing";
  * Records may travel beside their frame, on a bulk lane (`bulk/bulk-lane.ts`). They count as part of it, and it is handled when they
  * have arrived. If they never do, a reply fails its call; a request ends the pipe, so that no later request overtakes it.
  *
- * Silence. Both ends count the ticks in which nothing arrives. The caller sends pings, so live peers always hear each other. A longer
- * silence means that the peer's process is paused, or the network interrupted. Ticks are counted, not milliseconds: an end that was
- * paused itself finds one silent tick, and reads what has arrived before the next one.
+ * `connections/liveness.ts` describes how silence is noticed.
  */
-
-/** How often `tick` must be called. Unit: ms. */
-export const TICK_MS = 250;
-/** A direction without traffic for this many ticks gets a ping: after half a second. */
-export const PING_TICKS = 2;
-/** A peer that sends nothing for this many ticks counts as silent: after 1 s, half of which a ping may take. */
-export const SILENT_TICKS = 4;
 
 /** The connection of one end to the other. The transport calls `receive` and `closed` of its end. */
 export interface PipeTransport {

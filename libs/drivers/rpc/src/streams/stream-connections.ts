@@ -3,7 +3,8 @@ import type { NodeId } from "@moldau/base";
 import { MessageSocket } from "@moldau/net";
 import { writeStreamPreface } from "../bulk/preface";
 import { messageMemory } from "../pipe/message-memory";
-import { FRAME_BYTES_MAX, PING_TICKS, TICK_MS } from "../pipe/pipe";
+import { TICK_MS } from "../connections/liveness";
+import { FRAME_BYTES_MAX } from "../pipe/pipe";
 import { silenceOf, type WireOptions } from "../wire-options";
 import type { StreamAcceptor, StreamReceiver, StreamSender } from "./stream";
 
@@ -32,8 +33,8 @@ export class StreamConnections {
   }
 
   /** Call every TICK_MS. */
-  tick(): void {
-    for (const connection of this.open) connection.tick();
+  tick(isPingDue: boolean): void {
+    for (const connection of this.open) connection.tick(isPingDue);
   }
 
   close(reason: string): void {
@@ -56,7 +57,8 @@ class StreamConnection implements StreamSender {
   private awaitsLeader = false;
   private reads = 0;
   private silentTicks = 0;
-  private idleTicks = 0;
+  /** Whether a message was sent since the last tick. */
+  private hasSent = false;
 
   constructor(
     private readonly silenceMs: number,
@@ -77,7 +79,7 @@ class StreamConnection implements StreamSender {
   }
 
   send(pieces: readonly Uint8Array[]): void {
-    this.idleTicks = 0;
+    this.hasSent = true;
     this.socket?.send(pieces);
   }
 
@@ -89,13 +91,14 @@ class StreamConnection implements StreamSender {
     queueMicrotask(() => this.receiver!.onClose(reason));
   }
 
-  tick(): void {
+  tick(isPingDue: boolean): void {
     const { socket } = this;
     if (socket === undefined) return;
     this.silentTicks = socket.reads > this.reads ? 0 : this.silentTicks + 1;
     this.reads = socket.reads;
     const silentMs = this.silentTicks * TICK_MS;
     if (silentMs >= this.silenceMs) return this.close(`nothing arrived for ${silentMs} ms`);
-    if (++this.idleTicks >= PING_TICKS && !(this.awaitsLeader && socket.reads === 0)) this.send([]);
+    if (isPingDue && !this.hasSent && !(this.awaitsLeader && socket.reads === 0)) socket.send([]);
+    this.hasSent = false;
   }
 }

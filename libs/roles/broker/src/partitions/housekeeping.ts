@@ -2,7 +2,7 @@ import { FILES_AT_ONCE } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
 import type { LogStore } from "@moldau/segment-store";
 import { hasDemotions, hasFullDirectory } from "@moldau/metadata";
-import { forEachLimited } from "@moldau/timers";
+import { forEachLimited, repeatAligned, type Repetition } from "@moldau/timers";
 import type { StrayLogs } from "../directories/stray-logs";
 import type { HostedPartition } from "./hosted-partition";
 import type { IsrChanges } from "../replication/isr-changes";
@@ -10,6 +10,8 @@ import type { SetAsideFiles } from "../replication/set-aside-files";
 import type { Partitions } from "./partitions";
 
 const TICK_MS = 1_000;
+/** A tick may come slightly early, which must not delay a chore until the next one. */
+const TICK_JITTER_MS = 50;
 const SNAPSHOT_INTERVAL_MS = 60_000;
 /** Replaying less than this after a crash is cheaper than a periodic snapshot. */
 const SNAPSHOT_AFTER_BYTES = 64 * 1024;
@@ -37,7 +39,7 @@ export class Housekeeping {
   readonly #isrChanges: IsrChanges;
   readonly #chores: Chore[];
   #hadDemotions = false;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Repetition | undefined;
 
   constructor(
     context: RoleContext,
@@ -61,8 +63,8 @@ export class Housekeeping {
     const isAnyFull = () => store.directories().some(({ isFull }) => isFull);
     this.#chores = [
       chore(0, () => store.checkSpace()),
-      chore(TICK_MS, () => store.runFlushes(clock.nowMs())),
-      chore(TICK_MS, () => store.runDeletions(clock.nowMs())),
+      chore(0, () => store.runFlushes(clock.nowMs())),
+      chore(0, () => store.runDeletions(clock.nowMs())),
       chore(config.number("replica.high.watermark.checkpoint.interval.ms"), () => store.writeCheckpoints()),
       chore(
         () => (isAnyFull() ? Math.min(retentionMs, FULL_DISK_RETENTION_MS) : retentionMs),
@@ -83,12 +85,11 @@ export class Housekeeping {
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#tick(), TICK_MS);
-    this.#timer.unref();
+    this.#timer = repeatAligned(TICK_MS, () => this.#tick());
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#timer?.stop();
     this.#timer = undefined;
     for (const { running } of this.#chores) await running;
   }
@@ -123,7 +124,7 @@ export class Housekeeping {
   #tick(): void {
     const nowMs = this.#context.clock.monotonicMs();
     for (const chore of this.#chores) {
-      if (chore.running || nowMs - chore.lastMs < chore.everyMs()) continue;
+      if (chore.running || nowMs - chore.lastMs < chore.everyMs() - TICK_JITTER_MS) continue;
       chore.lastMs = nowMs;
       chore.running = Promise.resolve()
         .then(chore.run)

@@ -1,15 +1,19 @@
 import { NO_NODE, timerMs } from "@moldau/base";
 import type { MetadataUpdate, WatchMetadataRequest } from "@moldau/contracts";
 import { type MetadataImage, recordsOf, writeMetadataRecord } from "@moldau/metadata";
+import { alignedDelayMs } from "@moldau/timers";
 import type { MetadataLog } from "./metadata-log";
 import type { Quorum } from "../quorum";
 import { nextTurn } from "../turns";
 
 /** Bytes of records in one update of a snapshot. Each update is encoded, sent and decoded in one turn of the event loop. */
 const SNAPSHOT_UPDATE_BYTES = 128 * 1024;
-/** Interval of updates without records. */
-const HEARTBEAT_MS = 500;
-/** After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another. */
+/** Interval of updates without records. Watchers close a stream that is silent for 1.5 s. */
+const HEARTBEAT_MS = 1_000;
+/**
+ * After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another.
+ * These heartbeats have half the interval.
+ */
 const STALLED_HEARTBEATS_MAX = 6;
 
 export interface WatchSource {
@@ -73,7 +77,7 @@ export async function* watchMetadata(
       }
     }
     if (sentLeaderId === quorum.leaderId) {
-      const why = await untilChange(source, heartbeatMs, signal);
+      const why = await untilChange(source, stalled > 0 ? heartbeatMs / 2 : alignedDelayMs(heartbeatMs), signal);
       if (why === "changed") continue;
     }
     if (ended()) return;

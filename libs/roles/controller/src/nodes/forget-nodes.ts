@@ -1,6 +1,7 @@
 import { AbsentNodes, type NodeSessions } from "@moldau/control";
 import type { RoleContext } from "@moldau/host";
 import { isEphemeral } from "@moldau/metadata";
+import { repeatAligned } from "@moldau/timers";
 import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
@@ -33,6 +34,5 @@ export function forgetAbsentNodes(
       if (!isTemporaryFailure(error)) log.error({ err: error }, "cannot unregister ephemeral nodes");
     }
   }
-  const timer = setInterval(() => void check(), CHECK_MS).unref();
-  return { stop: () => clearInterval(timer) };
+  return repeatAligned(CHECK_MS, () => void check());
 }
