@@ -5,6 +5,7 @@ import type { ClientOptions } from "./common";
 import type { GroupMember, GroupProtocol } from "./group-member";
 import type { PartitionReader, PartitionReaders, PartitionReadersOptions } from "./partition-readers";
 import type {
+  DeliveryListener,
   Producer,
   ProducerOptions,
   ProducerQueue,
@@ -77,6 +78,11 @@ export interface ProducerHooks {
   requestsMax?: number | undefined;
   /** Read when a batch of the topic is sent. `codec` is Kafka's id, and `replicationMsMax` limits the leader's wait for its followers. */
   settingsOf?(topic: string): { codec: number; replicationMsMax: number } | undefined;
+  /**
+   * Returns one object for all records of a call, which replaces `settingsOf`. Records share a batch only if their settings are
+   * equal, and a rejected record takes its call's other records in the batch with it.
+   */
+  callOf?(listener: DeliveryListener): { readonly codec: number; readonly replicationMsMax: number } | undefined;
   /** Called with the response for a batch, immediately before the listeners of its records. */
   onResponse?(response: { logAppendTimeMs: number; logStartOffset: number }): void;
 }

@@ -1,6 +1,6 @@
 // Records by partition, in batches, in the order they were sent. No clock and no I/O.
 import { PackedRecords } from "./packed-records";
-import type { PendingRecord } from "./pending-record";
+import { mayShareBatch, type PendingRecord } from "./pending-record";
 
 export type { PendingRecord };
 
@@ -93,7 +93,7 @@ export class Accumulator {
     this.active.add(queue);
     const last = queue.batches.at(-1);
     const mayJoin = last !== undefined && !last.sealed && !packedOf(last) && !(record instanceof PackedRecords);
-    if (mayJoin && last.bytes + record.bytes <= batchBytesMax) {
+    if (mayJoin && last.bytes + record.bytes <= batchBytesMax && mayShareBatch(last.records[0]!.call, record.call)) {
       last.records.push(record);
       last.bytes += record.bytes;
       return last.bytes >= this.lingerBytesMax;

@@ -22,6 +22,7 @@ import { BatchMemory } from "./batch-memory";
 import { ForwardedTraces } from "./forwarded-traces";
 import { Outstanding } from "./outstanding";
 import { isPlain, type PackedLedger, PackedRecords, partitionOfPlainKey, type PlainRecord } from "./packed-records";
+import { mayShareBatch } from "./pending-record";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
 import { type ReadRecord, readRecord, severalOf } from "./read-record";
 import { Sender, type SenderTransaction } from "./sender";
@@ -101,6 +102,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
           listeners[i]!,
           this.ledger,
         );
+        record.call = this.hooks?.callOf?.(listeners[i]!);
         this.pendingBytes += record.bytes + RECORD_OBJECTS_BYTES;
         return record;
       });
@@ -112,7 +114,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     options: ProducerOptions,
     /** The transaction that all records belong to. */
     private readonly transaction?: SenderTransaction,
-    hooks?: ProducerHooks,
+    private readonly hooks?: ProducerHooks,
   ) {
     const { acks = -1, compression = "none" } = options;
     this.traceparent = options.traceparent ?? activeTraceparent;
@@ -252,7 +254,8 @@ export class BufferedProducer implements Producer, ProducerQueue {
     let packed = batch && packedOf(batch);
     if (batch !== undefined && packed === undefined) return false;
     const sharesListener = packed?.listeners[packed.listeners.length - 1] === listener;
-    let bytes = packed?.add(record, listener, batchBytesMax) ?? 0;
+    const mayJoin = sharesListener || mayShareBatch(packed?.call, this.hooks?.callOf?.(listener));
+    let bytes = (mayJoin && packed?.add(record, listener, batchBytesMax)) || 0;
     if (packed === undefined || bytes === 0) {
       const nowMs = performance.now();
       packed = new PackedRecords(
@@ -262,6 +265,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
         this.memory,
         this.packedLedger,
       );
+      packed.call = this.hooks?.callOf?.(listener);
       bytes = packed.add(record, listener, batchBytesMax);
       this.append(packed, partition, nowMs);
     } else if (accumulator.grow(batch!, bytes)) this.sender.wake();
@@ -276,6 +280,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
     const nowMs = performance.now();
     const deadlineMs = nowMs + this.cluster.timeoutMs;
     const record = new ProducerRecord(read, deadlineMs, this.outstanding.begin(), listener, this.ledger);
+    record.call = this.hooks?.callOf?.(listener);
     record.traceparent = traceparent ?? this.forwarded.traceparentOf(read.draft.headers);
     this.pendingBytes += record.bytes + RECORD_OBJECTS_BYTES;
     const state = this.topicState(record.topic);

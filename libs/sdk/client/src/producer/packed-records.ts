@@ -13,7 +13,7 @@ import {
   writeVarint,
 } from "@moldau/record-batch";
 import type { DeliveryListener, Header, RecordPlace } from "../api";
-import type { PendingRecord } from "./pending-record";
+import type { PendingRecord, SendCall } from "./pending-record";
 import type { BatchMemory } from "./batch-memory";
 
 type Data = Uint8Array | string | null;
@@ -80,6 +80,8 @@ export class PackedRecords {
   /** The memory that the producer has counted for it. */
   pendingBytes = 0;
   traceparent: string | undefined = undefined;
+  /** The call of the first record. The others have equal settings. */
+  call: SendCall | undefined = undefined;
   readonly listeners: DeliveryListener[] = [];
   private buffer: Buffer = Buffer.allocUnsafe(FIRST_BYTES);
   private baseTimestamp = -1;

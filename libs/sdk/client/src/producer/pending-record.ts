@@ -1,5 +1,15 @@
 import type { RecordDraft } from "@moldau/record-batch";
 
+/** See `ProducerHooks.callOf`. */
+export interface SendCall {
+  readonly codec: number;
+  readonly replicationMsMax: number;
+}
+
+export function mayShareBatch(a: SendCall | undefined, b: SendCall | undefined): boolean {
+  return a === b || (a?.codec === b?.codec && a?.replicationMsMax === b?.replicationMsMax);
+}
+
 export interface PendingRecord {
   draft: RecordDraft;
   /** Bytes counted against the limits. */
@@ -8,6 +18,7 @@ export interface PendingRecord {
   deadlineMs: number;
   /** The trace that it was sent in. */
   traceparent?: string | undefined;
+  call?: SendCall | undefined;
   /** Either is called at least once; only the first call counts. */
   resolve(at: { partition: number; offset: number }): void;
   reject(error: Error): void;

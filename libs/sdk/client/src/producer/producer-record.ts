@@ -1,6 +1,6 @@
 import { estimateRecordBytes, type RecordDraft } from "@moldau/record-batch";
 import type { DeliveryListener, RecordPlace } from "../api";
-import type { PendingRecord } from "./accumulator";
+import type { PendingRecord, SendCall } from "./pending-record";
 import type { ReadRecord } from "./read-record";
 
 /** The producer's accounting of its unacknowledged records. */
@@ -17,6 +17,7 @@ export class ProducerRecord implements PendingRecord {
   readonly bytes: number;
   readonly isDelayed: boolean;
   traceparent: string | undefined = undefined;
+  call: SendCall | undefined = undefined;
   /** The topic was looked up while this record waited. */
   isLookedUp = false;
   private isOpen = true;

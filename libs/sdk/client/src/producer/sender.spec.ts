@@ -199,19 +199,20 @@ it("splits a batch that is too large, and reuses its sequence number", async () 
   ]);
 });
 
-it("fails invalid records and sends the rest of their batch", async () => {
-  const invalid = {
-    errorCode: KafkaError.INVALID_RECORD,
-    recordErrors: [{ batchIndex: 1, batchIndexErrorMessage: "no key" }],
-  };
-  const { send } = start([invalid]);
-  const outcomes = await Promise.allSettled([send("a"), send("b"), send("c")]);
-  expect(outcomes.map((outcome) => (outcome.status === "fulfilled" ? outcome.value : String(outcome.reason)))).toEqual([
-    "a@0",
-    "KafkaClientError: produce to t-0: no key (INVALID_RECORD)",
-    "c@1",
-  ]);
-});
+it.each(["INVALID_RECORD", "INVALID_TIMESTAMP"] as const)(
+  "fails records with %s, and sends the rest of their batch",
+  async (name) => {
+    const invalid = {
+      errorCode: KafkaError[name],
+      recordErrors: [{ batchIndex: 1, batchIndexErrorMessage: "no key" }],
+    };
+    const { send } = start([invalid]);
+    const outcomes = await Promise.allSettled([send("a"), send("b"), send("c")]);
+    expect(
+      outcomes.map((outcome) => (outcome.status === "fulfilled" ? outcome.value : String(outcome.reason))),
+    ).toEqual(["a@0", `KafkaClientError: produce to t-0: no key (${name})`, "c@1"]);
+  },
+);
 
 it("continues with a new producer id when the broker has lost the old one's state", async () => {
   const { cluster, send } = start([{}, { errorCode: KafkaError.OUT_OF_ORDER_SEQUENCE_NUMBER }]);

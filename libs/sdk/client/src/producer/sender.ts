@@ -23,6 +23,8 @@ import {
   sequenceAfter,
 } from "./accumulator";
 import { BatchMemory } from "./batch-memory";
+import type { SendCall } from "./pending-record";
+import { blameRecords } from "./rejected-batch";
 
 /** The part of `Cluster` that the sender needs. */
 export type ProduceCluster = Pick<
@@ -70,8 +72,6 @@ const REPEAT_MS = 8_000;
 /** In-flight requests per node, each for different partitions. */
 const REQUESTS_MAX = 5;
 
-/** The batch was not appended as a whole, but its parts may be. */
-const tooLarge: readonly number[] = [KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE];
 /**
  * The broker and this producer disagree about its state: continue with a new producer id. Raising the epoch (KIP-360) would need
  * all partitions to be idle first.
@@ -204,8 +204,7 @@ export class Sender {
     // A repeated batch is not written twice, so an idempotent producer need not wait long for an answer that may have been lost.
     const longestMs = this.options.idempotent ? REPEAT_MS : Infinity;
     let timeoutMs = Math.min(longestMs, Math.max(1000, this.cluster.timeoutMs / 2));
-    for (const { topic } of queues)
-      timeoutMs = Math.min(timeoutMs, hooks?.settingsOf?.(topic)?.replicationMsMax ?? Infinity);
+    for (const queue of queues) timeoutMs = Math.min(timeoutMs, this.settingsOf(queue)?.replicationMsMax ?? Infinity);
     const topicData = [...groupBy(queues, ({ topic }) => topic)].map(([name, list]) => ({
       name,
       topicId: this.cluster.topic(name)?.topicId,
@@ -248,6 +247,10 @@ export class Sender {
     }
   }
 
+  private settingsOf({ topic, batches }: PartitionQueue): SendCall | undefined {
+    return batches[0]!.records[0]!.call ?? this.options.hooks?.settingsOf?.(topic);
+  }
+
   private leaderEpochOf({ topic, partition }: TopicPartition): number {
     return this.cluster.topic(topic)?.partitions[partition]?.leaderEpoch ?? -1;
   }
@@ -261,32 +264,19 @@ export class Sender {
 
   /** `sentInEpoch`: the leader epoch that was known when the batch was sent. */
   private settle(queue: PartitionQueue, answer: ProduceResponsePartitionProduceResponse, sentInEpoch: number): void {
-    const { errorCode, baseOffset, errorMessage, recordErrors } = answer;
+    const { errorCode, baseOffset, errorMessage } = answer;
     // The broker recognised a repeated batch but no longer knows its offset: the batch is in the log.
     if (errorCode === 0) return this.acknowledge(queue, baseOffset);
     if (errorCode === KafkaError.DUPLICATE_SEQUENCE_NUMBER) return this.acknowledge(queue, -1);
-    const batch = queue.batches[0]!;
-    const error = refused(`produce to ${partitionName(queue)}`, errorCode, errorMessage);
-    if (tooLarge.includes(errorCode) && countOf(batch) > 1) {
-      const records = recordsOf(batch);
-      const half = Math.ceil(records.length / 2);
-      this.accumulator.replaceFirst(queue, [records.slice(0, half), records.slice(half)]);
-    } else if (errorCode === KafkaError.INVALID_RECORD && recordErrors.length > 0) {
-      const bad = new Map(
-        recordErrors.map(({ batchIndex, batchIndexErrorMessage }) => [batchIndex, batchIndexErrorMessage]),
-      );
-      const good = recordsOf(batch).filter((record, index) => {
-        const why = bad.get(index);
-        if (why === undefined) return true;
-        const error = refused(`produce to ${partitionName(queue)}`, errorCode, why ?? errorMessage);
-        this.options.transaction?.recordFailed(error);
-        record.reject(error);
-        return false;
-      });
-      this.accumulator.replaceFirst(queue, [good.length < countOf(batch) ? good : []]);
-    } else {
-      this.broken(queue, error, this.leaderEpochOf(queue) > sentInEpoch);
+    const errorOf = (why: string | null) => refused(`produce to ${partitionName(queue)}`, errorCode, why);
+    const blame = blameRecords(queue.batches[0]!, answer);
+    if (blame === undefined) return this.broken(queue, errorOf(errorMessage), this.leaderEpochOf(queue) > sentInEpoch);
+    for (const [record, why] of blame.failed) {
+      const error = errorOf(why);
+      this.options.transaction?.recordFailed(error);
+      record.reject(error);
     }
+    this.accumulator.replaceFirst(queue, blame.parts);
   }
 
   /** Handles a failed attempt: retry, or fail the batch. A new leader is tried at once (KIP-951). */
@@ -382,7 +372,7 @@ export class Sender {
     }
     try {
       const baseSequence = identity === undefined ? -1 : queue.nextSequence;
-      const { codec } = this.options.hooks?.settingsOf?.(queue.topic) ?? this.options;
+      const { codec } = this.settingsOf(queue) ?? this.options;
       const transactional = this.options.transaction !== undefined;
       const allocate = codec === Codec.none ? this.memory.take : undefined;
       const fields = { codec, compress, allocate, transactional, baseSequence, ...identity };

@@ -1,0 +1,56 @@
+// Finds the records that are to blame when a broker rejects a batch, so that the other records can be sent again.
+import { KafkaError } from "@moldau/base";
+import type { ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
+import { Codec } from "@moldau/record-batch";
+import { type Batch, countOf, recordsOf } from "./accumulator";
+import type { PendingRecord } from "./pending-record";
+
+type Rejection = Pick<ProduceResponsePartitionProduceResponse, "errorCode" | "errorMessage" | "recordErrors">;
+
+export interface Blame {
+  /** The records that fail, with the broker's reason. */
+  readonly failed: readonly (readonly [PendingRecord, string | null])[];
+  /** The batches that take the place of the rejected one. */
+  readonly parts: readonly (readonly PendingRecord[])[];
+}
+
+const TOO_LARGE: readonly number[] = [KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE];
+const OF_RECORDS: readonly number[] = [KafkaError.INVALID_RECORD, KafkaError.INVALID_TIMESTAMP];
+
+/** Undefined if the error concerns the whole batch. */
+export function blameRecords(batch: Batch, rejection: Rejection): Blame | undefined {
+  const { errorCode, errorMessage, recordErrors } = rejection;
+  if (TOO_LARGE.includes(errorCode)) return countOf(batch) > 1 ? halves(recordsOf(batch)) : undefined;
+  // If an earlier attempt may be in the log, the parts would be written a second time.
+  if (!OF_RECORDS.includes(errorCode) || batch.inDoubt) return undefined;
+  const records = recordsOf(batch);
+  const reasons = new Map<unknown, string | null>();
+  for (const { batchIndex, batchIndexErrorMessage } of recordErrors) {
+    const record = records[batchIndex];
+    if (record !== undefined) reasons.set(callOf(record), batchIndexErrorMessage ?? errorMessage);
+  }
+  if (reasons.size > 0) {
+    const failed = records.filter((record) => reasons.has(callOf(record)));
+    return {
+      failed: failed.map((record) => [record, reasons.get(callOf(record))!]),
+      parts: [records.filter((record) => !reasons.has(callOf(record)))],
+    };
+  }
+  // A broker names the records (KIP-467), unless it has judged a compressed batch without opening it.
+  if (batch.encoded?.codec === Codec.none) return undefined;
+  const differ = (by: (record: PendingRecord) => unknown) => records.some((each) => by(each) !== by(records[0]!));
+  const mayHaveValid = errorCode !== KafkaError.INVALID_TIMESTAMP || differ(({ draft }) => draft.timestamp);
+  return mayHaveValid && differ(callOf) ? halves(records) : undefined;
+}
+
+/** What fails as a whole: a call, or else a record. */
+function callOf(record: PendingRecord): object {
+  return record.call ?? record;
+}
+
+/** Splits between two calls if there are several. */
+function halves(records: readonly PendingRecord[]): Blame {
+  const starts = [...records.keys()].filter((i) => i > 0 && callOf(records[i]!) !== callOf(records[i - 1]!));
+  const at = starts[starts.length >> 1] ?? Math.ceil(records.length / 2);
+  return { failed: [], parts: [records.slice(0, at), records.slice(at)] };
+}
