@@ -104,8 +104,41 @@ describe("a producer", () => {
       expect.stringContaining("has no partition 9"),
     );
     await expect(send(recordOf("b", {} as string))).rejects.toThrow("is an object");
+    for (const lossy of [["a,b"], new Date(), Symbol()])
+      await expect(send(recordOf(lossy as never))).rejects.toThrow("convert it to a string");
     expect(await send({ acks: 0, ...recordOf("c") })).toEqual([]);
     expect(await stored(1)).toEqual(["c"]);
+  });
+
+  it.each([0, 1])(
+    "fails only the send with a wrong timestamp, with all of its messages (codec %i)",
+    async (compression) => {
+      const { send } = await producerOf();
+      const late = { partition: 0, value: "late", timestamp: String(Date.now() + 7_200_000) };
+      const calls = [
+        recordOf("a"),
+        recordOf("b"),
+        { topic, messages: [...recordOf("c").messages, late] },
+        recordOf("d"),
+      ];
+      const outcomes = calls.map((call) =>
+        send({ ...call, compression }).then(String, ({ type }: { type: string }) => type),
+      );
+      expect((await Promise.all(outcomes)).map((each) => each === "INVALID_TIMESTAMP")).toEqual([
+        false,
+        false,
+        true,
+        false,
+      ]);
+      expect(await stored(3)).toEqual(["a", "b", "d"]);
+    },
+  );
+
+  it("keeps the compression of each concurrent send", async () => {
+    const { send } = await producerOf();
+    const large = "tea".repeat(500_000);
+    await Promise.all([send(recordOf("a")), send({ ...recordOf(large), compression: 1 }), send(recordOf("b"))]);
+    expect((await stored(3)).map(({ length }) => length)).toEqual([1, large.length, 1]);
   });
 
   it("commits sends that were not awaited, and no transaction with a failed send", async () => {
@@ -165,6 +198,18 @@ describe("a consumer", () => {
     await until(() => seen.fetches > 0);
     await (await producerOf()).send(recordOf("a"));
     await eventually(() => expect([attempts, seen.restarts]).toEqual([10, [true, false]]));
+  });
+
+  it("starts no two fetches in a row before the end of the topic", async () => {
+    const { send } = await producerOf();
+    for (const value of "abcd") await send(recordOf(value));
+    const { consumer, seen, run } = consumerOf({ maxBytesPerPartition: 1 });
+    const handledAtFetch: number[] = [];
+    consumer.on(consumer.events.FETCH_START, () => handledAtFetch.push(seen.values.length));
+    const slowly = async () => void (await new Promise((resolve) => setTimeout(resolve, 60)), seen.values.push(""));
+    await run({ eachMessage: slowly });
+    await until(() => new Set(handledAtFetch).size < handledAtFetch.length);
+    expect(handledAtFetch.find((count, index) => count === handledAtFetch[index - 1])).toBe(4);
   });
 
   it("delivers a long batch in order, and repeats only the messages that failed", async () => {

@@ -59,5 +59,23 @@ it("reports options without effect, accepts null, and rejects invalid numbers", 
     expect.stringContaining("enforceRequestTimeout has no effect"),
     expect.stringContaining("did you mean sessionTimeout?"),
   ]);
+  kafka.admin({ retry: { retries: NaN } });
+  expect(warnings[2]).toContain("NaN is not a number, so the default applies");
   expect(() => kafka.producer({ retry: { retries: -1 } })).toThrow("retries must be a number");
+});
+
+it("warns once that the keys of kafkajs 1 move, unless a partitioner is chosen", () => {
+  const { KAFKAJS_NO_PARTITIONER_WARNING: _, ...others } = process.env;
+  const replaced = jest.replaceProperty(process, "env", others);
+  jest.isolateModules(() => {
+    const { Kafka, Partitioners } = jest.requireActual<typeof ours>("./index");
+    const log = jest.fn<void, [ours.LogEntry]>();
+    const kafka = new Kafka({ brokers: [], logCreator: () => log });
+    kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    expect(log).not.toHaveBeenCalled();
+    kafka.producer();
+    kafka.producer();
+    expect(log.mock.calls.map(([entry]) => entry.log.message)).toEqual([expect.stringContaining("LegacyPartitioner")]);
+  });
+  replaced.restore();
 });

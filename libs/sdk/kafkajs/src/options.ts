@@ -75,7 +75,10 @@ export function readOptions<Call extends keyof OptionsByCall>(
   for (const name of new Set([...known, ...Object.keys(given ?? {})])) {
     const value: unknown = Reflect.get(given ?? {}, name);
     if (value === undefined || value === null) continue;
-    if (numbers.includes(name)) {
+    if (numbers.includes(name) && Number.isNaN(Number(value))) {
+      // `Number(process.env.UNSET)` is common, and kafkajs starts with it.
+      reportNoEffect(logger, name, `${String(value)} is not a number, so the default applies`);
+    } else if (numbers.includes(name)) {
       ensure(Number(value) >= 0, `The option ${name} must be a number of at least 0, not ${String(value)}`);
       read[name] = Number(value);
     } else if (others.includes(name)) {

@@ -16,6 +16,7 @@ import { EARLIEST } from "../arguments";
 import { nameOf } from "../partitions";
 import { asError, retriesExceeded } from "../translate-error";
 import { Commits, isRebalance } from "./commits";
+import type { FetchEvents } from "./fetch-events";
 import { handleBatch, type HandlerHost, recordsMaxOf } from "./handle-batch";
 import { OwnedPartition } from "./owned-partition";
 import type { Pauses } from "./pauses";
@@ -27,6 +28,7 @@ export interface GenerationHost {
   readonly pauses: Pauses;
   /** The seeks that have not been applied, by `nameOf`. */
   readonly seeks: Map<string, { offset: number }>;
+  readonly fetchEvents: FetchEvents;
   wake(): void;
   crash(error: unknown): void;
 }
@@ -66,6 +68,14 @@ export class Generation implements HandlerHost {
 
   isStale({ name }: OwnedPartition): boolean {
     return this.host.seeks.size > 0 && this.host.seeks.has(name);
+  }
+
+  /** Whether a handler runs, or a partition that is not paused is known to have more messages. */
+  hasMessagesToHandle(): boolean {
+    for (const { isBusy, resolved, reader } of this.partitions.values()) {
+      if (isBusy || (!reader.isPaused && resolved < Math.max(reader.position, reader.endOffset))) return true;
+    }
+    return false;
   }
 
   setPaused({ topic, partition }: OwnedPartition, isPaused: boolean): void {
@@ -148,7 +158,11 @@ export class Generation implements HandlerHost {
   private async process(owned: OwnedPartition, records: IncomingRecord[]): Promise<void> {
     const from = owned.resolved;
     this.freeHandlers--;
+    // A batch of transaction markers reaches no handler.
+    const fetchEvents = records.length > 0 ? this.host.fetchEvents : undefined;
+    fetchEvents?.beforeBatch();
     const failure = await handleBatch(this, owned, records).catch(asError);
+    fetchEvents?.afterBatch();
     owned.release();
     if (owned.resolved > from || !failure) owned.failures = 0;
     try {

@@ -12,6 +12,7 @@ import { ensure } from "../arguments";
 import { assignmentOf, partitionsOf } from "../partitions";
 import { AssignerProtocol } from "./assigner-protocol";
 import { identityOf } from "./commits";
+import { FetchEvents } from "./fetch-events";
 import { Generation, type GenerationHost } from "./generation";
 import { Pauses } from "./pauses";
 import type { RunContext } from "./run-context";
@@ -29,6 +30,7 @@ const TOPIC_CHECK_MS_MAX = 10_000;
 export class Membership implements GenerationHost {
   readonly pauses = new Pauses();
   readonly seeks = new Map<string, { offset: number }>();
+  readonly fetchEvents: FetchEvents;
   assigned: readonly TopicPartition[] = [];
   /** Resolves when the current join has succeeded, or the member has left. */
   joined!: Promise<void>;
@@ -44,6 +46,7 @@ export class Membership implements GenerationHost {
     private readonly context: RunContext,
     private readonly onCrash: (error: Error) => void,
   ) {
+    this.fetchEvents = new FetchEvents(context.session.events, () => this.generation?.hasMessagesToHandle() ?? false);
     this.expectJoin();
     this.join().catch((error: unknown) => this.crash(error));
   }
@@ -107,7 +110,7 @@ export class Membership implements GenerationHost {
   }
 
   private readersOf(parts: ClientParts): BatchReaders {
-    const { config, session } = this.context;
+    const { config } = this.context;
     const { minBytes = 1, maxWaitTimeInMs = MAX_WAIT_MS } = config;
     return parts.readers(
       {
@@ -123,19 +126,7 @@ export class Membership implements GenerationHost {
       {
         fetchBytesMin: minBytes,
         partitionBytesMax: config.maxBytesPerPartition === 0 ? 1 : config.maxBytesPerPartition,
-        onFetch(id) {
-          // kafkajs declares a number, but delivers a string.
-          const nodeId = String(id) as unknown as number;
-          const startedMs = performance.now();
-          session.events.emit("FETCH_START", { nodeId });
-          // kafkajs 2 always reports 0 batches.
-          return () =>
-            session.events.emit("FETCH", {
-              nodeId,
-              numberOfBatches: 0,
-              duration: Math.round(performance.now() - startedMs),
-            });
-        },
+        onFetch: this.fetchEvents.onFetch,
       },
     );
   }

@@ -4,7 +4,7 @@ import { readOptions, reportNoEffect } from "../options";
 import { type KafkaContext, Session } from "../session";
 import { reportCodecPlugins } from "./codecs";
 import { Dispatcher } from "./dispatcher";
-import { Partitioners } from "./partitioners";
+import { Partitioners, reportDefaultPartitioner } from "./partitioners";
 import { readSend, senderOf } from "./read-send";
 import { beginTransaction } from "./transaction";
 
@@ -21,6 +21,7 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
   if ((config.metadataMaxAge ?? Infinity) < METADATA_AGE_MS) {
     reportNoEffect(session.logger, "metadataMaxAge", `a producer refreshes its metadata every ${METADATA_AGE_MS} ms`);
   }
+  if (config.createPartitioner === undefined) reportDefaultPartitioner(session.logger);
   const partitioner = (config.createPartitioner ?? Partitioners.DefaultPartitioner)();
   let dispatcher: Dispatcher | undefined;
   let disconnecting: Promise<void> | undefined;

@@ -29,7 +29,6 @@ export class Dispatcher {
   isAbortPending = false;
   private readonly byAcks = new Map<number, Producer & ProducerQueue>();
   private ofTransactions: (TransactionalProducer & ProducerQueue) | undefined;
-  private readonly settings = new Map<string, Send["settings"]>();
   private readonly response: LatestResponse = { logAppendTimeMs: -1, logStartOffset: -1 };
   private readonly hooks: ProducerHooks;
   private readonly metadata = new WeakMap<TopicDescription, PartitionMetadata[]>();
@@ -46,7 +45,7 @@ export class Dispatcher {
     this.leavesKeysToClient = [undefined, Partitioners.DefaultPartitioner].includes(config.createPartitioner);
     this.hooks = {
       requestsMax: config.maxInFlightRequests || undefined,
-      settingsOf: (topic) => this.settings.get(topic),
+      callOf: (listener) => (listener as SendResult).settings,
       onResponse: ({ logAppendTimeMs, logStartOffset }) => {
         this.response.logAppendTimeMs = logAppendTimeMs;
         this.response.logStartOffset = logStartOffset;
@@ -91,11 +90,8 @@ export class Dispatcher {
 
   private enqueue({ topicMessages, settings }: Send, queue: ProducerQueue): SendResult {
     const records: RecordToSend[] = [];
-    for (const each of topicMessages) {
-      this.partition(each, records);
-      this.settings.set(each.topic, settings);
-    }
-    const result = new SendResult(records.length, this.response);
+    for (const each of topicMessages) this.partition(each, records);
+    const result = new SendResult(records.length, settings, this.response);
     for (const record of records) queue.enqueue(record, result);
     return result;
   }

@@ -1,5 +1,5 @@
 import { murmur2 } from "@moldau/base";
-import type { ICustomPartitioner } from "../api";
+import type { ICustomPartitioner, Logger } from "../api";
 import { dataOf } from "./record-of";
 
 /** Messages without a key go to the partitions that have a leader, in rotation. */
@@ -50,3 +50,16 @@ export const Partitioners: Record<
   JavaCompatiblePartitioner: javaCompatible,
   LegacyPartitioner: partitionerWith(legacyHash),
 };
+
+let isDefaultReported = false;
+
+/** An override gives this module also to libraries that were written for kafkajs 1. Like kafkajs 2, it warns once in a process. */
+export function reportDefaultPartitioner(logger: Logger): void {
+  if (isDefaultReported || process.env.KAFKAJS_NO_PARTITIONER_WARNING !== undefined) return;
+  isDefaultReported = true;
+  logger.warn(
+    "The default partitioner is that of kafkajs 2, which sends keys to other partitions than kafkajs 1 did. " +
+      "If this producer ran on kafkajs 1, set createPartitioner: Partitioners.LegacyPartitioner. " +
+      "KAFKAJS_NO_PARTITIONER_WARNING=1 turns this warning off.",
+  );
+}

@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import type { RecordToSend } from "@moldau/client";
 import { type IHeaders, KafkaJSNonRetriableError, type Message } from "../api";
 import { integerOf } from "../arguments";
@@ -30,15 +31,23 @@ export function dataOf(given: unknown): Data {
   if (typeof given === "string" || given instanceof Uint8Array) return given;
   if (given === undefined || given === null) return null;
   if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
-  const text = String(given);
-  if (!text.includes("[object ")) return text;
-  throw new KafkaJSNonRetriableError("A key, value or header is an object; convert it to a string or a Buffer");
+  if (types.isAnyArrayBuffer(given)) return new Uint8Array(given);
+  const kind = lossyKindOf(given);
+  if (kind === undefined) return String(given);
+  throw new KafkaJSNonRetriableError(`A key, value or header is ${kind}; convert it to a string or a Buffer`);
+}
+
+/** Undefined if the value's text identifies it, as for a number, or a class with its own `toString`. */
+function lossyKindOf(given: NonNullable<unknown>): string | undefined {
+  if (Array.isArray(given)) return "an array";
+  if (types.isDate(given)) return "a Date";
+  if (typeof given === "function" || typeof given === "symbol") return `a ${typeof given}`;
+  return typeof given.toString !== "function" || String(given).includes("[object ") ? "an object" : undefined;
 }
 
 function headersOf(headers: IHeaders): Header[] {
   const list: Header[] = [];
-  for (const name of Object.keys(headers)) {
-    const value = headers[name];
+  for (const [name, value] of types.isMap(headers) ? (headers as Map<string, unknown>) : Object.entries(headers)) {
     if (Array.isArray(value)) for (const each of value) list.push({ name, value: dataOf(each) });
     else if (value !== undefined) list.push({ name, value: dataOf(value) });
   }

@@ -1,5 +1,6 @@
 import type { DeliveryListener, RecordPlace } from "@moldau/client";
 import type { RecordMetadata } from "../api";
+import type { Send } from "./read-send";
 
 /** The response whose records are being acknowledged. */
 export interface LatestResponse {
@@ -17,6 +18,7 @@ export class SendResult implements DeliveryListener {
 
   constructor(
     private pending: number,
+    readonly settings: Send["settings"],
     private readonly response: LatestResponse,
   ) {
     this.promise = new Promise((resolve, reject) => {
