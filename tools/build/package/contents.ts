@@ -113,6 +113,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["cli-progress"] },
   { modules: ["cli-table3"] },
   { modules: ["commander"] },
+  { modules: ["croner"] },
   { modules: ["fast-xml-parser"] },
   { modules: ["find-my-way"] },
   { modules: ["https-proxy-agent"], external: ["supports-color"] },
@@ -124,12 +125,14 @@ export const bundled: readonly Bundled[] = [
   // Like koffi. The stores hold bytes, so the native accelerator of its MessagePack codec is left out.
   { modules: ["lmdb"], external: ["msgpackr-extract"] },
   { modules: ["mysql2", "mysql2/promise"], external: ["iconv-lite"] },
+  { modules: ["nanotar"] },
   { modules: ["node-forge"] },
   { modules: ["pg"], external: ["pg-native"] },
   { modules: ["pino"] },
   { modules: ["pino-pretty"] },
   { modules: ["prom-client"], external: ["@opentelemetry/api"] },
   { modules: ["re2js"] },
+  { modules: ["snappyjs"] },
   { modules: ["sucrase"] },
   { modules: ["yaml"] },
 ];

@@ -29,15 +29,13 @@ export const bundledClient: Check = {
   what: "moldau/client in esbuild bundles, with and without installed packages",
   run: (place) =>
     withCluster(place, async (bootstrap) => {
-      const missing = (name: string) => `UNSUPPORTED_COMPRESSION_TYPE npm install ${name}`;
       const empty = mkdtempSync(join(tmpdir(), "moldau-bundle-"));
       try {
         for (const file of await bundle(place, "bundled-client")) {
           await expectOutput(place, [file, bootstrap], "true,true,true,true");
           const alone = join(empty, `app${file.slice(-4)}`);
           cpSync(file, alone);
-          const expected = `true,true,${missing("snappy")},${missing("lz4-napi")}`;
-          await expectOutput({ ...place, folder: empty }, [alone, bootstrap], expected);
+          await expectOutput({ ...place, folder: empty }, [alone, bootstrap], "true,true,true,true");
         }
       } finally {
         rmSync(empty, { recursive: true, force: true });

@@ -7,11 +7,20 @@ import { loadNativeCodec } from "./native-codec";
  * blocks of an int32 length and raw snappy. librdkafka and kafkajs write one raw snappy block. Brokers and clients read both.
  * This writes the Java stream, since its 32 KB blocks are what the oldest readers expect.
  */
-type Snappy = Pick<typeof import("snappy"), "compressSync" | "uncompressSync">;
+interface Snappy {
+  compressSync(bytes: Uint8Array): Uint8Array;
+  uncompressSync(bytes: Buffer, options: { asBuffer: true }): Uint8Array;
+}
 
 let loaded: Snappy | undefined;
 function snappy(): Snappy {
-  return (loaded ??= loadNativeCodec("snappy", "snappy") as Snappy);
+  return (loaded ??= loadNativeCodec("snappy", snappyInJavaScript));
+}
+
+function snappyInJavaScript(): Snappy {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- synchronous, late, and visible to bundlers
+  const { compress, uncompress } = require("snappyjs") as Record<"compress" | "uncompress", (bytes: Buffer) => Buffer>;
+  return { compressSync: (bytes) => compress(asBuffer(bytes)), uncompressSync: (bytes) => uncompress(bytes) };
 }
 
 const MAGIC = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00);
@@ -27,7 +36,7 @@ export function snappyCompress(bytes: Uint8Array): Uint8Array {
   header.set(MAGIC);
   header.writeInt32BE(1, 8);
   header.writeInt32BE(1, 12);
-  const chunks: Buffer[] = [header];
+  const chunks: Uint8Array[] = [header];
   for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
     const block = snappy().compressSync(bytes.subarray(at, at + BLOCK_BYTES));
     const length = Buffer.allocUnsafe(4);
@@ -82,7 +91,7 @@ function block(input: Buffer, room: number, maxBytes: number): Uint8Array {
   }
   const native = snappy();
   try {
-    return native.uncompressSync(input, { asBuffer: true }) as Buffer;
+    return native.uncompressSync(input, { asBuffer: true });
   } catch (error) {
     throw CompressionError.corrupt("snappy", error);
   }

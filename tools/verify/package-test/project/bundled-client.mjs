@@ -1,5 +1,5 @@
 // Bundled, and run with and without installed packages. Writes and reads a record with each codec.
-import { createConsumer, createProducer, kafkaErrorName } from "moldau/client";
+import { createConsumer, createProducer } from "moldau/client";
 
 const bootstrap = [process.argv[2]];
 const value = "tea".repeat(1000);
@@ -11,8 +11,6 @@ async function roundTrip(compression) {
     await consumer.assign([{ topic, ...(await producer.send({ topic, value })) }]);
     const [record] = await consumer.poll(30_000);
     return String(record.value) === value;
-  } catch (error) {
-    return `${kafkaErrorName(error.code)} ${/npm install [\w-]+/.exec(error.message) ?? error.message}`;
   } finally {
     await Promise.all([producer.close(), consumer.close()]);
   }
