@@ -26,6 +26,7 @@ import { groupCreateQueue, groupPauseAndResume } from "./commands/group-queue";
 import { groupResetOffsets } from "./commands/group-reset-offsets";
 import { groupWatch } from "./commands/group-watch";
 import { kafkaToolsCommand } from "./commands/kafka-tools";
+import { kafkajsCommands } from "./commands/kafkajs";
 import { mirrorCommands } from "./commands/mirror";
 import { partitionCommands } from "./commands/partition";
 import { profileCommands } from "./commands/profile";
@@ -168,6 +169,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
     .command("profile")
     .description("save connection settings, including credentials and certificates");
   profileCommands(profile, session);
+  kafkajsCommands(program, session);
   completion(program, session);
   program.helpCommand("help [command]", "show help for a command");
   topic.addHelpText(

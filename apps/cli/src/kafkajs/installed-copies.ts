@@ -1,0 +1,77 @@
+// Finds the copies of kafkajs that a project's code can load.
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { type Manifest, readManifest } from "./manifest";
+
+export interface InstalledCopies {
+  /** `moldau` is the release that has packed a replacement, and null for another kafkajs. */
+  readonly copies: { path: string; version: string; moldau: string | null }[];
+  /** The packages that accept no kafkajs after version 1, whose default partitioner differs. */
+  readonly dependentsOfVersion1: string[];
+}
+
+/** How far below the project's root the packages of a workspace are looked for. */
+const WORKSPACE_DEPTH = 4;
+
+export function findCopies(project: string): InstalledCopies {
+  const root = realpathSync(project);
+  const found: InstalledCopies = { copies: copiesWithoutFolders(root), dependentsOfVersion1: [] };
+  const seen = new Set<string>();
+  const isNew = (path: string) => !seen.has(path) && seen.add(path);
+
+  function visitModules(modules: string): void {
+    if (!isNew(modules)) return;
+    for (const folder of foldersIn(modules)) {
+      for (const each of basename(folder).startsWith("@") ? foldersIn(folder) : [folder]) visit(realpathSync(each));
+    }
+  }
+
+  function visit(folder: string): void {
+    const manifest = isNew(folder) && readManifest(folder);
+    if (!manifest) return;
+    if (manifest.name === "kafkajs" || manifest.name === "moldau-kafkajs") {
+      const moldau = manifest.moldau ?? (manifest.name === "kafkajs" ? null : "0.5.0");
+      found.copies.push({ path: relative(root, folder), version: manifest.version ?? "", moldau });
+    }
+    if (needsVersion1(manifest)) found.dependentsOfVersion1.push(manifest.name ?? folder);
+    visitModules(join(folder, "node_modules"));
+    // pnpm links the dependencies beside a package. Its other folders may be left over, and are not visited.
+    const beside = /^.*[\\/]\.pnpm[\\/][^\\/]+[\\/]node_modules/.exec(dirname(folder));
+    if (beside) visitModules(beside[0]);
+  }
+
+  function visitSources(folder: string, depth: number): void {
+    visitModules(join(folder, "node_modules"));
+    if (depth === WORKSPACE_DEPTH) return;
+    for (const each of foldersIn(folder)) if (basename(each) !== "node_modules") visitSources(each, depth + 1);
+  }
+
+  visitSources(root, 0);
+  return found;
+}
+
+function foldersIn(folder: string): string[] {
+  const paths = (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => !name.startsWith("."))
+    .map((name) => join(folder, name));
+  return paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
+}
+
+export function needsVersion1({ dependencies, optionalDependencies, peerDependencies }: Manifest): boolean {
+  const range = dependencies?.kafkajs ?? optionalDependencies?.kafkajs ?? peerDependencies?.kafkajs;
+  return (
+    typeof range === "string" &&
+    range.split("||").every((part) => /^\s*([~^=v]?[01]\b|.*<\s*2(\.0){0,2}\s*$)/.test(part))
+  );
+}
+
+/** With Plug'n'Play, Yarn writes no node_modules, so its lock file is read. */
+function copiesWithoutFolders(root: string): InstalledCopies["copies"] {
+  if (!existsSync(join(root, ".pnp.cjs"))) return [];
+  const resolutions = readFileSync(join(root, "yarn.lock"), "utf8").matchAll(/^ +resolution: "kafkajs@([^"#]*)/gm);
+  return Array.from(resolutions, ([, version]) => ({
+    path: "yarn.lock",
+    version: version!,
+    moldau: /moldau-kafkajs-([\d.]*\d)/.exec(version!)?.[1] ?? null,
+  }));
+}

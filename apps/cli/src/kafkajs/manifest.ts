@@ -1,0 +1,33 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+export type Versions = Record<string, unknown>;
+
+/** The fields of a package.json that these commands use. */
+export interface Manifest {
+  name?: string;
+  version?: string;
+  /** In the replacement for kafkajs: the release that has packed it. */
+  moldau?: string;
+  license?: string;
+  engines?: Versions;
+  packageManager?: string;
+  dependencies?: Versions;
+  devDependencies?: Versions;
+  optionalDependencies?: Versions;
+  peerDependencies?: Versions;
+  overrides?: Versions;
+  resolutions?: Versions;
+  pnpm?: { overrides?: Versions };
+}
+
+/** Undefined if the folder has no package.json. */
+export function readManifest(folder: string): Manifest | undefined {
+  const file = join(folder, "package.json");
+  if (!existsSync(file)) return undefined;
+  try {
+    return JSON.parse(readFileSync(file, "utf8").trimStart()) as Manifest;
+  } catch (cause) {
+    throw new Error(`${file} cannot be read: ${(cause as Error).message}`, { cause });
+  }
+}
