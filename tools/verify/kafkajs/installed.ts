@@ -1,6 +1,6 @@
-// The small package in an application, installed as the manual says.
+// The small package in an application, installed from the file of `npm run pack:kafkajs`.
 import assert from "node:assert/strict";
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { Program } from "../../support/cluster";
@@ -24,8 +24,8 @@ const DEPENDENTS = [
 export async function install(place: Place): Promise<string> {
   const { folder } = place;
   await run({ ...place, folder: root }, "npm", ["run", "pack:kafkajs", "--", "--out", folder]);
-  const [, manifest] = /```json\n(.*?)```/s.exec(readFileSync(join(root, "docs/guides/kafkajs.md"), "utf8"))!;
-  writeFileSync(join(folder, "package.json"), manifest!);
+  const manifest = { dependencies: { kafkajs: "file:moldau-kafkajs-2.2.4.tgz" }, overrides: { kafkajs: "$kafkajs" } };
+  writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
   await run(place, "npm", ["install", "--no-audit"]);
   const megabytes = bytesOf(join(folder, "node_modules")) / 1e6;
   assert.ok(megabytes < SIZE_MB_MAX, `${megabytes} MB`);

@@ -14,7 +14,23 @@ export interface Consumption {
   actions: ("none" | "fail" | "pause" | "repeat" | "commit")[];
 }
 
+/** A send to one partition, which kafkajs writes as a whole or not at all. */
+export interface ConcurrentSend {
+  messages: Message[];
+  compression: number | undefined;
+  timeout: number | undefined;
+}
+
+export interface ConcurrentStep {
+  kind: "concurrent";
+  sends: ConcurrentSend[];
+  /** For the consumer that then reads to the end of the topic. */
+  maxBytesPerPartition: number | undefined;
+  concurrency: number;
+}
+
 export type Step =
+  | ConcurrentStep
   | Consumption
   | { kind: "send"; parts: Message[][]; acks: number | undefined; compression: number | undefined }
   | { kind: "transaction"; messages: Message[]; commits: boolean; group: number | undefined }
@@ -60,6 +76,27 @@ export function randomProgram(seed: number): Program {
     acks: pick(undefined, -1, 1),
     compression: pick(undefined, 0, 1),
   });
+  const concurrentSend = (): ConcurrentSend => {
+    const partition = below(2);
+    const valid = () => ({ ...message(), partition });
+    const odd = pick<Partial<Message> | undefined>(
+      undefined,
+      undefined,
+      undefined,
+      { timestamp: String(BASE_TIME_MS + 86_400_000) },
+      { value: pick<unknown>(["a,b"], new Date(1), {}) as never },
+    );
+    // Only compression makes this one fit.
+    const messages = below(12) === 0 ? [{ ...valid(), value: "tea".repeat(500_000) }] : several(3, valid);
+    if (odd !== undefined) Object.assign(random.pick(messages), odd);
+    return { messages, compression: pick(undefined, 0, 1), timeout: pick(undefined, undefined, 20_000) };
+  };
+  const concurrent = (): Step => ({
+    kind: "concurrent",
+    sends: several(20, concurrentSend),
+    maxBytesPerPartition: pick(undefined, 2000),
+    concurrency: pick(1, 2),
+  });
   const consume = (): Step => ({
     kind: "consume",
     group: below(2),
@@ -75,6 +112,7 @@ export function randomProgram(seed: number): Program {
       send,
       send,
       consume,
+      concurrent,
       () => ({
         kind: "transaction",
         messages: several(8, message),

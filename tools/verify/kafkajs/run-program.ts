@@ -2,6 +2,7 @@
 import { createAdmin } from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
 import type { Kafka, KafkaMessage } from "kafkajs";
+import { runConcurrent } from "./concurrent-step";
 import type { Library } from "./libraries";
 import { BASE_TIME_MS, type Consumption, type Program, type Step } from "./random-program";
 
@@ -50,6 +51,8 @@ export async function runProgram(library: Library, brokers: string[], program: P
             : producer.send({ acks, compression, ...topicMessages[0]! });
         return outcomeOf(sent.then(byPartition));
       }
+      case "concurrent":
+        return runConcurrent(kafka, observer, step);
       case "transaction": {
         const transaction = await transactional.transaction();
         const results = await transaction.send({ topic, messages: step.messages });

@@ -7,6 +7,7 @@ import { endAll, run } from "../package-test/command";
 import { faults, underFaults } from "./faults";
 import { checkNest, install } from "./installed";
 import { libraries } from "./libraries";
+import { checkPackageManager, installTools, PACKAGE_MANAGERS } from "./package-managers";
 import { randomProgram } from "./random-program";
 import { runProgram } from "./run-program";
 import { compareTypes } from "./types";
@@ -91,6 +92,21 @@ check("the types are those of kafkajs", async () => compareTypes());
 if (includesLong) check("the package installs", installed);
 
 describe("Moldau", () => against(() => startLocalCluster({ config })));
+
+if (includesLong) {
+  describe("tracers", () => {
+    const placeOf = (name: string) => ({ ...place, folder: temporaryFolder(`kafkajs-${name}`) });
+    const tools = placeOf("tools");
+    let cluster: Awaited<ReturnType<typeof startLocalCluster>>;
+    beforeAll(async () => ([cluster] = await Promise.all([startLocalCluster({ config }), installTools(tools)])));
+    afterAll(() => cluster.stop());
+
+    for (const name of PACKAGE_MANAGERS) {
+      test(`OpenTelemetry and Datadog trace what ${name} installs`, () =>
+        checkPackageManager(name, { tools, project: placeOf(name) }, cluster.bootstrap));
+    }
+  });
+}
 
 if (includesLong) {
   describeUnless(prepareReference(console.log))("Apache Kafka", () =>

@@ -17,7 +17,7 @@ export function kafkajsCommands(program: Command, session: Session): void {
     .addOption(new Option("--package-manager <name>", "default: the project's").choices(["npm", "pnpm", "yarn"]))
     .addHelpText("after", examples([["npx moldau kafkajs install", "also after each upgrade of moldau"]]))
     .action(async (folder: string, { packageManager }: { packageManager?: PackageManager }) => {
-      const { install } = await import("../kafkajs/install");
+      const { install } = await import("../kafkajs/install.js");
       await install(resolve(folder), packageManager, (line) => session.terminal.notes.write(`${line}\n`));
       await check(session, folder);
     });
@@ -33,14 +33,14 @@ export function kafkajsCommands(program: Command, session: Session): void {
     .argument("[folder]", "where to write it", ".")
     .addHelpText("after", examples([["moldau kafkajs pack vendor", "for a project that declares the override itself"]]))
     .action(async (folder: string) => {
-      const { writeTarball } = await import("../kafkajs/tarball");
+      const { writeTarball } = await import("../kafkajs/tarball.js");
       const path = join(resolve(folder), writeTarball(folder));
       await session.print({ data: { path }, text: () => path });
     });
 }
 
 async function check(session: Session, folder: string): Promise<void> {
-  const { findCopies } = await import("../kafkajs/installed-copies");
+  const { findCopies } = await import("../kafkajs/installed-copies.js");
   const found = findCopies(folder);
   const lines = found.copies.map(({ path, version, moldau }) =>
     moldau === null
