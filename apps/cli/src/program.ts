@@ -21,6 +21,7 @@ import { doctor } from "./commands/doctor";
 import { explain } from "./commands/explain";
 import { groupDelete } from "./commands/group-delete";
 import { groupDescribe } from "./commands/group-describe";
+import { groupJobs } from "./commands/group-jobs";
 import { groupList } from "./commands/group-list";
 import { groupCreateQueue, groupPauseAndResume } from "./commands/group-queue";
 import { groupResetOffsets } from "./commands/group-reset-offsets";
@@ -113,6 +114,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
     groupResetOffsets,
     groupCreateQueue,
     groupPauseAndResume,
+    groupJobs,
     groupRedrive,
     groupDelete,
   ])

@@ -101,6 +101,7 @@ it.each([
   "delete-topic",
   "register-schema",
   "reset",
+  "job",
   "config",
   "quota",
   "user",

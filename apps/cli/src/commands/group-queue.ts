@@ -11,7 +11,7 @@ export function groupCreateQueue(parent: Command, session: Session): void {
     .argument("<name>", "of the topic and the group; an existing queue gets the options that are given")
     .option("--partitions <n>", "of a new topic", wholeNumber("--partitions", 1))
     .option("--replication-factor <n>", "of new topics", wholeNumber("--replication-factor", 1))
-    .option("--attempts <n>", "attempts of a job (default: 5)", wholeNumber("--attempts", 2))
+    .option("--attempts <n>", "attempts of a job (default: 5)", wholeNumber("--attempts", 1))
     .option("--backoff <span>", "pause before the second attempt (default: 1s)", (text) =>
       parseDuration("--backoff", text),
     )

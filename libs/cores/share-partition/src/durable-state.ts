@@ -138,7 +138,7 @@ function batchOf(range: Range, now: Now): StateBatch {
     // An attempt is stored when it has ended.
     deliveryCount: state === "acquired" ? deliveryCount - 1 : deliveryCount,
     notBeforeMs: state === "delayed" ? Math.ceil(now.wallMs + dueMs - now.monotonicMs) : 0,
-    isScheduled: state === "delayed" && range.isScheduled,
+    isScheduled: state !== "archiving" && range.isScheduled,
     interruptions,
     failure,
     member,

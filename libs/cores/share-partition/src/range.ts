@@ -7,11 +7,11 @@
  *     acquired  -> acquired                with order by key: the holder is absent, or its member has reclaimed the record
  *     acquired  -> archiving               rejected, or the last attempt has failed
  *     available | blocked -> archiving     retention is about to delete the record
- *     delayed   -> available               the backoff or the delay has passed
+ *     delayed   -> available               the backoff or the delay has passed, or an operator has ended it
  *     blocked   -> available               the earlier records with the same key are finished
  *
  * A record that was interrupted repeatedly becomes `suspect` instead of `available`. A record is finished when it is accepted, when
- * its dead letter is written, or when the log no longer has it.
+ * its dead letter is written, when an operator cancels it, or when the log no longer has it.
  */
 export const RECORD_STATES = ["available", "suspect", "blocked", "delayed", "acquired", "archiving"] as const;
 export type RecordState = (typeof RECORD_STATES)[number];
@@ -50,7 +50,7 @@ export interface Range {
   interruptions: number;
   /** When the lock or the pause ends. Unit: monotonic ms. */
   dueMs: number;
-  /** The pause is not a backoff, so the group's maximum does not apply to it. */
+  /** The latest pause is not a backoff, so the group's maximum does not apply to it. It also replaces the record's delay header. */
   isScheduled: boolean;
   /** The number of records that were acquired together in the first attempt. */
   span: number;

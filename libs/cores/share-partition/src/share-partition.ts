@@ -8,6 +8,7 @@ import {
   type Rejection,
 } from "./acknowledgements";
 import { type AcquireRequest, Acquisition, type WorkerTerms } from "./acquisition";
+import { type AlikeRecords, alikeRecords } from "./alike-records";
 import { DeliveryDelay } from "./delivery-delay";
 import {
   DeliveryState,
@@ -20,6 +21,7 @@ import {
 import { indexFrom, type LogBatch, type LogPage } from "./log-page";
 import { ABSENT, type Loss, NO_KEY, type Range, sizeOf, type StateCounts } from "./range";
 import { type Now, retryRecordsMax, type ShareSettings } from "./settings";
+import { SingleJobs } from "./single-jobs";
 import { Transitions } from "./transitions";
 import { Window } from "./window";
 
@@ -53,6 +55,7 @@ export interface Expired {
  * acknowledgement to the client when `confirmedWrite` has reached `latestWrite`.
  */
 export class SharePartition {
+  readonly jobs: SingleJobs;
   #settings: ShareSettings;
   readonly #window: Window;
   readonly #changes = new StateChanges();
@@ -67,6 +70,11 @@ export class SharePartition {
     this.#window = new Window(state.startOffset);
     this.#settings = settings;
     this.#transitions = new Transitions(this.#window, this.#changes, settings);
+    this.jobs = new SingleJobs(this.#window, this.#transitions, {
+      settings: () => this.#settings,
+      onExtended: () => this.#delay.reset(),
+      compact: () => this.#compact(),
+    });
     this.restore(state.batches, now);
   }
 
@@ -206,16 +214,6 @@ export class SharePartition {
     return this.#delay.holds(batch, deliveryDelayMs, now);
   }
 
-  /** The records from `offset` on that have their batch, their range and their delay header in common. */
-  #alike(offset: number, batch: LogBatch, { delays = [], endOffset }: LogPage) {
-    const known = this.#window.at(offset);
-    const delay = (known?.deliveryCount ?? 0) === 0 ? delays[indexFrom(delays, offset)] : undefined;
-    const hasDelay = delay !== undefined && delay.firstOffset <= offset;
-    const lastAlike = hasDelay ? delay.lastOffset : (delay?.firstOffset ?? Infinity) - 1;
-    const lastOffset = Math.min(batch.lastOffset, endOffset - 1, known?.lastOffset ?? Infinity, lastAlike);
-    return { offset, lastOffset, known, notBeforeMs: hasDelay ? delay.notBeforeMs : -Infinity };
-  }
-
   #takeOrDelay<Batch extends LogBatch>(
     offset: number,
     batch: Batch,
@@ -223,14 +221,14 @@ export class SharePartition {
     acquisition: Acquisition<Batch>,
     now: Now,
   ): void {
-    const alike = this.#alike(offset, batch, page);
+    const alike = alikeRecords(this.#window, offset, batch, page);
     if (alike.notBeforeMs > now.wallMs) {
-      this.#transitions.schedule(this.#rangeOf(offset, alike.lastOffset), alike.notBeforeMs - now.wallMs, now);
+      this.#transitions.schedule(this.#window.rangeOf(offset, alike.lastOffset), alike.notBeforeMs - now.wallMs, now);
     } else this.#take(alike, batch, acquisition, now);
   }
 
   #take<Batch extends LogBatch>(
-    { offset, lastOffset, known }: { offset: number; lastOffset: number; known: Range | undefined },
+    { offset, lastOffset, known }: AlikeRecords,
     batch: Batch,
     acquisition: Acquisition<Batch>,
     now: Now,
@@ -245,7 +243,7 @@ export class SharePartition {
     }
     const room = this.#freeLocks + (isRecordLimit && known === undefined ? 0 : OVERSHOOT_MAX);
     const wanted = Math.min(retryMax, isRecordLimit ? maxRecords : Infinity) - acquisition.records;
-    const range = this.#rangeOf(offset, Math.min(lastOffset, offset + Math.min(room, wanted) - 1));
+    const range = this.#window.rangeOf(offset, Math.min(lastOffset, offset + Math.min(room, wanted) - 1));
     if (range.state !== "acquired") range.deliveryCount++;
     window.set(range, "acquired", holder);
     range.loss = "expired";
@@ -259,7 +257,8 @@ export class SharePartition {
     this.#freshOffset = Math.max(this.#freshOffset, range.lastOffset + 1);
     const isFirstAttempt = range.deliveryCount === 1 && range.interruptions === 0;
     if (acquisition.add(batch, range, suspectCount) && isFirstAttempt && !this.#settings.ordersByKey) {
-      window.join(window.at(offset - 1)!, range);
+      const previous = window.at(offset - 1)!;
+      if (previous.isScheduled === range.isScheduled) window.join(previous, range);
     }
     if (acquisition.records >= retryMax) acquisition.isComplete = true;
   }
@@ -268,12 +267,6 @@ export class SharePartition {
   #retryMax(range: Range, worker: WorkerTerms | undefined): number {
     if (worker === undefined) return retryRecordsMax(this.#settings, range);
     return range.state === "suspect" && worker.reclaim === undefined ? 1 : Infinity;
-  }
-
-  /** The interval must be new, or lie within one range. */
-  #rangeOf(firstOffset: number, lastOffset: number): Range {
-    const window = this.#window;
-    return firstOffset === window.endOffset ? window.extend(lastOffset) : window.isolate(firstOffset, lastOffset)[0]!;
   }
 
   /** Gives each record of the batch a range of its own, and blocks it if its key has an earlier unfinished record. */
@@ -367,8 +360,8 @@ export class SharePartition {
       else if (deliveryDelayMs > 0 && batch.maxTimestamp + deliveryDelayMs + retentionMs > now.wallMs) return endOffset;
       else if (order !== undefined && offset >= order.knownOffset) this.#learnKeys(offset, batch, page);
       else {
-        const { lastOffset, notBeforeMs } = this.#alike(offset, batch, page);
-        const range = this.#rangeOf(offset, Math.min(lastOffset, stopOffset - 1, offset + room - 1));
+        const { lastOffset, notBeforeMs } = alikeRecords(this.#window, offset, batch, page);
+        const range = this.#window.rangeOf(offset, Math.min(lastOffset, stopOffset - 1, offset + room - 1));
         this.#transitions.onRetentionEnded(range, { notBeforeMs, retentionMs }, now);
         offset = range.lastOffset + 1;
       }
@@ -418,7 +411,7 @@ export class SharePartition {
       // A late request of an earlier session must not release the records of the present one.
       if (held.member !== member || (held.holder !== ABSENT && held.holder !== holder)) continue;
       for (let { firstOffset: offset, lastOffset } = held; offset <= lastOffset; offset++) {
-        if (!kept.has(offset)) this.#transitions.undoDelivery(this.#rangeOf(offset, offset), 0, now);
+        if (!kept.has(offset)) this.#transitions.undoDelivery(this.#window.rangeOf(offset, offset), 0, now);
       }
     }
   }

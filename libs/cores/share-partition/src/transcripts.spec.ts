@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName } from "@moldau/base";
+import { JOB_STATES } from "@moldau/extensions";
 import { AcknowledgeType } from "./acknowledgements";
 import { DeliveryState } from "./durable-state";
 import { SharePartition } from "./share-partition";
@@ -91,6 +92,21 @@ function newSession(): (command: string, args: Map<string, string>) => string {
         }));
       const rejection = records.acknowledge(args.get("by")!, batches, now);
       return rejection && `${kafkaErrorName(rejection.error)}: ${rejection.message}`;
+    },
+    jobs() {
+      const page = log.page(records.startOffset);
+      const { ranges } = records.jobs.list(page, { states: JOB_STATES, max: 100 }, now);
+      return (
+        ranges
+          .map((range) => `${span(range)} ${range.state}${range.dueMs < 0 ? "" : ` until ${range.dueMs}`}`)
+          .join(", ") || "no jobs"
+      );
+    },
+    change(args) {
+      const [[action, text]] = [...args] as [["cancel" | "run", string]];
+      const passed = records.jobs.nextToPass(Number(text));
+      if (passed !== undefined) records.jobs.passOver(log.page(passed), Number(text), now);
+      return records.jobs.change(action, log.page(Number(text)), now);
     },
     close: (args) =>
       records.release(

@@ -55,6 +55,11 @@ export class Window {
     return range;
   }
 
+  /** Returns a range with exactly this interval, which must begin at `endOffset` or lie within one range. */
+  rangeOf(firstOffset: number, lastOffset: number): Range {
+    return firstOffset === this.endOffset ? this.extend(lastOffset) : this.isolate(firstOffset, lastOffset)[0]!;
+  }
+
   /** The first unfinished offset from `offset` on, optionally in one state only. */
   find(offset: number, state?: RecordState): number | undefined {
     if (state !== undefined && this.counts[state] === 0) return undefined;

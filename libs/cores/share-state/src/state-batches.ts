@@ -105,7 +105,7 @@ export function copyBatch(batch: StateBatch): StateBatch {
   const { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs } = batch;
   const { isScheduled = false, interruptions = 0, failure = "", member = "", extraLockMs = 0 } = batch;
   const plain = { firstOffset, lastOffset, deliveryState, deliveryCount, notBeforeMs };
-  if (member !== "") return { ...plain, interruptions, member, extraLockMs };
+  if (member !== "") return { ...plain, interruptions, member, extraLockMs, ...(isScheduled && { isScheduled }) };
   return isScheduled || interruptions !== 0 || failure !== ""
     ? { ...plain, isScheduled, interruptions, failure }
     : plain;

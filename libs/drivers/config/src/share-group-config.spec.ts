@@ -9,6 +9,7 @@ const settingsOf = (values: Record<string, string>) =>
 it("a group's key takes precedence over the node's", () => {
   expect(settingsOf({})).toMatchObject({ deliveryCountLimit: 7, retryBackoff: undefined, deadLetters: undefined });
   expect(settingsOf({ "share.delivery.count.limit": "3" }).deliveryCountLimit).toBe(3);
+  expect(settingsOf({ "moldau.share.single.attempt": "true" }).deliveryCountLimit).toBe(1);
 });
 
 it.each([

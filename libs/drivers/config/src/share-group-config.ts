@@ -64,7 +64,9 @@ function read(values: Values, config: Pick<Config, "number">): ShareGroupConfig 
   };
   return {
     recordLockDurationMs: inherited("group.share.record.lock.duration.ms"),
-    deliveryCountLimit: Math.min(DELIVERY_COUNT_MAX, inherited("group.share.delivery.count.limit")),
+    deliveryCountLimit: flag("moldau.share.single.attempt")
+      ? 1
+      : Math.min(DELIVERY_COUNT_MAX, inherited("group.share.delivery.count.limit")),
     partitionMaxRecordLocks: Math.min(RECORD_LOCKS_MAX, inherited("group.share.partition.max.record.locks")),
     autoOffsetReset: readOffsetReset(text("share.auto.offset.reset"))!,
     readCommitted: text("share.isolation.level") === "read_committed",

@@ -39,6 +39,7 @@ function implementation(): Broker {
     appendDeadLetters: refuse,
     share: refuse,
     describeSharePartitions: refuse,
+    shareJobs: refuse,
     reportLoad: refuse,
     describeReplicas: refuse,
     appendMirrored: refuse,

@@ -453,6 +453,7 @@ function brokerService(
     writeMarkers: createWriteMarkers(core),
     share: (request, call) => shares.share(request, call),
     describeSharePartitions: (request) => shares.describe(request),
+    shareJobs: (request) => shares.jobs(request),
     reportLoad: (request) => core.load.report(request),
     describeReplicas: createDescribeReplicas(core),
     appendMirrored: createAppendMirrored(core),

@@ -7,6 +7,7 @@ export { createConsumer } from "./consumer/create-consumer";
 export { createProducer, createTransactionalProducer } from "./producer/create-producer";
 export { createClientParts } from "./client-parts";
 export { createProtocolClient } from "./protocol-client";
+export { runSchedulesNow, startSchedule } from "./schedules/start-schedule";
 export { createShareConsumer } from "./share/create-share-consumer";
 export { createWorker } from "./share/create-worker";
 export { JobTimeoutError, RejectedJobError, RetryLaterError } from "./share/job-errors";

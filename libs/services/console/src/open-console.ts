@@ -12,6 +12,7 @@ import { connectorReads } from "./connect/status";
 import { clusterReads } from "./pages/cluster";
 import { consumerReads } from "./pages/consumers";
 import { groupReads, groupWrites } from "./pages/groups";
+import { jobReads, jobWrites } from "./pages/jobs";
 import { balancerReads } from "./pages/balancer";
 import { healthReads } from "./pages/health";
 import { mirrorReads } from "./pages/mirrors";
@@ -43,6 +44,7 @@ const reads: Readers = {
   ...recordReads,
   ...replayReads,
   ...groupReads,
+  ...jobReads,
   ...consumerReads,
   ...settingReads,
   ...schemaReads,
@@ -58,6 +60,7 @@ const writes: Writers = {
   ...replayWrites,
   ...schemaWrites,
   ...groupWrites,
+  ...jobWrites,
   ...settingWrites,
 };
 

@@ -153,6 +153,11 @@ export interface TestCluster {
    */
   waitForGroup(groupId: string, options?: WaitOptions & { topics?: readonly string[] }): Promise<void>;
   /**
+   * Ends the delays and retry backoffs of a share group's jobs, and sends the next job of each schedule of its topics, instead of at its
+   * time. Returns the number of these jobs. It does not wait for them to run.
+   */
+  makeJobsDue(groupId: string): Promise<number>;
+  /**
    * Clears all faults, starts stopped nodes, and deletes all topics, groups, schemas, connectors and SQL sources. Users,
    * ACLs, quotas and the configuration remain.
    */

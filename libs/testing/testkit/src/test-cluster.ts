@@ -1,12 +1,13 @@
 import type { Admin } from "@moldau/client";
 import { applyFiles } from "./actions/apply-files";
 import { expireMember, waitForGroup } from "./actions/groups";
+import { makeJobsDue } from "./actions/jobs";
 import { leaderOf, moveLeader } from "./actions/leaders";
 import { deleteEverything } from "./actions/reset";
 import { createTopics, waitForRecords } from "./actions/topics";
 import type { NodeSelector, TestCluster } from "./api";
 import { checked } from "./check-arguments";
-import { type ClusterControl, type ClusterFacts, ownAdmin } from "./control";
+import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
 import { addFault, delay, failure } from "./faults/add-fault";
 
 /** Combines the control of a cluster's processes with the operations that go through Kafka's protocol. */
@@ -41,6 +42,7 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     waitForRecords: async (topic, count, options) =>
       waitForRecords(admin(), { topic, count }, checked("waitForRecords", options)),
     waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, checked("waitForGroup", options)),
+    makeJobsDue: async (groupId) => makeJobsDue(admin(), ownClientOptions(facts), groupId),
     async reset() {
       await control.recover();
       stoppedNodes.clear();

@@ -62,6 +62,8 @@ export interface Reads {
   group: Route<{ group: string }, View.Group>;
   offsets: Route<PageQuery & { group: string }, Page<View.OffsetRow>>;
   members: Route<PageQuery & { group: string }, Page<View.MemberRow>>;
+  /** The first jobs of a share group. `isCut` is set if there may be more. */
+  jobs: Route<PageQuery & { group: string; state?: View.JobRow["state"] }, Page<View.JobRow> & { isCut: boolean }>;
   "reset-preview": Route<View.ResetQuery, View.ResetRow[]>;
   configs: Route<PageQuery & View.ConfigResource, Page<View.ConfigRow>>;
   /** The keys that can be set on topics, or for all brokers. */
@@ -118,6 +120,8 @@ export interface Writes {
   "set-compatibility": Route<{ subject?: string; level: string | null }, void>;
   /** The rows of a preview. Rejected if the group has committed since. */
   reset: Route<{ group: string; offsets: View.ResetRow[]; isShift?: boolean }, void>;
+  /** Rejected if the job is running or finished. */
+  job: Route<{ group: string; action: "cancel" | "run" } & Pick<View.JobRow, "topic" | "partition" | "offset">, void>;
   /** A duration or a size may have a unit. */
   config: Route<View.ConfigResource & { key: string; value: string | null }, void>;
   quota: Route<Omit<View.QuotaRow, "value"> & { value: number | null }, void>;

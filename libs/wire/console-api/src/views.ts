@@ -145,6 +145,19 @@ export interface OffsetRow extends Lag, Partial<Pick<Queue, "waiting" | "running
   clientId: string | null;
 }
 
+export interface JobRow {
+  topic: string;
+  partition: number;
+  offset: number;
+  state: "waiting" | "delayed" | "running";
+  deliveryCount: number;
+  timestampMs: number;
+  dueMs: number | null;
+  /** The beginning of the key and the value, as text. */
+  key: string | null;
+  value: string | null;
+}
+
 export interface MemberRow {
   memberId: string;
   instanceId: string | null;

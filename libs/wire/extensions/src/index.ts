@@ -1,6 +1,7 @@
 export * from "./balancer-status";
 export type { ExtensionCall, NeededAcl } from "./calls/call";
 export * from "./calls/extension-calls";
+export * from "./calls/job-requests";
 export * from "./connect-records";
 export * from "./health-checks";
 export * from "./job-queues";

@@ -46,7 +46,7 @@ it("gives a tag one meaning in each carrier", () => {
   expect(rows.flatMap(({ carriers }) => carriers).filter((name) => !(name in ApiKey))).toEqual(["RequestHeader"]);
 });
 
-it.each(["serviceReport", "workloads", "mirror", "compareReplicas", "decommission"] as const)(
+it.each(["serviceReport", "workloads", "mirror", "compareReplicas", "decommission", "listJobs", "changeJob"] as const)(
   "%s rejects a malformed request",
   (name) => {
     for (const text of ["", "{", "null", "1", "[1]", '{"action":"other"}'])

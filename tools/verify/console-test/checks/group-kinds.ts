@@ -62,6 +62,21 @@ async function checkQueue(tester: Tester, cluster: Cluster): Promise<void> {
       ["a", "b"],
     );
   });
+
+  await tester.check("a share group's jobs are listed, made due and cancelled", async () => {
+    await member.close();
+    await send(cluster, [{ topic, value: `later ${MARKUP}`, delayMs: 3_600_000 }]);
+    await tester.open(cluster, `${path}/jobs?state=delayed`);
+    await tester.sees("jobs:0:11");
+    await tester.look("jobs");
+    await tester.press("Run now");
+    await tester.submit("Run now");
+    await tester.sees("The group has no delayed jobs.");
+    await tester.open(cluster, `${path}/jobs?q=later`);
+    await tester.press("Cancel job");
+    await tester.submit("Cancel job");
+    await tester.sees("No jobs contain");
+  });
   await member.close();
 
   await tester.check("a share group is reset", async () => {
@@ -72,7 +87,7 @@ async function checkQueue(tester: Tester, cluster: Cluster): Promise<void> {
     await tester.press("Preview");
     await tester.submit("Reset 1 offset");
     await tester.seesFacts({ Waiting: "0" });
-    assert.equal((await admin.describeShareGroupOffsets(groupId))[0]!.startOffset, 11);
+    assert.equal((await admin.describeShareGroupOffsets(groupId))[0]!.startOffset, 12);
   });
 }
 

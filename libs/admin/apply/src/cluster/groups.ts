@@ -8,6 +8,7 @@ import { type Driver, ignoring, newValues } from "./driver";
 const GROUP_SOURCE = 8;
 export const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
 const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
+const SINGLE_ATTEMPT_KEY = "moldau.share.single.attempt";
 export const QUEUE_KEYS = {
   attempts: "share.delivery.count.limit",
   backoffMs: "moldau.share.retry.backoff.ms",
@@ -27,6 +28,7 @@ export const keysOfQueue = (name: string): string[] => [
   ...Object.keys(queuePresets(name)),
   ...Object.values(QUEUE_KEYS),
   BACKOFF_MAX_KEY,
+  SINGLE_ATTEMPT_KEY,
 ];
 
 async function valuesOf(admin: Admin, name: string): Promise<{ own: Fields; all: Fields }> {
@@ -62,7 +64,7 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
 
   async function remove(name: string, validateOnly: boolean): Promise<void> {
     const { own } = await valuesOf(admin, name);
-    const keys = [...Object.keys(queuePresets(name)), ...Object.values(QUEUE_KEYS)].filter(
+    const keys = [...Object.keys(queuePresets(name)), ...Object.values(QUEUE_KEYS), SINGLE_ATTEMPT_KEY].filter(
       (key) => key in own && !(key in groupFields(name)),
     );
     await admin.alterConfigs({ type: "group", name }, Object.fromEntries(keys.map((key) => [key, null])), {
@@ -85,7 +87,7 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
       // Apache Kafka has neither a backoff nor an order by key.
       return {
         fields: fieldsFrom({
-          attempts: all[attempts],
+          attempts: all[SINGLE_ATTEMPT_KEY] === "true" ? 1 : all[attempts],
           backoffMs: all[backoffMs] ?? 0,
           orderByKey: all[orderByKey] ?? false,
         }),
@@ -105,9 +107,11 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
       if (!(QUEUE_KEYS.backoffMs in all) && (values.backoffMs !== "0" || values.orderByKey === "true")) {
         throw new Error("a backoff and an order by key require Moldau; with Apache Kafka, declare backoffMs: 0");
       }
+      const isSingle = values.attempts === "1";
       const settings = Object.entries(QUEUE_KEYS)
-        .filter(([, key]) => key in all)
+        .filter(([field, key]) => key in all && !(field === "attempts" && isSingle))
         .map(([field, key]) => [key, values[field]] as const);
+      if (isSingle || SINGLE_ATTEMPT_KEY in all) settings.push([SINGLE_ATTEMPT_KEY, String(isSingle)]);
       if (Number(values.backoffMs) > Number(all[BACKOFF_MAX_KEY])) settings.push([BACKOFF_MAX_KEY, values.backoffMs]);
       await admin.alterConfigs(
         { type: "group", name },

@@ -136,7 +136,7 @@ export const KINDS = {
   }),
   KafkaQueue: kind([MOLDAU_API], {
     ...topicShape,
-    attempts: optional(integer(2), "Attempts of a job. Default: 5."),
+    attempts: optional(integer(1), "Attempts of a job. Default: 5."),
     backoffMs: optional(integer(0), "The pause before the second attempt. Default: 1000."),
     orderByKey: optional(flag, "Runs a job only when the earlier jobs with its key are finished."),
   }),

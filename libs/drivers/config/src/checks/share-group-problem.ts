@@ -38,6 +38,10 @@ export function shareGroupProblem(
   const [first, longest] = ["moldau.share.retry.backoff.ms", "moldau.share.retry.backoff.max.ms"];
   const pauseMs = (key: string): number => Number(values.get(key) ?? groupConfigDefinitions.get(key)!.default);
   if (pauseMs(first) > pauseMs(longest)) return `${first} must not be greater than ${longest} (${pauseMs(longest)})`;
+  const [limit, single] = ["share.delivery.count.limit", "moldau.share.single.attempt"];
+  if (changed.has(limit) && !changed.has(single) && values.get(single)?.trim().toLowerCase() === "true") {
+    return `${limit} has no effect while ${single} is true; set that to false too`;
+  }
   const topicKey = "errors.deadletterqueue.topic.name";
   if (changed.get(topicKey)?.trim().startsWith("__")) return `${topicKey}: DLQ topic name must not start with '__'`;
   return undefined;

@@ -241,5 +241,11 @@ export const shareGroupRows: readonly ConfigDefinition[] = [
     false,
     "Whether at most one unfinished record of each key is delivered at a time, in the order of the partition.",
   ),
+  define(
+    "boolean",
+    "moldau.share.single.attempt",
+    false,
+    "Whether each record has only one attempt. It replaces share.delivery.count.limit, whose minimum is 2.",
+  ),
   define("boolean", "moldau.share.paused", false, "Whether the delivery of records to this share group is paused."),
 ];

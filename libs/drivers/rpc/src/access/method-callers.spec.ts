@@ -42,6 +42,7 @@ it("shows who may call what", () => {
     "Broker.appendDeadLetters: broker",
     "Broker.share: gateway",
     "Broker.describeSharePartitions: coordinator",
+    "Broker.shareJobs: coordinator",
     "Broker.reportLoad: controller",
     "Broker.describeReplicas: controller",
     "Broker.appendMirrored: gateway",

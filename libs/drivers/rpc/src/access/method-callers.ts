@@ -94,6 +94,7 @@ const broker: Rules<typeof BrokerDefinition> = {
   appendDeadLetters: { callers: ["broker"] },
   share: { callers: ["gateway"] },
   describeSharePartitions: { callers: ["coordinator"] },
+  shareJobs: { callers: ["coordinator"] },
   reportLoad: { callers: ["controller"] },
   describeReplicas: { callers: ["controller"] },
   appendMirrored: { callers: ["gateway"] },

@@ -19,6 +19,7 @@ export function broker(methods: Partial<Service<typeof BrokerDefinition>>): Serv
     appendDeadLetters: unused,
     share: unused,
     describeSharePartitions: unused,
+    shareJobs: unused,
     reportLoad: unused,
     describeReplicas: unused,
     appendMirrored: unused,

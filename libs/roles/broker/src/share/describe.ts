@@ -7,7 +7,6 @@ import { queuesOf } from "./queue-retention";
 import { readableOffset, readPage } from "./read-page";
 import type { SharePartitions } from "./share-partitions";
 
-const LOAD_WAIT_MS = 2_000;
 /** Enough to get past the markers and aborted batches that usually precede a record. */
 const OLDEST_BYTES = 16 * 1024;
 
@@ -31,17 +30,8 @@ export async function describeSharePartition(
     deadLetterProblem: "",
     retentionUsedPermille: 0,
   };
-  const led = partitions.open(groupId, { topicId, partition });
+  const led = await partitions.load(groupId, { topicId, partition });
   if (!(led instanceof LedSharePartition)) return { ...description, errorCode: led.error };
-  const isLoaded = await new Promise<boolean>((resolve) => {
-    const timer = partitions.host.core.timers.after(LOAD_WAIT_MS, () => resolve(false));
-    void led.load().then(() => {
-      timer.cancel();
-      resolve(true);
-    });
-  });
-  const errorCode = led.closedBy?.error ?? (isLoaded ? KafkaError.NONE : KafkaError.COORDINATOR_NOT_AVAILABLE);
-  if (errorCode !== KafkaError.NONE) return { ...description, errorCode };
 
   const { records, config, deadLetterProblem } = led;
   const endOffset = readableOffset(led.hosted, config.readCommitted);

@@ -13,6 +13,7 @@ import type { ShareHost } from "./share-host";
 import type { ShareMetrics } from "./share-metrics";
 
 const SWEEP_MS = 1_000;
+const LOAD_WAIT_MS = 2_000;
 const IDLE_BUFFER_BYTES = 8 * 1024 * 1024;
 
 /** The share-partitions that this broker has loaded. Created by the first request of a share group. */
@@ -63,6 +64,20 @@ export class SharePartitions {
     this.#groups.set(groupId, ofGroup.set(hosted, opened));
     this.#sweepLater();
     return opened;
+  }
+
+  /** Like `open`, but also waits a moment for the stored state. */
+  async load(groupId: string, address: TopicPartitionRef): Promise<LedSharePartition | Rejection> {
+    const led = this.open(groupId, address);
+    if (!(led instanceof LedSharePartition)) return led;
+    const isLoaded = await new Promise<boolean>((resolve) => {
+      const timer = this.host.core.timers.after(LOAD_WAIT_MS, () => resolve(false));
+      void led.load().then(() => {
+        timer.cancel();
+        resolve(true);
+      });
+    });
+    return led.closedBy ?? (isLoaded ? led : { error: KafkaError.COORDINATOR_NOT_AVAILABLE, message: "" });
   }
 
   stop(): void {

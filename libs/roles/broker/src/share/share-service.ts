@@ -2,6 +2,8 @@ import {
   type DescribeSharePartitionsReply,
   type DescribeSharePartitionsRequest,
   newShareResult,
+  type ShareJobsReply,
+  type ShareJobsRequest,
   type SharePartitionRequest,
   type ShareReply,
   type ShareRequest,
@@ -16,6 +18,7 @@ import type { SampledOffsets } from "../partitions/sampled-offsets";
 import { describeSharePartition } from "./describe";
 import { LedSharePartition } from "./led-share-partition";
 import { QueueRetention } from "./queue-retention";
+import { shareJobs } from "./share-jobs";
 import { type ShareMetrics, shareMetrics } from "./share-metrics";
 import { SharePartitions } from "./share-partitions";
 import { WaitingFetch } from "./waiting-fetch";
@@ -107,6 +110,11 @@ export class ShareService {
     await this.core.partitions.whenReady(partitions);
     const described = partitions.map((address) => describeSharePartition(this.#partitions, groupId, address));
     return { partitions: await Promise.all(described) };
+  }
+
+  async jobs(request: ShareJobsRequest): Promise<ShareJobsReply> {
+    await this.core.partitions.whenReady([request]);
+    return shareJobs(this.#partitions, request);
   }
 
   stop(): void {

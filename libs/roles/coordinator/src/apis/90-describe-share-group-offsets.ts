@@ -1,6 +1,7 @@
 /**
  * DescribeShareGroupOffsets, versions 0–1 (KIP-932). Start offsets come from the shards of share state. v1 adds the lag
  * (KIP-1226), which comes from the leaders, as do Moldau's own queue figures. The lag is -1 while a leader is away.
+ * It also carries the call `listJobs`.
  */
 import { KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
@@ -10,6 +11,7 @@ import {
   type DescribeShareGroupOffsetsResponse,
   type Draft,
   readDescribeShareGroupOffsetsRequest,
+  receiveCall,
   writeDescribeShareGroupOffsetsResponse,
 } from "@moldau/protocol";
 import { lagOf, type QueueFigures, queueFigures } from "../share/queue-figures";
@@ -25,6 +27,7 @@ import {
   topicRights,
 } from "./api";
 import { encodeInTurns } from "./encode-in-turns";
+import { listJobs } from "./share-jobs";
 
 type Request = DescribeShareGroupOffsetsRequest;
 type DescribedGroup = Draft<DescribeShareGroupOffsetsResponse["groups"][number]>;
@@ -42,8 +45,10 @@ const LAG_VERSION = 1;
 
 export const describeShareGroupOffsets: ApiHandler = async (call, context, signal) => {
   const request = decode(call, readDescribeShareGroupOffsetsRequest);
+  const jobs = request.groups.length === 1 ? receiveCall("listJobs", request.unknownTags) : undefined;
   const groups = await mapInTurns(context.clock, request.groups, async ({ groupId, topics }) => {
     if (!mayUseGroup(call, context, DESCRIBE, groupId)) return { groupId, errorCode: GROUP_AUTHORIZATION_FAILED };
+    if (jobs) return { groupId, ...(jobs.error ?? (await listJobs(call, context, groupId, jobs.request))) };
     const answer = await context.shards.ask(groupId, "sharePartitions", { groupId }, signal);
     if ("refused" in answer) return { groupId, errorCode: answer.refused };
     const asked = topics === null ? visibleTopics(call, context, answer.reply) : namedTopics(call, context, topics);

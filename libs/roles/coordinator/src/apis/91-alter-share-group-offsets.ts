@@ -1,10 +1,10 @@
 /**
  * AlterShareGroupOffsets, version 0 (KIP-932): sets start offsets and forgets all delivery state. The group must be
  * empty, and is created if it does not exist. With Moldau's tagged field `keepFinished`, a move forward keeps the later records' state,
- * and so does any move just past the oldest unfinished record.
+ * and so does any move just past the oldest unfinished record. It also carries the call `changeJob`.
  */
 import { KafkaError, ZERO_UUID } from "@moldau/base";
-import { readAlterShareGroupOffsetsRequest, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
+import { readAlterShareGroupOffsetsRequest, receiveCall, writeAlterShareGroupOffsetsResponse } from "@moldau/protocol";
 import {
   type ApiHandler,
   decode,
@@ -18,12 +18,20 @@ import {
   topicRights,
   UNKNOWN_TOPIC_OR_PARTITION,
 } from "./api";
+import { changeJob } from "./share-jobs";
 
 export const alterShareGroupOffsets: ApiHandler = async (call, context) => {
-  const { groupId, topics, keepFinished } = decode(call, readAlterShareGroupOffsetsRequest);
+  const { groupId, topics, keepFinished, unknownTags } = decode(call, readAlterShareGroupOffsetsRequest);
   const reject = (errorCode: number) => encode(call, writeAlterShareGroupOffsetsResponse, { errorCode });
   if (!mayUseGroup(call, context, READ, groupId)) return reject(GROUP_AUTHORIZATION_FAILED);
   if (groupId === "" || !fitsRecord(groupId)) return reject(KafkaError.INVALID_GROUP_ID);
+  const job = receiveCall("changeJob", unknownTags);
+  if (job)
+    return encode(
+      call,
+      writeAlterShareGroupOffsetsResponse,
+      job.error ?? (await changeJob(call, context, groupId, job.request)),
+    );
   const mayRead = topicRights(call, context, READ);
   const responses = topics.map(({ topicName, partitions }) => {
     const isAllowed = mayRead(topicName);

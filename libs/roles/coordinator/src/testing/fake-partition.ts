@@ -81,6 +81,7 @@ export function fakeBroker(topics: Record<string, readonly FakePartition[]>): Se
     appendDeadLetters: unused,
     share: unused,
     describeSharePartitions: unused,
+    shareJobs: unused,
     reportLoad: unused,
     describeReplicas: unused,
     appendMirrored: unused,

@@ -31,6 +31,8 @@ import {
   readWriteShareGroupStateRequest,
   readWriteShareGroupStateResponse,
   readWriteTxnMarkersResponse,
+  readResponseTag,
+  receiveCall,
 } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import { CountedLog } from "../counted-log";
@@ -145,9 +147,15 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   [
     ApiKey.AlterShareGroupOffsets,
     ({ request, response }) => {
-      const { groupId } = request(readAlterShareGroupOffsetsRequest);
-      return response(readAlterShareGroupOffsetsResponse)
-        .responses.flatMap(({ topicName, partitions }) => partitionsOf(topicName, partitions))
+      const { groupId, unknownTags } = request(readAlterShareGroupOffsetsRequest);
+      const result = response(readAlterShareGroupOffsetsResponse);
+      const job = receiveCall("changeJob", unknownTags)?.request;
+      if (job && readResponseTag("changeJob", result.unknownTags) === "done")
+        return [
+          `group ${groupId} ${job.action} job ${job.offset} of topic id ${job.topicId} partition ${job.partition}`,
+        ];
+      return result.responses
+        .flatMap(({ topicName, partitions }) => partitionsOf(topicName, partitions))
         .map((partition) => `group ${groupId} ${partition}`);
     },
   ],

@@ -23,6 +23,7 @@ import { electLeaders } from "./elect-leaders";
 import { apiVersions, describeEndpoints, unregisterBroker, unregisterController } from "./endpoints";
 import { describeFeatures, updateFeatures } from "./features";
 import { findTruncations } from "./find-truncations";
+import { changeJob, listJobs } from "./jobs";
 import { listConfigResources } from "./list-config-resources";
 import { listOffsets } from "./list-offsets";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs";
@@ -106,6 +107,9 @@ export function adminOf(cluster: Cluster): Admin {
     createQueue: (options) => createQueue(cluster, options),
     pauseQueue: (groupId) => setQueuePaused(cluster, groupId, true),
     resumeQueue: (groupId) => setQueuePaused(cluster, groupId, false),
+    listJobs: (groupId, options) => listJobs(cluster, groupId, options),
+    cancelJob: (groupId, job) => changeJob(cluster, groupId, "cancel", job),
+    runJobNow: (groupId, job) => changeJob(cluster, groupId, "run", job),
     deleteShareGroupOffsets: (groupId, topics) => deleteShareGroupOffsets(cluster, groupId, topics),
     recordTimestamps: (positions) => recordTimestamps(cluster, positions),
     readRecords: (position, options) => readRecords(cluster, position, options),

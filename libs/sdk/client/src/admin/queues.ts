@@ -21,6 +21,7 @@ const DAY_MS = 86_400_000;
 const BACKOFF_KEY = "moldau.share.retry.backoff.ms";
 const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
 const ORDER_KEY = "moldau.share.order.by.key";
+const SINGLE_KEY = "moldau.share.single.attempt";
 const PAUSED_KEY = "moldau.share.paused";
 const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
 /** A dead letter is larger than its job by its headers. */
@@ -31,6 +32,7 @@ const INT32_MAX = 0x7fff_ffff;
 const remedies: Readonly<Settings> = {
   [BACKOFF_KEY]: "a retry backoff requires Moldau; with Apache Kafka, set backoffMs to 0",
   [ORDER_KEY]: "order by key requires Moldau",
+  [SINGLE_KEY]: "a single attempt requires Moldau 0.6 or later; throw a RejectedJobError instead",
   [PAUSED_KEY]: "pausing a queue requires a current release of Moldau; call pause on each worker instead",
   [DEAD_LETTER_KEY]: "dead letters require Moldau, or Apache Kafka 4.4",
 };
@@ -38,7 +40,7 @@ const remedies: Readonly<Settings> = {
 const rules = {
   partitions: count(1),
   replicationFactor: count(1),
-  attempts: count(2),
+  attempts: count(1),
   backoffMs: count(0),
   orderByKey: flag,
   retentionMs: {
@@ -121,7 +123,8 @@ function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, e
   };
   const changes = new Map(Object.entries(defaults).filter(([key]) => !own.has(key)));
   const chosen = {
-    "share.delivery.count.limit": attempts,
+    "share.delivery.count.limit": attempts === 1 ? undefined : attempts,
+    [SINGLE_KEY]: attempts === 1 || (attempts !== undefined && own.has(SINGLE_KEY) ? false : undefined),
     [BACKOFF_KEY]: backoffMs,
     [BACKOFF_MAX_KEY]: (backoffMs ?? 0) > Number(known.get(BACKOFF_MAX_KEY)) ? backoffMs : undefined,
     [ORDER_KEY]: orderByKey,

@@ -18,6 +18,7 @@ export type * from "./partition-readers";
 export type * from "./producing";
 export type * from "./protocol-client";
 export type * from "./records";
+export type * from "./scheduling";
 export type * from "./security";
 export type * from "./serialization";
 export type * from "./share-admin";

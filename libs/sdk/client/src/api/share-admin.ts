@@ -1,5 +1,6 @@
 // Public types for the administration of share groups (KIP-932).
 import type { KafkaClientErrorShape, PartitionOutcome, TopicPartitionName } from "./outcomes";
+import type { IncomingRecord } from "./records";
 
 export interface ShareGroupDescription {
   groupId: string;
@@ -66,6 +67,36 @@ export interface Queue {
   topics: string[];
 }
 
+/** Identifies a job. The result of `send` has its partition and offset. */
+export interface JobPosition extends TopicPartitionName {
+  offset: number;
+}
+
+/** An unfinished job of a share group. */
+export interface QueuedJob extends IncomingRecord {
+  /** A job that a worker has fetched counts as running. A delayed job waits for its delay or its retry backoff. */
+  state: "waiting" | "delayed" | "running";
+  /** The attempts so far, including a running one. */
+  deliveryCount: number;
+  /** When a delayed job is due, in ms since the epoch; otherwise null. */
+  dueMs: number | null;
+}
+
+export interface ListJobsOptions {
+  /** By default, jobs in all states are listed. */
+  state?: QueuedJob["state"] | undefined;
+  /** Default: 100. */
+  limit?: number | undefined;
+  /** Continues a list after its last job. */
+  after?: JobPosition | undefined;
+}
+
+/**
+ * With "running" and "finished", the job was not changed. A cancellation that is retried after a lost response also returns
+ * "finished".
+ */
+export type JobChange = "done" | "running" | "finished";
+
 /** `listGroups` and `deleteGroup` also cover share groups. */
 export interface ShareGroupAdmin {
   /**
@@ -77,6 +108,12 @@ export interface ShareGroupAdmin {
   /** Stops the delivery of jobs to all members of a share group. Jobs that are already acquired continue. */
   pauseQueue(groupId: string): Promise<void>;
   resumeQueue(groupId: string): Promise<void>;
+  /** Lists unfinished jobs by topic, partition and offset. This and the next two calls require Moldau 0.6 or later. */
+  listJobs(groupId: string, options?: ListJobsOptions): Promise<QueuedJob[]>;
+  /** Finishes a waiting or delayed job without running it, and without a dead letter. Other groups still receive its record. */
+  cancelJob(groupId: string, job: JobPosition): Promise<JobChange>;
+  /** Ends a job's delay or retry backoff. It then waits for a worker, and for its key, like any other job. */
+  runJobNow(groupId: string, job: JobPosition): Promise<JobChange>;
   describeShareGroups(ids: readonly string[]): Promise<ShareGroupDescription[]>;
   /** Returns the progress of a share group in these partitions, by default in all partitions for which it has state. */
   describeShareGroupOffsets(

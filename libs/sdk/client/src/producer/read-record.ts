@@ -16,6 +16,8 @@ export interface ReadRecord {
   readonly isDelayed?: true;
 }
 
+export const JOB_ID_REMEDY = "jobs are not deduplicated, and the result of send identifies a job";
+
 type Headers = NonNullable<RecordDraft["headers"]>;
 
 /**
@@ -30,7 +32,8 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
     throw wrong("a record must be an object with topic and value", given);
   const { topic, partition, key, value, headers, timestampMs, delayMs } = record;
   if (typeof topic !== "string" || topic === "") throw wrong("topic: a record needs the name of its topic", topic);
-  const { delay, DelaySeconds } = given as { delay?: unknown; DelaySeconds?: unknown };
+  const { delay, DelaySeconds, jobId } = given as { delay?: unknown; DelaySeconds?: unknown; jobId?: unknown };
+  if (jobId !== undefined) warnOnce(`jobId of a record has no effect; ${JOB_ID_REMEDY}`);
   if ((delay ?? DelaySeconds) !== undefined) warnOnce("delay and DelaySeconds of a record have no effect; set delayMs");
   const read = {
     topic,

@@ -1,6 +1,7 @@
 // Options that a program may bring from a consumer, from BullMQ or from sqs-consumer. They decide how often and how fast
 // jobs run, so the program must learn that they have no effect here.
 import { fieldsOf } from "@moldau/base";
+import { JOB_ID_REMEDY } from "../producer/read-record";
 import { warnOnce } from "../warn-once";
 
 /** The settings of the group that replace these options. */
@@ -20,6 +21,8 @@ const groupKeys: Readonly<Record<string, string>> = {
 };
 
 const remedies: Readonly<Record<string, string>> = {
+  jobId: JOB_ID_REMEDY,
+  repeat: "use startSchedule",
   limiter: "limit the rate in the handler",
   handleMessageTimeout: "use jobTimeoutMs",
   handleMessage: "pass the handler to run",

@@ -6,6 +6,7 @@ import { href, useRoute } from "../state/route";
 import { visible } from "../text/layout";
 import { count, millis, plural, seconds, time, UNKNOWN } from "../text/units";
 import { Configs } from "./configs";
+import { Jobs } from "./jobs";
 import { nameOf } from "./pipeline/stage-text";
 import { ReplayButton } from "./records/replay";
 import { ResetOffsets } from "./reset-offsets";
@@ -206,6 +207,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
                     empty={found.queue ? "The group has read no partition yet." : "The group has committed no offsets."}
                   />
                 ),
+                ...(found.queue && { Jobs: <Jobs group={group} /> }),
                 Members: (
                   <List
                     name="members"

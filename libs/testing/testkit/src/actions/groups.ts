@@ -1,4 +1,4 @@
-import type { Admin, GroupDescription } from "@moldau/client";
+import type { Admin, GroupDescription, JobPosition, SharePartitionOffsets } from "@moldau/client";
 import type { TestCluster } from "../api";
 import { committedRanges, readCommitted } from "./topics";
 import { waitUntil } from "./wait-until";
@@ -11,11 +11,20 @@ interface Group {
 
 type Member = Pick<GroupDescription["members"][number], "memberId" | "clientId" | "assignment">;
 
+type Figures = Partial<
+  Pick<
+    SharePartitionOffsets,
+    "partition" | "waiting" | "running" | "delayed" | "deadLettersPending" | "deadLetterProblem"
+  >
+>;
+
 interface Progress {
   /** The topics that the group is assigned or has offsets for. */
   readonly topics: readonly string[];
   /** The first offset that the group has not processed. Undefined if it has none for the partition. */
   offsetOf(topic: string, partition: number): number | undefined;
+  /** What the unfinished jobs of a share group wait for, as the end of a sentence. Empty for other groups. */
+  jobsOf(topic: string, partition: number): string;
 }
 
 export async function waitForGroup(
@@ -35,7 +44,7 @@ export async function waitForGroup(
         for await (const { records } of readCommitted(admin, position, endOffset)) {
           if (records.length === 0) continue;
           const where = offset === undefined ? "has no offset for" : `is at offset ${offset} of`;
-          return `group ${groupId} ${where} ${topic}-${partition}, which ends at ${endOffset}`;
+          return `group ${groupId} ${where} ${topic}-${partition}, which ends at ${endOffset}${progress.jobsOf(topic, partition)}`;
         }
       }
     }
@@ -54,17 +63,33 @@ async function progressOf(admin: Admin, groupId: string): Promise<Progress> {
     topics: [...new Set([...assigned, ...offsets].map(({ topic }) => topic))],
     offsetOf: (topic, partition) =>
       offsets.find((at) => at.topic === topic && at.partition === partition && at.offset >= 0)?.offset,
+    jobsOf: (topic, partition) =>
+      jobsText(offsets.find((at) => at.topic === topic && at.partition === partition) ?? {}, members.length),
   };
+}
+
+function jobsText(
+  { waiting, running, delayed, deadLettersPending, deadLetterProblem }: Figures,
+  members: number,
+): string {
+  const parts = [
+    waiting && `${waiting} waiting${members === 0 ? " (the group has no workers)" : ""}`,
+    running && `${running} running`,
+    delayed && `${delayed} delayed (makeJobsDue ends delays and retry backoffs)`,
+    deadLettersPending &&
+      `${deadLettersPending} without their dead letters yet${deadLetterProblem ? ` (${deadLetterProblem})` : ""}`,
+  ].filter(Boolean);
+  return parts.length === 0 ? "" : `; its unfinished jobs: ${parts.join(", ")}`;
 }
 
 async function typeOf(admin: Admin, groupId: string): Promise<string | undefined> {
   return (await admin.listGroups()).find((group) => group.groupId === groupId)?.type;
 }
 
-async function offsetsOf(admin: Admin, { groupId, type }: Group) {
+async function offsetsOf(admin: Admin, { groupId, type }: Group): Promise<(JobPosition & Figures)[]> {
   if (type !== "share") return admin.committedOffsets(groupId);
   const described = await admin.describeShareGroupOffsets(groupId);
-  return described.map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset }));
+  return described.map((at) => ({ ...at, offset: at.startOffset }));
 }
 
 export async function membersOf(admin: Admin, { groupId, type }: Group): Promise<readonly Member[]> {

@@ -14,6 +14,14 @@ import { isRegisteredNode, type RegisteredNode } from "../registered-node";
 import type { ReplicaComparison } from "../replica-comparison";
 import { guardingGroupOf, type WorkloadChange, type WorkloadsDescription } from "../workloads";
 import { call, type CallPermission, MARKER, type NeededAcls } from "./call";
+import {
+  isJobChange,
+  isJobQuery,
+  type JobChangeRequest,
+  type JobList,
+  type JobOutcome,
+  type JobQuery,
+} from "./job-requests";
 import { readMirrorRequest } from "./mirror-requests";
 import { isServiceReport, isWorkloadChange, isWorkloadQuery, type WorkloadQuery } from "./workload-requests";
 
@@ -155,6 +163,22 @@ export const extensionCalls = {
         : { problem: "A decommission needs a broker id from 0 to 2147483647, and the action start, check or cancel." };
     },
     permission: () => ALTER_CLUSTER,
+  }),
+  /** The carrier names one group. The handler also checks the carrier's ACL for the job's topic. */
+  listJobs: call<JobQuery, JobList>({
+    carriers: ["DescribeShareGroupOffsets"],
+    tag: 77_090,
+    bytesMax: KIB,
+    read: (value) => (isJobQuery(value) ? { request: value } : { problem: "The query for jobs is malformed." }),
+    permission: () => "carrier",
+  }),
+  /** Cancels a job, or ends its delay. The ACLs are checked as for `listJobs`. */
+  changeJob: call<JobChangeRequest, JobOutcome>({
+    carriers: ["AlterShareGroupOffsets"],
+    tag: 77_091,
+    bytesMax: KIB,
+    read: (value) => (isJobChange(value) ? { request: value } : { problem: "The change of a job is malformed." }),
+    permission: () => "carrier",
   }),
 };
 

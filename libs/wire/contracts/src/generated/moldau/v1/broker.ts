@@ -7,7 +7,14 @@
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { Frame, SampledRecords, TopicPartitionRef, WriteMarkersReply, WriteMarkersRequest } from "./common";
-import { DescribeSharePartitionsReply, DescribeSharePartitionsRequest, ShareReply, ShareRequest } from "./share";
+import {
+  DescribeSharePartitionsReply,
+  DescribeSharePartitionsRequest,
+  ShareJobsReply,
+  ShareJobsRequest,
+  ShareReply,
+  ShareRequest,
+} from "./share";
 
 export interface AppendRequest {
   /** Whose write to wait for: -1 all in-sync replicas, 0 none, 1 the leader. */
@@ -7067,6 +7074,15 @@ export const BrokerDefinition = {
       requestType: DescribeSharePartitionsRequest as typeof DescribeSharePartitionsRequest,
       requestStream: false,
       responseType: DescribeSharePartitionsReply as typeof DescribeSharePartitionsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Lists the unfinished records of a share-partition, or changes one of them. */
+    shareJobs: {
+      name: "ShareJobs",
+      requestType: ShareJobsRequest as typeof ShareJobsRequest,
+      requestStream: false,
+      responseType: ShareJobsReply as typeof ShareJobsReply,
       responseStream: false,
       options: {},
     },

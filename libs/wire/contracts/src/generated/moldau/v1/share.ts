@@ -148,6 +148,38 @@ export interface SharePartitionDescription {
   retentionUsedPermille: number;
 }
 
+/** Actions, states and outcomes are the words of `calls/job-requests.ts` in `wire/extensions`. */
+export interface ShareJobsRequest {
+  groupId: string;
+  /** base64url UUID. */
+  topicId: string;
+  partition: number;
+  /** Empty for a list. */
+  action: string;
+  /** The job to change, or where a list begins. */
+  offset: number;
+  states: string[];
+  rangesMax: number;
+}
+
+export interface ShareJobsReply {
+  errorCode: number;
+  errorMessage: string;
+  outcome: string;
+  ranges: ShareJobRange[];
+  /** Where the list continues; -1 at its end. */
+  nextOffset: number;
+}
+
+export interface ShareJobRange {
+  firstOffset: number;
+  lastOffset: number;
+  state: string;
+  deliveryCount: number;
+  /** When delayed jobs are due, in ms since the epoch; otherwise -1. */
+  dueMs: number;
+}
+
 function createBaseShareRequest(): ShareRequest {
   return {
     groupId: "",
@@ -1198,6 +1230,298 @@ export const SharePartitionDescription: MessageFns<SharePartitionDescription> = 
             }
 
             message.retentionUsedPermille = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseShareJobsRequest(): ShareJobsRequest {
+  return { groupId: "", topicId: "", partition: 0, action: "", offset: 0, states: [], rangesMax: 0 };
+}
+
+export const ShareJobsRequest: MessageFns<ShareJobsRequest> = {
+  encode(message: ShareJobsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.groupId !== "") {
+      writer.uint32(10).string(message.groupId);
+    }
+    if (message.topicId !== "") {
+      writer.uint32(18).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(24).int32(message.partition);
+    }
+    if (message.action !== "") {
+      writer.uint32(34).string(message.action);
+    }
+    if (message.offset !== 0) {
+      writer.uint32(40).int64(message.offset);
+    }
+    for (const v of message.states) {
+      writer.uint32(50).string(v!);
+    }
+    if (message.rangesMax !== 0) {
+      writer.uint32(56).int32(message.rangesMax);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ShareJobsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseShareJobsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.groupId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.action = reader.string();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.states.push(reader.string());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.rangesMax = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseShareJobsReply(): ShareJobsReply {
+  return { errorCode: 0, errorMessage: "", outcome: "", ranges: [], nextOffset: 0 };
+}
+
+export const ShareJobsReply: MessageFns<ShareJobsReply> = {
+  encode(message: ShareJobsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.errorMessage !== "") {
+      writer.uint32(18).string(message.errorMessage);
+    }
+    if (message.outcome !== "") {
+      writer.uint32(26).string(message.outcome);
+    }
+    for (const v of message.ranges) {
+      ShareJobRange.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.nextOffset !== 0) {
+      writer.uint32(40).int64(message.nextOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ShareJobsReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseShareJobsReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.errorMessage = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.outcome = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.ranges.push(ShareJobRange.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.nextOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseShareJobRange(): ShareJobRange {
+  return { firstOffset: 0, lastOffset: 0, state: "", deliveryCount: 0, dueMs: 0 };
+}
+
+export const ShareJobRange: MessageFns<ShareJobRange> = {
+  encode(message: ShareJobRange, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.firstOffset !== 0) {
+      writer.uint32(8).int64(message.firstOffset);
+    }
+    if (message.lastOffset !== 0) {
+      writer.uint32(16).int64(message.lastOffset);
+    }
+    if (message.state !== "") {
+      writer.uint32(26).string(message.state);
+    }
+    if (message.deliveryCount !== 0) {
+      writer.uint32(32).int32(message.deliveryCount);
+    }
+    if (message.dueMs !== 0) {
+      writer.uint32(40).int64(message.dueMs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ShareJobRange {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseShareJobRange();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.firstOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.lastOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.state = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.deliveryCount = reader.int32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.dueMs = longToNumber(reader.int64());
             continue;
           }
         }

@@ -1,0 +1,72 @@
+// The calls `listJobs` and `changeJob`, which the partition's leader carries out. Their carriers have checked the ACL for the group.
+import { KafkaError } from "@moldau/base";
+import type { KafkaCall, ShareJobsReply, ShareJobsRequest } from "@moldau/contracts";
+import type { JobChangeRequest, JobOutcome, JobQuery, JobRange } from "@moldau/extensions";
+import { responseTag, type TaggedField } from "@moldau/protocol";
+import { PeerUnavailable } from "@moldau/rpc";
+import {
+  type ApiContext,
+  DESCRIBE,
+  READ,
+  TOPIC_AUTHORIZATION_FAILED,
+  topicRights,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from "./api";
+
+const TIMEOUT_MS = 15_000;
+
+type Failure = { errorCode: number; errorMessage?: string | null };
+type Result = Failure | { unknownTags: TaggedField[] };
+
+export async function listJobs(
+  call: KafkaCall,
+  context: ApiContext,
+  groupId: string,
+  query: JobQuery,
+): Promise<Result> {
+  const request = { ...query, groupId, action: "", states: [...query.states] };
+  const reply = await askLeader(context, request, topicRights(call, context, DESCRIBE));
+  if (!("ranges" in reply)) return reply;
+  return {
+    unknownTags: [responseTag("listJobs", { ranges: reply.ranges as JobRange[], nextOffset: reply.nextOffset })],
+  };
+}
+
+export async function changeJob(
+  call: KafkaCall,
+  context: ApiContext,
+  groupId: string,
+  change: JobChangeRequest,
+): Promise<Result> {
+  const reply = await askLeader(
+    context,
+    { ...change, groupId, states: [], rangesMax: 0 },
+    topicRights(call, context, READ),
+  );
+  return "outcome" in reply ? { unknownTags: [responseTag("changeJob", reply.outcome as JobOutcome)] } : reply;
+}
+
+async function askLeader(
+  context: ApiContext,
+  request: ShareJobsRequest,
+  mayUseTopic: (name: string) => boolean,
+): Promise<ShareJobsReply | Failure> {
+  const topic = context.image().topicsById.get(request.topicId);
+  if (topic !== undefined && !mayUseTopic(topic.name)) return { errorCode: TOPIC_AUTHORIZATION_FAILED };
+  const leader = topic?.partitions[request.partition]?.leader;
+  if (leader === undefined) return { errorCode: UNKNOWN_TOPIC_OR_PARTITION };
+  if (leader < 0) return { errorCode: KafkaError.LEADER_NOT_AVAILABLE };
+  try {
+    const options = { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: context.nodeId };
+    const reply = await context.peers.broker(leader).shareJobs(request, options);
+    return reply.errorCode === KafkaError.NONE
+      ? reply
+      : { errorCode: reply.errorCode, errorMessage: reply.errorMessage || null };
+  } catch (error) {
+    if (!(error instanceof PeerUnavailable)) throw error;
+    return {
+      errorCode: KafkaError.LEADER_NOT_AVAILABLE,
+      errorMessage: `Broker ${leader} does not respond, or is not upgraded yet.`,
+    };
+  }
+}

@@ -1,0 +1,59 @@
+// The calls for the single jobs of a share group, which the carrier names.
+
+export const JOB_STATES = ["waiting", "delayed", "running"] as const;
+export type JobState = (typeof JOB_STATES)[number];
+
+interface JobAddress {
+  /** A tenant knows a topic by another name than the coordinator does. */
+  readonly topicId: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** Lists jobs from the offset on. */
+export interface JobQuery extends JobAddress {
+  readonly states: readonly JobState[];
+  readonly rangesMax: number;
+}
+
+/** Consecutive jobs with the same facts. */
+export interface JobRange {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly state: JobState;
+  /** The attempts so far, including a running one. */
+  readonly deliveryCount: number;
+  /** When delayed jobs are due; otherwise -1. Unit: ms since the epoch. */
+  readonly dueMs: number;
+}
+
+export interface JobList {
+  readonly ranges: readonly JobRange[];
+  /** Where the list continues; -1 at its end. */
+  readonly nextOffset: number;
+}
+
+export interface JobChangeRequest extends JobAddress {
+  readonly action: "cancel" | "run";
+}
+
+/** Only with "done" was the job changed. */
+export type JobOutcome = "done" | "running" | "finished";
+
+const isBelow = (value: unknown, limit: number) =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) < limit;
+
+function isJobAddress(value: unknown): boolean {
+  const { topicId, partition, offset } = (value ?? {}) as JobAddress;
+  return typeof topicId === "string" && isBelow(partition, 2 ** 31) && isBelow(offset, 2 ** 53);
+}
+
+export function isJobQuery(value: unknown): value is JobQuery {
+  const { states, rangesMax } = (value ?? {}) as JobQuery;
+  const hasStates = Array.isArray(states) && states.every((state: JobState) => JOB_STATES.includes(state));
+  return isJobAddress(value) && hasStates && isBelow(rangesMax, 2 ** 31);
+}
+
+export function isJobChange(value: unknown): value is JobChangeRequest {
+  return isJobAddress(value) && ["cancel", "run"].includes((value as JobChangeRequest).action);
+}
