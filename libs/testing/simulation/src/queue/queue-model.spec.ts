@@ -61,3 +61,30 @@ it("rejects a warning or a reported loss without a cause", () => {
   model.checkEnds([letter], 1);
   expect(violations).toEqual(["queue-false-alarm", "queue-false-alarm"]);
 });
+
+it("rejects a cancelled job that runs, even after a later fault, and a wrong list", () => {
+  const [cancelled] = [send(2, "succeed"), send(3, "succeed")];
+  model.onChanging(cancelled, "cancel")("done");
+  model.onListing()([3]);
+  expect(violations).toEqual([]);
+  for (const ids of [[], [2, 3], [3, 3]]) model.onListing()(ids);
+  model.excuseRepeats(1_000);
+  run(cancelled);
+  expect(violations).toEqual(["queue-job-list", "queue-job-list", "queue-job-list", "queue-repeated-job"]);
+});
+
+it.each([
+  ["right", [1, 2, 3], 0],
+  ["missing", [1, 3], 1],
+  ["missing at the start", [2, 3], 1],
+  ["missing at the end", [1, 2], 1],
+  ["repeated", [1, 2, 2, 3], 1],
+  ["altered", [1, 2.5, 3], 1],
+  ["invented", [1, 2, 3, 4], 1],
+])("judges occurrences that are %s", (_, seconds, count) => {
+  model.checkSchedule(
+    seconds.map((second) => ({ timeMs: 1_000 * second, sentMs: 3_500 })),
+    { fromMs: 500, untilMs: 3_500 },
+  );
+  expect(violations).toHaveLength(count);
+});

@@ -11,6 +11,8 @@ export type QueueInvariant =
   | "queue-invented-job"
   | "queue-false-alarm"
   | "queue-dead-letter"
+  | "queue-job-list"
+  | "queue-schedule"
   | "queue-redrive";
 
 /** A ready job and a free worker may exist together for this long. */
@@ -49,6 +51,9 @@ export interface JobHistory {
   mayRepeat: boolean;
   hasSucceeded: boolean;
   redrivenRuns: number;
+  /** The operator's changes that have no response yet. */
+  changes: number;
+  isCancelled: boolean;
 }
 
 export type Outcome = "succeeded" | "failed" | "rejected" | "postponed" | "interrupted";
@@ -91,9 +96,17 @@ export class QueueModel {
   }
 
   onSending(job: PlannedJob): JobHistory {
-    const counts = { runs: 0, running: 0, failures: 0, redrivenRuns: 0 };
+    const counts = { runs: 0, running: 0, failures: 0, redrivenRuns: 0, changes: 0 };
     const times = { notBeforeMs: performance.now() + job.delayMs, readyMs: Infinity, lastStartMs: Infinity };
-    this.jobs.set(job.id, { job, hasSucceeded: false, mayRepeat: false, unsettledUntilMs: 0, ...counts, ...times });
+    this.jobs.set(job.id, {
+      job,
+      hasSucceeded: false,
+      isCancelled: false,
+      mayRepeat: false,
+      unsettledUntilMs: 0,
+      ...counts,
+      ...times,
+    });
     return this.jobs.get(job.id)!;
   }
 
@@ -108,7 +121,7 @@ export class QueueModel {
     }
     if (!history.mayRepeat) {
       // Timestamps are whole milliseconds.
-      if (nowMs < history.notBeforeMs - 2)
+      if (nowMs < history.notBeforeMs - 2 && history.changes === 0)
         this.violation("queue-early-job", `job ${job.id} is due at ${history.notBeforeMs}`);
       if (history.endedMs !== undefined || history.running > 0) this.violation("queue-repeated-job", `job ${job.id}`);
     }
@@ -140,6 +153,61 @@ export class QueueModel {
     }
   }
 
+  /** Call it before jobs are listed, and its result with their ids. */
+  onListing(): (ids: readonly number[]) => void {
+    const before = [...this.jobs.values()].filter(({ place }) => place !== undefined);
+    const cancelled = before.filter(({ isCancelled }) => isCancelled);
+    return (ids) => {
+      const isUntouched = (each: JobHistory) =>
+        each.runs + each.changes === 0 && !each.isCancelled && !this.#isDeleted(each);
+      const missing = before.filter((each) => isUntouched(each) && !ids.includes(each.job.id));
+      const wrong = [...missing, ...cancelled.filter(({ job }) => ids.includes(job.id))].map(({ job }) => job.id);
+      wrong.push(...ids.filter((id, index) => ids.indexOf(id) < index));
+      if (wrong.length > 0)
+        this.violation("queue-job-list", `the jobs ${wrong.join()} are missing, cancelled or repeated`);
+    };
+  }
+
+  /** Call it before a job is changed, and its result with the outcome. */
+  onChanging(history: JobHistory, action: "cancel" | "run"): (outcome: "done" | "running" | "finished") => void {
+    const { job, runs } = history;
+    const startedMs = performance.now();
+    history.changes++;
+    return (outcome) => {
+      const nowMs = performance.now();
+      // Only an earlier fault can have left the job with a worker that has no lock, or have lost the first response.
+      const metFault = startedMs <= this.#lossyUntilMs;
+      history.changes--;
+      if (outcome === "running") return;
+      const hasEnded = history.endedMs !== undefined || history.changes > 0 || this.#isDeleted(history);
+      if (outcome === "finished" && !hasEnded && !metFault)
+        this.violation("queue-lost-job", `job ${job.id} counts as finished`);
+      if (action === "cancel" && (outcome === "done" || (metFault && history.endedMs === undefined))) {
+        const mayRepeat = metFault && history.running === 0;
+        Object.assign(history, { isCancelled: true, endedMs: nowMs, unsettledUntilMs: 0, mayRepeat });
+      } else if (outcome === "done") {
+        history.notBeforeMs = 0;
+        if (history.runs === runs && history.readyMs < Infinity) history.readyMs = Math.min(history.readyMs, nowMs);
+      }
+    };
+  }
+
+  /** A schedule with an occurrence each second ran from `fromMs` to `untilMs`, and has sent these jobs. */
+  checkSchedule(
+    sent: readonly { timeMs: number; sentMs: number }[],
+    { fromMs, untilMs }: Record<"fromMs" | "untilMs", number>,
+  ): void {
+    const firstMs = sent[0]?.timeMs ?? Infinity;
+    const wrong = sent.find(
+      ({ timeMs, sentMs }, index) => timeMs !== firstMs + 1_000 * index || timeMs % 1_000 !== 0 || sentMs < timeMs,
+    );
+    if (wrong !== undefined)
+      this.violation("queue-schedule", `${JSON.stringify(wrong)} is early, repeated or follows a gap`);
+    else if (firstMs > fromMs + 1_000 || sent.at(-1)!.timeMs <= untilMs - 1_000) {
+      this.violation("queue-schedule", `${sent.length} jobs from ${firstMs} on do not cover ${fromMs} to ${untilMs}`);
+    }
+  }
+
   /** `freeSinceMs`: since when some worker has had a free slot without a break. */
   checkIdle(freeSinceMs: number): void {
     const limitMs = performance.now() - IDLE_MS_MAX;
@@ -164,7 +232,9 @@ export class QueueModel {
     for (const history of this.jobs.values()) {
       const { job, hasSucceeded, failures } = history;
       const [letter, ...more] = errorsOf(history, letters);
-      if (letter === undefined) {
+      if (history.isCancelled) {
+        if (letter !== undefined) this.violation("queue-dead-letter", `the cancelled job ${job.id} has a dead letter`);
+      } else if (letter === undefined) {
         if (!hasSucceeded && this.#isDeleted(history)) deleted++;
         else if (!hasSucceeded) this.violation("queue-lost-job", `job ${job.id} has not ended`);
       } else if (job.script !== "reject" && failures < this.plan.attempts) {
@@ -203,9 +273,10 @@ export class QueueModel {
 
   #ofSameKey(history: JobHistory, { withDeleted = false } = {}): JobHistory[] {
     const { key } = history.job;
-    if (!this.plan.orderByKey || key === null || this.#isDeleted(history)) return [];
+    const isExempt = (each: JobHistory) => this.#isDeleted(each) || each.isCancelled || each.changes > 0;
+    if (!this.plan.orderByKey || key === null || isExempt(history)) return [];
     return [...this.jobs.values()].filter(
-      (each) => each.job.key === key && each.place && (withDeleted || !this.#isDeleted(each)),
+      (each) => each.job.key === key && each.place && (withDeleted || !isExempt(each)),
     );
   }
 }

@@ -41,8 +41,10 @@ const EVENTS = [
   "retention",
 ] as const;
 
+const OPERATOR_EVENTS = ["cancel job", "cancel job", "run job now", "kill schedulers"] as const;
+
 export interface QueueEvent {
-  readonly kind: (typeof EVENTS)[number];
+  readonly kind: (typeof EVENTS)[number] | (typeof OPERATOR_EVENTS)[number];
   readonly atMs: number;
   readonly pick: number;
 }
@@ -63,11 +65,26 @@ export interface QueuePlan {
   readonly hasTightLimits: boolean;
   readonly bursts: readonly { readonly atMs: number; readonly jobs: readonly PlannedJob[] }[];
   readonly events: readonly QueueEvent[];
+  /** The instances that declare one schedule. */
+  readonly schedulers: number;
   /** With order by key: what happens while a handler blocks its worker. */
   readonly whileBlocked: "move leader" | "kill broker" | "disconnect" | undefined;
 }
 
 export function drawQueuePlan(seed: number): QueuePlan {
+  const plan = drawJobsAndFaults(seed);
+  const random = new SeededRandom(seed ^ 0x3956c25b);
+  // Most come shortly before or after a fault or a burst.
+  const near = [...plan.events, ...plan.events, ...plan.bursts];
+  const added = Array.from({ length: random.below(9) }, () => ({
+    kind: random.pick(OPERATOR_EVENTS),
+    atMs: Math.max(0, random.pick(near).atMs + random.below(400) - 200),
+    pick: random.below(840),
+  }));
+  return { ...plan, events: [...plan.events, ...added], schedulers: random.pick([0, 1, 2, 3]) };
+}
+
+function drawJobsAndFaults(seed: number): Omit<QueuePlan, "schedulers"> {
   const random = new SeededRandom(seed ^ 0x71374491);
   const hasDefaults = seed % 2 === 0;
   const option = (chance: number) => random.chance(chance) && !hasDefaults;
@@ -126,7 +143,11 @@ function clusterOf(seed: number): Plan {
   const plan = drawPlan(seed, "gateway");
   const isTuning = (key: string) =>
     /^(broker\.(session|heartbeat)|replica\.|leader\.|metadata\.log\.max|log\.(seg|cleaner))/.test(key);
-  const own = ["offsets.topic.num.partitions", "share.coordinator.state.topic.num.partitions"];
+  const own = [
+    "offsets.topic.num.partitions",
+    "share.coordinator.state.topic.num.partitions",
+    "transaction.state.log.num.partitions",
+  ];
   const nodes = plan.nodes.map((node) => ({
     ...node,
     config: new Map([...[...node.config].filter(([key]) => !isTuning(key)), ...own.map((key) => [key, "1"] as const)]),

@@ -1,6 +1,13 @@
 // One seed of the queue model test: real workers, a real producer and the real admin client against a simulated cluster.
 import { SeededRandom } from "@moldau/base";
-import { type Admin, createAdmin, createProducer, type Producer, type RecordSink } from "@moldau/client";
+import {
+  type Admin,
+  createAdmin,
+  createProducer,
+  type Producer,
+  type QueuedJob,
+  type RecordSink,
+} from "@moldau/client";
 import { deadLetterOrigin, redrive } from "@moldau/inspect";
 import type { SimulatedProcess } from "../node/process";
 import { type Owner, SIMULATION, type VirtualTime } from "../time/virtual-time";
@@ -8,6 +15,7 @@ import { World } from "../world";
 import { ClientProcesses, sleep } from "./client-modules";
 import { type DeadLetter, QueueModel } from "./queue-model";
 import { ACTIVE_MS, MESSAGE_BYTES_MAX, type PlannedJob, QUEUE, type QueueEvent, type QueuePlan } from "./queue-plan";
+import { Schedulers } from "./schedulers";
 import { ScriptedWorker, type WorkerSurroundings } from "./scripted-worker";
 
 const LETTERS = `dlq.${QUEUE}`;
@@ -32,6 +40,7 @@ export class QueueRun implements WorkerSurroundings {
   #wasBlocked = false;
   #admin!: Admin;
   #producer!: Producer;
+  #schedulers!: Schedulers;
 
   constructor(
     readonly plan: QueuePlan,
@@ -86,6 +95,8 @@ export class QueueRun implements WorkerSurroundings {
     await this.#createQueue();
     // This job holds back the start offset, until the operator skips it.
     await producer.send({ topic: QUEUE, partition: 0, value: "stuck", delayMs: 2 * RUN_MS_MAX });
+    this.#schedulers = new Schedulers(this, this.#processes, admin);
+    await this.#schedulers.start();
     this.#workersWanted = plan.workers;
     setInterval(() => this.#supervise(), 100);
     await Promise.all([
@@ -93,6 +104,7 @@ export class QueueRun implements WorkerSurroundings {
       ...plan.bursts.map(({ atMs, jobs }) => sleep(atMs).then(() => Promise.all(jobs.map((job) => this.#send(job))))),
       ...plan.events.map((event) => sleep(event.atMs).then(() => this.#apply(event))),
     ]);
+    await this.#schedulers.check();
     const isStuck = !model.deletedBelow.has(0);
     await this.#drain(isStuck ? 1 : 0);
     const letters = await this.#readLetters();
@@ -197,9 +209,33 @@ export class QueueRun implements WorkerSurroundings {
       case "kill broker":
       case "stall follower":
         return this.#alone({ isLossy: true }, () => (kind === "kill broker" ? this.#killBroker(pick) : this.#stall()));
+      case "cancel job":
+      case "run job now":
+        return this.#changeJob(kind === "cancel job" ? "cancel" : "run", pick);
+      case "kill schedulers":
+        return this.#schedulers.kill(pick);
       case "retention":
         return this.#alone({ isLossy: false }, () => this.#deleteOlderHalf(partition));
     }
+  }
+
+  async #changeJob(action: "cancel" | "run", pick: number): Promise<void> {
+    const { model } = this;
+    const checkList = model.onListing();
+    const listed = (await this.#admin.listJobs(QUEUE, { limit: 1_000 })).filter(
+      ({ value }) => String(value) !== "stuck",
+    );
+    const idOf = ({ value }: QueuedJob) => Buffer.from(value!).readInt32BE();
+    checkList(listed.map(idOf));
+    const delayed = listed.filter(({ state }) => state === "delayed");
+    const choices = delayed.length > 0 && (action === "run" || pick % 2 === 0) ? delayed : listed;
+    const job = choices[(pick >> 1) % choices.length];
+    const history = job && model.historyOf(idOf(job), job);
+    if (job === undefined || history === undefined) return;
+    const onOutcome = model.onChanging(history, action);
+    const outcome = await this.#admin[action === "cancel" ? "cancelJob" : "runJobNow"](QUEUE, job);
+    this.world.note(`${action} ${job.state} job ${history.job.id}: ${outcome}`);
+    onOutcome(outcome);
   }
 
   /** Makes one change of the cluster at a time, and omits one that would overlap. */
