@@ -7,7 +7,7 @@ import {
   startSchedule,
   text,
 } from "@moldau/client";
-import { until } from "@moldau/e2e-support";
+import { eventually, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Single jobs and schedules. Each test has a queue of its own.
@@ -53,7 +53,9 @@ it.concurrent("lists jobs, and keeps a cancellation and an ended delay through a
     seen.push(value === "a" ? await admin.cancelJob(topic, at(0)) : value),
   );
   await until(async () => (await listed()).join() === "c delayed");
-  await expect(cluster.waitForGroup(topic, { timeoutMs: 1_500 })).rejects.toThrow("1 delayed (makeJobsDue");
+  await eventually(() =>
+    expect(cluster.waitForGroup(topic, { timeoutMs: 500 })).rejects.toThrow("1 delayed (makeJobsDue"),
+  );
   expect(await cluster.makeJobsDue(topic)).toBe(1);
   await cluster.waitForGroup(topic);
   expect([seen, await admin.cancelJob(topic, at(2))]).toEqual([["running", "d", "c"], "finished"]);
