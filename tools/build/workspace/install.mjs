@@ -81,6 +81,9 @@ async function installProduct() {
     // Windows allows a junction without privileges; other systems ignore the type.
     symlinkSync(relative(folder, join(root, resolved)), join(root, path), "junction");
   }
+  // npm would link the command as well. On Windows, `npx moldau` finds it through the root's manifest.
+  if (process.platform !== "win32")
+    symlinkSync("../@moldau/app-cli/bin/moldau.cjs", join(root, "node_modules/.bin/moldau"));
 }
 
 /** Runs npm, and counts the archives in its log of downloads. Exits if npm fails. */
