@@ -565,7 +565,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: moldau, severity: critical, check: incidents, subject: shop }
             exp_annotations:
-              summary: "The workload shop has lost, skipped or falsified data"
+              summary: "The workload or topic shop has lost, skipped or falsified data"
               runbook_url: "docs/operations/troubleshooting.md#moldauincidentopen"
   - name: MoldauServiceCertificateExpires
     interval: 1m

@@ -362,7 +362,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The workload {{ $labels.subject }} has lost, skipped or falsified data"
+          summary: "The workload or topic {{ $labels.subject }} has lost, skipped or falsified data"
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldauincidentopen"
       - alert: MoldauServiceCertificateExpires
         expr: max by (job, namespace, strimzi_io_cluster, check, subject) (moldau_health_finding{check="certificates", subject=~"registry|rest-proxy|sql|connect"}) > 0

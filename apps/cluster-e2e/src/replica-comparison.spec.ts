@@ -48,6 +48,21 @@ it("does not wait for a broker that is known to be behind, unless the last leade
   expect(await values()).toEqual(["first", "second"]);
 });
 
+it("keeps a partition offline while its volumes are missing, and recovers with one of them", async () => {
+  await begin();
+  for (const id of [2, 1]) await cluster.stopNode(id);
+  for (const id of [2, 1]) renameSync(diskOf(id), `${diskOf(id)}.volume`);
+  for (const id of [2, 1]) await cluster.startNode(id);
+  await eventually(async () =>
+    expect(await moldau("cluster health")).toMatch(/only empty replicas: .*orders-0.*not mounted.*--stop-waiting/),
+  );
+  await cluster.stopNode(1);
+  rmSync(diskOf(1), { recursive: true });
+  renameSync(`${diskOf(1)}.volume`, diskOf(1));
+  await cluster.startNode(1);
+  expect(await values()).toEqual(["first", "second"]);
+});
+
 it("ends the wait on request, and keeps the records of the broker that returns later until they expire", async () => {
   await begin({ "log.retention.check.interval.ms": "1000" });
   await eventually(async () => expect(await moldau("cluster replicas orders")).toMatch(/2 +in-sync +0 +2 +2 /));
@@ -72,7 +87,14 @@ it("ends the wait on request, and keeps the records of the broker that returns l
   // The file's name ends with the time of its creation.
   const expired = path.replace(/\d+\.log$/, "1.log");
   renameSync(path, expired);
-  expect(await moldau("cluster health")).not.toMatch(/lost committed records/);
+  const health = await moldau("cluster health");
+  expect(health).not.toMatch(/lost committed records/);
+  // The incident outlasts the file.
+  expect(health).toMatch(/offsets 0-1 of orders-0.* run moldau cluster replicas orders --acknowledge/);
+  expect(await moldau("cluster replicas orders --acknowledge")).toMatch(
+    /orders-0: acknowledged the loss of offsets 0-1/,
+  );
+  await eventually(async () => expect(await moldau("cluster health")).not.toMatch(/orders-0/));
   await cluster.restartNode(2);
   await until(() => !existsSync(expired));
 });

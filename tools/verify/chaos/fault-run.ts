@@ -55,7 +55,7 @@ export async function faultRun(run: Run): Promise<number> {
     // The second and the third share a transactional id and fence each other.
     ...(run.transactions ? { "rdkafka-transactor": 3, "rdkafka-transformer": 2, "rdkafka-committed-consumer": 1 } : {}),
   });
-  const env: FaultEnvironment = { ...run, fleet, topics, durability: options.durability, random };
+  const env: FaultEnvironment = { ...run, fleet, topics, durability: options.durability, random, problems: [] };
   const slots = schedule({
     seed: options.seed,
     minutes: options.minutes,
@@ -115,7 +115,7 @@ async function healEverything(env: FaultEnvironment): Promise<void> {
 
 /** Lets producers finish, then reads all partitions and the group's offsets with a new consumer, within 200 s in total. */
 export async function finalReads(
-  env: Pick<FaultEnvironment, "cluster" | "fleet" | "say">,
+  env: Pick<FaultEnvironment, "cluster" | "fleet" | "say"> & Partial<Pick<FaultEnvironment, "problems">>,
   drain?: () => Promise<Outcome["amend"]>,
 ): Promise<Outcome> {
   const fromMs = monotonicMs();
@@ -146,6 +146,7 @@ export async function finalReads(
   const tookMs = monotonicMs() - fromMs;
   env.fleet.killAll();
   const problems = [
+    ...(env.problems ?? []),
     ...(missing.length > 0 ? [`not ready: ${missing.join("; ")}`] : []),
     ...(lateProducers.length > 0 ? [`writers that did not finish: ${lateProducers.join(", ")}`] : []),
     ...(read ? [] : ["the final reader did not reach the ends of all partitions"]),

@@ -10,12 +10,16 @@ export const faultClasses = [
   "disk-error",
   "power-cut",
   "damage",
+  "missing-volumes",
+  "blackout",
   "clock",
   "client",
   "membership",
 ] as const;
 /** Cannot be combined with other classes: its effect on well-behaved clients is measurable only while nothing else fails. */
 const hostile = "hostile";
+/** These stop all brokers and work on their files. They need no network of their own, and share a slot with no other fault. */
+export const outageClasses: readonly FaultClass[] = ["damage", "missing-volumes", "blackout"];
 export type FaultClass = (typeof faultClasses)[number];
 
 export interface ChaosOptions {

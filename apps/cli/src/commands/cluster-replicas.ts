@@ -3,7 +3,7 @@ import { countText, KafkaError } from "@moldau/base";
 import type { ComparedPartition, ComparedReplica, ReplicaComparison, ReplicaSilence } from "@moldau/extensions";
 import type { Admin } from "@moldau/client";
 import { partitionName } from "@moldau/inspect";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { withTopic } from "../nearest";
 import { bytes } from "../terminal/progress";
 
@@ -18,24 +18,31 @@ const SILENCES: Record<ReplicaSilence, string> = {
 export function clusterReplicas(parent: Command, session: Session): void {
   parent
     .command("replicas")
-    .description("compare the logs of replicas, show what offline partitions wait for, and list set-aside records")
+    .description("compare the logs of replicas, show what offline partitions wait for, and list lost records")
     .argument("[topic...]", "topics (default: the offline partitions of all topics)")
     .option("--stop-waiting", "elect the most complete running replicas; records that only others have are lost")
+    .addOption(
+      new Option("--acknowledge", "accept the loss of records, so that it is no longer reported").conflicts(
+        "stopWaiting",
+      ),
+    )
     .addHelpText(
       "after",
       examples([
         ["moldau cluster replicas", "why partitions are offline"],
         ["moldau cluster replicas orders", "all replicas of a topic"],
         ["moldau cluster replicas --stop-waiting", "if the awaited brokers will not return"],
+        ["moldau cluster replicas orders --acknowledge", "end the incident of a topic that has lost records"],
       ]),
     )
-    .action((topics: string[], { stopWaiting }: { stopWaiting?: boolean }) =>
+    .action((topics: string[], options: { stopWaiting?: boolean; acknowledge?: boolean }) =>
       session.withAdmin(async (admin) => {
         for (const topic of topics) await withTopic(admin, topic, () => admin.describeTopics([topic]));
+        if (options.acknowledge) return acknowledge(session, admin, topics);
         const data = await admin.compareReplicas(topics);
         if (data === undefined)
           throw new CliError("the controller is Apache Kafka or an earlier release, which cannot compare replicas");
-        await (stopWaiting ? elect(session, admin, topics) : session.print({ data, text: () => textOf(data) }));
+        await (options.stopWaiting ? elect(session, admin, topics) : session.print({ data, text: () => textOf(data) }));
       }),
     );
 }
@@ -57,7 +64,17 @@ async function elect(session: Session, admin: Admin, topics: readonly string[]):
   await session.print({ data, text: () => lines.join("\n") || "No partition is offline." });
 }
 
-async function textOf({ partitions, omitted, setAside }: ReplicaComparison): Promise<string> {
+async function acknowledge(session: Session, admin: Admin, topics: readonly string[]): Promise<void> {
+  const data = await admin.acknowledgeLosses(topics);
+  if (data === undefined)
+    throw new CliError("the controller is Apache Kafka or an earlier release, which stores no losses");
+  const lines = data.map(
+    (each) => `${partitionName(each)}: acknowledged the loss of offsets ${each.from}-${each.to - 1}`,
+  );
+  await session.print({ data, text: () => lines.join("\n") || "No loss is open." });
+}
+
+async function textOf({ partitions, omitted, setAside, losses = [] }: ReplicaComparison): Promise<string> {
   const columns = ["PARTITION", "BROKER", "STATE", "START", "COMMITTED", "END", "EPOCH", "SIZE", "NOTE"];
   const rows = partitions.flatMap((partition) => partition.replicas.map((replica) => rowOf(partition, replica)));
   const sections = [rows.length === 0 ? "No partition is offline." : await table(columns, rows)];
@@ -67,6 +84,22 @@ async function textOf({ partitions, omitted, setAside }: ReplicaComparison): Pro
     sections.push(
       "The awaited replicas may have records that the others lack. Start their brokers, with a new disk if the old one is lost." +
         (canElect ? "\nTo continue without those records, repeat this command with --stop-waiting." : ""),
+    );
+  }
+  if (partitions.some(({ emptied }) => emptied !== undefined)) {
+    sections.push(
+      "Brokers have started without their logs. Check that their data volumes are mounted at log.dirs, and restart them.\n" +
+        "If the volumes are lost, repeat this command with --stop-waiting. The partitions then start again at offset 0.",
+    );
+  }
+  if (losses.length > 0) {
+    sections.push(
+      "Committed records are lost, and their offsets are used again:",
+      await table(
+        ["PARTITION", "OFFSETS"],
+        losses.map((each) => [partitionName(each), `${each.from}-${each.to - 1}`]),
+      ),
+      "Produce them again if you can, and repeat this command with --acknowledge.",
     );
   }
   if (setAside.length > 0) {
@@ -94,6 +127,7 @@ function rowOf(partition: ComparedPartition, { brokerId, state, log }: ComparedR
     return [...head, ...Array<undefined>(5), note];
   }
   const notes = [
+    ...(partition.emptied?.includes(brokerId) ? ["its log is missing"] : []),
     ...(partition.mostComplete === brokerId ? ["most complete"] : []),
     ...(log.damagedOffsets > 0 ? [`${countText(log.damagedOffsets, "offset")} damaged`] : []),
   ];

@@ -16,6 +16,7 @@ export * from "./configuration/features";
 export * from "./replicas/leadership";
 export { disputedOffsets, endOf } from "./replicas/compare-logs";
 export * from "./replicas/recover-leaders";
+export { acknowledgeRecordLosses, reportRecordLoss } from "./replicas/record-losses";
 export * from "./replicas/partition-change";
 export * from "./topics/placement";
 export * from "./nodes/producer-ids";

@@ -13,6 +13,7 @@ import {
   EPHEMERAL_MARKER,
   imageOf,
   type MetadataImage,
+  recordLossRecord,
   storeWorkload,
 } from "@moldau/metadata";
 import { assessHealth, checksOfSilentCluster, type HealthOptions } from "./cluster/health";
@@ -45,6 +46,8 @@ interface World extends Partial<GatheredFacts> {
   mirror?: Partial<MirrorStatus>;
   process?: Partial<ProcessState>;
   records?: Partial<WorkloadRecord>[];
+  /** Of the first partition of `orders`. */
+  losses?: { from: number; to: number }[];
   groupConfig?: Record<string, string>;
   options?: HealthOptions;
   doctor?: Partial<DoctorFacts>;
@@ -59,11 +62,14 @@ function partitionsOf({ topics = { orders: [1, 2, 3] }, down = [] }: World) {
 }
 
 function imageIn(world: World): MetadataImage {
-  const { records = [], down = [], pooled, groupConfig = {} } = world;
+  const { records = [], losses = [], down = [], pooled, groupConfig = {} } = world;
   const blank = { groups: [], inputs: [], outputs: [], stateTopics: [], incidents: [], target: "running" };
   const complete = records.map((each) => ({ ...blank, ...each }) as WorkloadRecord);
   const stored = imageOf(
-    complete.flatMap((each) => storeWorkload(emptyImage(), each, each)),
+    [
+      ...complete.flatMap((each) => storeWorkload(emptyImage(), each, each)),
+      ...losses.map((range) => recordLossRecord(emptyImage(), { topicId: "id", partition: 0 }, range)),
+    ],
     { offset: 0, epoch: 0 },
   );
   const nodes = ROLES.map((roles, i) => ({ nodeId: i + 1, roles, fenced: down.includes(i + 1), endpoints: new Map() }));
@@ -79,6 +85,7 @@ function imageIn(world: World): MetadataImage {
   return {
     brokers: new Map(nodes.map((node) => [node.nodeId, node])),
     topicsByName: new Map(partitionsOf(world).map((topic) => [topic.name, topic])),
+    topicsById: new Map([["id", { name: "orders" }]]),
     configs: (type: number, name: string) =>
       type === ConfigResourceType.GROUP ? new Map(Object.entries(groupConfig)) : stored.configs(type, name),
     configuredResources: () => stored.configuredResources(),
@@ -278,6 +285,14 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
     }),
     comparison({}),
   ],
+  "replicas-empty": [
+    comparison({
+      partitions: [
+        { topic: "orders", partition: 0, leader: -1, replicas: [], awaited: [], mostComplete: 1, emptied: [1] },
+      ],
+    }),
+    comparison({}),
+  ],
   "partitions-below-min-isr": [{ down: [2, 3] }, { down: [3] }],
   "partitions-under-replicated": [{ down: [3] }, started],
   "hidden-partitions-offline": [{ hidden: "offline" }, { hidden: undefined }],
@@ -297,6 +312,7 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
     }),
     comparison({}),
   ],
+  "records-lost": [{ losses: [{ from: 5, to: 9 }] }, { losses: [] }],
   "broker-draining": [draining("draining"), draining("drained")],
   "broker-drained": [draining("drained"), { balancer: {} }],
   "balancer-moving": [{ balancer: { running: [move] } }, { balancer: {} }],

@@ -26,6 +26,7 @@ export * from "./mirror-changes";
 export * from "./mirror-creation";
 export * from "./mirrored-groups";
 export * from "./mirrors";
+export * from "./record-losses";
 export * from "./records";
 export * from "./retained-topics";
 export { commitPreparedChange } from "./prepared-change";

@@ -34,6 +34,11 @@ export async function checkCopiedDisks(node: NodeDirectories, readBucket: () => 
   return true;
 }
 
+export async function hasCopiedDisks(node: NodeDirectories): Promise<boolean> {
+  for (const path of pathsOf(node)) if (await isCopy(node.disk, path).catch(() => false)) return true;
+  return false;
+}
+
 /** Call this when the directories exist. A failure is ignored: without the file, a copy counts as a restart. */
 export async function markOriginalDisks(node: NodeDirectories): Promise<void> {
   for (const path of pathsOf(node)) await mark(node.disk, path).catch(() => undefined);

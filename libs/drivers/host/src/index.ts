@@ -42,7 +42,7 @@ export type { Environment, Role, RoleContext, RunningRole } from "./role";
 export { serverCommand, type ServerCommandOptions, splitOption } from "./process/server-command";
 export { refuseDataOfKafka } from "./kafka-data";
 export { SharedPort } from "./shared-port";
-export { checkCopiedDisks, markOriginalDisks, type NodeDirectories } from "./copied-disks";
+export { checkCopiedDisks, hasCopiedDisks, markOriginalDisks, type NodeDirectories } from "./copied-disks";
 export { type StopTimes, stopTimes } from "./process/stop-times";
 export { clusterIdIn } from "./protection/own-cluster";
 export { exitProcess } from "./process/exit-process";

@@ -29,6 +29,7 @@ const repeatable: ReadonlySet<string> = new Set([
   "heartbeat",
   "alterPartition",
   "assignReplicasToDirs",
+  "reportRecordLoss",
   "allocateProducerIds",
   "divideQuotas",
 ]);

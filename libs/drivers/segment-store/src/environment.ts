@@ -39,7 +39,13 @@ export type StoreEvent =
       reason: "behindCorruption" | "behindGap" | "belowLogStart";
     }
   /** While the store opens: logs, as `topic-partition`, that are missing or shorter than their checkpoints, and those of them without any record. */
-  | { type: "logsLost"; directory: string; logs: string[]; emptied: string[] }
+  | {
+      type: "logsLost";
+      directory: string;
+      logs: string[];
+      emptied: string[];
+      committedEnds: { log: string; offset: number }[];
+    }
   /** A segment of the log at `path` needs `PartitionLog.repair`. Without `ranges`, it has lost no records. */
   | { type: "logDamaged"; path: string; file: string; ranges: OffsetRange[] }
   | { type: "keptBehindGap"; segment: string; path: string; from: number; to: number }

@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { BrokerDefinition } from "@moldau/contracts";
 import {
+  markOriginalDisks,
   seesOwnRegistration,
   startNodeRegistration,
   stopTimes,
@@ -107,7 +108,7 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     if (event.type === "logDamaged") running?.repairs.onDamaged(event.path);
   });
 
-  await tiering.markDisks(directories);
+  await markOriginalDisks({ disk, role: "broker", directories });
   const absent = await AbsentReplicas.open(context, store);
   const setAside = await SetAsideFiles.open(context, store);
   const applied = await AppliedMetadata.open(context, store);
@@ -254,13 +255,14 @@ function register(
       .directories()
       .filter(({ offline, directoryId }) => (offline === undefined) === working && directoryId !== undefined)
       .map(({ directoryId }) => directoryId!);
-  const { previousNodeEpoch, previousIncarnationIds, lostLogs } = facts;
+  const { previousNodeEpoch, previousIncarnationIds, lostLogs, hasCopiedDirs } = facts;
   return startNodeRegistration(context, "broker", {
     logDirs: idsOf(true),
     clusterId,
     previousNodeEpoch,
     previousIncarnationIds,
     lostLogs,
+    hasCopiedDirs,
     appliedMetadata: applied,
     offlineLogDirs: () => idsOf(false),
     demotions: () => ({
@@ -416,6 +418,7 @@ async function stopParts(parts: BrokerParts, onProgress: RoleContext["onStopProg
   for (const hosted of partitions.all()) await hosted.whenIdle();
   await housekeeping.writeSnapshots();
   for (const hosted of partitions.all()) hosted.remove(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  parts.setAside.stop();
   await parts.absent.stop();
   await store.close(registration.nodeEpoch, onProgress);
   timers.stop();

@@ -41,6 +41,7 @@ import { mirrorChanges } from "./change-mirror";
 import { publishAclPolicy } from "./publish-acl-policy";
 import { quotaDivision } from "./quota-shares";
 import { LeaderRecovery } from "./replicas/leader-recovery";
+import { RollCall } from "./replicas/roll-call";
 import { surveyLogs } from "./replicas/survey-logs";
 import { startSnapshots } from "./metadata/snapshots";
 import { reportUncleanElections } from "./unclean-elections";
@@ -181,6 +182,7 @@ interface ControllerParts extends ControllerBase {
   snapshots: { stop(): void };
   queue: ControllerQueue;
   sessions: NodeSessions;
+  rollCall: RollCall;
   fencing: Fencing;
   probes: NodeProbes;
 }
@@ -219,10 +221,11 @@ function createParts(context: RoleContext, base: ControllerBase): ControllerPart
   const isActive = () => quorum.isActive;
   const image = () => metadata.image;
   const onStall = () => probes.start();
-  const fencing = new Fencing({ queue, image, isActive, sessions, settings, clock, log, onStall });
+  const rollCall = new RollCall(context, sessions, image);
+  const fencing = new Fencing({ queue, image, isActive, sessions, rollCall, settings, clock, log, onStall });
   const onDead = () => fencing.watch();
   const probes = new NodeProbes({ peers, image, isActive, sessions, clock, log, onDead });
-  return { ...base, metadata, snapshots, queue, sessions, fencing, probes };
+  return { ...base, metadata, snapshots, queue, sessions, rollCall, fencing, probes };
 }
 
 /** Every controller remembers the id of the cluster and forgets removed nodes. The active one also logs the changes and watches the nodes. */
@@ -324,7 +327,7 @@ function controllerService(
   { balancer, mutations, stopping }: { balancer: Balancer; mutations: Mutations; stopping: AbortSignal },
 ): Service<typeof ControllerDefinition> {
   const { config, clock, random, telemetry } = context;
-  const { identity, metadata, queue, quorum, sessions, settings } = parts;
+  const { identity, metadata, queue, quorum, sessions, rollCall, settings } = parts;
   const heartbeats: LastHeartbeats = new Map();
   metadata.onChange(({ nodes, after }) => {
     for (const id of nodes) if (!after.brokers.has(id)) heartbeats.delete(id);
@@ -365,7 +368,7 @@ function controllerService(
     isHost,
   };
   return {
-    ...nodeServices({ queue, metadata, quorum, settings, sessions, heartbeats, clock, log }),
+    ...nodeServices({ queue, metadata, quorum, settings, sessions, rollCall, heartbeats, clock, log }),
     async handle(call, { traceparent }) {
       const span = startChildSpan(tracing, "controller.handle", traceparent);
       span?.setAttribute("kafka.api", call.apiKey);

@@ -16,6 +16,7 @@ export function controlSettingsOf(config: Config): ControlSettings {
     ...(config.isSet(GRACE_KEY) && { deletedTopicRetentionMs: config.number(GRACE_KEY) }),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),
     trustsKilledReplicas: !config.boolean("moldau.compare.replicas.after.kill"),
+    electionWitnesses: config.number("moldau.election.witnesses"),
     topicDefaults,
     configRules: configRulesOf(config, topicDefaults),
   };

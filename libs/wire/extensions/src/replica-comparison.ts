@@ -44,6 +44,17 @@ export interface ComparedPartition {
   awaited: number[];
   /** The broker that an unclean election would choose; -1 if there is none, or the partition has a leader. */
   mostComplete: number;
+  /** Set if the partition is offline because all running replicas are empty: the brokers that have lost their logs. */
+  emptied?: number[];
+}
+
+/** Committed records that no replica has any more. The partition uses their offsets again. */
+export interface RecordLoss {
+  topic: string;
+  partition: number;
+  from: number;
+  /** Exclusive. Later records may be lost too, if no remaining checkpoint shows that they were committed. */
+  to: number;
 }
 
 export interface ReplicaComparison {
@@ -51,4 +62,6 @@ export interface ReplicaComparison {
   /** The number of further partitions that did not fit into the response. */
   omitted: number;
   setAside: (SetAsideRecords & { topic: string; partition: number; brokerId: number })[];
+  /** The losses that have not been acknowledged. Absent in releases before 0.6. */
+  losses?: RecordLoss[];
 }

@@ -13,7 +13,7 @@ import { faketimeLibrary, findLibrdkafka, fiuLibraries, has } from "./machine";
 import { letVotersChange } from "../faults/membership";
 import { LoopbackNetwork, NamespaceNetwork, namespacesRefused, type Network } from "../faults/network";
 import { Cluster, type ClusterPlan } from "./nodes";
-import { type ChaosOptions, type FaultClass, UsageError } from "../options";
+import { type ChaosOptions, type FaultClass, outageClasses, UsageError } from "../options";
 import type { RunSlot } from "./slot";
 
 const readyTimeoutMs = 90_000;
@@ -60,7 +60,8 @@ export async function prepare(
     options.hostile;
   const wanted = new Set(withoutFaults ? [] : options.faults);
   // Releases differ in what they need to listen beyond loopback, and the first one refuses keys that it does not know.
-  const usesLoopback = options.upgradeFrom !== undefined || [...wanted].join() === "damage";
+  const usesLoopback =
+    options.upgradeFrom !== undefined || (wanted.size > 0 && [...wanted].every((name) => outageClasses.includes(name)));
   const noNamespaces = usesLoopback ? "this run uses loopback" : await namespacesRefused();
   const hasCertificates = options.overrides.some((item) => item.startsWith("moldau.cluster.certificates="));
   const noDisks = ["disk-full", "power-cut"].some((name) => wanted.has(name as FaultClass))

@@ -21,9 +21,12 @@ export async function damageLogs(
 ): Promise<Heal> {
   const { cluster, random } = env;
   const storing = cluster.nodes.filter(({ role }) => role === "broker" || role === "controller");
-  const kinds = nodes.map(({ role }) =>
-    role === "broker" ? random.pick(["new-disk", "outdated-disk", "logs", "logs"]) : "logs",
-  );
+  // A log can lose its end without a sign, and an election tolerates that for all of its witnesses but one.
+  let concealable = Number(nodes[0]!.plan.config.get("moldau.election.witnesses") ?? 2) - 1;
+  const kinds = nodes.map(({ role }) => {
+    if (role !== "broker") return "logs";
+    return random.chance(0.5) && concealable-- > 0 ? "logs" : random.pick(["new-disk", "outdated-disk"]);
+  });
   const copies = mkdtempSync(join(tmpdir(), "moldau-chaos-copies-"));
   try {
     await cluster.becomeReady(60_000);
@@ -50,7 +53,7 @@ export async function damageLogs(
   };
 }
 
-function dataOf({ role, plan }: Node): string {
+export function dataOf({ role, plan }: Node): string {
   return plan.config.get(role === "broker" ? "log.dirs" : "metadata.log.dir")!;
 }
 

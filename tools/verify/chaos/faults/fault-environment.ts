@@ -18,6 +18,8 @@ export interface FaultEnvironment {
   topics: readonly TopicPlan[];
   durability: "os" | "fsync";
   random: SeededRandom;
+  /** What a fault has found wrong while it was in force. Any entry fails the run. */
+  problems: string[];
   say(line: string): void;
 }
 

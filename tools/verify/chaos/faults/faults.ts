@@ -6,6 +6,7 @@ import type { LoopDisk } from "./disks";
 import type { FaultEnvironment, Heal } from "./fault-environment";
 import { delay } from "../cluster/machine";
 import { changeVoters, reassign } from "./membership";
+import { blackOut, unmountVolumes } from "./outages";
 import type { Cluster, Node } from "../cluster/nodes";
 import { describe, type Fault, type Target } from "./schedule";
 
@@ -65,6 +66,10 @@ async function begin(env: FaultEnvironment, fault: Fault, nodes: readonly Node[]
       return cutPower(env, nodes);
     case "damage":
       return damageLogs(env, nodes, () => inSync(env));
+    case "missing-volumes":
+      return unmountVolumes(env, nodes, () => inSync(env));
+    case "blackout":
+      return blackOut(env, nodes, () => inSync(env));
     case "clock":
       for (const node of nodes) env.clocks!.step(node.name, fault.stepMs);
       return () => {

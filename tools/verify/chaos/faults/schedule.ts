@@ -1,6 +1,6 @@
 // Derives the schedule of faults from a seed. Targets such as "the leader" are resolved when the fault begins.
 import { SeededRandom } from "@moldau/base";
-import type { FaultClass } from "../options";
+import { type FaultClass, outageClasses } from "../options";
 import { between, shuffle } from "../cluster/random";
 
 export type RoleName = "controller" | "broker" | "coordinator" | "gateway";
@@ -26,7 +26,7 @@ export type Fault =
   | { class: "disk-full"; targets: Target[]; forMs: number }
   | { class: "disk-error"; targets: Target[]; what: "write" | "sync" | "both"; forMs: number }
   | { class: "power-cut"; targets: Target[]; forMs: number }
-  | { class: "damage"; targets: Target[]; forMs: number }
+  | { class: "damage" | "missing-volumes" | "blackout"; targets: Target[]; forMs: number }
   | { class: "clock"; targets: Target[]; stepMs: number; forMs: number }
   | { class: "client"; what: "kill" | "pause"; count: number; forMs: number }
   | { class: "membership"; what: "replicas" | "voters"; pick: number; forMs: number };
@@ -72,7 +72,7 @@ export function schedule(options: ScheduleOptions): Slot[] {
       if (!classes.includes(dealt)) classes.push(dealt);
     }
     // Another fault could harm the only intact replica, or start a process while its files change.
-    if (classes.includes("damage")) deck.push(...classes.splice(1));
+    if (classes.some((name) => outageClasses.includes(name))) deck.push(...classes.splice(1));
     slots.push({ atMs, faults: classes.map((name) => makeFault(name, options, random)) });
   }
   return slots;
@@ -100,6 +100,9 @@ function makeFault(name: FaultClass, options: ScheduleOptions, random: SeededRan
       return { class: name, targets: powerTargets(options, random), forMs: Math.round(between(random, 500, 6_000)) };
     case "damage":
       return { class: name, targets: damageTargets(options), forMs: Math.round(between(random, 300, 2_000)) };
+    case "missing-volumes":
+    case "blackout":
+      return { class: name, targets: ["all:broker"], forMs: Math.round(between(random, 300, 2_000)) };
     case "clock": {
       const magnitude = 10 ** between(random, 2, 6.5);
       const stepMs = Math.round(random.chance(0.5) ? magnitude : -magnitude);
@@ -183,6 +186,8 @@ export function describe(fault: Fault): string {
     case "disk-full":
     case "power-cut":
     case "damage":
+    case "missing-volumes":
+    case "blackout":
       return `${fault.class} ${fault.targets.join("+")} for ${seconds}`;
     case "disk-error":
       return `disk-error (${fault.what}) ${fault.targets.join("+")} for ${seconds}`;

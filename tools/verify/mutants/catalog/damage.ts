@@ -38,8 +38,8 @@ export const damageMutants: readonly Mutant[] = [
   {
     name: "shortened-log-stays-eligible",
     ...inProfile,
-    file: `${CONTROL}/nodes/registration.ts`,
-    find: " || lost.has(`${name}-${partition}`)",
+    file: `${CONTROL}/replicas/returning-broker.ts`,
+    find: " || lost.has(`${name}-${partition.partition}`)",
     replace: "",
     breaks: ["record-missing", "copy-erased"],
     why: "a clean stop says nothing about what happened to the files afterwards",
@@ -47,8 +47,8 @@ export const damageMutants: readonly Mutant[] = [
   {
     name: "killed-replica-stays-eligible",
     ...inProfile,
-    file: `${CONTROL}/nodes/registration.ts`,
-    find: "previousIncarnationIds.length > 0 && !trustsKilled",
+    file: `${CONTROL}/replicas/returning-broker.ts`,
+    find: "wasKilled && !settings.trustsKilledReplicas",
     replace: "false",
     breaks: ["record-missing", "copy-erased"],
     why: "an outdated snapshot of a disk looks like the disk of a killed broker",

@@ -18,6 +18,8 @@ export interface ControlSettings {
   readonly sessionTimeoutMs: number;
   /** The opposite of moldau.compare.replicas.after.kill. */
   readonly trustsKilledReplicas?: boolean;
+  /** moldau.election.witnesses */
+  readonly electionWitnesses?: number;
   /** The defaults for topics in this controller's own configuration, by topic key. */
   readonly topicDefaults: ReadonlyMap<string, string>;
   readonly configRules: ConfigRules;

@@ -12,7 +12,7 @@ import {
 import { directoriesOffline } from "../replicas/assign-directories";
 import type { Decision } from "../decision";
 import { handOverDemotedInSteps } from "../replicas/demote";
-import { partitionChangesAfterInSteps } from "../replicas/leadership";
+import { partitionChangesAfterInSteps, type Silences } from "../replicas/leadership";
 import { checkNodeEpoch } from "./registration";
 import type { NodeSessions } from "./sessions";
 import type { ControlSettings } from "../configuration/settings";
@@ -76,7 +76,7 @@ export function* heartbeatInSteps(
     return answer([...records, ...(yield* handOverDemotedInSteps(after, settings, nodeId))], false);
   }
   if (!isCaughtUp || node.inControlledShutdown) return answer(records, true);
-  return answer([...records, ...(yield* unfenceNodeInSteps(image, settings, nodeId))], false);
+  return answer([...records, ...(yield* unfenceNodeInSteps(image, settings, nodeId, sessions))], false);
 }
 
 export function heartbeat(...request: Parameters<typeof heartbeatInSteps>): Decision<HeartbeatOutcome> {
@@ -96,11 +96,12 @@ export function* fenceNodeInSteps(
   image: MetadataImage,
   settings: HeartbeatSettings,
   nodeId: NodeId,
+  silences?: Silences,
 ): Steps<MetadataRecord[]> {
   const node = image.brokers.get(nodeId);
   if (node === undefined || node.fenced) return [];
   return [
-    ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "inactive", nodeId })),
+    ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "inactive", nodeId }, silences)),
     record("BrokerRegistrationChangeRecord", { brokerId: nodeId, brokerEpoch: node.epoch, fenced: 1 }),
     ...absenceRecords(image, node),
   ];
@@ -111,12 +112,13 @@ export function* unfenceNodeInSteps(
   image: MetadataImage,
   settings: HeartbeatSettings,
   nodeId: NodeId,
+  silences?: Silences,
 ): Steps<MetadataRecord[]> {
   const node = image.brokers.get(nodeId);
   if (node === undefined || !node.fenced) return [];
   const unfence = record("BrokerRegistrationChangeRecord", { brokerId: nodeId, brokerEpoch: node.epoch, fenced: -1 });
   if (!node.roles.includes("broker")) return [unfence];
-  return [unfence, ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "active", nodeId }))];
+  return [unfence, ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "active", nodeId }, silences))];
 }
 
 export function fenceNode(...node: Parameters<typeof fenceNodeInSteps>): MetadataRecord[] {

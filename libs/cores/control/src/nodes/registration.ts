@@ -1,26 +1,19 @@
-import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
+import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid } from "@moldau/base";
 import { type MetadataImage, type MetadataRecord, type NodeRegistration, record } from "@moldau/metadata";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
-import { type NodeEvent, partitionChangesAfterInSteps } from "../replicas/leadership";
+import { partitionChangesAfterInSteps } from "../replicas/leadership";
+import { type DiskFindings, replicasAfterRestartInSteps } from "../replicas/returning-broker";
 import { portOffsetConflict } from "./port-offsets";
 import type { NodeSessions } from "./sessions";
 import type { ControlSettings } from "../configuration/settings";
 
-export interface RegistrationRequest {
-  readonly nodeId: NodeId;
+export interface RegistrationRequest extends DiskFindings {
   /** "" if the node does not know its cluster yet. */
   readonly clusterId: string;
   readonly incarnationId: Uuid;
   readonly roles: readonly string[];
   readonly endpoints: readonly { name: string; host: string; port: number; securityProtocol: number }[];
   readonly rack?: string | undefined;
-  readonly logDirs: readonly Uuid[];
-  /** Epoch of the previous incarnation if that stopped cleanly; otherwise -1. */
-  readonly previousNodeEpoch: number;
-  /** Later incarnations that ended before they learned their epochs, and so lost no records either. */
-  readonly previousIncarnationIds: readonly Uuid[];
-  /** Logs that have lost records nevertheless, as `topic-partition`. */
-  readonly lostLogs?: { readonly shortened: readonly string[]; readonly emptied: readonly string[] } | undefined;
 }
 
 export interface RegistrationOutcome extends ApiError {
@@ -59,8 +52,8 @@ export function* registerNodeInSteps(
       const message = `Another live process has node id ${request.nodeId}, incarnation ${former.incarnationId}.`;
       return { records, reply: { ...apiError(KafkaError.DUPLICATE_BROKER_REGISTRATION, message), nodeEpoch: -1 } };
     }
-    const event = restartOf(former, request, settings.trustsKilledReplicas ?? false);
-    for (const each of yield* partitionChangesAfterInSteps(image, settings, event)) records.push(each);
+    for (const each of yield* replicasAfterRestartInSteps(image, settings, former, request, sessions))
+      records.push(each);
   }
   records.push(
     record("RegisterBrokerRecord", {
@@ -80,25 +73,6 @@ export function* registerNodeInSteps(
 
 export function registerNode(...request: Parameters<typeof registerNodeInSteps>): Decision<RegistrationOutcome> {
   return atOnce(registerNodeInSteps(...request));
-}
-
-function restartOf(former: NodeRegistration, request: RegistrationRequest, trustsKilled: boolean): NodeEvent {
-  const { nodeId, logDirs, lostLogs, previousNodeEpoch, previousIncarnationIds } = request;
-  if (previousNodeEpoch !== former.epoch && !previousIncarnationIds.includes(former.incarnationId))
-    return { kind: "unclean-shutdown", nodeId };
-  const lost = new Set(lostLogs && [...lostLogs.shortened, ...lostLogs.emptied]);
-  const lacksDirectory = former.logDirs.some((id) => !logDirs.includes(id));
-  // Only a killed broker leaves the ids of its incarnations on its disks.
-  const otherwise = previousIncarnationIds.length > 0 && !trustsKilled ? "unverified" : "intact";
-  return {
-    kind: "restarted",
-    nodeId,
-    stateOf({ name }, { partition, replicas, directories }) {
-      const directory = directories[replicas.indexOf(nodeId)] ?? ZERO_UUID;
-      const isOnOtherDisk = directory === ZERO_UUID ? lacksDirectory : !logDirs.includes(directory);
-      return isOnOtherDisk || lost.has(`${name}-${partition}`) ? "may-lack-records" : otherwise;
-    },
-  };
 }
 
 /** The existing registration with new endpoints. Source: ClusterControlManager.registerBroker. */

@@ -13,6 +13,8 @@ interface Session {
   readonly epoch: number;
   /** Monotonic time from which the node is considered dead. */
   expiresMs: number;
+  /** It has not responded to the last roll call, and has sent no heartbeat since. That does not end the session. */
+  isSilent?: boolean;
   state:
     /** No heartbeat yet since this controller became active. The node is assumed to be alive. */
     | { at: "assumed" }
@@ -89,6 +91,19 @@ export class NodeSessions {
     session.state = { at: "dead", cause: ended ? "process-ended" : "unreachable" };
     session.expiresMs = Math.min(session.expiresMs, nowMs);
     return "dead";
+  }
+
+  /** Returns the function that records the result of a roll call. A heartbeat in the meantime overrides that result. */
+  beginRollCall(nodeId: NodeId): (hasResponded: boolean) => void {
+    const session = this.sessions.get(nodeId);
+    return (hasResponded) => {
+      if (session) session.isSilent = !hasResponded;
+    };
+  }
+
+  isSilent(nodeId: NodeId): boolean {
+    const session = this.sessions.get(nodeId);
+    return session?.isSilent === true || session?.state.at === "dead";
   }
 
   forget(nodeId: NodeId): void {

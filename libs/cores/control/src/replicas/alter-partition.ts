@@ -2,17 +2,17 @@ import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type 
 import {
   hasOnlineDirectory,
   isActive,
-  isDemoted,
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
   partitionAfter,
   type PartitionImage,
+  storeReplicaDoubt,
 } from "@moldau/metadata";
 import type { Decision } from "../decision";
-import { electionByConfig, mayLead } from "./leadership";
+import { electionByConfig, unchangedPartition } from "./leadership";
 import { changePartition } from "./partition-change";
-import { type ControlSettings, configuredMinIsr, elrEnabled } from "../configuration/settings";
+import type { ControlSettings } from "../configuration/settings";
 
 /** A change of the ISR that a leader requests. */
 export interface IsrChangeRequest {
@@ -71,12 +71,7 @@ export function* alterPartitionInSteps(
     const errorCode = problemOf(image, brokerId, partition, change);
     if (errorCode !== KafkaError.NONE) return refuse(errorCode);
     const next = changePartition({
-      topicId,
-      partition,
-      isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
-      isDemoted: (id) => isDemoted(image, topic.id, partition, id),
-      minIsr: configuredMinIsr(image, settings, topic.name),
-      elrEnabled: elrEnabled(image),
+      ...unchangedPartition(image, settings, topic, partition),
       election: electionByConfig(image, settings, topic.name),
       targetIsr: change.newIsr.map((each) => each.brokerId),
       targetRecoveryState: change.leaderRecoveryState,
@@ -84,6 +79,7 @@ export function* alterPartitionInSteps(
     if (next !== undefined) records.push(next);
     const is = next === undefined ? partition : partitionAfter(partition, next.value);
     changed.set(former, is);
+    for (const nodeId of is.isr) records.push(...storeReplicaDoubt(image, change, nodeId, {}));
     // The change was made, but it elected a successor for a removed or demoted leader. The error makes that broker read the new state.
     if (is.leader !== brokerId) return refuse(KafkaError.NEW_LEADER_ELECTED);
     return outcome(topicId, is);

@@ -1,6 +1,5 @@
 import { atOnce, KafkaError, type KafkaErrorCode, type NodeId, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
-  isDemoted,
   type MetadataImage,
   type MetadataRecord,
   type NodeRegistration,
@@ -9,10 +8,10 @@ import {
   type TopicImage,
 } from "@moldau/metadata";
 import type { Decision } from "../decision";
-import { electionByConfig, mayLead, partitionsOf } from "./leadership";
+import { electionByConfig, mayLead, partitionsOf, unchangedPartition } from "./leadership";
 import { changePartition } from "./partition-change";
 import { checkNodeEpoch } from "../nodes/registration";
-import { configuredMinIsr, type ControlSettings, elrEnabled } from "../configuration/settings";
+import type { ControlSettings } from "../configuration/settings";
 
 type DirectorySettings = Pick<ControlSettings, "topicDefaults">;
 
@@ -122,11 +121,7 @@ function changeOptionsOf(
   partition: PartitionImage,
 ) {
   return {
-    topicId: topic.id,
-    partition,
-    isDemoted: (id: NodeId) => isDemoted(image, topic.id, partition, id),
-    minIsr: configuredMinIsr(image, settings, topic.name),
-    elrEnabled: elrEnabled(image),
+    ...unchangedPartition(image, settings, topic, partition),
     election: electionByConfig(image, settings, topic.name),
   };
 }

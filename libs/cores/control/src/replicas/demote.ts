@@ -1,7 +1,7 @@
 import type { NodeId, Steps } from "@moldau/base";
 import { hasDemotions, isDemoted, type MetadataImage, type MetadataRecord } from "@moldau/metadata";
-import { configuredMinIsr, type ControlSettings, elrEnabled } from "../configuration/settings";
-import { mayLead } from "./leadership";
+import type { ControlSettings } from "../configuration/settings";
+import { unchangedPartition } from "./leadership";
 import { changePartition } from "./partition-change";
 
 /** Moves the leadership of a broker's demoted replicas to other in-sync replicas, where there are any. */
@@ -17,14 +17,7 @@ export function* handOverDemotedInSteps(
     for (const partition of topic.partitions) {
       if (partition.leader !== nodeId || !isDemoted(image, topic.id, partition, nodeId)) continue;
       yield;
-      const change = changePartition({
-        topicId: topic.id,
-        partition,
-        isAcceptableLeader: (id) => mayLead(image, partition, id),
-        isDemoted: (id) => isDemoted(image, topic.id, partition, id),
-        minIsr: configuredMinIsr(image, settings, topic.name),
-        elrEnabled: elrEnabled(image),
-      });
+      const change = changePartition(unchangedPartition(image, settings, topic, partition));
       if (change !== undefined) records.push(change);
     }
   }

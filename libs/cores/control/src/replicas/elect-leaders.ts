@@ -1,11 +1,11 @@
 import { atOnce, KafkaError, NO_NODE, type Steps } from "@moldau/base";
-import { isDemoted, type MetadataImage, type MetadataRecord, type TopicImage } from "@moldau/metadata";
+import type { MetadataImage, MetadataRecord, TopicImage } from "@moldau/metadata";
 import type { ElectLeadersRequest } from "@moldau/protocol";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
-import { mayLead, partitionsOf } from "./leadership";
+import { mayLead, partitionsOf, unchangedPartition } from "./leadership";
 import { changePartition, type Election } from "./partition-change";
-import { compareReplicas, type LogSurvey, withoutWaiting } from "./recover-leaders";
-import { type ControlSettings, configuredMinIsr, elrEnabled } from "../configuration/settings";
+import { compareReplicas, type LogSurvey, resolvedDoubts, withoutWaiting } from "./recover-leaders";
+import type { ControlSettings } from "../configuration/settings";
 
 export interface ElectedPartition extends ApiError {
   readonly partitionId: number;
@@ -79,22 +79,18 @@ function electOne(
   }
   const fine = election === "preferred" ? partition.leader === partition.replicas[0] : partition.leader !== NO_NODE;
   if (fine) return apiError(KafkaError.ELECTION_NOT_NEEDED, "Leader election not needed for topic partition.");
+  const comparison = election === "unclean" ? compareReplicas(image, survey, [topic, partition]) : undefined;
   const change = changePartition({
-    topicId: topic.id,
-    partition,
-    isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
-    isDemoted: (id) => isDemoted(image, topic.id, partition, id),
-    minIsr: configuredMinIsr(image, settings, topic.name),
-    elrEnabled: elrEnabled(image),
+    ...unchangedPartition(image, settings, topic, partition),
     election,
-    lastResort: election === "unclean" ? withoutWaiting(compareReplicas(image, survey, [topic, partition])) : undefined,
+    lastResort: comparison && withoutWaiting(comparison),
   });
   if (change === undefined) {
     return election === "preferred"
       ? apiError(KafkaError.PREFERRED_LEADER_NOT_AVAILABLE, "The preferred leader was not available.")
       : apiError(KafkaError.ELIGIBLE_LEADERS_NOT_AVAILABLE, "Eligible topic partition leaders are not available.");
   }
-  records.push(change);
+  records.push(change, ...(comparison ? resolvedDoubts(image, comparison, change.value) : []));
   return noError;
 }
 
@@ -123,15 +119,7 @@ export function balanceLeaders(
     if ((count.elsewhere * 100) / count.all <= options.imbalancePercent) continue;
     if (!mayLead(image, partition, preferred)) continue;
     if (records.length >= options.limit) return { records, reply: { more: true } };
-    const change = changePartition({
-      topicId: topic.id,
-      partition,
-      isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
-      isDemoted: (id) => isDemoted(image, topic.id, partition, id),
-      minIsr: configuredMinIsr(image, settings, topic.name),
-      elrEnabled: elrEnabled(image),
-      election: "preferred",
-    });
+    const change = changePartition({ ...unchangedPartition(image, settings, topic, partition), election: "preferred" });
     if (change !== undefined) records.push(change);
   }
   return { records, reply: { more: false } };

@@ -1,7 +1,7 @@
 import { ConfigResourceType, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
-import { mayLead, partitionsOf } from "./leadership";
+import { partitionsOf, unchangedPartition } from "./leadership";
 import { changePartition } from "./partition-change";
-import { configuredMinIsr, type ControlSettings, elrEnabled } from "../configuration/settings";
+import type { ControlSettings } from "../configuration/settings";
 
 /** The configuration key that determines which replicas are eligible leaders. */
 export const MIN_ISR = "min.insync.replicas";
@@ -17,13 +17,7 @@ export function elrAfterMinIsrChange(image: MetadataImage, settings: ElrSettings
   const records: MetadataRecord[] = [];
   for (const [topic, partition] of partitionsOf(image)) {
     if (partition.elr.length + partition.lastKnownElr.length === 0) continue;
-    const change = changePartition({
-      topicId: topic.id,
-      partition,
-      isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
-      minIsr: configuredMinIsr(image, settings, topic.name),
-      elrEnabled: elrEnabled(image),
-    });
+    const change = changePartition(unchangedPartition(image, settings, topic, partition));
     if (change !== undefined) records.push(change);
   }
   return records;

@@ -7,9 +7,10 @@ import {
   type MetadataImage,
   type MetadataRecord,
   type PartitionImage,
+  replicaDoubtsOf,
   type TopicImage,
 } from "@moldau/metadata";
-import { changePartition, type Election } from "./partition-change";
+import { changePartition, type Election, type PartitionChange } from "./partition-change";
 import { type ControlSettings, configuredMinIsr, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
 
 /** What a new incarnation of a broker knows about one of its logs. */
@@ -24,12 +25,24 @@ export type LogState =
 export type NodeEvent =
   /** The node is fenced, or shuts down. */
   | { kind: "inactive"; nodeId: NodeId }
-  /** The node has a new incarnation, and the writes of the former one have survived. */
-  | { kind: "restarted"; nodeId: NodeId; stateOf(topic: TopicImage, partition: PartitionImage): LogState }
-  /** The node is unregistered, or has a new incarnation after an unclean shutdown: it may have lost records. */
+  /** The node has a new incarnation. `hasDoubt` includes the doubts that its registration is about to store. */
+  | {
+      kind: "restarted";
+      nodeId: NodeId;
+      stateOf(topic: TopicImage, partition: PartitionImage): LogState;
+      hasDoubt?(partition: PartitionImage): boolean;
+    }
+  /** The node is unregistered, and its records are given up. */
   | { kind: "unclean-shutdown"; nodeId: NodeId }
   /** The node may lead partitions again. */
   | { kind: "active"; nodeId: NodeId };
+
+/** The brokers that are not fenced yet, but have not responded since another broker failed. */
+export interface Silences {
+  isSilent(nodeId: NodeId): boolean;
+}
+
+export const NO_SILENCES: Silences = { isSilent: () => false };
 
 type LeadershipSettings = Pick<ControlSettings, "topicDefaults">;
 
@@ -55,14 +68,38 @@ export function electionByConfig(image: MetadataImage, settings: LeadershipSetti
   return uncleanElectionEnabled(image, settings, topic) ? "unclean" : "online";
 }
 
+/** What every change of a partition takes from the metadata. */
+export function unchangedPartition(
+  image: MetadataImage,
+  settings: LeadershipSettings,
+  topic: TopicImage,
+  partition: PartitionImage,
+): PartitionChange {
+  const doubts = replicaDoubtsOf(image, { topicId: topic.id, partition: partition.partition });
+  return {
+    topicId: topic.id,
+    partition,
+    isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
+    isDemoted: (nodeId) => isDemoted(image, topic.id, partition, nodeId),
+    minIsr: configuredMinIsr(image, settings, topic.name),
+    elrEnabled: elrEnabled(image),
+    hasDoubts: partition.replicas.some((nodeId) => doubts.has(nodeId)),
+  };
+}
+
 /**
  * The changes of leaders and ISRs that follow from a change of a node's state. `image` is the one before that change. If a partition
  * loses its only in-sync replica, that replica stays in the ISR or moves to the ELR, and leads again if it returns intact.
+ *
+ * If the rest of an ISR is silent, all of its members move to the ELR at once. Otherwise brokers that fail together would leave it one
+ * by one, and only the last would be known to be complete. This is safe if a silent broker is running after all: an empty ISR commits
+ * nothing, and the broker is elected from the ELR when it responds.
  */
 export function* partitionChangesAfterInSteps(
   image: MetadataImage,
   settings: LeadershipSettings,
   event: NodeEvent,
+  silences = NO_SILENCES,
 ): Steps<MetadataRecord[]> {
   const { nodeId } = event;
   const becomesActive = event.kind === "active";
@@ -79,16 +116,17 @@ export function* partitionChangesAfterInSteps(
       const state = event.kind === "restarted" ? event.stateOf(topic, partition) : undefined;
       const unclean = event.kind === "unclean-shutdown" || state === "may-lack-records";
       yield;
+      const rest = becomesActive ? isr : isr.filter((each) => each !== nodeId);
+      const targetIsr = elr && isr.includes(nodeId) && rest.every((id) => silences.isSilent(id)) ? [] : rest;
       const change = changePartition({
-        topicId: topic.id,
-        partition,
-        isAcceptableLeader: (id) =>
-          id === nodeId ? becomesActive && hasOnlineDirectory(image, partition, id) : mayLead(image, partition, id),
-        isDemoted: (id) => isDemoted(image, topic.id, partition, id),
-        minIsr: configuredMinIsr(image, settings, topic.name),
-        elrEnabled: elr,
+        ...unchangedPartition(image, settings, topic, partition),
+        isAcceptableLeader(id) {
+          if (id === nodeId) return becomesActive && hasOnlineDirectory(image, partition, id);
+          return mayLead(image, partition, id) && (targetIsr.includes(id) || !silences.isSilent(id));
+        },
         election: electionByConfig(image, settings, topic.name),
-        targetIsr: becomesActive ? partition.isr : partition.isr.filter((each) => each !== nodeId),
+        targetIsr,
+        ...(event.kind === "restarted" && event.hasDoubt?.(partition) && { hasDoubts: true }),
         ...(unclean && { uncleanShutdown: [nodeId] }),
         ...(state === "unverified" && partition.replicas.length > 1 && { unverified: nodeId }),
       });

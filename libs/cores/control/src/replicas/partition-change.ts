@@ -41,6 +41,10 @@ export interface PartitionChange {
   readonly uncleanShutdown?: readonly NodeId[];
   /** A replica that shows no sign of a loss, but cannot prove that it is complete. It moves from the ELR to the last known ELR. */
   readonly unverified?: NodeId;
+  /** A replica whose volume has returned with all committed records. It counts as a member of the ELR again. */
+  readonly returned?: NodeId;
+  /** A replica has lost its log or a part of it, so only a comparison of the logs may elect a replica outside the ISR and ELR. */
+  readonly hasDoubts?: boolean;
   /** The leader if no replica of the ISR or ELR can lead. */
   readonly lastResort?: Elected | undefined;
   readonly targetRecoveryState?: number;
@@ -94,7 +98,7 @@ export function changePartition(change: PartitionChange): PartitionChangeRecord 
       elr = elr.filter((each) => each !== elected.leader);
     }
     target = completeReassignment({ ...target, isr });
-    elr = elr.filter((each) => target.replicas.includes(each));
+    elr = canCommit(change, target) ? [] : elr.filter((each) => target.replicas.includes(each));
   }
   if (
     value.leader === undefined &&
@@ -104,8 +108,10 @@ export function changePartition(change: PartitionChange): PartitionChangeRecord 
     // Naming the leader starts a new leader epoch, so that late requests of the removed replica are rejected.
     value.leader = partition.leader;
   }
-  if (isr.length === 0 && !elrEnabled)
-    isr = partition.isr.filter((each) => target.replicas.length === 1 || !isDistrusted(change, each));
+  if (isr.length === 0 && !elrEnabled) {
+    const keepsOnlyReplica = target.replicas.length === 1 && !change.hasDoubts;
+    isr = partition.isr.filter((each) => keepsOnlyReplica || !isDistrusted(change, each));
+  }
   assert(elected.leader === NO_NODE || isr.includes(elected.leader), "a leader must be in the ISR");
   assert(!elr.some((each) => isr.includes(each)), "the ISR and the ELR must be disjoint");
 
@@ -152,10 +158,14 @@ function completeReassignment(target: Target): Target {
  */
 function targetElr(change: PartitionChange, target: Target): readonly NodeId[] {
   if (canCommit(change, target)) return [];
-  const { partition } = change;
   const { isr, replicas } = target;
-  const candidates = [...new Set([...partition.elr, ...partition.isr])];
-  return candidates.filter((each) => replicas.includes(each) && !isr.includes(each) && !isDistrusted(change, each));
+  return completeReplicas(change).filter(
+    (each) => replicas.includes(each) && !isr.includes(each) && !isDistrusted(change, each),
+  );
+}
+
+function completeReplicas({ partition, returned }: PartitionChange): NodeId[] {
+  return [...new Set([...partition.elr, ...partition.isr, ...(returned === undefined ? [] : [returned])])];
 }
 
 function canCommit({ minIsr }: PartitionChange, { isr, replicas, adding }: Target): boolean {
@@ -197,7 +207,7 @@ function elect(change: PartitionChange, { isr, replicas }: Target, elr: readonly
   if (online !== undefined) return clean(online);
 
   if (change.lastResort !== undefined) return change.lastResort;
-  if (election !== "unclean" && replicas.length > 1) return clean(NO_NODE);
+  if (change.hasDoubts || (election !== "unclean" && replicas.length > 1)) return clean(NO_NODE);
   const [only, ...others] = replicas.filter(isAcceptableLeader);
   if (only === undefined || others.length > 0) return clean(NO_NODE);
   return { leader: only, unclean: replicas.length === 1 || !partition.lastKnownElr.includes(only) };
@@ -222,7 +232,7 @@ function lastKnownElr(
   const known = new Set([
     ...(elrEnabled && isr.length === 0 ? [partition.leader] : []),
     ...partition.lastKnownElr,
-    ...[...partition.isr, ...partition.elr].filter((each) => each === unverified),
+    ...completeReplicas(change).filter((each) => each === unverified),
   ]);
   const dropped = leader === NO_NODE ? uncleanShutdown : [...uncleanShutdown, ...isr, ...elr];
   return [...known].filter((each) => replicas.includes(each) && !dropped.includes(each));

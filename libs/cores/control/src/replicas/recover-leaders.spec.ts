@@ -1,11 +1,14 @@
 import { atOnce, type NodeId } from "@moldau/base";
-import { absenceOf, partitionKey, record } from "@moldau/metadata";
+import { absenceOf, partitionKey, record, recordLossesOf } from "@moldau/metadata";
+import { fenceNode } from "../nodes/heartbeat";
 import { type RegistrationRequest, registerNode, unregisterNode } from "../nodes/registration";
 import { NodeSessions } from "../nodes/sessions";
 import { on, World } from "../testing/world";
+import { assignReplicasToDirs } from "./assign-directories";
 import { type DescribedLog, mostComplete } from "./compare-logs";
 import { electLeaders } from "./elect-leaders";
 import { type BrokerLogs, leaderlessPartitions, recoverLeadersInSteps } from "./recover-leaders";
+import { acknowledgeRecordLosses, reportRecordLoss } from "./record-losses";
 
 /** Each digit is a record with its leader epoch, and `|` marks the high watermark. */
 function logOf(brokerId: NodeId, text: string, more?: Partial<DescribedLog>): DescribedLog {
@@ -56,12 +59,13 @@ describe.each([
   const partition = () => topic().partitions[0]!;
   const outcome = () => `${partition().leader}${partition().leaderRecoveryState ? " unclean" : ""}`;
 
-  function begin(defaults: Record<string, string> = {}): void {
+  function begin(defaults: Record<string, string> = {}, { replicas = [1, 2, 3], isAtOnce = false } = {}): void {
     world = new World({ "min.insync.replicas": String(minIsr), ...defaults });
     world.apply([record("FeatureLevelRecord", { name: "eligible.leader.replicas.version", featureLevel: elr })]);
     for (const nodeId of [1, 2, 3]) start(nodeId, "power failure");
-    world.create({ name: "t", assignments: on([1, 2, 3]) });
-    for (const nodeId of [3, 2, 1]) world.fence(nodeId);
+    world.create({ name: "t", assignments: on(replicas) });
+    for (const nodeId of [3, 2, 1])
+      world.apply(fenceNode(world.image, world.settings, nodeId, { isSilent: () => isAtOnce }));
   }
   beforeEach(() => begin());
 
@@ -151,7 +155,8 @@ describe.each([
     const outdated = bound();
     world.unfence(3);
     world.fence(3);
-    for (const nodeId of [1, 2]) start(nodeId, "kill");
+    start(1, "kill");
+    start(2, "power failure");
     expect(recover(surveyOf(logOf(1, "000", outdated), logOf(2, "0")))).toBe("waits for 3");
     expect(recover(surveyOf(logOf(1, "0", bound()), logOf(2, "0")))).toBe("waits for 3");
     expect(recover(surveyOf(logOf(1, "000", bound()), logOf(2, "0")))).toBe("1");
@@ -173,6 +178,85 @@ describe.each([
     world.fence(1);
     expect(recover(surveyOf(logOf(2, "0")))).toBe("waits for 1,3");
     expect(recover(surveyOf(logOf(2, "0"), logOf(3, "00")))).toBe("3 unclean");
+  });
+
+  const otherDisk = (nodeId: NodeId) => ({ logDirs: [`${nodeId}A`.padStart(22, "N")] });
+  function startWithoutVolume(nodeId: NodeId): void {
+    start(nodeId, "power failure", otherDisk(nodeId));
+    assignDirectory(nodeId);
+  }
+  function assignDirectory(brokerId: NodeId): void {
+    const { epoch: brokerEpoch, logDirs } = world.image.brokers.get(brokerId)!;
+    const replicas = [{ topicId: topic().id, partition: 0, directoryId: logDirs[0]! }];
+    world.decide(assignReplicasToDirs(world.image, world.settings, { brokerId, brokerEpoch, replicas }));
+  }
+
+  describe.each([{ replicas: [1] }, { replicas: [1, 2, 3] }])("with empty directories on $replicas", ({ replicas }) => {
+    const emptyLogs = () => replicas.map((id) => logOf(id, ""));
+
+    it("the partition stays offline, also after a restart, until the last leader's volume returns", () => {
+      begin({}, { replicas });
+      const previousNodeEpoch = world.image.brokers.get(1)!.epoch;
+      replicas.forEach(startWithoutVolume);
+      for (const nodeId of replicas) start(nodeId, "clean stop", otherDisk(nodeId));
+      expect(recover(surveyOf(...emptyLogs()))).toBe("-1");
+      start(1, "clean stop", { previousNodeEpoch });
+      assignDirectory(1);
+      expect(recover(surveyOf(logOf(1, "00|"), ...emptyLogs().slice(1)))).toBe(elr ? "1" : "1 unclean");
+    });
+
+    it("an unclean election, requested or enabled, gives up the records", () => {
+      begin({}, { replicas });
+      replicas.forEach(startWithoutVolume);
+      const request = { electionType: 1, topicPartitions: null, timeoutMs: 0 };
+      world.decide(electLeaders(world.image, world.settings, request, surveyOf(...emptyLogs())));
+      expect(outcome()).toBe("1 unclean");
+      begin({ "unclean.leader.election.enable": "true" }, { replicas });
+      replicas.forEach(startWithoutVolume);
+      expect(recover(surveyOf(...emptyLogs()))).toBe("1 unclean");
+    });
+  });
+
+  it.each([[[1]], [[1, 2, 3]]])(
+    "a checkpoint beyond the logs of %j is an incident until it is acknowledged",
+    (replicas) => {
+      begin({}, { replicas });
+      const lostLogs = { shortened: ["t-0"], emptied: [], committedEnds: [{ log: "t-0", offset: 5 }] };
+      start(1, "power failure", { lostLogs });
+      // The broker has overwritten its checkpoint by the next start.
+      for (const nodeId of replicas) start(nodeId, "power failure");
+      expect(recover(surveyOf(...replicas.map((id) => logOf(id, "00"))))).toBe("1 unclean");
+      world.decide(reportRecordLoss(world.image, { topicId: topic().id, partition: 0, from: 4, to: 7 }));
+      const losses = [{ topic: "t", partition: 0, from: 2, to: 7 }];
+      expect(world.decide(acknowledgeRecordLosses(world.image, ["other"]))).toEqual([]);
+      expect(world.decide(acknowledgeRecordLosses(world.image, []))).toEqual(losses);
+      expect(recordLossesOf(world.image)).toEqual([]);
+    },
+  );
+
+  it("a shortened log is no incident if another replica has its records", () => {
+    const lostLogs = { shortened: ["t-0"], emptied: [], committedEnds: [{ log: "t-0", offset: 3 }] };
+    for (const nodeId of [1, 2, 3]) start(nodeId, "power failure", nodeId === 1 ? { lostLogs } : {});
+    recover(surveyOf(logOf(1, "0"), logOf(2, "000"), logOf(3, "00")));
+    expect([partition().leader, recordLossesOf(world.image)]).toEqual([2, []]);
+  });
+
+  it.each([
+    ["two killed replicas elect the longer one", "kill", {}, "0|", "3"],
+    ["a power failure leaves no witness", "power failure", {}, "0|", "waits for 1"],
+    ["a copy of a directory is no witness", "kill", { hasCopiedDirs: true }, "0|", "waits for 1"],
+    ["a log that lacks committed records is no witness", "kill", {}, "", "waits for 1"],
+  ] as const)("if they failed at once, %s", (_, after, more, log, expected) => {
+    begin({}, { isAtOnce: true });
+    start(2, after, more);
+    start(3, "kill");
+    expect(recover(surveyOf(logOf(2, log), logOf(3, "0|0")))).toBe(elr ? expected : "waits for 1");
+    if (partition().leader >= 0 && minIsr === 1) expect(partition().elr).toEqual([]);
+  });
+
+  it("a replica is no witness if records could be committed without it", () => {
+    for (const nodeId of [2, 3]) start(nodeId, "kill");
+    expect(recover(surveyOf(logOf(2, "0"), logOf(3, "0")))).toBe(minIsr === 3 ? "2" : "waits for 1");
   });
 
   it("a killed replica is trusted during an upgrade", () => {

@@ -1,19 +1,40 @@
 /**
  * Elections for partitions that have no running replica in their ISR or ELR. The controller asks the replicas for their logs,
  * and elects the most complete one as soon as no other replica can have a committed record that it lacks. Source: KIP-966.
+ *
+ * That is the case under either of two rules:
+ * 1. Every other replica has described its log, or is known to be behind, or was unregistered.
+ * 2. Enough witnesses have described their logs, and the most complete log contains each of them. A witness is a member of the last
+ *    known ELR whose log shows no sign of a loss.
+ *
+ * Proof of rule 2. A record is committed only when all members of the ISR have written it, and none is committed while the ISR is
+ * below min.insync.replicas. A replica enters the last known ELR only from the ISR or ELR, and the list is emptied by the first change
+ * after which records can be committed without its members. So each member has written every committed record. A member is removed
+ * when its broker registers without proof that its writes have survived, that is, without a clean stop, synced writes, or the same
+ * boot of its kernel. So a witness still has every committed record, unless its disk has gone back to an earlier state without a sign,
+ * as after the restore of a snapshot. If that has happened to fewer disks than there are witnesses, one witness is complete, and so is
+ * a log that contains it. Hence two witnesses tolerate one such disk, whatever the absent replicas have.
+ *
+ * An empty directory is no evidence: while all running replicas are empty, and one of them has lost a log that may have had records,
+ * rule 1 does not apply. The partition then waits for a volume, or for an unclean election.
  */
-import { NO_NODE, type NodeId, type Steps } from "@moldau/base";
+import { NO_NODE, type NodeId, type Steps, type Uuid } from "@moldau/base";
 import type { ReplicaSilence } from "@moldau/extensions";
 import {
   absenceOf,
+  bucketClaimOf,
+  clearReplicaDoubts,
   hasOnlineDirectory,
   type MetadataImage,
   type MetadataRecord,
   type PartitionImage,
   partitionKey,
+  replicaDoubtsOf,
+  recordLossRecord,
+  storeReplicaDoubt,
   type TopicImage,
 } from "@moldau/metadata";
-import { configuredMinIsr, type ControlSettings, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
+import { type ControlSettings, uncleanElectionEnabled } from "../configuration/settings";
 import type { Decision } from "../decision";
 import {
   committedEndOf,
@@ -23,7 +44,7 @@ import {
   mostComplete,
   reaches,
 } from "./compare-logs";
-import { isActiveBroker, mayLead, partitionsOf } from "./leadership";
+import { isActiveBroker, mayLead, NO_SILENCES, partitionsOf, type Silences, unchangedPartition } from "./leadership";
 import { changePartition, type Elected } from "./partition-change";
 
 export interface BrokerLogs {
@@ -43,7 +64,16 @@ export interface Comparison {
   /** The replicas that may be more complete than `best`. */
   readonly awaited: readonly NodeId[];
   readonly best: Elected | undefined;
+  /** The witnesses, if `best` contains all of their logs. */
+  readonly witnesses: readonly NodeId[];
+  /** The brokers that have lost their logs, if `best` is empty and not known to be complete. */
+  readonly emptied: readonly NodeId[];
+  /** The records below this offset were committed, as the checkpoint of a shortened log shows. */
+  readonly committedEnd: number;
 }
+
+/** The default of moldau.election.witnesses. */
+const WITNESSES = 2;
 
 export function leaderlessPartitions(image: MetadataImage): TopicPartitionImage[] {
   const found: TopicPartitionImage[] = [];
@@ -52,7 +82,9 @@ export function leaderlessPartitions(image: MetadataImage): TopicPartitionImage[
 }
 
 export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitionImage): Comparison {
-  const [, { replicas, isr, elr, lastKnownElr }] = wanted;
+  const [{ id: topicId }, { partition, replicas, isr, elr, lastKnownElr }] = wanted;
+  const doubts = replicaDoubtsOf(image, { topicId, partition });
+  const committedEnd = Math.max(...replicas.map((id) => doubts.get(id)?.committedEnd ?? 0));
   const logs = new Map(replicas.map((id) => [id, logOf(image, survey, wanted, id)]));
   const known = [...logs.values()].filter((log) => typeof log !== "string");
   const wasEligible = [...isr, ...elr, ...lastKnownElr];
@@ -67,11 +99,30 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
   // An unregistered broker in the ISR has yet to start, after an import. Any other was given up by an administrator.
   const mayReturn = (id: NodeId) => image.brokers.has(id) || isr.includes(id);
   const awaited = replicas.filter((id) => typeof logs.get(id) === "string" && mayReturn(id) && !isContained(id));
-  if (best === undefined) return { logs, awaited, best };
+  if (best === undefined) return { logs, awaited, best, witnesses: [], emptied: [], committedEnd };
   const isComplete =
+    best.logEndOffset >= committedEnd &&
     wasEligible.some(isContained) &&
     known.every((log) => reaches(best, committedEndOf(log)) || isContained(log.brokerId));
-  return { logs, awaited, best: { leader: best.brokerId, unclean: !isComplete } };
+  const showsNoLoss = (log: DescribedLog) =>
+    !doubts.has(log.brokerId) &&
+    log.damagedOffsets === 0 &&
+    log.logEndOffset >= committedEnd &&
+    known.every((other) => reaches(log, committedEndOf(other)));
+  const witnesses = known.filter((log) => lastKnownElr.includes(log.brokerId) && showsNoLoss(log)).map(brokerIdOf);
+  const hasLostLog = (id: NodeId) => doubts.get(id)?.isEmptied ?? doubts.get(id)?.missingVolume !== undefined;
+  return {
+    logs,
+    awaited,
+    best: { leader: best.brokerId, unclean: !isComplete },
+    witnesses: witnesses.every(isContained) ? witnesses : [],
+    emptied: best.logEndOffset === 0 && !isComplete ? replicas.filter(hasLostLog) : [],
+    committedEnd,
+  };
+}
+
+function brokerIdOf({ brokerId }: DescribedLog): NodeId {
+  return brokerId;
 }
 
 function logOf(
@@ -97,11 +148,27 @@ export function withoutWaiting({ best, logs }: Comparison): Elected | undefined 
   return best ?? (running && { leader: running[0], unclean: true });
 }
 
+/** The records that accompany an election after a comparison. They store the loss if the new leader ends before committed records. */
+export function resolvedDoubts(
+  image: MetadataImage,
+  { logs, committedEnd }: Comparison,
+  { topicId, partitionId, leader = NO_NODE }: { topicId: Uuid; partitionId: number; leader?: NodeId },
+): MetadataRecord[] {
+  const id = { topicId, partition: partitionId };
+  const log = logs.get(leader);
+  if (typeof log !== "object" || log.logEndOffset >= committedEnd) return storeReplicaDoubt(image, id, leader, {});
+  // An empty leader continues from the bucket, whose end the controller does not know. Only an unclean election has chosen it.
+  if (log.logEndOffset === 0 && bucketClaimOf(image) !== undefined) return clearReplicaDoubts(image, id);
+  const lost = { from: log.logEndOffset, to: committedEnd };
+  return [...clearReplicaDoubts(image, id), recordLossRecord(image, id, lost)];
+}
+
 interface RecoveryRound {
   readonly partitions: readonly TopicPartitionImage[];
   readonly survey: LogSurvey;
-  /** Topics that allow unclean elections no longer wait for the responses of running brokers. */
+  /** Elections that need not all replicas no longer wait for the responses of running brokers. */
   readonly isOverdue: boolean;
+  readonly silences?: Silences;
 }
 
 interface RecoveryOutcome {
@@ -114,8 +181,8 @@ interface RecoveryOutcome {
 /** Elects leaders where the survey suffices. */
 export function* recoverLeadersInSteps(
   image: MetadataImage,
-  settings: Pick<ControlSettings, "topicDefaults">,
-  { partitions, survey, isOverdue }: RecoveryRound,
+  settings: Pick<ControlSettings, "topicDefaults" | "electionWitnesses">,
+  { partitions, survey, isOverdue, silences = NO_SILENCES }: RecoveryRound,
 ): Steps<Decision<RecoveryOutcome>> {
   const records: MetadataRecord[] = [];
   const reply: RecoveryOutcome = { elected: 0, awaited: new Set(), lacksResponse: false };
@@ -125,17 +192,19 @@ export function* recoverLeadersInSteps(
     if (partition?.leader !== NO_NODE) continue;
     const comparison = compareReplicas(image, survey, [topic, partition]);
     const lacksResponse = [...comparison.logs.values()].includes("no-response");
-    const mayLose = uncleanElectionEnabled(image, settings, topic.name) && (isOverdue || !lacksResponse);
+    const needsNoOthers =
+      comparison.witnesses.length >= (settings.electionWitnesses ?? WITNESSES) ||
+      uncleanElectionEnabled(image, settings, topic.name);
+    const stopsWaiting = needsNoOthers && (isOverdue || !lacksResponse);
     const change = changePartition({
-      topicId: topic.id,
-      partition,
-      isAcceptableLeader: (nodeId) => mayLead(image, partition, nodeId),
-      minIsr: configuredMinIsr(image, settings, topic.name),
-      elrEnabled: elrEnabled(image),
-      lastResort: safeLeader(image, partition, comparison) ?? (mayLose ? withoutWaiting(comparison) : undefined),
+      ...unchangedPartition(image, settings, topic, partition),
+      isAcceptableLeader: (id) => mayLead(image, partition, id) && (survey.has(id) || !silences.isSilent(id)),
+      lastResort: safeLeader(image, partition, comparison) ?? (stopsWaiting ? withoutWaiting(comparison) : undefined),
     });
-    if (change?.value.leader !== undefined) reply.elected = records.push(change);
-    else {
+    if (change?.value.leader !== undefined) {
+      records.push(change, ...resolvedDoubts(image, comparison, change.value));
+      reply.elected++;
+    } else {
       for (const nodeId of comparison.awaited) reply.awaited.add(nodeId);
       reply.lacksResponse ||= lacksResponse;
     }
@@ -144,6 +213,7 @@ export function* recoverLeadersInSteps(
 }
 
 function safeLeader(image: MetadataImage, partition: PartitionImage, comparison: Comparison): Elected | undefined {
+  if (comparison.emptied.length > 0) return undefined;
   if (comparison.awaited.length === 0) return comparison.best;
   if (![...comparison.logs.values()].includes("earlier-release")) return undefined;
   // During an upgrade, logs cannot be compared, so a killed replica is trusted as it is in earlier releases.

@@ -6,6 +6,7 @@ import { AclOperation } from "@moldau/security";
 import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
 import type { ControlSettings } from "../configuration/settings";
 import { mirroredTopicError } from "../mirrors/mirrored-topic-guard";
+import { forgetRecordLosses } from "../replicas/record-losses";
 import { resolveDeletedDamage } from "../workloads/change-workloads";
 
 const { DELETE, DESCRIBE } = AclOperation;
@@ -98,6 +99,7 @@ export function* deleteTopicsInSteps(
     if (isMirrored !== undefined) return { name: topic.name, topicId: topic.id, ...isMirrored };
     if (!admit(topic.partitions.length)) return { name: topic.name, topicId: topic.id, ...quotaExceeded };
     for (const each of forgetMirroredTopic(image, topic.id)) records.push(each);
+    for (const each of forgetRecordLosses(image, topic)) records.push(each);
     records.push(record("RemoveTopicRecord", { topicId: topic.id }));
     return { name: topic.name, topicId: topic.id, ...noError };
   }

@@ -1,6 +1,5 @@
 import { atOnce, KafkaError, type NodeId, type Steps } from "@moldau/base";
 import {
-  isDemoted,
   LeaderRecoveryState,
   type MetadataImage,
   type MetadataRecord,
@@ -13,9 +12,9 @@ import {
 import type { AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest } from "@moldau/protocol";
 import { checkAssignment } from "./assignments";
 import { type ApiError, apiError, type Decision, noError, RECORDS_PER_REQUEST_MAX } from "../decision";
-import { electionByConfig, mayLead, onlyDirectory } from "../replicas/leadership";
+import { electionByConfig, onlyDirectory, unchangedPartition } from "../replicas/leadership";
 import { changePartition, isReassigning, type PartitionChange } from "../replicas/partition-change";
-import { configuredMinIsr, type ControlSettings, elrEnabled, uncleanElectionEnabled } from "../configuration/settings";
+import { type ControlSettings, uncleanElectionEnabled } from "../configuration/settings";
 
 type ReassignmentSettings = Pick<ControlSettings, "topicDefaults">;
 
@@ -108,11 +107,7 @@ export function reassignmentRecord(
   requested: RequestedChange & Pick<PartitionChange, "partition">,
 ): MetadataRecord | undefined {
   return changePartition({
-    topicId: topic.id,
-    isAcceptableLeader: (nodeId) => mayLead(image, requested.partition, nodeId),
-    isDemoted: (id) => isDemoted(image, topic.id, requested.partition, id),
-    minIsr: configuredMinIsr(image, settings, topic.name),
-    elrEnabled: elrEnabled(image),
+    ...unchangedPartition(image, settings, topic, requested.partition),
     directoryOf: (nodeId) => onlyDirectory(image, nodeId),
     ...requested,
   });

@@ -11,6 +11,11 @@ export function* replicaFindings({ replicas, topics }: HealthFacts): Generator<H
     yield finding("partitions-await-brokers", { ids });
   }
   const visible = new Set(topics.map(({ name }) => name));
+  const empty = replicas.partitions.filter(({ emptied, topic }) => emptied !== undefined && visible.has(topic));
+  if (empty.length > 0) {
+    const ids = [...new Set(empty.flatMap(({ emptied }) => emptied!))].sort((a, b) => a - b);
+    yield finding("replicas-empty", { names: empty.map(({ topic, partition }) => `${topic}-${partition}`), ids });
+  }
   const lost = replicas.setAside.filter(({ topic, from, committedTo }) => committedTo > from && visible.has(topic));
   const names = [...new Set(lost.map(({ topic, partition }) => `${topic}-${partition}`))];
   if (names.length > 0) yield finding("records-set-aside", { names });

@@ -33,6 +33,7 @@ import type { GatheredFacts, GroupFacts } from "./pipeline-facts";
 import { restoreFindings } from "../cluster/restore-findings";
 import { clientStages } from "./client-stages";
 import { groupStage } from "./group-stages";
+import { lossFindings } from "./loss-findings";
 import { certificateFindings } from "./process-findings";
 import { serviceStages, SQL_GROUP } from "./service-stages";
 import { groupBy, mark, newStage, type Stage, sumOf } from "./stage";
@@ -112,6 +113,7 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage, upti
     ...facts.findings,
     ...certificates.flatMap(certificateFindings),
     ...nodeFindings(image),
+    ...lossFindings(image),
     ...restoreFindings(image.topicsByName.keys()),
     ...facts.missing.flatMap(missingFindings),
   ];

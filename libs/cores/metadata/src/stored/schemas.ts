@@ -8,6 +8,7 @@ import type {
   MirrorPhase,
   MirrorSource,
   MirrorStatus,
+  RecordLoss,
 } from "@moldau/extensions";
 import type { AclEntry } from "../accounts";
 
@@ -109,3 +110,23 @@ export interface MirroredGroup {
 export type StoredMirrorSource = MirrorSource & { readonly sealed?: unknown };
 
 export type MirrorAcl = Omit<AclEntry, "id">;
+
+/** Why a replica's log is no evidence of what its partition had. It applies until the replica is in the ISR again. */
+export interface ReplicaDoubt {
+  /** The broker has started without the directory that has this log. */
+  readonly missingVolume?: MissingVolume | undefined;
+  /** The broker's checkpoint shows that the log had records, and none is left. */
+  readonly isEmptied?: true | undefined;
+  /** The broker's high watermark checkpoint, which lies beyond the end of the log. */
+  readonly committedEnd?: number | undefined;
+  /** The directory is a copy of the files of a running or killed broker, and may be of any age. */
+  readonly isCopy?: true | undefined;
+}
+
+interface MissingVolume {
+  readonly directoryId: Uuid;
+  /** Set if the log had all committed records: the last incarnation that wrote to it, and the leader epoch until which that holds. */
+  readonly complete?: { readonly nodeEpoch: number; readonly leaderEpoch: number } | undefined;
+}
+
+export type LostRange = Pick<RecordLoss, "from" | "to">;

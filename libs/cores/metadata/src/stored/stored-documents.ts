@@ -13,11 +13,13 @@ import type {
   AclPolicy,
   BucketTerm,
   ClientPlan,
+  LostRange,
   Mirror,
   MirrorAcl,
   MirroredGroup,
   MirroredTopic,
   OwnMove,
+  ReplicaDoubt,
   StoredMirrorSource,
 } from "./schemas";
 
@@ -62,6 +64,10 @@ export const storedDocuments = {
   fencings: resource(CLUSTER, "fencings", { count: short("*", decimal) }),
   /** By node id, and then by directory id or `partitionKey`: the replicas that should not lead. */
   demotions: resource(CLUSTER, "demotions-*", { demoted: short("*", present) }),
+  /** By `partitionKey`, and then by node id. */
+  replicaDoubts: resource(CLUSTER, "replica-doubts-*", { doubt: short("*", json<ReplicaDoubt>()) }),
+  /** By `partitionKey`: the lost offsets that no administrator has acknowledged. */
+  recordLosses: resource(CLUSTER, "record-losses-*", { ranges: short("ranges", json<LostRange[]>()) }),
   security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
   /** By `poolMarker`. */
   gatewayPools: resource(CLUSTER, "gateway-pools", { plan: long("*", json<ClientPlan>(), ONE_ENTRY) }),

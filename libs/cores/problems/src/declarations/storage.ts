@@ -49,6 +49,19 @@ export const STORAGE_PROBLEMS = {
     remedy: "Start that broker, or end the wait with `moldau cluster replicas`.",
     page: "operations/offline-partitions.md",
   },
+  "replicas-empty": {
+    checks: ["replication"],
+    level: "unhealthy",
+    isSelfContained: true,
+    text: ({ names, ids }: Names & { ids: readonly number[] }) =>
+      `offline partitions have only empty replicas: ${listed(names)}; the logs are missing on ` +
+      `${ids.length > 1 ? "brokers" : "broker"} ${ids.join(", ")}, probably because a data volume is not mounted; ` +
+      "mount it and restart the broker, or give up the records with moldau cluster replicas --stop-waiting",
+    cause: "Brokers have started without their logs, and no running replica of these partitions has a record.",
+    remedy:
+      "Mount the data volume of one of the brokers, and restart it. If the volumes are lost, accept that with `moldau cluster replicas --stop-waiting`.",
+    page: "operations/offline-partitions.md#missing-volumes",
+  },
   "partitions-below-min-isr": {
     checks: ["replication"],
     level: "unhealthy",
@@ -153,6 +166,19 @@ export const STORAGE_PROBLEMS = {
     cause: "An election has removed committed records, which a follower keeps in a file.",
     remedy: "Read the files that `moldau cluster replicas` lists, and delete them.",
     page: "operations/offline-partitions.md#records-that-were-set-aside",
+  },
+  "records-lost": {
+    checks: ["incidents"],
+    level: "degraded",
+    isSelfContained: true,
+    text: ({ subject, ranges }: { subject: string; ranges: readonly string[] }) =>
+      `committed records are lost: ${listed(ranges)}; ` +
+      `produce them again if you can, and run moldau cluster replicas ${subject} --acknowledge`,
+    cause:
+      "A partition has lost committed records, for example in a power failure of all its brokers, and uses their offsets again.",
+    remedy: "Produce the records again if you can, and run `moldau cluster replicas TOPIC --acknowledge`.",
+    alerts: ["MoldauIncidentOpen"],
+    page: "operations/offline-partitions.md#lost-records",
   },
   "state-topics-lack-replicas": {
     checks: ["replication"],

@@ -85,6 +85,14 @@ export const moldauRows: readonly ConfigDefinition[] = [
     { min: 1 },
   ),
   define(
+    "int",
+    "moldau.election.witnesses",
+    2,
+    "How many in-sync replicas must return with all their writes before a partition stops waiting for the others. All of them but " +
+      "one may have lost records without a sign, as a reverted snapshot has. With the replication factor, it waits for all.",
+    { min: 2 },
+  ),
+  define(
     "long",
     "moldau.set.aside.retention.ms",
     604_800_000,

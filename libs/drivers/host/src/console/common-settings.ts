@@ -14,6 +14,7 @@ const READERS: Readonly<Record<string, readonly string[]>> = {
   "delegation.token.secret.key": ["gateway", "controller"],
   "moldau.durability": ["broker"],
   "moldau.compare.replicas.after.kill": ["controller"],
+  "moldau.election.witnesses": ["controller"],
 };
 /** The keys that a listener can override, with their SASL mechanisms. */
 const OF_LISTENER = [["ssl.principal.mapping.rules"], ["sasl.oauthbearer.sub.claim.name", "OAUTHBEARER"]] as const;

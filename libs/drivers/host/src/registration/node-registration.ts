@@ -35,7 +35,8 @@ export interface NodeRegistrationOptions {
   /** Starts that ended before they had an epoch. They lost no data either. */
   previousIncarnationIds?: readonly Uuid[];
   /** The logs that have lost records nevertheless. */
-  lostLogs?: { shortened: string[]; emptied: string[] } | undefined;
+  lostLogs?: RegisterNodeRequest["lostLogs"];
+  hasCopiedDirs?: boolean | undefined;
   /** What the controller compares with its metadata log. `onRollback` is called if the log lacks it. */
   appliedMetadata?: {
     describe(): Pick<RegisterNodeRequest, "appliedMetadata" | "logEpochs">;
@@ -284,6 +285,7 @@ class Registration implements NodeRegistration {
         previousNodeEpoch: this.#options.previousNodeEpoch ?? -1,
         previousIncarnationIds: [...(this.#options.previousIncarnationIds ?? [])],
         lostLogs: this.#options.lostLogs,
+        hasCopiedDirs: this.#options.hasCopiedDirs,
         shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
         mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
         ...applied,

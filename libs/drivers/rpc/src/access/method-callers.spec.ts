@@ -52,6 +52,7 @@ it("shows who may call what", () => {
     "Controller.heartbeat: broker coordinator gateway",
     "Controller.alterPartition: broker",
     "Controller.assignReplicasToDirs: broker",
+    "Controller.reportRecordLoss: broker",
     "Controller.allocateProducerIds: coordinator gateway",
     "Controller.divideQuotas: gateway",
     "Controller.reportClientLoad: gateway",

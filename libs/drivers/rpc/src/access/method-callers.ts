@@ -40,6 +40,7 @@ const controller: Rules<typeof ControllerDefinition> = {
   heartbeat: { callers: registered, claims: ({ nodeId }) => ({ nodeId }) },
   alterPartition: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
   assignReplicasToDirs: { callers: ["broker"], claims: ({ brokerId }) => ({ nodeId: brokerId }) },
+  reportRecordLoss: { callers: ["broker"] },
   allocateProducerIds: { callers: ["coordinator", "gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   divideQuotas: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   reportClientLoad: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },

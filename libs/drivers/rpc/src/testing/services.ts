@@ -38,6 +38,7 @@ export function controller(
     heartbeat: unused,
     alterPartition: unused,
     assignReplicasToDirs: unused,
+    reportRecordLoss: unused,
     allocateProducerIds: unused,
     divideQuotas: unused,
     reportClientLoad: unused,

@@ -344,7 +344,11 @@ export class LogStore {
     for (const directory of this.#directories) {
       const logs = directory.offline ? [] : lostLogs(found.get(directory)!, this.#byName);
       const emptied = logs.filter((name) => !this.#byName.get(name)?.sizeBytes);
-      if (logs.length > 0) this.#environment.emit({ type: "logsLost", directory: directory.path, logs, emptied });
+      const committedEnds = logs
+        .map((log) => ({ log, offset: found.get(directory)!.checkpoints.highWatermarks.get(log) ?? 0 }))
+        .filter(({ log, offset }) => offset > (this.#byName.get(log)?.logEndOffset ?? 0));
+      if (logs.length > 0)
+        this.#environment.emit({ type: "logsLost", directory: directory.path, logs, emptied, committedEnds });
       await directory.guard("Opening the directory", directory.path, () => directory.forgetCleanStop());
     }
   }

@@ -52,7 +52,7 @@ it("without a boot id only synced logs count as complete", async () => {
 
 it("a broker that stops before it has registered remembers its epoch and its lost logs, also after a reboot", async () => {
   const disk = await written(false);
-  const lostLogs = { shortened: ["orders-0"], emptied: [] };
+  const lostLogs = { shortened: ["orders-0"], emptied: [], committedEnds: [] };
   await recordIncarnation(disk, ["/data"], { ...RAN, lostLogs, synced: false });
   await writeFile(disk, "/data/.kafka_cleanshutdown", Buffer.from('{"version":0,"brokerEpoch":-1}'), true);
   const rebooted = disk.crash({ random: () => 0, keep: 1 });

@@ -88,7 +88,8 @@ export async function survivingIncarnations(
   return {
     brokerEpoch: file.brokerEpoch,
     incarnationIds: file.incarnationIds.slice(-INCARNATIONS_KEPT),
-    lostLogs: file.lostLogs,
+    // Release 0.5 writes no committed ends.
+    lostLogs: file.lostLogs && Object.assign({ committedEnds: [] }, file.lostLogs),
   };
 }
 

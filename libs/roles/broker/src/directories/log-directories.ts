@@ -1,8 +1,9 @@
 import { basename, join } from "node:path";
 import type { Uuid } from "@moldau/base";
 import { findInBatch, rewrite, unpack } from "@moldau/compression";
+import type { LostLogs } from "@moldau/contracts";
 import { type Disk, readText } from "@moldau/disk";
-import type { RoleContext } from "@moldau/host";
+import { hasCopiedDisks, type RoleContext } from "@moldau/host";
 import {
   defaultLogConfig,
   LogStore,
@@ -29,17 +30,19 @@ export interface DirectoryFacts {
   /** Later incarnations that were killed before they learned their epochs, and lost nothing either. */
   previousIncarnationIds: readonly Uuid[];
   /** Complete once the logs are open. */
-  lostLogs?: { shortened: string[]; emptied: string[] } | undefined;
+  lostLogs?: LostLogs | undefined;
+  hasCopiedDirs?: boolean;
 }
 
 export function withLostLogs(
   facts: DirectoryFacts,
-  { logs, emptied }: Extract<StoreEvent, { type: "logsLost" }>,
+  { logs, emptied, committedEnds }: Extract<StoreEvent, { type: "logsLost" }>,
 ): DirectoryFacts {
-  const before = facts.lostLogs ?? { shortened: [], emptied: [] };
+  const before = facts.lostLogs ?? { shortened: [], emptied: [], committedEnds: [] };
   const empty = new Set([...before.emptied, ...emptied]);
   const shortened = [...new Set([...before.shortened, ...logs])].filter((name) => !empty.has(name));
-  return Object.assign({}, facts, { lostLogs: { shortened, emptied: [...empty] } });
+  const ends = new Map([...committedEnds, ...before.committedEnds].map((each) => [each.log, each]));
+  return Object.assign({}, facts, { lostLogs: { shortened, emptied: [...empty], committedEnds: [...ends.values()] } });
 }
 
 /** `log.dirs`, else `log.dir`. */
@@ -75,6 +78,7 @@ export async function inspectDirectories(disk: Disk, directories: readonly strin
     previousNodeEpoch,
     previousIncarnationIds: found[0]?.incarnationIds.filter(isEverywhere) ?? [],
     lostLogs: found.find(({ lostLogs }) => lostLogs)?.lostLogs,
+    hasCopiedDirs: await hasCopiedDisks({ disk, role: "broker", directories }),
   };
 }
 

@@ -393,6 +393,7 @@ export class TestCluster {
       return { errorCode: 0, results: [], leaderId: 100 };
     },
     changeMirror: () => Promise.reject(new Error("not in this test")),
+    reportRecordLoss: () => Promise.resolve({ errorCode: KafkaError.NONE, leaderId: -1 }),
     changeWorkloads: () => Promise.reject(new Error("not in this test")),
     reportClientLoad: () => Promise.reject(new Error("not in this test")),
     divideQuotas: () => Promise.reject(new Error("not in this test")),

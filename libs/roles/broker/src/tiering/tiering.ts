@@ -1,5 +1,5 @@
 import { InvariantError, NO_NODE, timerMs, type Uuid } from "@moldau/base";
-import { checkCopiedDisks, markOriginalDisks, type NodeDirectories, type RoleContext, within } from "@moldau/host";
+import { checkCopiedDisks, type NodeDirectories, type RoleContext, within } from "@moldau/host";
 import {
   bucketClaimOf,
   isActive,
@@ -119,10 +119,6 @@ export class Tiering {
     }
     await this.stop();
     throw new Error(`cannot use moldau.remote.storage.url: ${failure.message}`, { cause: failure });
-  }
-
-  async markDisks(directories: readonly string[]): Promise<void> {
-    if (this.#isEnabled) await markOriginalDisks(this.#nodeOf(directories));
   }
 
   start(): void {

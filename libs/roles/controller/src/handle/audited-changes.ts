@@ -18,6 +18,7 @@ import {
   type Draft,
   type ElectLeadersResponse,
   type IncrementalAlterConfigsResponse,
+  readResponseTag,
   receiveCall,
   type UnregisterBrokerRequest,
   type UnregisterControllerRequest,
@@ -87,8 +88,11 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
   [ApiKey.IncrementalAlterConfigs, altered],
   [
     ApiKey.ElectLeaders,
-    ({ replicaElectionResults }: Draft<ElectLeadersResponse>) =>
-      (replicaElectionResults ?? []).map(({ topic }) => topic!),
+    ({ replicaElectionResults, unknownTags }: Draft<ElectLeadersResponse>) => {
+      const losses = readResponseTag("acknowledgeLosses", unknownTags);
+      if (losses) return losses.map(({ topic, partition }) => `acknowledge the loss in ${topic}-${partition}`);
+      return (replicaElectionResults ?? []).map(({ topic }) => topic!);
+    },
   ],
   [
     ApiKey.AlterPartitionReassignments,

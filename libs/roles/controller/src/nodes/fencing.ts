@@ -9,12 +9,14 @@ import {
 import type { MetadataImage } from "@moldau/metadata";
 import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, NotActiveError } from "../metadata/controller-queue";
+import type { RollCall } from "../replicas/roll-call";
 
 export interface FencingOptions {
   queue: Pick<ControllerQueue, "decide">;
   image(): MetadataImage;
   isActive(): boolean;
   sessions: NodeSessions;
+  rollCall?: Pick<RollCall, "after">;
   settings: Pick<ControlSettings, "topicDefaults" | "sessionTimeoutMs">;
   clock: Pick<Clock, "monotonicMs">;
   log: Pick<Logger, "warn" | "error">;
@@ -94,7 +96,9 @@ export class Fencing {
       return this.watch();
     }
     this.fencing = true;
-    const fenced = await Promise.all(sessions.expired(image(), nowMs).map((nodeId) => this.fence(nodeId)));
+    const expired = sessions.expired(image(), nowMs);
+    if (expired.length > 0) await this.options.rollCall?.after(expired);
+    const fenced = await Promise.all(expired.map((nodeId) => this.fence(nodeId)));
     this.fencing = false;
     if (this.stopped) return;
     if (fenced.includes(false)) this.set(clock.monotonicMs() + RETRY_MS);
@@ -112,7 +116,7 @@ export class Fencing {
       await queue.decide((image) => {
         // The node may have sent a heartbeat while this decision was waiting.
         const late = sessions.expired(image, clock.monotonicMs()).includes(nodeId);
-        return late ? fence(image, settings, nodeId) : { records: [], reply: undefined };
+        return late ? fence(image, settings, nodeId, sessions) : { records: [], reply: undefined };
       });
       return true;
     } catch (error) {

@@ -1,5 +1,5 @@
 import { atOnce, type Clock, KafkaError, kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
-import type { ControllerDefinition, RegisterNodeRequest } from "@moldau/contracts";
+import type { ControllerDefinition, RegisterNodeRequest, ReportRecordLossReply } from "@moldau/contracts";
 import {
   allocateProducerIds,
   alterPartitionInSteps,
@@ -10,6 +10,7 @@ import {
   mayChangeNode,
   type NodeSessions,
   registerNodeInSteps,
+  reportRecordLoss,
 } from "@moldau/control";
 import { bucketClaimOf, type MetadataImage } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
@@ -17,6 +18,7 @@ import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, isTemporaryFailure, NotActiveError } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
+import type { RollCall } from "../replicas/roll-call";
 import type { LastHeartbeats } from "./older-releases";
 import {
   admitNodeWithoutMirrors,
@@ -32,6 +34,7 @@ export interface NodeServicesOptions {
   quorum: Pick<Quorum, "isActive" | "leaderId" | "readBarrier">;
   settings: ControlSettings;
   sessions: NodeSessions;
+  rollCall: Pick<RollCall, "after">;
   heartbeats: LastHeartbeats;
   clock: Pick<Clock, "monotonicMs">;
   log: Pick<Logger, "info" | "warn">;
@@ -39,12 +42,12 @@ export interface NodeServicesOptions {
 
 type NodeServices = Pick<
   Service<typeof ControllerDefinition>,
-  "registerNode" | "heartbeat" | "alterPartition" | "assignReplicasToDirs" | "allocateProducerIds"
+  "registerNode" | "heartbeat" | "alterPartition" | "assignReplicasToDirs" | "allocateProducerIds" | "reportRecordLoss"
 >;
 
 /** The requests of nodes. A controller that is not active answers with the id of the active one. */
 export function nodeServices(options: NodeServicesOptions): NodeServices {
-  const { queue, metadata, quorum, settings, sessions, heartbeats, clock, log } = options;
+  const { queue, metadata, quorum, settings, sessions, rollCall, heartbeats, clock, log } = options;
   /** The late request of a killed process must not replace its successor, which would look like a loss of the disk. */
   const endedIncarnations = new Map<NodeId, readonly Uuid[]>();
   const orNotActive = async <R>(work: () => Promise<R>, refuse: () => R): Promise<R> => {
@@ -94,6 +97,8 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       orNotActive(
         async () => {
           const { nodeId, roles, logEpochs } = request;
+          if (metadata.image.brokers.get(nodeId)?.incarnationId !== request.incarnationId)
+            await rollCall.after([nodeId]);
           if (endedIncarnations.get(nodeId)?.includes(request.incarnationId))
             return notRegistered(KafkaError.DUPLICATE_BROKER_REGISTRATION);
           if (await lacksMetadataOf(request)) {
@@ -180,6 +185,15 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           return { ...reply, results: [...reply.results], leaderId: quorum.leaderId };
         },
         () => ({ errorCode: KafkaError.NOT_CONTROLLER, results: [], leaderId: quorum.leaderId }),
+      ),
+
+    reportRecordLoss: (request) =>
+      orNotActive<ReportRecordLossReply>(
+        async () => {
+          await queue.decide((image) => reportRecordLoss(image, request));
+          return { errorCode: KafkaError.NONE, leaderId: quorum.leaderId };
+        },
+        () => ({ errorCode: KafkaError.NOT_CONTROLLER, leaderId: quorum.leaderId }),
       ),
 
     allocateProducerIds: (request) =>

@@ -7,7 +7,7 @@ import {
   type LogSurvey,
   type TopicPartitionImage,
 } from "@moldau/control";
-import type { MetadataImage } from "@moldau/metadata";
+import { type MetadataImage, recordLossesOf } from "@moldau/metadata";
 import type { ControllerContext } from "../handle/controller-api";
 import { SURVEY_PARTITIONS_MAX } from "./survey-logs";
 
@@ -29,6 +29,7 @@ export async function describeReplicas(
   const found = await context.surveyLogs({ image, partitions, deadlineMs: DEADLINE_MS, includeSetAside: true });
   return {
     partitions: partitions.map((each) => compared(image, found.survey, each)),
+    losses: recordLossesOf(image).filter(({ topic }) => names.length === 0 || names.includes(topic)),
     omitted: all.length - partitions.length,
     setAside: [...found.setAside].flatMap(([brokerId, files]) =>
       files.flatMap(({ topicId, partition, path, from, to, committedTo, expiresMs }) => {
@@ -42,7 +43,7 @@ export async function describeReplicas(
 
 function compared(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitionImage): ComparedPartition {
   const [{ name: topic }, { partition, leader, isr, elr }] = wanted;
-  const { logs, awaited, best } = compareReplicas(image, survey, wanted);
+  const { logs, awaited, best, emptied } = compareReplicas(image, survey, wanted);
   const stateOf = (id: number): ComparedReplica["state"] => {
     if (isr.includes(id)) return id === leader ? "leader" : "in-sync";
     return elr.includes(id) ? "eligible" : "unverified";
@@ -55,5 +56,14 @@ function compared(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitio
     return { brokerId, state: stateOf(brokerId), log: facts };
   });
   if (leader !== NO_NODE) return { topic, partition, leader, replicas, awaited: [], mostComplete: NO_NODE };
-  return { topic, partition, leader, replicas, awaited: [...awaited], mostComplete: best?.leader ?? NO_NODE };
+  const mostComplete = best?.leader ?? NO_NODE;
+  return {
+    topic,
+    partition,
+    leader,
+    replicas,
+    awaited: [...awaited],
+    mostComplete,
+    ...(emptied.length > 0 && { emptied: [...emptied] }),
+  };
 }

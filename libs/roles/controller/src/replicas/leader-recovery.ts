@@ -1,5 +1,11 @@
 import { backoffMs, NO_NODE, type NodeId, timerMs } from "@moldau/base";
-import { type ControlSettings, leaderlessPartitions, mayLead, recoverLeadersInSteps } from "@moldau/control";
+import {
+  type ControlSettings,
+  leaderlessPartitions,
+  mayLead,
+  recoverLeadersInSteps,
+  type Silences,
+} from "@moldau/control";
 import type { RoleContext } from "@moldau/host";
 import type { MetadataDelta } from "@moldau/metadata";
 import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
@@ -9,7 +15,7 @@ import { SURVEY_PARTITIONS_MAX, surveyLogs } from "./survey-logs";
 
 const DEADLINE_MS = 5_000;
 const BACKOFF = { firstMs: 20, maxMs: 2_000 };
-/** How long a topic that allows unclean elections waits for a running broker's response. */
+/** How long an election that does not need all replicas waits for a running broker's response. */
 const RESPONSE_WAIT_MS = 5_000;
 
 interface Parts {
@@ -17,6 +23,7 @@ interface Parts {
   queue: Pick<ControllerQueue, "decide">;
   quorum: Pick<Quorum, "isActive" | "onLeadership">;
   settings: ControlSettings;
+  sessions: Silences;
 }
 
 /**
@@ -77,7 +84,7 @@ export class LeaderRecovery {
 
   /** Returns whether a running broker has to be asked again. */
   async #round(isOverdue: boolean): Promise<boolean> {
-    const { metadata, queue, quorum, settings } = this.parts;
+    const { metadata, queue, quorum, settings, sessions } = this.parts;
     const { log } = this.context.telemetry;
     if (!quorum.isActive) return false;
     const all = leaderlessPartitions(metadata.image).filter(([, partition]) =>
@@ -89,7 +96,7 @@ export class LeaderRecovery {
       const partitions = all.slice(i, i + SURVEY_PARTITIONS_MAX);
       const { survey } = await surveyLogs(this.context, { image: metadata.image, partitions, deadlineMs: DEADLINE_MS });
       const { reply } = await queue.decide((image) =>
-        recoverLeadersInSteps(image, settings, { survey, partitions, isOverdue }),
+        recoverLeadersInSteps(image, settings, { survey, partitions, isOverdue, silences: sessions }),
       );
       if (reply.elected > 0) log.info({ partitions: reply.elected }, "the most complete replicas were elected");
       for (const id of reply.awaited) awaited.add(id);

@@ -19,12 +19,7 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
   const permissions = new Permissions(caller);
   const { describesCluster } = permissions;
   const findings = describesCluster
-    ? pipeline.findings.map((each) => {
-        if (each.check === "restore" && !permissions.describesTopic(each.subject))
-          return finding("restore-unfinished", {});
-        const isHidden = each.id === "transaction-hanging" && !permissions.describesTopic(each.subject);
-        return isHidden ? finding("hidden-transaction-hanging", {}) : each;
-      })
+    ? pipeline.findings.map((each) => withoutHiddenTopic(each, permissions))
     : findingsFor(HEALTH_CHECKS, "check-denied", {});
   const stages: PipelineStage[] = [];
   for (const stage of pipeline.stages) {
@@ -48,6 +43,14 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
     stages,
     omitsClients: pipeline.omitsClients,
   };
+}
+
+function withoutHiddenTopic(found: HealthFinding, permissions: Permissions): HealthFinding {
+  const isAboutTopic = found.check === "restore" || found.id === "transaction-hanging" || found.id === "records-lost";
+  if (!isAboutTopic || permissions.describesTopic(found.subject)) return found;
+  if (found.check === "restore") return finding("restore-unfinished", {});
+  if (found.id === "transaction-hanging") return finding("hidden-transaction-hanging", {});
+  return finding("hidden-problem", { kind: "topic", predicate: "has lost committed records" });
 }
 
 function anonymousFinding({ check, level }: HealthFinding): HealthFinding {

@@ -1,4 +1,4 @@
-import type { ReplicaComparison } from "@moldau/extensions";
+import type { RecordLoss, ReplicaComparison } from "@moldau/extensions";
 import { callTag, readResponseTag } from "@moldau/protocol";
 import { calls } from "../calls";
 import { check } from "../client-error";
@@ -14,5 +14,18 @@ export function compareReplicas(cluster: Cluster, topics: readonly string[]): Pr
     });
     check("compare replicas", response.errorCode, response.errorMessage);
     return readResponseTag("compareReplicas", response.unknownTags);
+  });
+}
+
+/** The request names no partitions, so a controller that does not know the tag elects no leader. */
+export function acknowledgeLosses(cluster: Cluster, topics: readonly string[]): Promise<RecordLoss[] | undefined> {
+  return onController(cluster, async (ask) => {
+    const response = await ask(calls.electLeaders, {
+      timeoutMs: cluster.timeoutMs,
+      topicPartitions: [],
+      unknownTags: [callTag("acknowledgeLosses", topics)],
+    });
+    check("acknowledge losses", response.errorCode);
+    return readResponseTag("acknowledgeLosses", response.unknownTags);
   });
 }

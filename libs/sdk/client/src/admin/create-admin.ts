@@ -18,7 +18,7 @@ import { deleteRecords } from "./delete-records";
 import { describeNodes } from "./describe-nodes";
 import { describeTopicPartitions } from "./describe-topic-partitions";
 import { decommissionBroker, describeBalancer } from "./balancer";
-import { compareReplicas } from "./compare-replicas";
+import { acknowledgeLosses, compareReplicas } from "./compare-replicas";
 import { electLeaders } from "./elect-leaders";
 import { apiVersions, describeEndpoints, unregisterBroker, unregisterController } from "./endpoints";
 import { describeFeatures, updateFeatures } from "./features";
@@ -75,6 +75,7 @@ export function adminOf(cluster: Cluster): Admin {
     reassignPartitions: (changes) => reassignPartitions(cluster, changes),
     listReassignments: () => listReassignments(cluster),
     compareReplicas: (topics = []) => compareReplicas(cluster, topics),
+    acknowledgeLosses: (topics = []) => acknowledgeLosses(cluster, topics),
     describeBalancer: () => describeBalancer(cluster),
     decommissionBroker: (brokerId, { action = "start" } = {}) => decommissionBroker(cluster, { brokerId, action }),
     mirror: (request) => mirror(cluster, request),

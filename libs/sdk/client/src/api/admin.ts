@@ -316,6 +316,11 @@ export interface Admin extends SecurityAdmin, ShareGroupAdmin {
    * followers have set aside. Undefined for Apache Kafka and for earlier releases.
    */
   compareReplicas(topics?: readonly string[]): Promise<ReplicaComparison | undefined>;
+  /**
+   * Ends the incidents of lost records in these topics, or by default in all topics, and returns their offsets. Undefined for Apache
+   * Kafka and for earlier releases.
+   */
+  acknowledgeLosses(topics?: readonly string[]): Promise<ReplicaComparison["losses"]>;
   /** The balancer's moves and obstacles, with their reasons. Undefined for Apache Kafka and for earlier releases. */
   describeBalancer(): Promise<BalancerStatus | undefined>;
   /**

@@ -1,10 +1,13 @@
 import { KafkaError } from "@moldau/base";
-import type { DecommissionRequest } from "@moldau/extensions";
+import type { DecommissionRequest, RecordLoss } from "@moldau/extensions";
 import type { KafkaAnswer, KafkaCall } from "@moldau/contracts";
 import { ConfigResourceType } from "@moldau/metadata";
 import {
   ApiKey,
   callTag,
+  readListPartitionReassignmentsResponse,
+  readResponseTag,
+  writeListPartitionReassignmentsRequest,
   readAlterPartitionReassignmentsResponse,
   readCreateTopicsResponse,
   readElectLeadersResponse,
@@ -99,6 +102,34 @@ export class Admin {
     writeElectLeadersRequest(writer, { electionType: 0, topicPartitions: null, timeoutMs: 3_000 }, 2);
     const answer = await this.ask(kafkaCall(ApiKey.ElectLeaders, 2, writer.toBytes()));
     if (answer !== undefined) readElectLeadersResponse(new Reader(answer.body), 2);
+  }
+
+  /** Of the topic's first partition. */
+  async electUncleanly(topic: string): Promise<void> {
+    const writer = new Writer();
+    const topicPartitions = [{ topic, partitions: [0] }];
+    writeElectLeadersRequest(writer, { electionType: 1, topicPartitions, timeoutMs: 3_000 }, 2);
+    await this.ask(kafkaCall(ApiKey.ElectLeaders, 2, writer.toBytes()));
+  }
+
+  /** Repeats the request until a controller responds. */
+  async storedLosses(): Promise<RecordLoss[]> {
+    const writer = new Writer();
+    const request = { timeoutMs: 3_000, topics: [], unknownTags: [callTag("compareReplicas", [])] };
+    writeListPartitionReassignmentsRequest(writer, request, 0);
+    for (; ; await this.client.sleep(100)) {
+      const answer = await this.ask(kafkaCall(ApiKey.ListPartitionReassignments, 0, writer.toBytes()));
+      const response = answer && readListPartitionReassignmentsResponse(new Reader(answer.body), 0);
+      const comparison = readResponseTag("compareReplicas", response?.unknownTags);
+      if (comparison) return comparison.losses ?? [];
+    }
+  }
+
+  async acknowledgeLosses(): Promise<void> {
+    const writer = new Writer();
+    const unknownTags = [callTag("acknowledgeLosses", [])];
+    writeElectLeadersRequest(writer, { electionType: 0, topicPartitions: [], timeoutMs: 3_000, unknownTags }, 2);
+    await this.ask(kafkaCall(ApiKey.ElectLeaders, 2, writer.toBytes()));
   }
 
   /** Moves a partition to `replicas`; null cancels. Returns whether the request was accepted. */

@@ -1,8 +1,10 @@
 import { KafkaError } from "@moldau/base";
+import { ReadEpochs } from "@moldau/client";
 import type { ReadResult } from "@moldau/contracts";
 import { batchesOf, isControl, isTransactional, readControlMarker, readRecords } from "@moldau/record-batch";
 import { Client, type ClientOptions, nameOf, type TopicPartition } from "./client";
 import { SubscribedReads } from "./subscribed-reads";
+import { validatePosition } from "./validate-position";
 
 export interface ConsumerOptions extends ClientOptions {
   readonly partitions: readonly TopicPartition[];
@@ -16,7 +18,7 @@ const WAIT_MS = 400;
 
 /**
  * A consumer with assigned partitions: reads from the beginning, and checks with the leader that the records it has read are
- * still in the log (KIP-320).
+ * still in the log, with the logic of the real client (KIP-320). Its fetches carry the last epoch too, so the broker checks the same.
  */
 export class Consumer {
   readonly client: Client;
@@ -37,7 +39,7 @@ export class Consumer {
     const { client } = this;
     const name = nameOf(partition);
     let position = 0;
-    let lastEpoch = -1;
+    const epochs = new ReadEpochs();
     let readsAtEnd = 0;
     const subscribed = new SubscribedReads(client, this.options.readCommitted ? 1 : 0);
     while (!client.stopped) {
@@ -46,6 +48,19 @@ export class Consumer {
       if (found === undefined || found.image.leader < 0) {
         await client.sleep(50);
         continue;
+      }
+      const lastEpoch = epochs.epochBefore(position);
+      const validity = await validatePosition(client, epochs, found);
+      if (validity === "unknown") {
+        await client.sleep(50);
+        continue;
+      }
+      if (validity !== "valid") {
+        const lost = `node ${found.image.leader} lacks the records from ${validity} on`;
+        return this.options.violation(
+          "read-then-truncated",
+          `${name}: read up to ${position} in epoch ${lastEpoch}; ${lost}`,
+        );
       }
       const invokeMs = this.options.time.nowMs;
       const result =
@@ -73,9 +88,8 @@ export class Consumer {
         return;
       }
       this.ends.set(name, result.highWatermark);
-      const read = this.#recordsOf(result, position);
+      const read = this.#recordsOf(result, position, epochs);
       position = read.position;
-      lastEpoch = read.lastEpoch ?? lastEpoch;
       const { records } = read;
       if (records.length === 0) continue;
       if (result.isAtEnd && ++readsAtEnd % 4 === 0) subscribed.follow(result, found.image);
@@ -95,16 +109,15 @@ export class Consumer {
   }
 
   /** The records that an application would see; aborted transactions are filtered out as clients do. */
-  #recordsOf(result: ReadResult, from: number): { records: [number, string][]; position: number; lastEpoch?: number } {
+  #recordsOf(result: ReadResult, from: number, epochs: ReadEpochs): { records: [number, string][]; position: number } {
     const records: [number, string][] = [];
     const aborted = [...result.aborted].sort((a, b) => a.firstOffset - b.firstOffset);
     const aborting = new Set<number>();
     let position = from;
-    let lastEpoch: number | undefined;
     for (const chunk of result.records) {
       for (const { header, position: at } of batchesOf(chunk)) {
-        lastEpoch = header.partitionLeaderEpoch;
         const end = header.baseOffset + header.lastOffsetDelta + 1;
+        epochs.add({ leaderEpoch: header.partitionLeaderEpoch, firstOffset: header.baseOffset, endOffset: end });
         for (let next = aborted[0]; next !== undefined && next.firstOffset < end; next = aborted[0]) {
           aborting.add(next.producerId);
           aborted.shift();
@@ -119,7 +132,7 @@ export class Consumer {
         position = Math.max(position, end);
       }
     }
-    return { records, position, lastEpoch };
+    return { records, position };
   }
 
   async #read(

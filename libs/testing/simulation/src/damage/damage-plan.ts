@@ -22,6 +22,11 @@ const DAMAGES = [
 ] as const;
 export type Damage = (typeof DAMAGES)[number];
 
+/** After a kill, these can shorten a log without a sign. */
+const CONCEALABLE: ReadonlySet<Damage | undefined> = new Set(
+  DAMAGES.filter((damage) => !["new-disk", "lost-start", "side-file"].includes(damage)),
+);
+
 const VOTERS = [201, 202, 203];
 const STOPS = ["clean-stop", "kill", "power-failure"] as const;
 
@@ -29,6 +34,8 @@ export interface Victim {
   readonly nodeId: NodeId;
   readonly stop: (typeof STOPS)[number];
   readonly damage: Damage | undefined;
+  /** An outdated disk is a copy of the files, and not a snapshot of the volume. */
+  readonly isFileCopy?: boolean;
 }
 
 interface Common {
@@ -51,14 +58,25 @@ export interface Outage extends Common {
   readonly returns: readonly NodeId[];
 }
 
+/** All brokers stop, and start on empty directories. */
+export interface MissingVolumes extends Common {
+  readonly kind: "missing-volumes";
+  readonly stop: Victim["stop"];
+  /** The brokers that get their volumes back, in this order. */
+  readonly returns: readonly NodeId[];
+}
+
 /** Each incident begins and ends with a healthy cluster. */
 export type Incident =
   | Outage
+  | MissingVolumes
   | (Common & { readonly kind: "bit-rot" | "full-disk" | "metadata-rollback"; readonly brokers: NodeId[] });
 
 export interface DamagePlan extends Plan {
   readonly replicationFactor: number;
   readonly minIsr: number;
+  /** moldau.election.witnesses */
+  readonly witnesses: number;
   readonly incidents: readonly Incident[];
 }
 
@@ -83,7 +101,9 @@ export function drawDamagePlan(seed: number): DamagePlan {
   const replicationFactor = random.pick([2, 3, 3, 3]);
   const isTuned = random.chance(0.5);
   const fsync = isTuned && random.chance(0.5);
+  const witnesses = isTuned ? random.pick([2, 3]) : 2;
   const tuned = {
+    "moldau.election.witnesses": witnesses,
     "moldau.durability": fsync ? "fsync" : "buffer",
     "broker.session.timeout.ms": 2_000,
     "broker.heartbeat.interval.ms": 500,
@@ -123,7 +143,7 @@ export function drawDamagePlan(seed: number): DamagePlan {
     ...brokers.map(specOf("broker")),
     specOf("coordinator")(101),
   ];
-  const plan = { ...base, controllers, nodes, fsync, replicationFactor };
+  const plan = { ...base, controllers, nodes, fsync, replicationFactor, witnesses };
   return {
     ...plan,
     minIsr: Math.min(replicationFactor, random.pick([1, 1, 2, 2, 2, 3])),
@@ -131,10 +151,9 @@ export function drawDamagePlan(seed: number): DamagePlan {
   };
 }
 
-function drawIncident(
-  random: SeededRandom,
-  plan: Pick<DamagePlan, "nodes" | "controllers" | "replicationFactor">,
-): Incident {
+type Layout = Pick<DamagePlan, "nodes" | "controllers" | "replicationFactor" | "witnesses" | "fsync">;
+
+function drawIncident(random: SeededRandom, plan: Layout): Incident {
   const all = plan.nodes.map(({ nodeId }) => nodeId);
   const brokers = plan.nodes.flatMap(({ role, nodeId }) => (role === "broker" ? [nodeId] : []));
   const some = shuffled(random, brokers).slice(random.below(brokers.length));
@@ -143,28 +162,52 @@ function drawIncident(
   if (random.chance(0.1)) return { kind: "bit-rot", brokers: some, ...common };
   if (random.chance(0.08)) return { kind: "full-disk", brokers: some.slice(0, 1), ...common };
   if (random.chance(0.06)) return { kind: "metadata-rollback", brokers: some.slice(random.below(2)), ...common };
+  if (random.chance(0.12)) {
+    const stop = random.pick(plan.fsync ? STOPS : STOPS.slice(0, 2));
+    const returns = shuffled(random, brokers).slice(random.pick([0, 0, 1, brokers.length]));
+    return { kind: "missing-volumes", stop, returns, seed: common.seed, leaving: undefined };
+  }
+  if (random.chance(0.2)) {
+    const stop = random.pick(["kill", "power-failure"] as const);
+    const stopped = shuffled(random, random.pick([brokers, all]));
+    const victims = stopped.map((nodeId) => ({ nodeId, stop, damage: undefined }));
+    const returns = [...stopped.filter((id) => !brokers.includes(id)), ...shuffled(random, brokers)];
+    return { kind: "outage", victims, isSimultaneous: true, isLong: false, mayDestroy: false, returns, ...common };
+  }
   const voters =
     plan.controllers.length > 1 ? shuffled(random, plan.controllers).slice(random.pick([0, 0, 1, 2, 3])) : [];
   const stopped = shuffled(random, random.pick([some, [...some, ...voters], [...brokers, ...voters], all]));
   const stops = random.chance(0.6) ? [random.pick(STOPS)] : STOPS;
   const damages = random.chance(0.4) ? [random.pick(DAMAGES)] : DAMAGES;
   const damageChance = random.pick([0, 0.4, 0.4, 0.7, 1]);
+  const victims = stopped.map((nodeId) => ({
+    nodeId,
+    stop: random.pick(stops),
+    damage:
+      nodeId === voters[0] || (brokers.includes(nodeId) && random.chance(damageChance))
+        ? random.pick(damages)
+        : undefined,
+  }));
   return {
     kind: "outage",
-    victims: stopped.map((nodeId) => ({
-      nodeId,
-      stop: random.pick(stops),
-      damage:
-        nodeId === voters[0] || (brokers.includes(nodeId) && random.chance(damageChance))
-          ? random.pick(damages)
-          : undefined,
-    })),
+    victims: withinTolerance(victims, plan),
     isSimultaneous: random.chance(0.5),
     isLong: random.chance(0.4),
     mayDestroy: random.chance(0.15),
     returns: shuffled(random, stopped),
     ...common,
   };
+}
+
+/** An election by witnesses needs one of them to be what it seems. The damage of any further broker therefore leaves a sign. */
+function withinTolerance(victims: Victim[], { witnesses, replicationFactor, fsync }: Layout): Victim[] {
+  if (witnesses >= replicationFactor) return victims;
+  const concealed = victims.filter(({ nodeId, damage }) => !VOTERS.includes(nodeId) && CONCEALABLE.has(damage));
+  return victims.map((victim) => {
+    if (concealed.indexOf(victim) < witnesses - 1) return victim;
+    if (victim.damage === "outdated-disk") return { ...victim, isFileCopy: true };
+    return fsync ? { ...victim, damage: "new-disk" } : { ...victim, stop: "power-failure" };
+  });
 }
 
 function shuffled<T>(random: SeededRandom, items: readonly T[]): T[] {
@@ -188,6 +231,8 @@ export function describeIncident(incident: Incident): string {
   const leaving = incident.leaving === undefined ? "" : `; decommission of ${incident.leaving}`;
   if (incident.kind === "metadata-rollback")
     return `${incident.kind} while [${incident.brokers.join()}] are down${leaving}`;
+  if (incident.kind === "missing-volumes")
+    return `${incident.kind} after a ${incident.stop}; return of [${incident.returns.join()}]`;
   if (incident.kind !== "outage") return `${incident.kind} on ${incident.brokers.join()}${leaving}`;
   const { victims, isSimultaneous, isLong, returns } = incident;
   const stops = victims.map(({ nodeId, stop, damage }) => `${stop} of ${nodeId}${damage ? ` (${damage})` : ""}`);

@@ -4,11 +4,14 @@ import type { SimulatedNode } from "../node/simulated-node";
 import { damageVoter, rollBackMetadata } from "./controllers";
 import { type Damage, type Incident, type Outage, type Topic, TOPICS } from "./damage-plan";
 import { damageDirectory, damageSideFile, directoryOf, overwriteSegments, snapshotOf } from "./files";
+import { startWithoutVolumes } from "./missing-volumes";
+import { expectLeaders, noteProvenLosses, witnessesOf } from "./outage-checks";
 import { difference, type Scene } from "./scene";
 
 /** When it returns, all processes run again. */
 export async function runIncident(scene: Scene, incident: Incident): Promise<void> {
   if (incident.kind === "outage") return runOutage(scene, incident);
+  if (incident.kind === "missing-volumes") return startWithoutVolumes(scene, incident);
   if (incident.kind === "metadata-rollback") return rollBackMetadata(scene, incident.brokers);
   const brokers = incident.brokers.map((nodeId) => scene.world.nodes.get(nodeId)!);
   if (incident.kind === "full-disk") return fillDisk(scene, brokers[0]!);
@@ -33,6 +36,7 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
   if (leaving !== undefined && random.chance(0.5))
     await world.admin.decommission({ brokerId: leaving, action: "start" });
 
+  let witnesses = witnessesOf(scene, outage);
   for (const group of outage.isSimultaneous ? [victims] : victims.map((victim) => [victim])) {
     const writing = workload.write(random, random.below(4));
     await scene.sleep(random.below(20));
@@ -41,11 +45,12 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
     await carryOn(scene);
   }
   if (outage.isLong) await outlastTombstones(scene);
-  for (const { nodeId, damage } of victims) {
+  for (const { nodeId, damage, isFileCopy } of victims) {
     const node = nodeOf(nodeId);
     const apply = node.role === "controller" ? damageVoter : damageBroker;
-    if (damage) await apply(scene, node, damage, { older: older.get(nodeId) ?? node.disk, mayDestroy });
+    if (damage) await apply(scene, node, damage, { older: older.get(nodeId) ?? node.disk, mayDestroy, isFileCopy });
   }
+  await noteProvenLosses(scene, outage);
   for (const nodeId of outage.returns) {
     world.note(`start of ${nodeId}`);
     nodeOf(nodeId).start();
@@ -57,7 +62,10 @@ async function runOutage(scene: Scene, outage: Outage): Promise<void> {
       await scene.sleep(random.below(random.pick([30, 300, 1_500])));
       await scene.stop([{ nodeId, stop: random.pick(["kill", "clean-stop"] as const) }]);
       nodeOf(nodeId).start();
+      // It may have been elected, and have committed records alone.
+      if (nodeOf(nodeId).role === "broker") witnesses = new Map();
     }
+    await expectLeaders(scene, witnesses);
     if (random.chance(0.7)) await carryOn(scene);
   }
 }
@@ -94,7 +102,7 @@ async function damageBroker(
   scene: Scene,
   node: SimulatedNode,
   damage: Damage,
-  { older, mayDestroy }: { older: MemoryDisk; mayDestroy: boolean },
+  { older, mayDestroy, isFileCopy }: { older: MemoryDisk; mayDestroy: boolean; isFileCopy?: boolean | undefined },
 ): Promise<void> {
   const { world, random } = scene;
   const { nodeId } = node;
@@ -108,7 +116,8 @@ async function damageBroker(
       else node.disk = snapshotOf(disk);
     });
   if (damage === "new-disk") await install(new MemoryDisk({ system: node.spec.system }), TOPICS);
-  else if (damage === "outdated-disk") await install(older.copy(random.pick(["backup", "snapshot"] as const)), TOPICS);
+  else if (damage === "outdated-disk")
+    await install(older.copy(isFileCopy || random.chance(0.5) ? "backup" : "snapshot"), TOPICS);
   else {
     for (const topic of TOPICS.filter(() => random.chance(0.8))) {
       const disk = snapshotOf(node.disk);

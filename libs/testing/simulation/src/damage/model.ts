@@ -12,6 +12,12 @@ export type DamageInvariant =
   | "copy-erased"
   /** Reads or writes do not succeed, although enough brokers are up. */
   | "stays-offline"
+  /** A partition waits for a broker, although the running replicas prove that one of them is complete. */
+  | "offline-without-reason"
+  /** A broker's checkpoint proves that committed records are gone, and the cluster has stored no incident. */
+  | "loss-unreported"
+  /** Records were replaced below the position of a consumer, whose leader epochs have not revealed that. */
+  | "truncation-missed"
   | "replica-not-repaired"
   | "metadata-lost"
   | "false-alarm";

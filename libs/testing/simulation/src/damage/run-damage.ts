@@ -5,6 +5,7 @@ import { expectVote } from "./controllers";
 import { type DamagePlan, describeIncident, TOPICS } from "./damage-plan";
 import { runIncident } from "./incidents";
 import { Broken } from "./model";
+import { checkStoredLosses } from "./outage-checks";
 import { Scene } from "./scene";
 
 const RUN_MS = 1_800_000;
@@ -45,6 +46,7 @@ async function play(scene: Scene): Promise<void> {
     if (random.chance(0.2)) await workload.deleteRecords(random);
     await runIncident(scene, incident);
     await scene.expectReady(world.brokers);
+    await acceptEmptyLogs(scene);
     if (scene.withLosses.has("events")) await scene.expectReadsBesideLoss("events");
     await acceptLosses(scene, true);
     await scene.expectReady();
@@ -56,7 +58,9 @@ async function play(scene: Scene): Promise<void> {
     for (const nodeId of scene.alarms.damagedVoters) await expectVote(scene, nodeId);
     await scene.expectNoRepairs();
     await acceptLosses(scene, false);
+    await checkStoredLosses(scene);
     scene.withLosses.clear();
+    scene.provenLosses.clear();
     scene.gaps.clear();
     scene.alarms.reset();
   }
@@ -75,7 +79,18 @@ async function createTopics({ world, plan, random }: Scene): Promise<void> {
   );
 }
 
-/** The operator's only task: readers and new replicas do not pass records without any copy until their loss is accepted. */
+/** A partition of which no broker has a record left is offline until the operator accepts that. */
+async function acceptEmptyLogs(scene: Scene): Promise<void> {
+  for (const [topic, ids] of await scene.copies()) {
+    if (ids.size > 0 || !scene.withLosses.has(topic)) continue;
+    await scene.until("stays-offline", async () => {
+      await scene.world.admin.electUncleanly(topic);
+      return scene.partitionOf(topic).leader < 0 && `an unclean election leaves ${topic} offline`;
+    });
+  }
+}
+
+/** Readers and new replicas do not pass records without any copy until their loss is accepted. */
 async function acceptLosses({ world, withLosses, gaps }: Scene, isAccepted: boolean): Promise<void> {
   for (const topic of new Set([...withLosses, ...gaps.offsets.keys()])) {
     const ranges = withLosses.has(topic) ? ["0:0-1000000"] : gaps.offsets.get(topic)!.map((at) => `0:${at}-${at}`);

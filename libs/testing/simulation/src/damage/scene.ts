@@ -23,10 +23,14 @@ export class Scene {
   readonly alarms = new Alarms();
   /** The topics in which the present incident has destroyed the last copy of a record. */
   readonly withLosses = new Set<Topic>();
+  /** The topics whose loss in the present incident is proven by a checkpoint, with the offset that it shows. */
+  readonly provenLosses = new Map<Topic, number>();
   /** Unless records were destroyed too, the operator accepts only these offsets. That excuses no record. */
   readonly gaps = new UnconfirmedGaps();
   /** The headers of the batches whose leader epoch has been altered. */
   readonly wrongHeaders = new Set<string>();
+  /** The volumes that are not mounted, by broker. Their records are not lost. */
+  readonly unmounted = new Map<NodeId, MemoryDisk>();
   /** Each incident has its own, so that it stays the same when others are left out. */
   random: SeededRandom;
   /** What the active controller has committed last. */
@@ -88,7 +92,8 @@ export class Scene {
   /** The intact records on the assigned brokers, or what they would be if a broker had another disk. */
   async copies(replaced?: { nodeId: NodeId; disk: MemoryDisk }): Promise<Copies> {
     const copies = new Map(TOPICS.map((topic) => [topic, new Set<string>()]));
-    for (const { nodeId, disk } of this.world.brokers) {
+    const mounted = this.world.brokers.map(({ nodeId, disk }) => [nodeId, disk] as const);
+    for (const [nodeId, disk] of [...mounted, ...this.unmounted]) {
       const snapshot = snapshotOf(nodeId === replaced?.nodeId ? replaced.disk : disk);
       for (const [topic, ids] of copies) {
         if (!this.partitionOf(topic).replicas.includes(nodeId)) continue;

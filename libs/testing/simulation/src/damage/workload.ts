@@ -6,6 +6,7 @@ import type { Client } from "../clients/client";
 import { readCommittedOffset } from "../clients/read-committed-offset";
 import { type Topic, TOPICS } from "./damage-plan";
 import { entriesOf, intactBatches } from "./files";
+import { FollowingConsumer } from "./following-consumer";
 import { type Entry, PartitionModel, type Write } from "./model";
 
 const TIMEOUT_MS = 500;
@@ -50,6 +51,7 @@ export class Workload {
   lastError = "none";
   #sequence = 0;
   #reopenings = 0;
+  readonly #follower = new FollowingConsumer();
   readonly #transactions: Transaction[] = [];
 
   constructor(private readonly client: Client) {}
@@ -185,6 +187,8 @@ export class Workload {
 
   async #readLog(topic: Topic) {
     const leader = this.#leaderOf(topic);
+    const found = topic === "events" && leader && this.client.imageOf({ topic, partition: 0 });
+    const follows = found && (await this.#follower.validate(this.client, found));
     const offsetAt = (timestamp: number) =>
       leader?.((broker, place, call) => {
         const partitions = [{ ...place, timestamp }];
@@ -207,6 +211,7 @@ export class Workload {
         // A consumer stops at a corrupt batch.
         if (batch.byteOffset !== byteOffset) break;
         byteOffset += batch.length;
+        if (follows) this.#follower.see(batch);
         const header = readBatchHeader(batch, 0);
         const isAborted = result!.aborted.some(({ producerId }) => producerId === header.producerId);
         if (!isAborted && !isControl(header.attributes)) reading.entries.push(...entriesOf(batch));

@@ -460,6 +460,7 @@ const repeatable: ReadonlySet<string> = new Set([
   "heartbeat",
   "alterPartition",
   "assignReplicasToDirs",
+  "reportRecordLoss",
   "allocateProducerIds",
   "read",
   "listOffsets",

@@ -11,7 +11,7 @@ import type { MirrorRequest, MirrorResponse } from "../mirrors";
 import type { PipelineDescription, ServiceReport } from "../pipeline";
 import { isRebalanceSummary, type RebalanceSummary } from "../rebalance-summary";
 import { isRegisteredNode, type RegisteredNode } from "../registered-node";
-import type { ReplicaComparison } from "../replica-comparison";
+import type { RecordLoss, ReplicaComparison } from "../replica-comparison";
 import { guardingGroupOf, type WorkloadChange, type WorkloadsDescription } from "../workloads";
 import { call, type CallPermission, MARKER, type NeededAcls } from "./call";
 import {
@@ -150,6 +150,17 @@ export const extensionCalls = {
         ? { request: value }
         : { problem: "The list of topics to compare is invalid or too long." },
     permission: () => DESCRIBE_CLUSTER,
+  }),
+  /** Ends the incidents of lost records in these topics, or in all if the list is empty. The request names no partitions. */
+  acknowledgeLosses: call<readonly string[], RecordLoss[]>({
+    carriers: ["ElectLeaders"],
+    tag: 77_065,
+    bytesMax: 256 * KIB,
+    read: (value) =>
+      Array.isArray(value) && value.every((each) => typeof each === "string")
+        ? { request: value }
+        : { problem: "The list of topics is invalid or too long." },
+    permission: () => "carrier",
   }),
   decommission: call<DecommissionRequest, DecommissionResult>({
     carriers: ["AlterPartitionReassignments"],

@@ -39,6 +39,10 @@ export interface RegisterNodeRequest {
   lostLogs?:
     | LostLogs
     | undefined;
+  /** A log directory was copied file by file since the last start. */
+  hasCopiedDirs?:
+    | boolean
+    | undefined;
   /** The highest level of share.version that the node supports; absent in releases without share groups. */
   shareVersion?:
     | number
@@ -81,6 +85,13 @@ export interface LostLogs {
   shortened: string[];
   /** Missing or without any record. */
   emptied: string[];
+  /** Those whose high watermark checkpoint lies beyond their end. */
+  committedEnds: CommittedEnd[];
+}
+
+export interface CommittedEnd {
+  log: string;
+  offset: number;
 }
 
 export interface RegisterNodeReply {
@@ -190,6 +201,19 @@ export interface ReplicaDirectoryResult {
   topicId: string;
   partition: number;
   errorCode: number;
+}
+
+export interface ReportRecordLossRequest {
+  topicId: string;
+  partition: number;
+  from: number;
+  /** Exclusive. */
+  to: number;
+}
+
+export interface ReportRecordLossReply {
+  errorCode: number;
+  leaderId: number;
 }
 
 export interface AllocateProducerIdsRequest {
@@ -411,6 +435,7 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     previousNodeEpoch: 0,
     previousIncarnationIds: [],
     lostLogs: undefined,
+    hasCopiedDirs: undefined,
     shareVersion: undefined,
     mirrorVersion: undefined,
     appliedMetadata: undefined,
@@ -449,6 +474,9 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     if (message.lostLogs !== undefined) {
       LostLogs.encode(message.lostLogs, writer.uint32(82).fork()).join();
+    }
+    if (message.hasCopiedDirs !== undefined) {
+      writer.uint32(88).bool(message.hasCopiedDirs);
     }
     if (message.shareVersion !== undefined) {
       writer.uint32(240).int32(message.shareVersion);
@@ -556,6 +584,14 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             }
 
             message.lostLogs = LostLogs.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.hasCopiedDirs = reader.bool();
             continue;
           }
           case 30: {
@@ -786,7 +822,7 @@ export const LogEpoch: MessageFns<LogEpoch> = {
 };
 
 function createBaseLostLogs(): LostLogs {
-  return { shortened: [], emptied: [] };
+  return { shortened: [], emptied: [], committedEnds: [] };
 }
 
 export const LostLogs: MessageFns<LostLogs> = {
@@ -796,6 +832,9 @@ export const LostLogs: MessageFns<LostLogs> = {
     }
     for (const v of message.emptied) {
       writer.uint32(18).string(v!);
+    }
+    for (const v of message.committedEnds) {
+      CommittedEnd.encode(v!, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -827,6 +866,71 @@ export const LostLogs: MessageFns<LostLogs> = {
             }
 
             message.emptied.push(reader.string());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.committedEnds.push(CommittedEnd.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCommittedEnd(): CommittedEnd {
+  return { log: "", offset: 0 };
+}
+
+export const CommittedEnd: MessageFns<CommittedEnd> = {
+  encode(message: CommittedEnd, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.log !== "") {
+      writer.uint32(10).string(message.log);
+    }
+    if (message.offset !== 0) {
+      writer.uint32(16).int64(message.offset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CommittedEnd {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCommittedEnd();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.log = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.offset = longToNumber(reader.int64());
             continue;
           }
         }
@@ -1965,6 +2069,142 @@ export const ReplicaDirectoryResult: MessageFns<ReplicaDirectoryResult> = {
             }
 
             message.errorCode = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReportRecordLossRequest(): ReportRecordLossRequest {
+  return { topicId: "", partition: 0, from: 0, to: 0 };
+}
+
+export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
+  encode(message: ReportRecordLossRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.topicId !== "") {
+      writer.uint32(10).string(message.topicId);
+    }
+    if (message.partition !== 0) {
+      writer.uint32(16).int32(message.partition);
+    }
+    if (message.from !== 0) {
+      writer.uint32(24).int64(message.from);
+    }
+    if (message.to !== 0) {
+      writer.uint32(32).int64(message.to);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReportRecordLossRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReportRecordLossRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.topicId = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.from = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.to = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseReportRecordLossReply(): ReportRecordLossReply {
+  return { errorCode: 0, leaderId: 0 };
+}
+
+export const ReportRecordLossReply: MessageFns<ReportRecordLossReply> = {
+  encode(message: ReportRecordLossReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(16).int32(message.leaderId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ReportRecordLossReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseReportRecordLossReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
             continue;
           }
         }
@@ -3165,6 +3405,15 @@ export const ControllerDefinition = {
       requestType: AssignReplicasToDirsRequest as typeof AssignReplicasToDirsRequest,
       requestStream: false,
       responseType: AssignReplicasToDirsReply as typeof AssignReplicasToDirsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Stores an incident for committed records that a replica has removed, because its leader lacks them. */
+    reportRecordLoss: {
+      name: "ReportRecordLoss",
+      requestType: ReportRecordLossRequest as typeof ReportRecordLossRequest,
+      requestStream: false,
+      responseType: ReportRecordLossReply as typeof ReportRecordLossReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,72 @@
+// What the cluster knows about the records that a partition has lost, or may have lost.
+import type { NodeId, Uuid } from "@moldau/base";
+import type { RecordLoss } from "@moldau/extensions";
+import { partitionKey } from "./balancer-intent";
+import type { MetadataImage } from "./image";
+import type { MetadataRecord } from "./records";
+import type { LostRange, ReplicaDoubt } from "./stored/schemas";
+import { storedDocuments } from "./stored/stored-documents";
+
+type Image = Pick<MetadataImage, "configs">;
+interface PartitionId {
+  readonly topicId: Uuid;
+  readonly partition: number;
+}
+
+const { replicaDoubts, recordLosses } = storedDocuments;
+/** Further losses of a partition are merged with its last one. */
+const RANGES_MAX = 16;
+
+export function replicaDoubtsOf(image: Image, id: PartitionId): Map<NodeId, ReplicaDoubt> {
+  const doubts = replicaDoubts.doubt.all(image, partitionKey(id));
+  return new Map(Array.from(doubts, ([nodeId, doubt]) => [Number(nodeId), doubt]));
+}
+
+/** Replaces the doubt about a replica. An empty one removes it. */
+export function storeReplicaDoubt(
+  image: Image,
+  id: PartitionId,
+  nodeId: NodeId,
+  doubt: ReplicaDoubt,
+): MetadataRecord[] {
+  const key = partitionKey(id);
+  const text = JSON.stringify(doubt);
+  if (text === (replicaDoubts.values(image, key).get(String(nodeId)) ?? "{}")) return [];
+  return [replicaDoubts.doubt.record(text === "{}" ? undefined : doubt, key, nodeId)];
+}
+
+export function clearReplicaDoubts(image: Image, id: PartitionId): MetadataRecord[] {
+  return replicaDoubts.removal(image, partitionKey(id));
+}
+
+/** The losses that no administrator has acknowledged. The cost grows with all configured resources. */
+export function recordLossesOf(image: MetadataImage): RecordLoss[] {
+  return recordLosses.ids(image).flatMap((key) => {
+    const [topicId, index] = key.split(":") as [Uuid, string];
+    // Release 0.5 leaves the losses of a topic that it deletes.
+    const topic = image.topicsById.get(topicId)?.name;
+    if (topic === undefined) return [];
+    return (recordLosses.ranges.read(image, key) ?? []).map(({ from, to }) => ({
+      topic,
+      partition: Number(index),
+      from,
+      to,
+    }));
+  });
+}
+
+/** Adds lost offsets to those of a partition. Ranges that touch become one, so a repeated report changes nothing. */
+export function recordLossRecord(image: Image, id: PartitionId, added: LostRange): MetadataRecord {
+  const key = partitionKey(id);
+  const ranges: LostRange[] = [];
+  for (const { from, to } of [...(recordLosses.ranges.read(image, key) ?? []), added].sort((a, b) => a.from - b.from)) {
+    const last = ranges.at(-1);
+    if (last && (from <= last.to || ranges.length === RANGES_MAX)) last.to = Math.max(last.to, to);
+    else ranges.push({ from, to });
+  }
+  return recordLosses.ranges.record(ranges, key);
+}
+
+export function clearRecordLosses(image: Image, id: PartitionId): MetadataRecord[] {
+  return recordLosses.removal(image, partitionKey(id));
+}
