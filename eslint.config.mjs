@@ -72,7 +72,7 @@ export default tseslint.config(
     files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
     plugins: { tests: { rules: { "no-sleep": noSleep } } },
     rules: {
-      "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support"]),
+      "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support", "@moldau/memory-disk"]),
       "tests/no-sleep": "error",
     },
   },

@@ -20,7 +20,8 @@ import {
   createTransactionalProducer,
   type Producer,
 } from "@moldau/client";
-import { MemoryDisk, OPERATING_SYSTEMS, writeFile } from "@moldau/disk";
+import { OPERATING_SYSTEMS, writeFile } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { directoryStore, type ObjectStore } from "@moldau/object-store";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 

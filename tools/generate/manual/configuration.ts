@@ -80,7 +80,7 @@ export function keysWithoutEffectPage(): string {
     );
     return rows.length === 0 ? [] : [`## ${title}\n\n${table(["Key", "Meaning in Kafka", "Reason"], rows)}`];
   });
-  return `${generatedFrom("libs/drivers/config")}
+  return `${generatedFrom("libs/cores/config-keys")}
 
 # Keys without effect
 
@@ -93,7 +93,7 @@ ${sections.join("\n\n")}
 
 export function configurationPage(): string {
   const nodes = effective(brokerConfigDefinitions);
-  return `${generatedFrom("libs/drivers/config")}
+  return `${generatedFrom("libs/cores/config-keys")}
 
 # Configuration
 

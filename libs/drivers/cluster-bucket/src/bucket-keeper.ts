@@ -21,10 +21,10 @@ import {
   outdatedAtRecord,
 } from "@moldau/metadata";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import { BucketError } from "@moldau/restore";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
 import type { LoadSql } from "@moldau/workloads";
-import { BucketError } from "./bucket-error";
 import { nameOf, type Owner } from "./owner";
 import { findOwner } from "./repair/find-owner";
 import { sendHeartbeats } from "./restore/liveness";

@@ -1,5 +1,5 @@
 // The JSON documents below `cluster/`. docs/reference/bucket-format.md describes them.
-import { BucketError } from "./bucket-error";
+import { BucketError } from "@moldau/restore";
 
 const FORMAT_VERSION = 1;
 

@@ -1,7 +1,7 @@
 import type { Config } from "@moldau/config";
 import { type ObjectStore, ObjectStoreError, openRemoteStorage } from "@moldau/object-store";
-import { BucketError } from "./bucket-error";
 import type { Owner } from "./owner";
+import { BucketError } from "@moldau/restore";
 import { findOwner } from "./repair/find-owner";
 
 const CHECK_MS = 3000;

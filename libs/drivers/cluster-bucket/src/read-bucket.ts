@@ -1,8 +1,8 @@
 // What commands read from a bucket without a cluster.
 import type { Config } from "@moldau/config";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import { BucketError } from "@moldau/restore";
 import type { LoadSql } from "@moldau/workloads";
-import { BucketError } from "./bucket-error";
 import { openBucket } from "./open-bucket";
 import { readOwner } from "./owner";
 import { readReport, type RestoreReport } from "./restore/report";

@@ -1,5 +1,5 @@
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { splitList } from "./definitions/definition";
+import { splitList } from "@moldau/config-keys";
 
 /**
  * The value of `log.dirs` for these directories. Kafka's lists have no escape character, so a path with a comma is written as a `file:` URL,

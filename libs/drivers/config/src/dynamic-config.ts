@@ -1,17 +1,14 @@
-import { brokerProblem } from "./checks/broker-problem";
-import { contradiction, isOfListeners } from "./checks/dynamic-keys";
-import type { Config } from "./config";
-import { type UpdateMode, validateValue } from "./definitions/definition";
-import { brokerDefinitionOf } from "./definitions/definitions";
+import {
+  acceptable,
+  brokerDefinitionOf,
+  brokerProblem,
+  type Config,
+  contradiction,
+  type DynamicLayers,
+  IGNORE,
+  isOfListeners,
+} from "@moldau/config-keys";
 import { configOf } from "./load-config";
-
-/** The dynamic configuration of brokers, from the metadata. */
-export interface DynamicLayers {
-  /** Of this broker; takes precedence. */
-  own: ReadonlyMap<string, string>;
-  /** Of all brokers (the empty resource name). */
-  clusterDefault: ReadonlyMap<string, string>;
-}
 
 /** A change that is not stored yet. */
 export interface ConfigProposal {
@@ -39,7 +36,6 @@ interface Listener {
 
 /** Setting such a key again, to the same file, asks for the file's new content. */
 const namesFile = /^listener\.name\..+\.ssl\.(keystore|truststore)\.location$/;
-export const IGNORE = "moldau.dynamic.config.ignore";
 const nothing: ReadonlyMap<string, string> = new Map();
 
 /**
@@ -165,13 +161,4 @@ export class DynamicConfig implements Config {
     }
     return set;
   }
-}
-
-/** Like Kafka, ignores values that another version accepted and this one would refuse, rather than stopping. */
-export function acceptable(layer: ReadonlyMap<string, string>, only?: UpdateMode): [string, string][] {
-  return [...layer].filter(([key, value]) => {
-    const definition = brokerDefinitionOf(key);
-    if (definition === undefined || definition.mode === "read-only") return false;
-    return (only === undefined || definition.mode === only) && validateValue(definition, value) === undefined;
-  });
 }

@@ -1,5 +1,5 @@
+import { securityProblems } from "@moldau/config-keys";
 import { DynamicConfig, listenerSecurity, loadConfig } from "./index";
-import { securityProblems } from "./checks/security-problems";
 import { configOf } from "./load-config";
 
 const PROTOCOLS = "listener.security.protocol.map";

@@ -2,20 +2,24 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { compatibilityProblem, InvariantError, nearestName } from "@moldau/base";
-import type { Config } from "./config";
 import { ConfigError } from "./config-error";
-import { canonicalValue, splitList, validateValue } from "./definitions/definition";
 import {
   brokerConfigDefinitions,
   brokerDefinitionOf,
+  canonicalValue,
+  type Config,
   isSecretKey,
+  judgementOf,
+  listenerKeyOf,
+  listenerProblems,
+  protocolsOf,
+  remoteStorageProblems,
+  scaled,
+  securityProblems,
+  splitList,
   topicConfigDefinitions,
-} from "./definitions/definitions";
-import { listenerKeyOf } from "./definitions/listener-keys";
-import { judgementOf } from "./definitions/refused-keys";
-import { listenerProblems, protocolsOf } from "./checks/listener-problems";
-import { securityProblems } from "./checks/security-problems";
-import { remoteStorageProblems } from "./checks/tiering-problems";
+  validateValue,
+} from "@moldau/config-keys";
 import { directoriesProblem, joinDirectories, splitDirectories } from "./directory-lists";
 import { otelFallbacks } from "./otel-environment";
 import { applyBitnamiVariables } from "./sources/bitnami-image";
@@ -378,11 +382,4 @@ export function topicDefaultsOf(given: ReadonlyMap<string, string>): ReadonlyMap
     defaults.set(name, set ? scaled(given.get(set.key)!, set.scale) : (definition.default ?? ""));
   }
   return defaults;
-}
-
-/** Converts a synonym's value to the unit of the key for which it stands. -1 and other negative values mean "none" in any unit. */
-export function scaled(value: string, scale: number): string {
-  if (scale === 1) return value;
-  const number = Number(value);
-  return number < 0 ? value : String(number * scale);
 }

@@ -1,5 +1,5 @@
+import { shareGroupConfigOf } from "@moldau/config-keys";
 import { loadConfig } from "./load-config";
-import { shareGroupConfigOf } from "./share-group-config";
 
 const node = { "process.roles": "broker", "node.id": "1", "controller.quorum.voters": "2@127.0.0.1:1" };
 const config = loadConfig({ overrides: new Map(Object.entries({ ...node, "group.share.delivery.count.limit": "7" })) });

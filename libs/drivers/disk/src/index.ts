@@ -10,13 +10,13 @@ export { lockHolderOf, lockingProcessOf } from "./lock/directory-lock";
 export { raiseFileThreads } from "./scheduling/file-threads";
 export { errnoOf, isMissing, isOutOfSpace } from "./errno";
 export {
+  FILE_SYSTEM_RULES,
   foldCase,
   isReservedOnWindows,
   OPERATING_SYSTEMS,
   type FileSystemRules,
   type OperatingSystem,
 } from "./file-system-rules";
-export { MemoryDisk, type DiskOperation, type Survival } from "./memory/memory-disk";
 export { nodeDisk } from "./node-disk";
 export { isProcessAlive } from "./lock/process-alive";
 export { type DiskReserve, RESERVE_FILE_PREFIX, type WriteKind } from "./resilient/disk-reserve";

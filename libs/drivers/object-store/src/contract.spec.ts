@@ -1,4 +1,4 @@
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { directoryStore } from "./directory/directory-store";
 import type { ObjectStore } from "./object-store";
 import { CONTRACT } from "./testing/contract";

@@ -1,4 +1,4 @@
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import fc from "fast-check";
 import { directoryStore } from "./directory/directory-store";
 import type { ObjectStore } from "./object-store";

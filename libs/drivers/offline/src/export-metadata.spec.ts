@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { kafkaImageOf } from "@moldau/kafka-import";
 import {
   emptyImage,
   imageOf,
@@ -16,7 +17,6 @@ import { dumpFiles } from "./dump/dump-files";
 import { parseDumpArguments } from "./dump/dump-command";
 import { metadataJson } from "./dump/record-printers";
 import { kafkaSnapshotOf, readQuorumDirectory } from "./export-metadata";
-import { kafkaImageOf } from "./import/kafka-image";
 import { readMetadataLog } from "./import/metadata-log";
 import type { QuorumFile } from "./quorum-file";
 

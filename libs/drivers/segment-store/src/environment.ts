@@ -1,12 +1,11 @@
 import type { BufferPool, Clock, Random } from "@moldau/base";
 import type { FoundRecord, RecordCursor, RecordSearch } from "@moldau/record-batch";
+import type { RetentionReason, RollReason } from "@moldau/segments";
 import type { ByteLru } from "./caches/byte-lru";
 import type { DescriptorCache } from "./caches/descriptor-cache";
 import type { Disk, DiskReserve, ResilientDisk, Semaphore } from "@moldau/disk";
 import type { OffsetRange } from "./damage/damaged-part";
 import type { IndexCache } from "./caches/index-cache";
-import type { RetentionReason } from "./segment/retention";
-import type { RollReason } from "./segment/roll";
 import type { StorageError } from "./storage-error";
 import type { TailCache } from "./caches/tail-cache";
 import type { TransactionIndex } from "./files/transaction-index";

@@ -1,7 +1,7 @@
 export * from "./files/checkpoint-files";
 export { copyProducerSnapshots, copyStep, rewindCopy, type CopyStep } from "./log/copy-log";
 export type { ProducerLastRecord, PurgeLimit } from "./cleaner/batch-filter";
-export type { Dirtiness } from "./cleaner/cleanable";
+export type { Dirtiness } from "@moldau/segments";
 export type { CleaningRound, CleaningStats } from "./cleaner/clean-log";
 export type { CleaningPace } from "./cleaner/cleaning-pace";
 export { CleaningAborted } from "./cleaner/cleaning-aborted";

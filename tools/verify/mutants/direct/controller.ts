@@ -1,11 +1,11 @@
 import { atOnce } from "@moldau/base";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { type MetadataRecord, recordsOf } from "@moldau/metadata";
 import { ControllerQueue } from "../../../../libs/roles/controller/src/metadata/controller-queue";
 import { MetadataLog } from "../../../../libs/roles/controller/src/metadata/metadata-log";
 import { QuorumStorage, type OpenedStorage } from "../../../../libs/roles/controller/src/quorum/storage";
 import { startSnapshots } from "../../../../libs/roles/controller/src/metadata/snapshots";
 import { FakeQuorum, feature, settle } from "../../../../libs/roles/controller/src/testing/fake-quorum";
-import { MemoryDisk } from "@moldau/disk";
 import { expect, type Scenario } from "./scenario";
 
 function controller(): { quorum: FakeQuorum; queue: ControllerQueue } {

@@ -1,4 +1,4 @@
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { appendOne, createLog, openStore, TOPIC_ID } from "../../../../libs/drivers/segment-store/src/testing/harness";
 import { expect, type Scenario } from "./scenario";
 

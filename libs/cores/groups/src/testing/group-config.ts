@@ -1,6 +1,6 @@
 import type { GroupConfig } from "../group-config";
 
-/** Kafka's defaults, for tests. Those of a running node are in libs/drivers/config. */
+/** Kafka's defaults, for tests. Those of a running node are in libs/cores/config-keys. */
 export const testGroupConfig: GroupConfig = {
   groupMinSessionTimeoutMs: 6_000,
   groupMaxSessionTimeoutMs: 1_800_000,

@@ -1,7 +1,7 @@
 // Makes a partition usable without a lost segment, once the operator has accepted the loss.
 import type { AbortedTransaction, ProducerSnapshotEntry } from "@moldau/partition";
+import { markersAfter } from "@moldau/restore";
 import { asAborted, encodeIndex, type RemoteSegment, SegmentIndexer, withOrigin } from "@moldau/tiering";
-import { markersAfter } from "../restore/closing-segment";
 import type { PartitionReader } from "./partition-reader";
 import type { IndexPlace } from "./rebuild-index";
 

@@ -1,15 +1,14 @@
 // `moldau bucket verify` and `moldau bucket repair`.
 import { ConfigResourceType, imageOf, isInternalTopic, type MetadataImage, retainedTopicsOf } from "@moldau/metadata";
+import { BucketError, lostEndFinder } from "@moldau/restore";
 import { bucketPartitionOf, remoteSizeOf } from "@moldau/tiering";
 import { forEachLimited } from "@moldau/timers";
-import { BucketError } from "../bucket-error";
 import { type Owner, OWNER_KEY, swapOwner } from "../owner";
 import { readProgress } from "../read-progress";
 import { putState, readState, readStateCopy, spareKeyOf, STATE_PREFIX } from "../state/state-document";
 import { checkPartition } from "./check-partition";
 import { findOwner } from "./find-owner";
 import { type CheckOptions, type Finding, rebuiltOutcome } from "./finding";
-import { lostEndFinder } from "./lost-ends";
 import { stateFromManifests } from "./state-from-manifests";
 
 export interface BucketCheck extends CheckOptions {

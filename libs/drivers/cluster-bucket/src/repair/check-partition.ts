@@ -1,5 +1,6 @@
 // Verifies and repairs one partition with nothing but the bucket. The cluster may be running.
 import type { ObjectStoreError } from "@moldau/object-store";
+import type { LostEndFinder } from "@moldau/restore";
 import {
   ARCHIVED,
   type BucketPartition,
@@ -15,7 +16,6 @@ import {
 } from "@moldau/tiering";
 import { abandonSegment, assumeAborted } from "./abandon";
 import { type CheckOptions, type Finding, rebuiltOutcome } from "./finding";
-import type { LostEndFinder } from "./lost-ends";
 import { PartitionReader } from "./partition-reader";
 import { rebuildIndex } from "./rebuild-index";
 import { extendManifest, rebuildManifest, segmentsOf } from "./rebuild-manifest";

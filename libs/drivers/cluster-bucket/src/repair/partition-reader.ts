@@ -6,6 +6,7 @@ import {
   ObjectStoreError,
 } from "@moldau/object-store";
 import { batchesOf, CorruptBatchError, crc32c } from "@moldau/record-batch";
+import { BucketError } from "@moldau/restore";
 import {
   ARCHIVED,
   type BucketPartition,
@@ -23,7 +24,6 @@ import {
   type RemoteSegment,
   type SegmentIndex,
 } from "@moldau/tiering";
-import { BucketError } from "../bucket-error";
 
 export interface ReaderOptions extends CallOptions {
   readonly store: Pick<ObjectStore, "location" | "get" | "put" | "list">;

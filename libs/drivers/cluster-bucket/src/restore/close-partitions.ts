@@ -11,6 +11,7 @@ import {
 } from "@moldau/metadata";
 import { type CallOptions, type ObjectStore, pinListing } from "@moldau/object-store";
 import { CLAIM_ENTRY_ID } from "@moldau/partition";
+import { type Commit, type FoundPartition, type LostEndFinder, markersAfter, withRecords } from "@moldau/restore";
 import {
   bucketPartitionOf,
   type Manifest,
@@ -23,12 +24,9 @@ import {
 import { forEachLimited } from "@moldau/timers";
 import { nameOf } from "../owner";
 import { isCopied } from "../repair/check-bucket";
-import type { LostEndFinder } from "../repair/lost-ends";
-import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords, type LoggedRecord } from "./committed-records";
-import { type Commit, type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
+import { type Corrections, type CutOffset, groupCorrections } from "./group-corrections";
 import type { PartitionReport } from "./report";
-import type { FoundPartition } from "./restored-metadata";
 import { shareCorrections } from "./share-corrections";
 import { DamagedPartition, type PartitionPlace, StoredPartition } from "./stored-partition";
 

@@ -1,12 +1,11 @@
 import { imageOf, type MetadataImage } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
-import { BucketError } from "../bucket-error";
 import { damaged } from "../documents";
+import { BucketError, checkFeatures } from "@moldau/restore";
 import { nameOf, OWNER_KEY, type StoredOwner } from "../owner";
 import { findOwner, manifestsIn } from "../repair/find-owner";
 import { type BucketSettings, RESTORE_KEY } from "../settings";
 import { readState } from "../state/state-document";
-import { checkFeatures } from "./restored-metadata";
 
 /** The last state that the bucket has of the cluster. */
 export interface FormerCluster {

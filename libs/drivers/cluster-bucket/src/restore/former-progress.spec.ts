@@ -1,8 +1,8 @@
+import { compareWithProgress } from "@moldau/restore";
 import type { PartitionProgress, ProgressReport } from "@moldau/tiering";
 import { NEVER } from "@moldau/workloads";
 import { formerImage, OFFSETS, ORDERS } from "../testing/former-cluster";
 import type { ClosedPartition } from "./close-partitions";
-import { compareWithProgress } from "./former-progress";
 
 /** Every partition is restored up to offset 5. `change` applies to orders-0. */
 function report(atMs: number, change: Partial<PartitionProgress> = {}, isFinal = false): ProgressReport {

@@ -1,5 +1,6 @@
 // The records that make a partition of `__consumer_offsets` agree with the restored partitions.
 import { type EncodedRecord, type GroupRecord, groupRecords } from "@moldau/protocol";
+import type { Commit } from "@moldau/restore";
 import type { LoggedRecord } from "./committed-records";
 
 /** A position that was after the end of its partition. */
@@ -9,16 +10,6 @@ export interface CutOffset {
   readonly partition: number;
   readonly from: number;
   readonly to: number;
-}
-
-/** A committed offset of the former cluster. */
-export interface Commit {
-  readonly group: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: number;
-  readonly metadata: string;
-  readonly commitTimestamp: number;
 }
 
 export interface Corrections {

@@ -2,8 +2,8 @@
 import { offAbort, onAbort, timerMs } from "@moldau/base";
 import type { BucketClaim } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { BucketError } from "@moldau/restore";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
-import { BucketError } from "../bucket-error";
 import { DamagedDocument, decodeDocument, encodeDocument } from "../documents";
 import { isSameClaim, type Owner, OWNER_KEY, readOwner, swapOwner } from "../owner";
 import { FORCE_KEY, OVERLAY_KEY } from "../settings";

@@ -13,17 +13,15 @@
 import { setMaxListeners } from "node:events";
 import { type BucketClaim, bucketClaimOf, type MetadataRecord, retainedTopicsOf } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { BucketError, lostEndFinder, restoredMetadata } from "@moldau/restore";
 import { type LoadSql, noteOf } from "@moldau/workloads";
-import { BucketError } from "../bucket-error";
 import { isSameClaim, type Owner, swapOwner } from "../owner";
-import { lostEndFinder } from "../repair/lost-ends";
 import { type BucketSettings, ENCRYPTION_KEY, OVERLAY_KEY } from "../settings";
 import { closePartitions } from "./close-partitions";
 import { type FormerCluster, readFormerCluster } from "./former-cluster";
 import { readProgress } from "../read-progress";
 import { requireStopped } from "./liveness";
 import { readReport, type RestoreReport, saveReport } from "./report";
-import { restoredMetadata } from "./restored-metadata";
 import { markerRecords, settleWorkloads } from "./settle-workloads";
 import { superseded, unknownFolders } from "./stored-partition";
 import { type MetadataWriter, writeMetadata } from "./write-metadata";

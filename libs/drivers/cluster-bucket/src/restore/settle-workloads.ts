@@ -3,14 +3,17 @@ import { createHash } from "node:crypto";
 import type { NodeId, Uuid } from "@moldau/base";
 import { type MetadataImage, type MetadataRecord, record, workloadsOf } from "@moldau/metadata";
 import { ObjectStoreError } from "@moldau/object-store";
+import {
+  compareWithProgress,
+  markersAfter,
+  partitionRecord,
+  splitTransactionsNote,
+  withRecords,
+} from "@moldau/restore";
 import type { ProgressReport } from "@moldau/tiering";
 import { type Findings, type LoadSql, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
 import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
-import { markersAfter, withRecords } from "./closing-segment";
 import { committedRecords } from "./committed-records";
-import { compareWithProgress } from "./former-progress";
-import { partitionRecord } from "./restored-metadata";
-import { splitTransactionsNote } from "./split-transactions";
 import { StoredPartition } from "./stored-partition";
 
 /** The partitions must be closed. A repetition stops nothing less, and skips further ids. */

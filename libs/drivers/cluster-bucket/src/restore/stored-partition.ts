@@ -2,6 +2,7 @@
 import type { TopicImage } from "@moldau/metadata";
 import { type Body, type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { crc32c } from "@moldau/record-batch";
+import { BucketError, type ClosingSegment, type LostEndFinder } from "@moldau/restore";
 import {
   type BucketPartition,
   bucketPartitionOf,
@@ -27,12 +28,9 @@ import {
   withOrigin,
   withSegment,
 } from "@moldau/tiering";
-import { BucketError } from "../bucket-error";
 import { nameOf } from "../owner";
 import { type CheckedPartition, checkPartition } from "../repair/check-partition";
-import type { LostEndFinder } from "../repair/lost-ends";
 import { readTail, type Tail } from "../repair/tail";
-import type { ClosingSegment } from "./closing-segment";
 
 /** An object of one partition is missing or corrupt. The other partitions can still be restored. */
 export class DamagedPartition extends Error {

@@ -15,8 +15,8 @@ import {
   writeMetadataRecord,
 } from "@moldau/metadata";
 import { type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
+import { BucketError } from "@moldau/restore";
 import { ARCHIVED, type Decoded, MISSING } from "@moldau/tiering";
-import { BucketError } from "../bucket-error";
 import { damaged, decodeDocument, encodeDocument } from "../documents";
 import { nameOf, type Owner, type StatePointer } from "../owner";
 import { ENCRYPTION_KEY, RESTORE_KEY } from "../settings";

@@ -1,9 +1,9 @@
 import { type Clock, timerMs } from "@moldau/base";
 import type { BucketClaim, MetadataDelta, MetadataImage } from "@moldau/metadata";
 import type { ObjectStore } from "@moldau/object-store";
+import { isLasting } from "@moldau/restore";
 import type { Logger } from "@moldau/telemetry";
 import { ENCRYPTION_KEY } from "../settings";
-import { isLasting } from "./lasting-changes";
 import { uploadState } from "./upload-state";
 
 export interface StateUploadsOptions {

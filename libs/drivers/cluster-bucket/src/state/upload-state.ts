@@ -1,8 +1,8 @@
 import { ZERO_UUID } from "@moldau/base";
 import { bucketLocationOf, isBucketAhead, type MetadataImage } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
+import { BucketError } from "@moldau/restore";
 import { topicKeyOf } from "@moldau/tiering";
-import { BucketError } from "../bucket-error";
 import { type Owner, OWNER_KEY, type StatePointer, swapOwner } from "../owner";
 import { findOwner, manifestsIn } from "../repair/find-owner";
 import { ACCEPT_EMPTY_KEY } from "../settings";

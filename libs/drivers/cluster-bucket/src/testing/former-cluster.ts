@@ -1,5 +1,5 @@
 // A bucket in memory with what a small cluster would have uploaded.
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import {
   applyRecords,
   bucketClaimRecords,

@@ -2,8 +2,8 @@
 // The image's default accounts are deliberately not created, because their password is public.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { splitList } from "../definitions/definition";
 import type { ImageSetup } from "./image-setup";
+import { splitList } from "@moldau/config-keys";
 import { bitnamiDirectories, mountedJaasFile } from "./mounted-files";
 
 type Account = readonly [name: string, password: string];

@@ -1,7 +1,6 @@
 import { JAAS_FILE_PROPERTY, javaOptions, nearestName } from "@moldau/base";
-import { brokerConfigDefinitions, brokerDefinitionOf } from "../definitions/definitions";
-import { judgementOf } from "../definitions/refused-keys";
 import { isBitnamiVariable } from "./bitnami-image";
+import { brokerConfigDefinitions, brokerDefinitionOf, judgementOf } from "@moldau/config-keys";
 import { INITIAL_CONTROLLERS } from "./image-quorum";
 import { isSecretsVariable } from "./image-secrets";
 import type { Environment, Setting } from "./setting";

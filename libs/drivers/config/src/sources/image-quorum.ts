@@ -1,6 +1,5 @@
 // What the images of Kafka derive for their controllers. Source: libkafka.sh in bitnami/containers, docker/examples in apache/kafka.
-import { splitList } from "../definitions/definition";
-import { brokerConfigDefinitions } from "../definitions/definitions";
+import { brokerConfigDefinitions, splitList } from "@moldau/config-keys";
 import type { ImageSetup } from "./image-setup";
 
 export const INITIAL_CONTROLLERS = "KAFKA_INITIAL_CONTROLLERS";

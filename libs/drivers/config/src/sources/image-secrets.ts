@@ -1,7 +1,7 @@
 // What the start scripts of apache/kafka and confluentinc/cp-kafka derive from their variables. Source: `configure` in both images.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { splitList } from "../definitions/definition";
+import { splitList } from "@moldau/config-keys";
 import type { ImageSetup } from "./image-setup";
 
 const SECRETS = "/etc/kafka/secrets";

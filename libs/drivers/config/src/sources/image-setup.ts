@@ -1,8 +1,6 @@
 import { readFileSync } from "node:fs";
-import { protocolsOf } from "../checks/listener-problems";
-import { splitList } from "../definitions/definition";
-import { brokerConfigDefinitions } from "../definitions/definitions";
 import type { Environment, Setting } from "./setting";
+import { brokerConfigDefinitions, protocolsOf, splitList } from "@moldau/config-keys";
 import { textOf } from "./read-config-file";
 
 /** What the start script of a container image works with. */

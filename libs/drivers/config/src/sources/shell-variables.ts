@@ -1,6 +1,5 @@
 // `moldau up` runs in a developer's shell, where KAFKA_… variables usually configure the client of an application.
-import { validateValue } from "../definitions/definition";
-import { brokerDefinitionOf } from "../definitions/definitions";
+import { brokerDefinitionOf, validateValue } from "@moldau/config-keys";
 import type { EnvironmentSettings } from "./environment";
 
 /** Broker keys that clients have too, or that applications use for themselves. Source: CommonClientConfigs, librdkafka's CONFIGURATION.md. */

@@ -1,6 +1,6 @@
 import { simulateDelay } from "@moldau/e2e-support";
-import { MemoryDisk } from "../memory/memory-disk";
 import { readText, replaceFile, writeFile } from "../small-files";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { ResilientDisk } from "./resilient-disk";
 
 async function resilient(disk: MemoryDisk, directory = "/d"): Promise<ResilientDisk> {

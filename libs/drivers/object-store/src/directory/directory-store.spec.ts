@@ -1,7 +1,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { MemoryDisk, OPERATING_SYSTEMS } from "@moldau/disk";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { enforcesConditions } from "../conditions";
 import { openObjectStore } from "../open-object-store";
 import { collect, keysOf } from "../testing/contract";

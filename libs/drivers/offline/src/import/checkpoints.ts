@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ReplicaPlan } from "@moldau/kafka-import";
 import {
   HIGH_WATERMARK_FILE,
   LOG_START_FILE,
@@ -9,7 +10,6 @@ import {
   writeOffsets,
 } from "@moldau/segment-store";
 import { OfflineError } from "../errors";
-import type { ReplicaPlan } from "./plan";
 
 /** Kafka's checkpoint files beside the logs, including the cleaner's. */
 export const CHECKPOINT_FILES = [

@@ -1,5 +1,13 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import {
+  type ImportPlan,
+  type KafkaDirectory,
+  kafkaImageOf,
+  type KafkaMetadata,
+  planImport,
+  translate,
+} from "@moldau/kafka-import";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Random } from "@moldau/base";
 import type { MetadataImage } from "@moldau/metadata";
@@ -8,8 +16,7 @@ import type { Output } from "../dump/dump-command";
 import { OfflineError } from "../errors";
 import { brokerDefaultsOf } from "./broker-defaults";
 import { bytesText, type FileOperations } from "./file-operations";
-import { inspectKafkaDirectory, type KafkaDirectory } from "./kafka-directory";
-import { kafkaImageOf } from "./kafka-image";
+import { inspectKafkaDirectory } from "./kafka-directory";
 import {
   type FileList,
   writeDataDirectory,
@@ -18,9 +25,7 @@ import {
   type SeedQuorum,
   listFiles,
 } from "./write-data-directory";
-import { type KafkaMetadata, readMetadataLog } from "./metadata-log";
-import { type ImportPlan, planImport } from "./plan";
-import { translate } from "./translate";
+import { readMetadataLog } from "./metadata-log";
 import { parseCommand } from "../parse-command";
 
 /** The options of `moldau import`, with defaults. */

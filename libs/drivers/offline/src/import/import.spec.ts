@@ -5,13 +5,13 @@ import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { SeededRandom } from "@moldau/base";
+import { kafkaImageOf } from "@moldau/kafka-import";
 import { imageOf, readMetadataRecord, unpackEntry } from "@moldau/metadata";
 import { writeMetadataRecord } from "@moldau/protocol";
 import { appendMetadata, copyOf, edit, put } from "../testing/kafka-node";
 import { unpack } from "../testing/unpack";
 import { type FileOperations, nodeFileOperations } from "./file-operations";
 import { importCommand } from "./import-command";
-import { kafkaImageOf } from "./kafka-image";
 import type { SeedQuorum } from "./write-data-directory";
 import { readMetadataLog } from "./metadata-log";
 

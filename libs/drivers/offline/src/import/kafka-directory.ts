@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Uuid } from "@moldau/base";
 import { lockHolderOf } from "@moldau/disk";
+import type { FoundPartition, KafkaDirectory } from "@moldau/kafka-import";
 import {
   CLEAN_SHUTDOWN_FILE,
   CLUSTER_METADATA_DIRECTORY,
@@ -12,28 +13,6 @@ import {
   readPartitionMetadata,
 } from "@moldau/segment-store";
 import { OfflineError } from "../errors";
-
-/** One of the log.dirs of a Kafka node in KRaft mode. */
-export interface KafkaDirectory {
-  readonly path: string;
-  readonly clusterId: string;
-  readonly nodeId: number;
-  readonly directoryId: Uuid | undefined;
-  /** Whether Kafka was shut down cleanly: then indexes can be trusted without a check. */
-  readonly stoppedCleanly: boolean;
-  /** Whether the directory also has the cluster's metadata. */
-  readonly hasMetadataLog: boolean;
-  readonly partitions: readonly FoundPartition[];
-  /** Directories of deleted, stray and partly moved partitions. */
-  readonly leftovers: readonly string[];
-}
-
-export interface FoundPartition {
-  readonly path: string;
-  readonly topic: string;
-  readonly partition: number;
-  readonly topicId: Uuid;
-}
 
 /**
  * Inspects a directory from Kafka's `log.dirs` or `metadata.log.dir`. Reads only.

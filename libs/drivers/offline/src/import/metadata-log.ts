@@ -1,19 +1,11 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { decompress } from "@moldau/compression";
+import type { KafkaMetadata } from "@moldau/kafka-import";
 import { type MetadataRecord, readMetadataRecord } from "@moldau/protocol";
 import { cursorOf, isControl, lastOffset } from "@moldau/record-batch";
 import { BatchFile } from "../batch-file";
 import { OfflineError } from "../errors";
-
-/** Kafka's metadata records from the newest snapshot on, without control records. */
-export interface KafkaMetadata {
-  readonly records: readonly MetadataRecord[];
-  /** Offset after the last record. */
-  readonly endOffset: number;
-  /** Epoch of the last record. */
-  readonly epoch: number;
-}
 
 const SNAPSHOT = /^(\d{20})-(\d{10})\.checkpoint$/;
 const SEGMENT = /^(\d{20})\.log$/;

@@ -1,7 +1,6 @@
+import { planImport, type PlanOptions, translate } from "@moldau/kafka-import";
 import { imageOf, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import { foundDirectory } from "../testing/kafka-node";
-import { planImport, type PlanOptions } from "./plan";
-import { translate } from "./translate";
 
 const T = "AAAAAAAAAAAAAAAAAAAAAQ";
 const OFFSETS = "AAAAAAAAAAAAAAAAAAAAAg";

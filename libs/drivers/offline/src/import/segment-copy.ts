@@ -1,11 +1,11 @@
 import { constants } from "node:fs";
 import * as fs from "node:fs/promises";
 import { join } from "node:path";
+import type { ReplicaPlan } from "@moldau/kafka-import";
 import { HEADER_BYTES } from "@moldau/record-batch";
 import { LEADER_EPOCH_FILE, parseSegmentFileName, PARTITION_METADATA_FILE } from "@moldau/segment-store";
 import { OfflineError } from "../errors";
 import type { FileOperations, TransferMethod } from "./file-operations";
-import type { ReplicaPlan } from "./plan";
 
 /** One file of a partition, and how it is transferred. */
 export interface FileCopy {

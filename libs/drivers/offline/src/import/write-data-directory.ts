@@ -2,6 +2,7 @@ import * as fs from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { randomUuid, type NodeId, type Random, type Uuid } from "@moldau/base";
 import { type Disk, makeDurableDirectory, nodeDisk, Semaphore, writeFile } from "@moldau/disk";
+import { type ImportPlan, type NodePlan, type ReplicaPlan, translate } from "@moldau/kafka-import";
 import { packEntry, writeMetadataRecord } from "@moldau/metadata";
 import {
   CLEAN_SHUTDOWN_FILE,
@@ -13,7 +14,6 @@ import {
 import { forEachLimited } from "@moldau/timers";
 import { OfflineError } from "../errors";
 import { CHECKPOINT_FILES, mergedCheckpoint } from "./checkpoints";
-import type { ImportPlan, NodePlan, ReplicaPlan } from "./plan";
 import {
   bytesText,
   type FileOperations,
@@ -23,7 +23,6 @@ import {
   transferMethodOf,
 } from "./file-operations";
 import { canLink, copyFile, type FileCopy, filesOf } from "./segment-copy";
-import { translate } from "./translate";
 
 /** Creates a controller's directory with this snapshot. Provided by the controller role, which defines the format. */
 export type SeedQuorum = (seed: {

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { FoundPartition, KafkaDirectory } from "@moldau/kafka-import";
 import { buildBatch } from "@moldau/record-batch";
-import type { FoundPartition, KafkaDirectory } from "../import/kafka-directory";
 
 /** A copy of a node's directory that a test may modify. */
 export function copyOf(directory: string, name: string): string {

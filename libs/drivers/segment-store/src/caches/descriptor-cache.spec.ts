@@ -1,5 +1,5 @@
+import { MemoryDisk } from "@moldau/memory-disk";
 import { DescriptorCache } from "./descriptor-cache";
-import { MemoryDisk } from "@moldau/disk";
 
 async function cacheOf(limit: number): Promise<{ disk: MemoryDisk; cache: DescriptorCache }> {
   const disk = new MemoryDisk();

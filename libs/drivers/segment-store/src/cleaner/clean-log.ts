@@ -1,4 +1,5 @@
 import { checkCrc, CorruptBatchError, HEADER_BYTES, readBatchHeader, type BatchHeader } from "@moldau/record-batch";
+import { groupSegments } from "@moldau/segments";
 import type { Environment } from "../environment";
 import type { LogConfig } from "../log/log-config";
 import type { Segment } from "../segment/segment";
@@ -14,7 +15,6 @@ import { CleaningAborted } from "./cleaning-aborted";
 import type { CleaningPace } from "./cleaning-pace";
 import { KeyOffsets } from "./key-offsets";
 import { corruptAt, readChunks } from "./read-chunks";
-import { groupSegments } from "./segment-groups";
 
 /** One compaction round of a log. */
 export interface CleaningRound {

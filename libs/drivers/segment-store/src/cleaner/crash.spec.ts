@@ -1,4 +1,4 @@
-import { type MemoryDisk, type Survival } from "@moldau/disk";
+import type { MemoryDisk, Survival } from "@moldau/memory-disk";
 import { clean, codecs, compacting, contentOf, put } from "../testing/compacting";
 import {
   newDisk,

@@ -1,6 +1,5 @@
-import { dirtinessOf, type CompactedLog, type CompactionLimits } from "./cleanable";
+import { type CompactedLog, type CompactionLimits, dirtinessOf, groupSegments } from "@moldau/segments";
 import { IoThrottle } from "./io-throttle";
-import { groupSegments } from "./segment-groups";
 
 const noLimits: CompactionLimits = { minCleanableRatio: 0.5, minCompactionLagMs: 0, maxCompactionLagMs: Infinity };
 

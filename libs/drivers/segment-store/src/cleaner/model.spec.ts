@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
-import { OPERATING_SYSTEMS, type MemoryDisk } from "@moldau/disk";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { buildBatch } from "@moldau/record-batch";
 import type { LogConfig } from "../log/log-config";
 import type { PartitionLog } from "../log/partition-log";

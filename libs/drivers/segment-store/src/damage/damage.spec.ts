@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import type { MemoryDisk } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { buildBatch } from "@moldau/record-batch";
 import { segmentFileName, type SegmentFileKind } from "../files/file-names";
 import type { PartitionLog } from "../log/partition-log";

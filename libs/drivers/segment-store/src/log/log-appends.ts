@@ -1,6 +1,6 @@
 import { assert } from "@moldau/base";
+import { rollReason, type RollReason } from "@moldau/segments";
 import { bothSettled } from "../coalesced";
-import { rollReason, type RollReason } from "../segment/roll";
 import { createdNow, Segment, type AppendPart } from "../segment/segment";
 import { maxSegmentMs, type LogConfig } from "./log-config";
 import type { OpenLog } from "./open-log";

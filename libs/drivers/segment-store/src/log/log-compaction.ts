@@ -1,9 +1,9 @@
 import { assert } from "@moldau/base";
+import { type Dirtiness, dirtinessOf } from "@moldau/segments";
 import { needsRepair } from "../damage/inventory-file";
 import type { LogInventory } from "../damage/log-inventory";
 import type { TailOfLog } from "../caches/tail-cache";
 import { cleanLog, type CleaningRound, type CleaningStats } from "../cleaner/clean-log";
-import { dirtinessOf, type Dirtiness } from "../cleaner/cleanable";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
 import type { Environment, LogHome } from "../environment";
 import type { SegmentList } from "../segment/segment-list";

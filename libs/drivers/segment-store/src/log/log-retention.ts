@@ -1,5 +1,5 @@
+import { expiredSegments, type RetentionReason } from "@moldau/segments";
 import { confirmLargestTimestamp } from "../damage/confirm-timestamp";
-import { expiredSegments, type RetentionReason } from "../segment/retention";
 import type { Segment } from "../segment/segment";
 import { isMissing } from "../storage-error";
 import type { LogAppends } from "./log-appends";

@@ -1,7 +1,7 @@
 import { assert, type Uuid } from "@moldau/base";
 import type { WriteKind } from "@moldau/disk";
-import type { Dirtiness } from "../cleaner/cleanable";
 import type { CleaningRound, CleaningStats } from "../cleaner/clean-log";
+import type { Dirtiness } from "@moldau/segments";
 import { bothSettled } from "../coalesced";
 import type { CleaningPace } from "../cleaner/cleaning-pace";
 import type { OffsetRange } from "../damage/damaged-part";

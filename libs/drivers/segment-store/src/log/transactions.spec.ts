@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { MemoryDisk, OPERATING_SYSTEMS } from "@moldau/disk";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import type { PartitionLog } from "./partition-log";
 import { createLog, newDisk, openStore, smallSegments, TOPIC_ID, type TestStore } from "../testing/harness";
 import { judge, partOf, snapshotOf, type TransactionalBatch } from "../testing/transactional";

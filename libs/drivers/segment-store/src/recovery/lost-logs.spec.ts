@@ -1,4 +1,4 @@
-import type { MemoryDisk } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { appendOne, createLog, openStore, smallSegments, TOPIC_ID } from "../testing/harness";
 
 const SEGMENT = "00000000000000000000.log";

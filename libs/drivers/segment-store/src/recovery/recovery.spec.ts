@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { readEpochs } from "../files/checkpoint-files";
 import {
   appendOne,
@@ -10,7 +11,6 @@ import {
   TOPIC_ID,
   type TestStore,
 } from "../testing/harness";
-import { MemoryDisk } from "@moldau/disk";
 import { partsOf } from "../log/parts";
 
 const LOG = "/data/orders-0/00000000000000000000.log";

@@ -1,6 +1,6 @@
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { batchesOf } from "@moldau/record-batch";
 import fc from "fast-check";
-import type { MemoryDisk } from "@moldau/disk";
 import { defaultLogConfig } from "../log/log-config";
 import type { ReadResult } from "./read-result";
 import type { ReadRequest } from "../log/log-reads";

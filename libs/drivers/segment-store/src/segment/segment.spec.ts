@@ -1,5 +1,5 @@
-import { MemoryDisk } from "@moldau/disk";
 import { quietPeriod } from "@moldau/e2e-support";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { DescriptorCache } from "../caches/descriptor-cache";
 import type { Environment } from "../environment";
 import { Segment } from "./segment";

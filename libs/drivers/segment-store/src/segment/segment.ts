@@ -1,5 +1,6 @@
 import { assert } from "@moldau/base";
 import { HEADER_BYTES, Layout, readInt64 } from "@moldau/record-batch";
+import type { RollState } from "@moldau/segments";
 import { UNDAMAGED } from "../damage/damaged-part";
 import type { Irregularity } from "../damage/irregularity";
 import { join } from "node:path";
@@ -9,7 +10,6 @@ import type { Environment } from "../environment";
 import { segmentFileName } from "../files/file-names";
 import type { SegmentIndexes } from "../caches/index-cache";
 import { fitsRelativeOffset, OffsetIndex } from "../files/offset-index";
-import type { RollState } from "./roll";
 import { SegmentTransactions } from "./segment-transactions";
 import { isMissing } from "../storage-error";
 import { TimeIndex, type TimestampOffset } from "../files/time-index";

@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
-import { OPERATING_SYSTEMS, type OperatingSystem, type MemoryDisk, type Survival } from "@moldau/disk";
+import { OPERATING_SYSTEMS, type OperatingSystem } from "@moldau/disk";
+import type { MemoryDisk, Survival } from "@moldau/memory-disk";
 import { copyProducerSnapshots, copyStep, rewindCopy } from "../log/copy-log";
 import { parsePartitionDirectory } from "../files/file-names";
 import type { LogStore } from "./log-store";

@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
-import { type MemoryDisk, writeFile } from "@moldau/disk";
+import { writeFile } from "@moldau/disk";
 import { until } from "@moldau/e2e-support";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { appendOne, createLog, newDisk, openStore, readAll, smallSegments, TOPIC_ID } from "../testing/harness";
 
 /** The reserve is 100 kB, of which 25 kB are in the reserve file. */

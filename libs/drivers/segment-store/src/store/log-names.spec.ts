@@ -1,4 +1,5 @@
-import { type MemoryDisk, OPERATING_SYSTEMS } from "@moldau/disk";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { appendOne, newDisk, openStore, readAll, smallSegments } from "../testing/harness";
 import type { LogStore } from "./log-store";
 

@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import { MemoryDisk } from "@moldau/memory-disk";
 import type { LogStoreOptions } from "./log-store";
 import { LogStore } from "./log-store";
 import { partsOf } from "../log/parts";
@@ -13,7 +14,6 @@ import {
   TestClock,
   TOPIC_ID,
 } from "../testing/harness";
-import { MemoryDisk } from "@moldau/disk";
 
 const two = ["/disk1", "/disk2"];
 

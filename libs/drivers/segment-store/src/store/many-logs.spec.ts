@@ -1,4 +1,4 @@
-import type { MemoryDisk } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { appendOne, createLog, openStore, readAll, smallSegments, TOPIC_ID } from "../testing/harness";
 
 const LOGS = 40;

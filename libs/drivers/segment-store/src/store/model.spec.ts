@@ -1,4 +1,5 @@
-import { OPERATING_SYSTEMS, type MemoryDisk } from "@moldau/disk";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import * as fc from "fast-check";
 import { batchesOf } from "@moldau/record-batch";
 import { partsOf } from "../log/parts";

@@ -5,7 +5,8 @@ import { defaultLogConfig, type LogConfig } from "../log/log-config";
 import { LogStore, type LogStoreOptions } from "../store/log-store";
 import { partsOf } from "../log/parts";
 import type { PartitionLog } from "../log/partition-log";
-import { MemoryDisk, type OperatingSystem } from "@moldau/disk";
+import type { OperatingSystem } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 
 export const TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 export const OTHER_TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAg";

@@ -1,4 +1,5 @@
-import { makeDurableDirectory, MemoryDisk, writeFile } from "@moldau/disk";
+import { makeDurableDirectory, writeFile } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { forgetIncarnation, recordIncarnation, survivingIncarnations } from "./incarnation-file";
 import { inspectDirectories } from "./log-directories";
 

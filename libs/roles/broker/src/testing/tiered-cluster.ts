@@ -1,6 +1,6 @@
 import { kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
-import { MemoryDisk } from "@moldau/disk";
 import { eventually } from "@moldau/e2e-support";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { bucketClaimRecords, record } from "@moldau/metadata";
 import { directoryStore, enforcesConditions, type ObjectStore } from "@moldau/object-store";
 import { buildBatch } from "@moldau/record-batch";

@@ -3,8 +3,8 @@
  * once, no epoch has two leaders, and a full disk only ends the leadership of its member.
  */
 import { SeededRandom } from "@moldau/base";
-import { MemoryDisk } from "@moldau/disk";
 import { until } from "@moldau/e2e-support";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { QuorumStorageError } from "./files";
 import { bytes, FakeCluster, text } from "./testing/fake-cluster";
 

@@ -1,5 +1,5 @@
 import { NO_NODE, SeededRandom } from "@moldau/base";
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { seedQuorum } from "./seed-quorum";
 import { QuorumStorage } from "./storage";
 

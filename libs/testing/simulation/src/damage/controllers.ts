@@ -1,6 +1,6 @@
 // Damage to the metadata log.
 import type { NodeId } from "@moldau/base";
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import type { SimulatedNode } from "../node/simulated-node";
 import { type Damage, TOPICS } from "./damage-plan";
 import { damageDirectory, directoryOf, snapshotOf } from "./files";

@@ -1,6 +1,7 @@
 // Reads and damages the files of a simulated machine. No virtual time passes meanwhile.
 import type { SeededRandom } from "@moldau/base";
-import { type Disk, type MemoryDisk, writeFile } from "@moldau/disk";
+import { type Disk, writeFile } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { crc32c, HEADER_BYTES, isControl, Layout, LOG_OVERHEAD_BYTES, readRecords } from "@moldau/record-batch";
 import type { Damage } from "./damage-plan";
 import { type Entry, idOf } from "./model";

@@ -1,5 +1,5 @@
 import type { NodeId } from "@moldau/base";
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import type { SimulatedNode } from "../node/simulated-node";
 import { damageVoter, rollBackMetadata } from "./controllers";
 import { type Damage, type Incident, type Outage, type Topic, TOPICS } from "./damage-plan";

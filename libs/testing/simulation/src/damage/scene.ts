@@ -1,5 +1,5 @@
 import { type NodeId, SeededRandom } from "@moldau/base";
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import type { MetadataImage, PartitionImage } from "@moldau/metadata";
 import type { World } from "../world";
 import { Alarms } from "./alarms";

@@ -1,7 +1,7 @@
 import { type Clock, type NodeId, randomUuid, type SeededRandom } from "@moldau/base";
 import { type Config, loadConfig } from "@moldau/config";
 import { NodeDefinition } from "@moldau/contracts";
-import { MemoryDisk, type OperatingSystem, type Survival } from "@moldau/disk";
+import type { OperatingSystem } from "@moldau/disk";
 import {
   createAccess,
   followDynamicConfig,
@@ -10,6 +10,7 @@ import {
   type RoleContext,
   type RunningRole,
 } from "@moldau/host";
+import { MemoryDisk, type Survival } from "@moldau/memory-disk";
 import { clusterFeatures, type MetadataImage } from "@moldau/metadata";
 import { type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import { brokerRole } from "@moldau/roles-broker";

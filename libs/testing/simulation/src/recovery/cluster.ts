@@ -1,5 +1,6 @@
 import { SeededRandom } from "@moldau/base";
-import { type MemoryDisk, OPERATING_SYSTEMS } from "@moldau/disk";
+import { OPERATING_SYSTEMS } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import { enforcesConditions } from "@moldau/object-store";
 import { createBrokerRole } from "@moldau/roles-broker";
 import { createControllerRole } from "@moldau/roles-controller";

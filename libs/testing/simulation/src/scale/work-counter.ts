@@ -1,5 +1,5 @@
 import type { MetadataUpdate, ReadRequest } from "@moldau/contracts";
-import type { MemoryDisk } from "@moldau/disk";
+import type { MemoryDisk } from "@moldau/memory-disk";
 import type { ClientCluster } from "../client-cluster";
 
 /** Totals of a whole cluster. */

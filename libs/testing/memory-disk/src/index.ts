@@ -1,0 +1,1 @@
+export { type DiskOperation, MemoryDisk, type Survival } from "./memory-disk";
