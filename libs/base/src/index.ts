@@ -31,6 +31,7 @@ export * from "./secrets/config-secrets";
 export { isSecretKey, isSecretPluginKey, mayBeSecretField } from "./secrets/secret-names";
 export * from "./seeded-random";
 export * from "./steps";
+export type * from "./key-definition";
 export * from "./timer-ms";
 export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatAddress, SIBLING_ID_STEP, SIBLING_PORT_STEP } from "@moldau/base";
-import { type Config, joinDirectories } from "@moldau/config";
+import { type Config, joinDirectories, type NodeKey } from "@moldau/config";
 import { isForControllers, parseListeners, UsageError } from "@moldau/host";
 
 // Further nodes of a machine from the file of one: `moldau server --processes`. Whatever identifies a node follows from its index, so
@@ -10,7 +10,7 @@ import { isForControllers, parseListeners, UsageError } from "@moldau/host";
 /** The folder in a log directory, or in one with certificates, that has a folder for each further node. */
 const NODES = "nodes";
 
-type File = Pick<Config, "string" | "list" | "number" | "isSet">;
+type File = Pick<Config, "string" | "text" | "list" | "number" | "isSet">;
 
 export const siblingId = (config: File, index: number): number => config.number("node.id") + index * SIBLING_ID_STEP;
 
@@ -32,7 +32,7 @@ export function siblingSettings(config: File, index: number): Map<string, string
         "gateway on a machine needs a separate configuration file with different ports",
     );
   }
-  const shift = (key: string): string =>
+  const shift = (key: NodeKey<"list">): string =>
     parseListeners(key, config.list(key))
       .filter(({ name }) => !isForControllers(config, name))
       .map(({ name, host, port }) => `${name}://${formatAddress(host, shifted(port, index))}`)
@@ -70,7 +70,7 @@ export function siblingsOnDisk(config: File): number {
 
 function directoriesOf(config: File): string[] {
   const several = config.list("log.dirs");
-  return several.length > 0 ? several : [config.string("log.dir")];
+  return several.length > 0 ? several : [config.text("log.dir")];
 }
 
 /** 0 lets the system choose. */

@@ -26,7 +26,7 @@ export function restoreSettings(options: UpArguments, said: Config): Map<string,
   const brokers = Array.from({ length: options.brokers }, (_, index) => index + 1);
   return settings
     .set(RESTORE_KEY, given === "false" ? "true" : given)
-    .set(BROKERS_KEY, said.string(BROKERS_KEY) || brokers.join(","));
+    .set(BROKERS_KEY, said.text(BROKERS_KEY) || brokers.join(","));
 }
 
 /** A restore can take minutes, and the admin port may open only afterwards. */

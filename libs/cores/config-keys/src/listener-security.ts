@@ -1,5 +1,7 @@
+import type { CheckedKey } from "@moldau/base";
 import { protocolsOf } from "./checks/listener-problems";
 import type { Config } from "./config";
+import type { NodeKey } from "./definitions/definitions";
 
 export type SecurityProtocol = "PLAINTEXT" | "SSL" | "SASL_PLAINTEXT" | "SASL_SSL";
 
@@ -13,17 +15,17 @@ export interface ListenerSecurity {
    * The current value of a key such as `ssl.keystore.location`: the listener's own for this mechanism, or else the listener's own,
    * or else everybody's, or else the default; undefined if there is none.
    */
-  read(key: string, mechanism?: string): string | undefined;
+  read<Key extends string>(key: CheckedKey<Key, NodeKey>, mechanism?: string): string | undefined;
 }
 
 /** Keys that a listener has only for each mechanism. Source: JaasContext.loadServerContext, SaslChannelBuilder. */
 const ofMechanism: ReadonlySet<string> = new Set(["sasl.jaas.config", "sasl.server.callback.handler.class"]);
 
 /** What a listener's clients need to be let in. Source: ListenerName, ChannelBuilders. */
-export function listenerSecurity(config: Pick<Config, "string" | "isSet">, listenerName: string): ListenerSecurity {
+export function listenerSecurity(config: Pick<Config, "text" | "isSet">, listenerName: string): ListenerSecurity {
   const protocols = protocolsOf(
-    config.string("listener.security.protocol.map"),
-    config.isSet("listener.security.protocol.map") ? "" : config.string("controller.listener.names"),
+    config.text("listener.security.protocol.map"),
+    config.isSet("listener.security.protocol.map") ? "" : config.text("controller.listener.names"),
   );
   const protocol = (protocols.get(listenerName.toUpperCase()) ?? "PLAINTEXT") as SecurityProtocol;
   const prefix = `listener.name.${listenerName.toLowerCase()}.`;
@@ -31,21 +33,21 @@ export function listenerSecurity(config: Pick<Config, "string" | "isSet">, liste
     protocol,
     isEncrypted: protocol.endsWith("SSL"),
     hasLogins: protocol.startsWith("SASL"),
-    read(key, mechanism) {
+    read(key: string, mechanism?: string) {
       const own = mechanism === undefined ? [] : [`${prefix}${mechanism.toLowerCase()}.${key}`];
       if (!ofMechanism.has(key)) own.push(prefix + key);
       const found = own.find((name) => config.isSet(name));
-      if (found !== undefined) return config.string(found);
+      if (found !== undefined) return config.text(found);
       if (ofMechanism.has(key)) return undefined;
       // The users of such a listener have names already, so Kafka asks for certificates only if the listener itself says so.
       if (key === "ssl.client.auth" && protocol === "SASL_SSL") return "none";
-      return config.isSet(key) ? config.string(key) : config.string(key) || undefined;
+      return config.isSet(key) ? config.text(key) : config.text(key) || undefined;
     },
   };
 }
 
 /** The names, in lower case, that a given protocol map declares: also listeners of other nodes, and future ones. */
-export function declaredListeners(config: Pick<Config, "string" | "isSet">): string[] {
+export function declaredListeners(config: Pick<Config, "text" | "isSet">): string[] {
   const key = "listener.security.protocol.map";
-  return config.isSet(key) ? [...protocolsOf(config.string(key)).keys()].map((name) => name.toLowerCase()) : [];
+  return config.isSet(key) ? [...protocolsOf(config.text(key)).keys()].map((name) => name.toLowerCase()) : [];
 }

@@ -1,6 +1,6 @@
-import type { Config } from "./config";
+import type { Config, NumberKey } from "./config";
 import { validateValue } from "./definitions/definition";
-import { groupConfigDefinitions } from "./definitions/definitions";
+import { groupConfigDefinitions, type GroupKey } from "./definitions/definitions";
 import { readOffsetReset, type ShareOffsetReset } from "./definitions/offset-reset";
 
 /** How the records of one share group are delivered: its own keys, or else this node's defaults. */
@@ -49,13 +49,14 @@ export function shareGroupConfigOf(
 
 function read(values: Values, config: Pick<Config, "number">): ShareGroupConfig {
   // A value that another release accepted, and this one cannot parse, counts as not set.
-  const own = (key: string): string | undefined => {
+  const own = (key: GroupKey): string | undefined => {
     const value = values.get(key)?.trim();
     return value === undefined || validateValue(groupConfigDefinitions.get(key)!, value) ? undefined : value;
   };
-  const text = (key: string): string => own(key) ?? groupConfigDefinitions.get(key)!.default!;
-  const flag = (key: string): boolean => text(key).toLowerCase() === "true";
-  const inherited = (nodeKey: string): number => Number(own(nodeKey.replace("group.", "")) ?? config.number(nodeKey));
+  const text = (key: GroupKey): string => own(key) ?? groupConfigDefinitions.get(key)!.default!;
+  const flag = (key: GroupKey<"boolean">): boolean => text(key).toLowerCase() === "true";
+  const inherited = (nodeKey: NumberKey & `group.${GroupKey}`): number =>
+    Number(own(nodeKey.replace("group.", "") as GroupKey) ?? config.number(nodeKey));
   const topic = text("errors.deadletterqueue.topic.name");
   const backoff = {
     initialMs: Number(text("moldau.share.retry.backoff.ms")),

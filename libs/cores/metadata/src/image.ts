@@ -1,4 +1,5 @@
 import { type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
+import type { ConfigValues, ResourceKey } from "@moldau/config-keys";
 import type { AclEntry, DelegationTokenImage, ScramCredentialImage } from "./accounts";
 import type { ClientQuotaImage } from "./client-quotas";
 
@@ -101,7 +102,7 @@ export interface MetadataImage {
   /** By token id. */
   readonly delegationTokens: ReadonlyMap<string, DelegationTokenImage>;
   /** Dynamic configuration of one resource; empty if none is set. */
-  configs(resourceType: number, name: string): ReadonlyMap<string, string>;
+  configs<Type extends number>(resourceType: Type, name: string): ConfigValues<ResourceKey<Type>>;
   /** Every resource that has dynamic configuration. */
   configuredResources(): Iterable<ConfigResource>;
   partition(topicId: Uuid, partition: number): PartitionImage | undefined;

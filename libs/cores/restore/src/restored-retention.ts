@@ -25,7 +25,7 @@ export function protectRetention(
   { name, partitions }: { name: string; partitions: readonly RetainedPartition[] },
   { topicDefaults, nowMs }: RetentionTarget,
 ): { configs: Map<string, string>; notes: string[] } {
-  const restored = (key: string) =>
+  const restored = (key: "cleanup.policy" | "retention.ms" | "retention.bytes") =>
     former.configs(ConfigResourceType.TOPIC, name).get(key) ??
     former.configs(ConfigResourceType.BROKER, "").get(`log.${key}`);
   const configs = new Map<string, string>();

@@ -1,3 +1,5 @@
+import type { TopicKey } from "@moldau/config-keys";
+
 /** Limits on a log's age and size; -1 for none. */
 export interface RetentionLimits {
   readonly retentionMs: number;
@@ -25,10 +27,10 @@ export interface TierSettings {
 const FOLLOWS_TOTAL = -2;
 
 /** `given` returns the value of a topic's key, or the broker's default for it. */
-export function readTierSettings(given: (key: string) => string | undefined, total: RetentionLimits): TierSettings {
-  const isOn = (key: string) => given(key)?.toLowerCase() === "true";
-  const number = (key: string, otherwise: number) => Number(given(key) ?? otherwise);
-  const localLimit = (key: string, ofTotal: number) => {
+export function readTierSettings(given: (key: TopicKey) => string | undefined, total: RetentionLimits): TierSettings {
+  const isOn = (key: TopicKey<"boolean">) => given(key)?.toLowerCase() === "true";
+  const number = (key: TopicKey<"long">, otherwise: number) => Number(given(key) ?? otherwise);
+  const localLimit = (key: TopicKey<"long">, ofTotal: number) => {
     const value = number(key, FOLLOWS_TOTAL);
     return value === FOLLOWS_TOTAL ? ofTotal : value;
   };

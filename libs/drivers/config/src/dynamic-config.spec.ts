@@ -30,7 +30,7 @@ it("whitespace around a boolean or a choice does not change its meaning", () => 
   const own = layer(["unclean.leader.election.enable", "true "], ["listener.name.ssl.ssl.client.auth", " required"]);
   dynamic.update({ own, clusterDefault: none });
   expect(dynamic.boolean("unclean.leader.election.enable")).toBe(true);
-  expect(dynamic.string("listener.name.ssl.ssl.client.auth")).toBe("required");
+  expect(dynamic.text("listener.name.ssl.ssl.client.auth")).toBe("required");
 });
 
 it("does not change the static values", () => {

@@ -1,12 +1,19 @@
+import type { CheckedKey } from "@moldau/base";
 import {
   acceptable,
+  type AnyNodeKey,
   brokerDefinitionOf,
   brokerProblem,
   type Config,
+  type ConfigValues,
   contradiction,
   type DynamicLayers,
   IGNORE,
   isOfListeners,
+  type NodeKey,
+  type NumberKey,
+  type StringKey,
+  type TopicKey,
 } from "@moldau/config-keys";
 import { configOf } from "./load-config";
 
@@ -69,7 +76,7 @@ export class DynamicConfig implements Config {
     this.#current = this.#with(this.#layers);
     const isOther = own !== layers.own;
     const changed = (key: string) =>
-      before.string(key) !== this.#current.string(key) ||
+      before.text(key) !== this.#current.text(key) ||
       // An empty value of a listener hides the one that all listeners share.
       (key.startsWith("listener.name.") && before.isSet(key) !== this.#current.isSet(key)) ||
       (isOther && namesFile.test(key) && own.has(key));
@@ -80,7 +87,7 @@ export class DynamicConfig implements Config {
    * Calls `listener` after the current value of one of the keys has changed, and for keys that name a listener's file also when it may
    * have been set again. Returns a function that stops it.
    */
-  onChange(keys: readonly string[], listener: () => void): () => void {
+  onChange<Key extends string>(keys: readonly CheckedKey<Key, AnyNodeKey>[], listener: () => void): () => void {
     const entry: Listener = { keys, call: listener };
     this.#listeners.add(entry);
     return () => void this.#listeners.delete(entry);
@@ -122,27 +129,30 @@ export class DynamicConfig implements Config {
     );
   }
 
-  number(key: string): number {
+  number(key: NumberKey): number {
     return this.#current.number(key);
   }
-  string(key: string): string {
+  string(key: StringKey): string {
     return this.#current.string(key);
   }
-  boolean(key: string): boolean {
+  boolean(key: NodeKey<"boolean">): boolean {
     return this.#current.boolean(key);
   }
-  list(key: string): string[] {
+  list(key: Parameters<Config["list"]>[0]): string[] {
     return this.#current.list(key);
   }
+  text<Key extends string>(key: CheckedKey<Key, AnyNodeKey>): string {
+    return this.#current.text<string>(key);
+  }
   /** Whether a static or dynamic value is set. */
-  isSet(key: string): boolean {
-    return this.#current.isSet(key);
+  isSet<Key extends string>(key: CheckedKey<Key, AnyNodeKey>): boolean {
+    return this.#current.isSet<string>(key);
   }
   /** The static values. */
   given(): ReadonlyMap<string, string> {
     return this.#static.given();
   }
-  topicDefaults(): ReadonlyMap<string, string> {
+  topicDefaults(): ConfigValues<TopicKey> {
     return this.#current.topicDefaults();
   }
 

@@ -118,7 +118,7 @@ it.each(readdirSync(folder))("%s", (name) => {
     return;
   }
   const config = load(name);
-  expect(Object.fromEntries(Object.keys(values).map((key) => [key, config.string(key)]))).toEqual(values);
+  expect(Object.fromEntries(Object.keys(values).map((key) => [key, config.text(key)]))).toEqual(values);
   expect(config.mistakes()).toEqual(mistakes.map((part) => expect.stringContaining(part)));
   expect(config.warnings()).toEqual(expect.arrayContaining(warnings.map((part) => expect.stringContaining(part))));
   if (cases[name]!.warnings?.length === 0) expect(config.warnings()).toEqual([]);

@@ -72,7 +72,7 @@ describe("files", () => {
     ["Latin-1", Buffer.from("log.dirs=/Zürich\n", "latin1")],
     ["Java's escapes", Buffer.from("log.dirs=/Z\\u00fcrich\n")],
   ])("reads %s", (_name, bytes) => {
-    expect(loadConfig({ file: file("text.properties", bytes) }).string("log.dirs")).toBe("/Zürich");
+    expect(loadConfig({ file: file("text.properties", bytes) }).text("log.dirs")).toBe("/Zürich");
   });
 
   it("says what is wrong with backslashes, comments behind values, and files that are no text", () => {
@@ -107,7 +107,7 @@ log.dirs=/data/\${dir:${directory}:folder}
     );
     file("folder", "a\n");
     const config = loadConfig({ file: path, env: { ORDINAL: "7" } });
-    expect(["node.id", "broker.rack", "log.dirs"].map((key) => config.string(key))).toEqual(["7", "r1", "/data/a"]);
+    expect(["node.id", "broker.rack", "log.dirs"].map((key) => config.text(key))).toEqual(["7", "r1", "/data/a"]);
     expect(config.warnings()).toEqual([]);
     expect(refusal({ file: path })).toContain("node.id: cannot resolve ${env:ORDINAL}");
     const custom = "config.providers=vault\nconfig.providers.vault.class=com.example.Vault\n";
@@ -150,7 +150,7 @@ describe("environment", () => {
     const config = loadConfig({
       env: { MOLDAU_LOG_LEVEL: "debug", MOLDAU_MOLDAU_ADVERTISE: "ports", MOLDAU_LOG_DIR: "d" },
     });
-    expect([config.string("moldau.log.level"), config.string("moldau.advertise"), config.string("log.dir")]).toEqual([
+    expect([config.string("moldau.log.level"), config.string("moldau.advertise"), config.text("log.dir")]).toEqual([
       "debug",
       "ports",
       "d",
@@ -250,7 +250,7 @@ describe("values", () => {
     const config = loadConfig();
     expect(config.string("broker.rack")).toBe("");
     expect(() => config.number("node.id")).toThrow("node.id has no numeric value");
-    expect(() => config.string("no.such.key")).toThrow("no configuration key no.such.key");
+    expect(() => config.text<string>("no.such.key")).toThrow("no configuration key no.such.key");
   });
 
   it("topic defaults follow the broker's keys", () => {

@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { compatibilityProblem, InvariantError, nearestName } from "@moldau/base";
+import { type CheckedKey, compatibilityProblem, InvariantError, nearestName } from "@moldau/base";
 import { ConfigError } from "./config-error";
 import {
+  type AnyNodeKey,
   brokerConfigDefinitions,
   brokerDefinitionOf,
   canonicalValue,
@@ -55,7 +56,7 @@ export interface ConfigSources {
 /** A configuration with its values as text. */
 export interface LoadedConfig extends Config {
   /** The value of a key as text, or its default; undefined if there is none. */
-  value(key: string): string | undefined;
+  value<Key extends string>(key: CheckedKey<Key, AnyNodeKey>): string | undefined;
   /** One line for each key without an effect here that was set to something else than its default, and for each mistake. */
   warnings(): readonly string[];
   /** The warnings about what the user can hardly have meant: unknown keys, keys given twice. */
@@ -342,6 +343,7 @@ export function configOf(given: ReadonlyMap<string, string>): LoadedConfig {
     }
     return undefined;
   };
+  const textOrEmpty = (key: string): string => value(key) ?? "";
   let defaults: ReadonlyMap<string, string> | undefined;
   const config: LoadedConfig = {
     number(key) {
@@ -350,7 +352,8 @@ export function configOf(given: ReadonlyMap<string, string>): LoadedConfig {
       if (Number.isNaN(number)) throw new InvariantError(`configuration key ${key} has no numeric value: ${text}`);
       return number;
     },
-    string: (key) => value(key) ?? "",
+    string: textOrEmpty,
+    text: textOrEmpty,
     boolean: (key) => value(key)?.toLowerCase() === "true",
     list(key) {
       const text = value(key) ?? "";

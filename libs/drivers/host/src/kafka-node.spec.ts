@@ -55,7 +55,7 @@ it("lets controllers reach each other where controller.quorum.voters says", () =
 it("begins a cluster where a controller knows no other one", () => {
   const initial = (servers: string) => {
     const config = nodeOfKafka(load({ ...combined, "controller.quorum.bootstrap.servers": servers }));
-    return [config.string("moldau.controller.initial.voters"), config.warnings().length];
+    return [config.text("moldau.controller.initial.voters"), config.warnings().length];
   };
   expect(initial("localhost:9093")).toEqual(["1@localhost:9093", 0]);
   expect(initial("kafka-1.example:9093")).toEqual(["", 1]);
@@ -66,7 +66,7 @@ it("begins one in a directory that was only formatted, and none where there is a
   const directory = mkdtempSync(join(tmpdir(), "moldau-formatted-"));
   try {
     const settings = { ...combined, "log.dirs": directory, "controller.quorum.bootstrap.servers": "localhost:9093" };
-    const initial = () => nodeOfKafka(load(settings)).string("moldau.controller.initial.voters");
+    const initial = () => nodeOfKafka(load(settings)).text("moldau.controller.initial.voters");
     mkdirSync(join(directory, "__cluster_metadata-0"));
     writeFileSync(join(directory, "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"), "");
     expect(initial()).toBe("1@localhost:9093");

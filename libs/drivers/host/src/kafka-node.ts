@@ -39,9 +39,9 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
   }
   const settings = new Map([
     ["process.roles", [...roles, ...(roles.includes("broker") ? ["coordinator"] : []), "gateway"].join(",")],
-    ["listeners", `${config.string("listeners")},${textOf({ ...shared, name: "RPC" })}`],
+    ["listeners", `${config.text("listeners")},${textOf({ ...shared, name: "RPC" })}`],
   ]);
-  const advertised = config.isSet("advertised.listeners") ? config.string("advertised.listeners") : "";
+  const advertised = config.isSet("advertised.listeners") ? config.text("advertised.listeners") : "";
   const address = parseListeners("advertised.listeners", config.list("advertised.listeners")).find(
     ({ name }) => name === shared.name,
   );

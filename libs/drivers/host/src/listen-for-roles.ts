@@ -10,7 +10,7 @@ const AROUND_REQUEST_BYTES = 16 * 1024 * 1024;
 
 /** The longest message from another process: a client's request or an answer with records, and what surrounds it. */
 export function messageBytesMax(config: Pick<Config, "number">): number {
-  const keys = ["socket.request.max.bytes", "fetch.max.bytes", "replica.fetch.response.max.bytes"];
+  const keys = ["socket.request.max.bytes", "fetch.max.bytes", "replica.fetch.response.max.bytes"] as const;
   return Math.max(...keys.map((key) => config.number(key))) + AROUND_REQUEST_BYTES;
 }
 

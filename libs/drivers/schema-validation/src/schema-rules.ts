@@ -1,3 +1,4 @@
+import type { TopicKey } from "@moldau/config-keys";
 import type { SubjectStrategy } from "@moldau/schema-codecs";
 
 export interface PartRule {
@@ -37,8 +38,8 @@ const partKeys = [
 const contextKeys = ["moldau.schema.validation.context.name", "confluent.schema.validation.context.name"] as const;
 
 /** Undefined for a topic without validation. A key of Moldau goes before Confluent's. */
-export function readSchemaRules(value: (key: string) => string | undefined): SchemaRules | undefined {
-  const either = ([own, confluent]: readonly [string, string]) => value(own) || value(confluent) || "";
+export function readSchemaRules(value: (key: TopicKey) => string | undefined): SchemaRules | undefined {
+  const either = ([own, confluent]: readonly [TopicKey, TopicKey]) => value(own) || value(confluent) || "";
   const parts = partKeys.flatMap(({ isKey, level, naming }): PartRule[] => {
     if (!/^(true|id)$/i.test(either(level))) return [];
     const strategy = strategies.get(either(naming).split(".").at(-1)!) ?? "topic";

@@ -1,4 +1,5 @@
 import type { NodeId } from "@moldau/base";
+import type { Config } from "@moldau/config-keys";
 import { createLogger } from "./logging";
 
 /** What an audit log tells, a JSON line each. */
@@ -42,10 +43,7 @@ export interface AuditLog {
 }
 
 /** The audit log that the configuration asks for; undefined without `moldau.audit.log.file`. */
-export function openAuditLog(
-  config: { string(key: string): string; number(key: string): number },
-  nodeId: NodeId,
-): AuditLog | undefined {
+export function openAuditLog(config: Pick<Config, "string" | "number">, nodeId: NodeId): AuditLog | undefined {
   const file = config.string("moldau.audit.log.file");
   if (file === "") return undefined;
   const log = createLogger({

@@ -1,3 +1,4 @@
+import type { Config } from "@moldau/config-keys";
 import type { Logger } from "pino";
 import { startClientMetricsReceiver } from "./client-metrics-receiver";
 import { createLogger, openLogging } from "./logging";
@@ -9,7 +10,7 @@ import { noTracing, startTracing, traceSettingsOf } from "./tracing";
 
 export interface TelemetryOptions {
   /** The process's configuration: keys that begin with moldau.log, moldau.otlp and moldau.trace. */
-  config: { string(key: string): string; number(key: string): number };
+  config: Pick<Config, "string" | "number">;
   /** The program's name in logs and traces, e.g. moldau-broker. */
   service: string;
   nodeId: number;

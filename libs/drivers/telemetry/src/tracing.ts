@@ -1,3 +1,4 @@
+import type { Config } from "@moldau/config-keys";
 import type * as Sdk from "@opentelemetry/sdk-trace-node";
 import type { Logger } from "pino";
 import type { OtelVariables } from "./otel-variables";
@@ -53,7 +54,7 @@ export const TRACE_KEYS = [
   "moldau.trace.parent.max.per.second",
 ] as const;
 
-export function traceSettingsOf(config: { number(key: string): number }): TraceSettings {
+export function traceSettingsOf(config: Pick<Config, "number">): TraceSettings {
   const [ratio, slow, parents] = TRACE_KEYS;
   return { sampleRatio: config.number(ratio), slowMs: config.number(slow), parentsPerSecond: config.number(parents) };
 }

@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import type { NumberKey } from "@moldau/config";
 import { GROUP_METADATA_TOPIC, type MetadataImage, SHARE_FEATURE, SHARE_GROUP_STATE_TOPIC } from "@moldau/metadata";
 import { ApiKey, Reader, readCreateTopicsResponse, Writer, writeCreateTopicsRequest } from "@moldau/protocol";
 import { NODE_PRINCIPAL } from "@moldau/security";
@@ -163,7 +164,7 @@ function createShareStateTopic(gateway: Gateway): Promise<number> {
   const { config, image } = gateway;
   // Until the feature is finalized, a coordinator of an older release could be given a shard.
   if (!image.features.has(SHARE_FEATURE)) return Promise.resolve(KafkaError.UNSUPPORTED_VERSION);
-  const setOr = (key: string, otherwise: number) => (config.isSet(key) ? config.number(key) : otherwise);
+  const setOr = (key: NumberKey, otherwise: number) => (config.isSet(key) ? config.number(key) : otherwise);
   const replicationFactor = setOr(
     "share.coordinator.state.topic.replication.factor",
     config.number("offsets.topic.replication.factor"),

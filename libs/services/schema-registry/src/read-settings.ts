@@ -1,4 +1,5 @@
 // Options from the configuration of Confluent's registry. Source: SchemaRegistryConfig.java.
+import type { KeyName } from "@moldau/base";
 import {
   clientOf,
   type DeclaredKeys,
@@ -14,7 +15,7 @@ import {
 import { levelJson, read } from "@moldau/schemas";
 import { defaultSettings } from "./options";
 import type { RegistryOptions } from "./start-registry";
-import { REGISTRY_KEYS, type RegistryKey } from "./registry-keys";
+import { REGISTRY_KEYS } from "./registry-keys";
 
 /** Keys that protect something at Confluent's registry. Ignoring one would expose it. */
 const protections =
@@ -25,13 +26,13 @@ const harmless = /^(?:\**|[\w.]+\.(?:DekRegistry|RuleSet)ResourceExtension)$/;
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: RegistryOptions } & ProcessSettings> {
   const properties = new Properties("SCHEMA_REGISTRY_", sources);
-  const declared: DeclaredKeys<RegistryKey> = properties;
-  const text = (key: RegistryKey): string | undefined => declared.text(key) || undefined;
+  const declared = properties.declared(REGISTRY_KEYS);
+  const text = (key: KeyName<typeof REGISTRY_KEYS, "string">): string | undefined => declared.get(key) || undefined;
   for (const [key] of properties.under("", protections)) {
     if (properties.list(key).every((value) => harmless.test(value))) continue;
     throw new Error(`${key} is not supported; remove it, and protect subjects and _schemas with the cluster's ACLs`);
   }
-  if (properties.text("kafkastore.connection.url") && !text("kafkastore.bootstrap.servers")) {
+  if (properties.text("kafkastore.connection.url") && declared.get("kafkastore.bootstrap.servers").length === 0) {
     throw new Error("kafkastore.connection.url names ZooKeeper; set kafkastore.bootstrap.servers instead");
   }
   const client = {
@@ -44,14 +45,13 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const requiresAuthentication = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8081);
-  const scheme = declared.word("inter.instance.protocol", ["http", "https"]);
+  const scheme = declared.get("inter.instance.protocol");
   // HTTPS by default: forwarded requests carry passwords.
   const own =
     listeners.find(({ tls }) => (tls === undefined) === (scheme === "http")) ?? (scheme ? undefined : listeners[0]);
   if (own === undefined) throw new Error(`inter.instance.protocol=${scheme}, but listeners has no such one`);
-  const sessionTimeoutMs = declared.number("kafkagroup.session.timeout.ms") ?? defaultSettings.sessionTimeoutMs;
-  const heartbeatIntervalMs =
-    declared.number("kafkagroup.heartbeat.interval.ms") ?? defaultSettings.heartbeatIntervalMs;
+  const sessionTimeoutMs = declared.get("kafkagroup.session.timeout.ms") ?? defaultSettings.sessionTimeoutMs;
+  const heartbeatIntervalMs = declared.get("kafkagroup.heartbeat.interval.ms") ?? defaultSettings.heartbeatIntervalMs;
   if (heartbeatIntervalMs >= sessionTimeoutMs) {
     throw new Error("kafkagroup.heartbeat.interval.ms must be less than kafkagroup.session.timeout.ms");
   }
@@ -59,28 +59,28 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     ...own,
     alsoAt: listeners.filter((listener) => listener !== own),
     url: urlsOf(declared, "moldau.advertised.url")[0],
-    advertised: { host: text("host.name"), port: declared.number("host.port") },
-    names: declared.list("moldau.host.names"),
-    checksAllHosts: declared.word("moldau.host.check", ["loopback", "all"]) === "all",
+    advertised: { host: text("host.name"), port: declared.get("host.port") },
+    names: declared.get("moldau.host.names"),
+    checksAllHosts: declared.get("moldau.host.check") === "all",
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
     trustedLeaders: urlsOf(declared, "moldau.trusted.leaders"),
     topic: text("kafkastore.topic"),
     keyTopic: text("dek.registry.topic"),
-    replicationFactor: declared.number("kafkastore.topic.replication.factor"),
+    replicationFactor: declared.get("kafkastore.topic.replication.factor"),
     groupId: text("schema.registry.group.id"),
-    isEligible: declared.flag("master.eligibility") ?? declared.flag("leader.eligibility"),
+    isEligible: declared.get("master.eligibility") ?? declared.get("leader.eligibility"),
     sessionTimeoutMs,
     heartbeatIntervalMs,
-    isModeMutable: declared.flag("mode.mutability"),
+    isModeMutable: declared.get("mode.mutability"),
     defaults: {
       compatibilityLevel: read(
         levelJson,
         text("avro.compatibility.level") ?? text("schema.compatibility.level") ?? "BACKWARD",
       ),
-      validateFields: declared.flag("schema.validate.fields"),
-      validateNewSchemas: declared.flag("schema.validate.new.schemas"),
+      validateFields: declared.get("schema.validate.fields"),
+      validateNewSchemas: declared.get("schema.validate.new.schemas"),
     },
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
@@ -89,8 +89,8 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   return { options, telemetryKeys, warnings };
 }
 
-function urlsOf(declared: DeclaredKeys<RegistryKey>, key: RegistryKey): string[] {
-  return declared.list(key).map((url) => {
+function urlsOf(declared: DeclaredKeys<typeof REGISTRY_KEYS>, key: KeyName<typeof REGISTRY_KEYS, "list">): string[] {
+  return declared.get(key).map((url) => {
     if (/^https?:\/\//.test(url) && URL.canParse(url)) return url.replace(/\/$/, "");
     throw new Error(`${key}=${url}: expected http://host:port or https://host:port`);
   });

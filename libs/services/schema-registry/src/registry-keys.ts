@@ -1,63 +1,99 @@
-import { declareKeys as declare, type KeyOf, TELEMETRY_KEYS } from "@moldau/services-kit";
+import { HTTP_KEYS, type ServiceKeys, TELEMETRY_DECLARATIONS } from "@moldau/services-kit";
 
-export const REGISTRY_KEYS = [
-  declare(["listeners"], "`127.0.0.1:8081`", "The `http://` and `https://` addresses to listen on."),
-  declare(
-    ["host.name", "moldau.advertised.url", "host.port", "inter.instance.protocol"],
-    "Taken from the listener; HTTPS is preferred",
-    "The address at which other nodes reach this node.",
-  ),
-  declare(
-    ["moldau.host.names"],
-    "None",
-    "Further host names of the registry, for the [`Host` check](../security/between-nodes.md#the-host-header).",
-  ),
-  declare(["moldau.host.check"], "`loopback`", "`all` checks `Host` in every request, on all addresses."),
-  declare(["ssl.*"], "None", "The key store, the trust store and client authentication."),
-  declare(
-    ["authentication.method"],
-    "`BASIC` if the registry has credentials",
-    "`NONE` gives every caller all permissions.",
-  ),
-  declare(
-    ["sasl.oauthbearer.sub.claim.name"],
-    "`sub`",
-    "The claim that holds the username. It must match the cluster's setting.",
-  ),
-  declare(
-    ["kafkastore.bootstrap.servers"],
-    "`127.0.0.1:9092`",
-    "The cluster. Secure the connection with `kafkastore.security.protocol`, `kafkastore.sasl.*` and `kafkastore.ssl.*`.",
-  ),
-  declare(
-    ["kafkastore.topic", "dek.registry.topic"],
-    "`_schemas`, `_dek_registry_keys`",
-    "The topics for schemas and encryption keys.",
-  ),
-  declare(["kafkastore.topic.replication.factor"], "3", "The replication factor, capped at the number of brokers."),
-  declare(["schema.registry.group.id"], "`schema-registry`", "The group in which the leader is elected."),
-  declare(
-    ["leader.eligibility", "master.eligibility", "mode.mutability"],
-    "`true`",
-    "Whether the node can become the leader, and whether the mode can be changed.",
-  ),
-  declare(
-    ["kafkagroup.session.timeout.ms", "kafkagroup.heartbeat.interval.ms"],
-    "10000, 1000",
-    "The session timeout and heartbeat interval in that group.",
-  ),
-  declare(["schema.compatibility.level", "avro.compatibility.level"], "`BACKWARD`", "The default compatibility level."),
-  declare(
-    ["schema.validate.fields", "schema.validate.new.schemas"],
-    "`false`, `true`",
-    "Additional checks when a schema is registered.",
-  ),
-  declare(
-    ["moldau.trusted.leaders"],
-    "None",
-    "The URLs of other registries' nodes to which requests with credentials may be forwarded.",
-  ),
-  declare(TELEMETRY_KEYS, "As for the roles", "[Logs and traces](../reference/configuration.md)."),
-] as const;
-
-export type RegistryKey = KeyOf<typeof REGISTRY_KEYS>;
+export const REGISTRY_KEYS = {
+  listeners: {
+    ...HTTP_KEYS.listeners,
+    defaultText: "`127.0.0.1:8081`",
+    documentation: "The `http://` and `https://` addresses to listen on.",
+  },
+  "host.name": {
+    type: "string",
+    defaultText: "Taken from the listener; HTTPS is preferred",
+    documentation: "The address at which other nodes reach this node.",
+  },
+  "moldau.advertised.url": { type: "list" },
+  "host.port": { type: "int", min: 1 },
+  "inter.instance.protocol": { type: "string", values: ["http", "https"] },
+  "moldau.host.names": {
+    type: "list",
+    defaultText: "None",
+    documentation:
+      "Further host names of the registry, for the [`Host` check](../security/between-nodes.md#the-host-header).",
+  },
+  "moldau.host.check": {
+    type: "string",
+    values: ["loopback", "all"],
+    defaultText: "`loopback`",
+    documentation: "`all` checks `Host` in every request, on all addresses.",
+  },
+  "ssl.*": {
+    type: "string",
+    defaultText: "None",
+    documentation: "The key store, the trust store and client authentication.",
+  },
+  "authentication.method": {
+    ...HTTP_KEYS["authentication.method"],
+    defaultText: "`BASIC` if the registry has credentials",
+    documentation: "`NONE` gives every caller all permissions.",
+  },
+  "sasl.oauthbearer.sub.claim.name": {
+    type: "string",
+    defaultText: "`sub`",
+    documentation: "The claim that holds the username. It must match the cluster's setting.",
+  },
+  "kafkastore.bootstrap.servers": {
+    type: "list",
+    defaultText: "`127.0.0.1:9092`",
+    documentation:
+      "The cluster. Secure the connection with `kafkastore.security.protocol`, `kafkastore.sasl.*` and `kafkastore.ssl.*`.",
+  },
+  "kafkastore.topic": {
+    type: "string",
+    defaultText: "`_schemas`, `_dek_registry_keys`",
+    documentation: "The topics for schemas and encryption keys.",
+  },
+  "dek.registry.topic": { type: "string" },
+  "kafkastore.topic.replication.factor": {
+    type: "int",
+    min: 1,
+    defaultText: "3",
+    documentation: "The replication factor, capped at the number of brokers.",
+  },
+  "schema.registry.group.id": {
+    type: "string",
+    defaultText: "`schema-registry`",
+    documentation: "The group in which the leader is elected.",
+  },
+  "leader.eligibility": {
+    type: "boolean",
+    defaultText: "`true`",
+    documentation: "Whether the node can become the leader, and whether the mode can be changed.",
+  },
+  "master.eligibility": { type: "boolean" },
+  "mode.mutability": { type: "boolean" },
+  "kafkagroup.session.timeout.ms": {
+    type: "int",
+    min: 1,
+    defaultText: "10000, 1000",
+    documentation: "The session timeout and heartbeat interval in that group.",
+  },
+  "kafkagroup.heartbeat.interval.ms": { type: "int", min: 1 },
+  "schema.compatibility.level": {
+    type: "string",
+    defaultText: "`BACKWARD`",
+    documentation: "The default compatibility level.",
+  },
+  "avro.compatibility.level": { type: "string" },
+  "schema.validate.fields": {
+    type: "boolean",
+    defaultText: "`false`, `true`",
+    documentation: "Additional checks when a schema is registered.",
+  },
+  "schema.validate.new.schemas": { type: "boolean" },
+  "moldau.trusted.leaders": {
+    type: "list",
+    defaultText: "None",
+    documentation: "The URLs of other registries' nodes to which requests with credentials may be forwarded.",
+  },
+  ...TELEMETRY_DECLARATIONS,
+} as const satisfies ServiceKeys;

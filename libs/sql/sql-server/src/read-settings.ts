@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { KeyName } from "@moldau/base";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import {
   clientOf,
-  type DeclaredKeys,
   exactKeys,
   exposedPasswords,
   listenersOf,
@@ -20,7 +20,7 @@ import {
 import { LIMIT_KEYS } from "@moldau/sql-queries";
 import type { ConnectOptions } from "./connectors/connect-client";
 import { defaultSettings, type RuntimeOptions } from "./options";
-import { SERVER_KEYS, type ServerKey } from "./server-keys";
+import { SERVER_KEYS } from "./server-keys";
 import type { SqlServerOptions } from "./start-server";
 import { CACHE_BYTES, QUERY_PROPERTY, queryPropertiesOf } from "./statements/query-properties";
 
@@ -31,8 +31,8 @@ const protections =
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: SqlServerOptions } & ProcessSettings> {
   const properties = new Properties("KSQL_", sources);
-  const declared: DeclaredKeys<ServerKey> = properties;
-  const text = (key: ServerKey): string | undefined => declared.text(key) || undefined;
+  const declared = properties.declared(SERVER_KEYS);
+  const text = (key: KeyName<typeof SERVER_KEYS, "string">): string | undefined => declared.get(key) || undefined;
   for (const [key, value] of properties.under("", protections)) {
     if (!/^\**$/.test(value)) throw new Error(`${key} is not supported; remove it, and use the cluster's ACLs`);
   }
@@ -67,33 +67,33 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     ...own,
     alsoAt: listeners.filter((listener) => listener !== own),
     url,
-    names: declared.list("moldau.host.names"),
-    checksAllHosts: declared.word("moldau.host.check", ["loopback", "all"]) === "all",
+    names: declared.get("moldau.host.names"),
+    checksAllHosts: declared.get("moldau.host.check") === "all",
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
     serviceId,
     stateDir: text("ksql.streams.state.dir") ?? text("state.dir") ?? join(tmpdir(), `moldau-sql-${own.port}`),
-    functionsDir: declared.flag("ksql.udfs.enabled") === false ? undefined : functionsDir,
+    functionsDir: declared.get("ksql.udfs.enabled") === false ? undefined : functionsDir,
     registry: await registryOf(properties, client),
     connect: await connectOf(properties, client),
-    forwardsCredentials: declared.flag("moldau.schema.registry.forward.credentials"),
+    forwardsCredentials: declared.get("moldau.schema.registry.forward.credentials"),
     runtime: runtimeOf(properties),
-    sessionTimeoutMs: declared.number("ksql.streams.session.timeout.ms"),
-    heartbeatIntervalMs: declared.number("ksql.streams.heartbeat.interval.ms"),
-    replicationFactor: declared.number("ksql.internal.topic.replicas"),
-    queryReplicationFactor: declared.number("ksql.streams.replication.factor"),
-    retryInitialMs: declared.number("ksql.query.retry.backoff.initial.ms"),
-    retryMaxMs: declared.number("ksql.query.retry.backoff.max.ms"),
-    persistentQueriesMax: declared.number("ksql.query.persistent.active.limit", 0),
+    sessionTimeoutMs: declared.get("ksql.streams.session.timeout.ms"),
+    heartbeatIntervalMs: declared.get("ksql.streams.heartbeat.interval.ms"),
+    replicationFactor: declared.get("ksql.internal.topic.replicas"),
+    queryReplicationFactor: declared.get("ksql.streams.replication.factor"),
+    retryInitialMs: declared.get("ksql.query.retry.backoff.initial.ms"),
+    retryMaxMs: declared.get("ksql.query.retry.backoff.max.ms"),
+    persistentQueriesMax: declared.get("ksql.query.persistent.active.limit"),
     processingLogTopic: text("ksql.logging.processing.topic.name"),
     processingLogStream: text("ksql.logging.processing.stream.name"),
-    logsRecords: declared.flag("ksql.logging.processing.rows.include"),
-    createsProcessingLogStream: declared.flag("ksql.logging.processing.stream.auto.create"),
+    logsRecords: declared.get("ksql.logging.processing.rows.include"),
+    createsProcessingLogStream: declared.get("ksql.logging.processing.stream.auto.create"),
     properties: queryDefaults,
     limits: Object.fromEntries(Object.entries(properties.pick(Object.values(LIMIT_KEYS))).filter(([, value]) => value)),
   };
-  const createsLogTopic = declared.flag("ksql.logging.processing.topic.auto.create") ?? true;
+  const createsLogTopic = declared.get("ksql.logging.processing.topic.auto.create") ?? true;
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
   const warnings = properties.withoutEffect(exactKeys(SERVER_KEYS));
   if (!createsLogTopic)
@@ -102,31 +102,22 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   return { options, telemetryKeys, warnings };
 }
 
-type StreamsName<Key = ServerKey> = Key extends `ksql.streams.${infer Name}` ? Name : never;
-
 function runtimeOf(properties: Properties): RuntimeOptions {
-  // ksqlDB takes the keys of Kafka Streams with and without its prefix.
-  const keyOf = (name: StreamsName): string =>
-    properties.text(`ksql.streams.${name}`) ? `ksql.streams.${name}` : name;
-  const guarantee = properties.word(keyOf("processing.guarantee"), [
-    "exactly_once_v2",
-    "exactly_once",
-    "at_least_once",
-  ]);
+  const declared = properties.declared(SERVER_KEYS);
+  const guarantee = declared.get("ksql.streams.processing.guarantee");
   return {
     processingGuarantee: guarantee === "exactly_once" ? "exactly_once_v2" : guarantee,
-    commitIntervalMs: properties.number(keyOf("commit.interval.ms"), 0),
+    commitIntervalMs: declared.get("ksql.streams.commit.interval.ms"),
     cacheBytesMax:
-      properties.number(keyOf("statestore.cache.max.bytes"), 0) ??
-      properties.number(keyOf("cache.max.bytes.buffering"), 0),
-    standbyReplicas: properties.number(keyOf("num.standby.replicas"), 0),
-    compression: properties.word(keyOf("compression.type"), ["none", "gzip", "snappy", "lz4", "zstd"]),
+      declared.get("ksql.streams.statestore.cache.max.bytes") ?? declared.get("ksql.streams.cache.max.bytes.buffering"),
+    standbyReplicas: declared.get("ksql.streams.num.standby.replicas"),
+    compression: declared.get("ksql.streams.compression.type"),
   };
 }
 
 async function connectOf(properties: Properties, client: ClientOptions): Promise<ConnectOptions | undefined> {
-  const declared: DeclaredKeys<ServerKey> = properties;
-  const [url] = declared.list("ksql.connect.url");
+  const declared = properties.declared(SERVER_KEYS);
+  const [url] = declared.get("ksql.connect.url");
   if (url === undefined) return undefined;
   const ssl = properties.under("ksql.connect.", /^ssl\./);
   const { tls } =
@@ -135,7 +126,7 @@ async function connectOf(properties: Properties, client: ClientOptions): Promise
   const full = url.includes("://") ? url : `http://${url}`;
   if (!(/^https?:/.test(full) && URL.canParse(full)))
     throw new Error("ksql.connect.url: expected http://host:port or https://host:port");
-  return { url: full, tls, timeoutMs: declared.number("ksql.connect.request.timeout.ms") };
+  return { url: full, tls, timeoutMs: declared.get("ksql.connect.request.timeout.ms") };
 }
 
 /** The server's own certificate would give callers its permissions in Connect. */
@@ -144,11 +135,11 @@ function trustOf({ tls }: ClientOptions): Pick<ClientOptions, "tls"> {
 }
 
 async function registryOf(properties: Properties, client: ClientOptions): Promise<RegistryOptions | undefined> {
-  const declared: DeclaredKeys<ServerKey> = properties;
-  const url = declared.list("ksql.schema.registry.url");
+  const declared = properties.declared(SERVER_KEYS);
+  const url = declared.get("ksql.schema.registry.url");
   if (url.length === 0) return undefined;
-  declared.word("ksql.schema.registry.basic.auth.credentials.source", ["user_info", "url", "sasl_inherit"]);
-  const userInfo = declared.text("ksql.schema.registry.basic.auth.user.info");
+  declared.get("ksql.schema.registry.basic.auth.credentials.source");
+  const userInfo = declared.get("ksql.schema.registry.basic.auth.user.info");
   if (userInfo && !userInfo.includes(":"))
     throw new Error("ksql.schema.registry.basic.auth.user.info: expected username:password");
   return { url, ...(await registryAccessOf(properties, ["ksql.schema.registry."], client)) };

@@ -15,6 +15,8 @@ import {
 import { workerKeys } from "./worker-keys";
 import type { InternalTopic, WorkerConfig } from "./worker-settings";
 
+const shutdownKeys = { "task.shutdown.graceful.timeout.ms": { type: "long", min: 0 } } as const;
+
 type Keys = ConfigOf<typeof workerKeys>;
 
 export interface WorkerSources extends SettingSources {
@@ -81,7 +83,8 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
     sessionTimeoutMs: keys["session.timeout.ms"],
     heartbeatIntervalMs: keys["heartbeat.interval.ms"],
     rebalanceDelayMs: keys["scheduled.rebalance.max.delay.ms"],
-    shutdownTimeoutMs: properties.number("task.shutdown.graceful.timeout.ms", 0) ?? SHUTDOWN_TIMEOUT_MS,
+    shutdownTimeoutMs:
+      properties.declared(shutdownKeys).get("task.shutdown.graceful.timeout.ms") ?? SHUTDOWN_TIMEOUT_MS,
     reconfigurationIntervalMs: keys["task.reconfiguration.interval.ms"],
     isExactlyOnce: /^(?:preparing|enabled)$/i.test(runtimeProperties["exactly.once.source.support"] ?? ""),
     tracksTopics: keys["topic.tracking.enable"],

@@ -23,7 +23,7 @@ const PROTOCOLS = "listener.security.protocol.map";
  */
 export function brokerProblem(
   changed: Values,
-  { all, isForAll, config }: { all: Values; isForAll: boolean; config: Pick<Config, "string"> },
+  { all, isForAll, config }: { all: Values; isForAll: boolean; config: Pick<Config, "text"> },
 ): string | undefined {
   const keys = [...changed.keys()];
   const fixed = keys.filter((key) => modeOf(key) === "read-only");
@@ -71,14 +71,14 @@ function valueProblem(key: string, value: string): string | undefined {
  * Validates a broker's listeners. If the broker has no dynamic protocol map, the one of this process is used in place of the
  * broker's own file.
  */
-function listenersContradiction(values: Values, config: Pick<Config, "string">): string | undefined {
+function listenersContradiction(values: Values, config: Pick<Config, "text">): string | undefined {
   const listeners = values.get(LISTENERS);
   if (listeners === undefined) return undefined;
   if (!hasClientListener(listeners))
     return `${LISTENERS}: clients need at least one listener, e.g. PLAINTEXT://127.0.0.1:9092`;
   const protocols = protocolsOf(
-    values.get(PROTOCOLS) ?? config.string(PROTOCOLS),
-    config.string("controller.listener.names"),
+    values.get(PROTOCOLS) ?? config.text(PROTOCOLS),
+    config.text("controller.listener.names"),
   );
   const [wrong = samePorts(listeners)] = listenerProblems(listeners, protocols);
   return wrong && `Error creating broker listeners from '${listeners}': ${wrong}`;

@@ -49,13 +49,13 @@ export function dependsOnOthers(key: string): boolean {
 
 /** Checks the changed keys against the node's other values. Source: KafkaConfig.validateValues, LogConfig.validateValues. */
 export function contradiction(config: Config, changed: ReadonlySet<string>): string | undefined {
-  const overrides = `${PER_ADDRESS}.overrides`;
+  const overrides = `${PER_ADDRESS}.overrides` as const;
   const isClosed = config.number(PER_ADDRESS) === 0 && config.list(overrides).length === 0;
   if (isClosed && (changed.has(PER_ADDRESS) || changed.has(overrides))) {
     return `${PER_ADDRESS} can be 0 only if ${overrides} allows at least one address to connect`;
   }
   if (config.number(MIN_LAG) > config.number(MAX_LAG) && (changed.has(MIN_LAG) || changed.has(MAX_LAG))) {
-    return `${MIN_LAG} (${config.string(MIN_LAG)}) must not exceed ${MAX_LAG} (${config.string(MAX_LAG)})`;
+    return `${MIN_LAG} (${config.text(MIN_LAG)}) must not exceed ${MAX_LAG} (${config.text(MAX_LAG)})`;
   }
   return undefined;
 }

@@ -1,7 +1,8 @@
-import type { Config } from "../config";
+import type { Config, NumberKey } from "../config";
+import type { GroupKey } from "../definitions/definitions";
 
 /** A group's key, and the broker keys of its lowest and highest value. */
-export type GroupBounds = readonly [key: string, minKey: string | undefined, maxKey: string];
+export type GroupBounds = readonly [key: GroupKey, minKey: NumberKey | undefined, maxKey: NumberKey];
 
 /**
  * Why a changed key of a share group or streams group is out of bounds. Unlike in Kafka, a range applies only if the

@@ -59,7 +59,7 @@ export interface WantedConfig {
  */
 export function checkResource(
   { type, name, values, current }: WantedConfig,
-  config: Pick<Config, "number" | "string" | "isSet" | "topicDefaults">,
+  config: Pick<Config, "number" | "text" | "isSet" | "topicDefaults">,
   matchProblem: MatchProblem,
 ): ResourceProblem | undefined {
   const changed = new Map([...values].filter(([key, value]) => current?.get(key) !== value));

@@ -9,7 +9,7 @@ const insteadOfKerberos =
   "OAUTHBEARER for single sign-on, or use client certificates (SSL with ssl.client.auth=required)";
 
 /** What the listeners lack that their security protocols need. */
-export function securityProblems(config: Pick<Config, "string" | "isSet" | "list">): string[] {
+export function securityProblems(config: Pick<Config, "string" | "text" | "isSet" | "list">): string[] {
   const names = config.list("listeners").map((item) => item.slice(0, item.indexOf(":")).toUpperCase());
   return names
     .filter((name) => name !== "RPC")

@@ -30,8 +30,9 @@ export function shareGroupProblem(
 ): string | undefined {
   const outOfBounds = boundsProblem(changed, bounds, config);
   if (outOfBounds !== undefined) return outOfBounds;
-  const [heartbeat, session] = ["share.heartbeat.interval.ms", "share.session.timeout.ms"];
-  const inForce = (key: string): number => Number(values.get(key) ?? config.number(`group.${key}`));
+  const [heartbeat, session] = ["share.heartbeat.interval.ms", "share.session.timeout.ms"] as const;
+  const inForce = (key: typeof heartbeat | typeof session): number =>
+    Number(values.get(key) ?? config.number(`group.${key}`));
   if ((changed.has(heartbeat) || changed.has(session)) && inForce(session) <= inForce(heartbeat)) {
     return `${session} must be greater than ${heartbeat}`;
   }

@@ -21,7 +21,8 @@ export function streamsGroupProblem(
 ): string | undefined {
   const outOfBounds = boundsProblem(changed, bounds, config);
   if (outOfBounds !== undefined) return outOfBounds;
-  const inForce = (key: string): number => Number(values.get(key) ?? config.number(`group.${key}`));
+  const inForce = (key: typeof HEARTBEAT | typeof SESSION): number =>
+    Number(values.get(key) ?? config.number(`group.${key}`));
   if ((changed.has(HEARTBEAT) || changed.has(SESSION)) && inForce(SESSION) <= inForce(HEARTBEAT)) {
     return `${SESSION} must be greater than ${HEARTBEAT}`;
   }

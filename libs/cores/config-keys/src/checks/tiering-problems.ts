@@ -1,4 +1,4 @@
-import type { Config } from "../config";
+import type { Config, StringKey } from "../config";
 import { splitList } from "../definitions/definition";
 
 type Values = ReadonlyMap<string, string>;
@@ -10,7 +10,7 @@ const isOn = (values: Values | undefined, key: string) => values?.get(key)?.trim
 
 /** What is wrong with a node's keys for remote storage, taken together. */
 export function remoteStorageProblems(config: Pick<Config, "string" | "boolean">): string[] {
-  const has = (key: string) => config.string(key) !== "";
+  const has = (key: StringKey) => config.string(key) !== "";
   const problems: string[] = [];
   if (config.boolean(SYSTEM) && !has("moldau.remote.storage.url")) {
     problems.push(`${SYSTEM}=true needs moldau.remote.storage.url, such as s3://BUCKET/PREFIX or file:///FOLDER`);
@@ -29,7 +29,7 @@ export function remoteStorageProblems(config: Pick<Config, "string" | "boolean">
  */
 export function tieredTopicProblem(
   { values, current }: { values: Values; current: Values | undefined },
-  config: Pick<Config, "string" | "topicDefaults">,
+  config: Pick<Config, "text" | "topicDefaults">,
 ): string | undefined {
   if (!isOn(values, ENABLE)) {
     if (!isOn(current, ENABLE) || isOn(values, "remote.log.delete.on.disable")) return undefined;
@@ -38,7 +38,7 @@ export function tieredTopicProblem(
       `${ENABLE}=true,remote.log.copy.disable=true. To delete it, set ${ENABLE}=false,remote.log.delete.on.disable=true.`
     );
   }
-  if (!isOn(current, ENABLE) && config.string(SYSTEM).toLowerCase() !== "true") {
+  if (!isOn(current, ENABLE) && config.text(SYSTEM).toLowerCase() !== "true") {
     return (
       "Tiered Storage functionality is disabled in the broker. " +
       `Set ${SYSTEM}=true and moldau.remote.storage.url on all controllers and brokers.`

@@ -1,4 +1,4 @@
-import { type ConfigDefinition, define } from "./definition";
+import type { KeyDeclarations } from "./definition";
 import { javaClass } from "./java-classes";
 
 /** Authorizers that decide by Kafka's ACLs, those of former versions too. */
@@ -18,31 +18,25 @@ function principals(value: string): string | undefined {
 }
 
 /** Keys about access rights. Source: ServerConfigs, StandardAuthorizer. */
-export const accessRows: readonly ConfigDefinition[] = [
-  define(
-    "string",
-    "authorizer.class.name",
-    "",
-    `The authorizer. ${authorizers[0]} enforces ACLs; if empty, the controllers' setting applies, and without that all operations are allowed.`,
-    { importance: "low", check: javaClass(authorizers, `${authorizers[0]} enforces ACLs`) },
-  ),
-  define(
-    "string",
-    "super.users",
-    "",
-    "Super users, who are exempt from ACLs, separated by semicolons, e.g. User:admin.",
-    {
-      onlyWhenSet: true,
-      check: principals,
-    },
-  ),
-  define(
-    "boolean",
-    "allow.everyone.if.no.acl.found",
-    false,
-    "Whether all users may access a resource that has no ACLs.",
-    {
-      onlyWhenSet: true,
-    },
-  ),
-];
+export const accessRows = {
+  "authorizer.class.name": {
+    type: "string",
+    default: "",
+    documentation: `The authorizer. ${authorizers[0]} enforces ACLs; if empty, the controllers' setting applies, and without that all operations are allowed.`,
+    importance: "low",
+    check: javaClass(authorizers, `${authorizers[0]} enforces ACLs`),
+  },
+  "super.users": {
+    type: "string",
+    default: "",
+    documentation: "Super users, who are exempt from ACLs, separated by semicolons, e.g. User:admin.",
+    onlyWhenSet: true,
+    check: principals,
+  },
+  "allow.everyone.if.no.acl.found": {
+    type: "boolean",
+    default: false,
+    documentation: "Whether all users may access a resource that has no ACLs.",
+    onlyWhenSet: true,
+  },
+} as const satisfies KeyDeclarations;

@@ -1,4 +1,4 @@
-import { define, INT_MAX, LONG_MAX, splitList, type ConfigDefinition } from "./definition";
+import { INT_MAX, type KeyDeclarations, LONG_MAX, splitList } from "./definition";
 
 const high = { importance: "high" } as const;
 const low = { importance: "low" } as const;
@@ -26,337 +26,376 @@ function perAddress(value: string): string | undefined {
 }
 
 /** Keys about listeners, connections and requests. Source: SocketServerConfigs, QuotaConfig, MetricConfigs. */
-export const brokerNetworkRows: readonly ConfigDefinition[] = [
-  define(
-    "list",
-    "listeners",
-    "PLAINTEXT://:9092",
-    "The listeners of this node: NAME://host:port, separated by commas. The listener named RPC is for other nodes.",
-    { ...high, ...perBroker, check: listeners },
-  ),
-  define(
-    "list",
-    "advertised.listeners",
-    null,
-    "The addresses that are advertised to clients, if they differ from listeners.",
-    {
-      ...high,
-      check: listeners,
-      synonyms: [{ key: "listeners", scale: 1 }],
-    },
-  ),
-  define(
-    "string",
-    "listener.security.protocol.map",
-    "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
-    "The security protocol of each listener name.",
-    { ...low, ...perBroker, check: protocolMap },
-  ),
-  define(
-    "string",
-    "inter.broker.listener.name",
-    null,
-    "Kafka's inter-broker listener. In Moldau it only selects the listener with a separate " +
+export const brokerNetworkRows = {
+  listeners: {
+    type: "list",
+    default: ["PLAINTEXT://:9092"],
+    documentation:
+      "The listeners of this node: NAME://host:port, separated by commas. The listener named RPC is for other nodes.",
+    ...high,
+    ...perBroker,
+    check: listeners,
+  },
+  "advertised.listeners": {
+    type: "list",
+    documentation: "The addresses that are advertised to clients, if they differ from listeners.",
+    ...high,
+    check: listeners,
+    synonyms: [{ key: "listeners", scale: 1 }],
+  },
+  "listener.security.protocol.map": {
+    type: "string",
+    default: "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
+    documentation: "The security protocol of each listener name.",
+    ...low,
+    ...perBroker,
+    check: protocolMap,
+  },
+  "inter.broker.listener.name": {
+    type: "string",
+    documentation:
+      "Kafka's inter-broker listener. In Moldau it only selects the listener with a separate " +
       "max.connections limit; nodes communicate through the RPC listener, with node certificates.",
-  ),
-  define(
-    "string",
-    "security.inter.broker.protocol",
-    "PLAINTEXT",
-    "Security protocol for communication between Kafka brokers.",
-    {
-      allowed: ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"],
-      inert: "nodes communicate through the RPC listener, with node certificates",
-    },
-  ),
-  define(
-    "list",
-    "controller.listener.names",
-    null,
-    "Names of the controller listeners, which serve admin clients but not producers or consumers.",
-    high,
-  ),
-  define("list", "early.start.listeners", null, "Listeners that open before the broker is ready.", {
+  },
+  "security.inter.broker.protocol": {
+    type: "string",
+    default: "PLAINTEXT",
+    documentation: "Security protocol for communication between Kafka brokers.",
+    values: ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"],
+    inert: "nodes communicate through the RPC listener, with node certificates",
+  },
+  "controller.listener.names": {
+    type: "list",
+    documentation: "Names of the controller listeners, which serve admin clients but not producers or consumers.",
+    ...high,
+  },
+  "early.start.listeners": {
+    type: "list",
+    documentation: "Listeners that open before the broker is ready.",
     ...high,
     inert: "listeners open when the node is ready to serve them",
-  }),
+  },
   // 102,400 in Kafka. This much is still in the processor's cache when the client reads it, and needs half as many calls.
-  define(
-    "int",
-    "socket.send.buffer.bytes",
-    262_144,
-    "SO_SNDBUF of client connections; -1 lets the system size it, as it does without TLS unless this key is set.",
-    {
-      ...high,
-      min: -1,
-    },
-  ),
-  // 102,400 in Kafka, which makes producers slower without a benefit.
-  define("int", "socket.receive.buffer.bytes", -1, "SO_RCVBUF of client connections; -1 for the system's default.", {
+  "socket.send.buffer.bytes": {
+    type: "int",
+    default: 262_144,
+    documentation:
+      "SO_SNDBUF of client connections; -1 lets the system size it, as it does without TLS unless this key is set.",
     ...high,
     min: -1,
-  }),
-  define("int", "socket.request.max.bytes", 104_857_600, "Maximum size of a request.", { ...high, min: 1 }),
-  define("int", "socket.listen.backlog.size", 50, "Maximum number of pending connections on a listener.", {
+  },
+  // 102,400 in Kafka, which makes producers slower without a benefit.
+  "socket.receive.buffer.bytes": {
+    type: "int",
+    default: -1,
+    documentation: "SO_RCVBUF of client connections; -1 for the system's default.",
+    ...high,
+    min: -1,
+  },
+  "socket.request.max.bytes": {
+    type: "int",
+    default: 104_857_600,
+    documentation: "Maximum size of a request.",
+    ...high,
+    min: 1,
+  },
+  "socket.listen.backlog.size": {
+    type: "int",
+    default: 50,
+    documentation: "Maximum number of pending connections on a listener.",
     min: 1,
     inert: "the backlog is 1024, or the system's limit if that is lower",
-  }),
-  define("int", "max.connections", INT_MAX, "Maximum number of client connections.", { ...dynamic, min: 0 }),
-  define("int", "max.connections.per.ip", INT_MAX, "Maximum number of client connections from one IP address.", {
+  },
+  "max.connections": {
+    type: "int",
+    default: INT_MAX,
+    documentation: "Maximum number of client connections.",
     ...dynamic,
     min: 0,
-  }),
-  define(
-    "string",
-    "max.connections.per.ip.overrides",
-    "",
-    "Per-address overrides of max.connections.per.ip: address:count, separated by commas.",
-    { ...dynamic, check: perAddress },
-  ),
-  define("int", "max.connection.creation.rate", INT_MAX, "Maximum number of new client connections per second.", {
+  },
+  "max.connections.per.ip": {
+    type: "int",
+    default: INT_MAX,
+    documentation: "Maximum number of client connections from one IP address.",
     ...dynamic,
     min: 0,
-  }),
-  define(
-    "long",
-    "connections.max.idle.ms",
-    600_000,
-    "Idle time after which a client connection is closed; a negative value disables the timeout.",
-  ),
-  define(
-    "long",
-    "moldau.connection.max.age.ms",
-    900_000,
-    "Standalone gateways (moldau.advertise=ports or sni) close a client's " +
+  },
+  "max.connections.per.ip.overrides": {
+    type: "string",
+    default: "",
+    documentation: "Per-address overrides of max.connections.per.ip: address:count, separated by commas.",
+    ...dynamic,
+    check: perAddress,
+  },
+  "max.connection.creation.rate": {
+    type: "int",
+    default: INT_MAX,
+    documentation: "Maximum number of new client connections per second.",
+    ...dynamic,
+    min: 0,
+  },
+  "connections.max.idle.ms": {
+    type: "long",
+    default: 600_000,
+    documentation: "Idle time after which a client connection is closed; a negative value disables the timeout.",
+  },
+  "moldau.connection.max.age.ms": {
+    type: "long",
+    default: 900_000,
+    documentation:
+      "Standalone gateways (moldau.advertise=ports or sni) close a client's " +
       "connection at about this age, between two requests, so that clients spread " +
       "over the available gateways; a negative value disables this.",
-  ),
-  define(
-    "boolean",
-    "moldau.bulk.lane.enable",
-    true,
-    "Whether large record batches travel between nodes on a second connection to the same " +
+  },
+  "moldau.bulk.lane.enable": {
+    type: "boolean",
+    default: true,
+    documentation:
+      "Whether large record batches travel between nodes on a second connection to the same " +
       "port (the bulk lane), which uses less CPU than gRPC. Both nodes must enable it.",
-  ),
-  define(
-    "long",
-    "moldau.connection.stall.ms",
-    60_000,
-    "A client that stops in the middle of a request, or reads none of its responses, is disconnected after this time.",
-    { min: 1 },
-  ),
-  define(
-    "long",
-    "moldau.login.timeout.ms",
-    null,
-    "How long a client may take for the TLS handshake and authentication before it is disconnected. If not set, only the " +
+  },
+  "moldau.connection.stall.ms": {
+    type: "long",
+    default: 60_000,
+    documentation:
+      "A client that stops in the middle of a request, or reads none of its responses, is disconnected after this time.",
+    min: 1,
+  },
+  "moldau.login.timeout.ms": {
+    type: "long",
+    documentation:
+      "How long a client may take for the TLS handshake and authentication before it is disconnected. If not set, only the " +
       "number and the memory of unauthenticated connections are limited.",
-    { min: 1 },
-  ),
-  define(
-    "int",
-    "moldau.tls.max.handshake.rate",
-    300,
-    "Maximum number of TLS handshakes started per second. Additional clients wait, so " +
+    min: 1,
+  },
+  "moldau.tls.max.handshake.rate": {
+    type: "int",
+    default: 300,
+    documentation:
+      "Maximum number of TLS handshakes started per second. Additional clients wait, so " +
       "that a burst of new connections does not slow down existing clients.",
-    { min: 1 },
-  ),
-  define(
-    "long",
-    "connections.max.reauth.ms",
-    0,
-    "Lifetime of a SASL session, after which the client must reauthenticate; 0 for no limit.",
-  ),
-  define(
-    "int",
-    "connection.failed.authentication.delay.ms",
-    100,
-    "How long the response to a failed authentication is delayed.",
-    {
-      ...low,
-      min: 0,
-    },
-  ),
-  define(
-    "int",
-    "queued.max.requests",
-    500,
-    "Maximum number of requests that Kafka's network threads queue for its I/O threads.",
-    {
-      ...high,
-      min: 1,
-      inert: "requests are handled as they are read; queued.max.request.bytes bounds their memory",
-    },
-  ),
-  define(
-    "long",
-    "queued.max.request.bytes",
-    -1,
-    "Memory limit for client requests in progress and unread responses; above it, new requests wait. -1 for 268435456.",
-  ),
-  define("int", "num.network.threads", 3, "Number of network threads.", {
+    min: 1,
+  },
+  "connections.max.reauth.ms": {
+    type: "long",
+    default: 0,
+    documentation: "Lifetime of a SASL session, after which the client must reauthenticate; 0 for no limit.",
+  },
+  "connection.failed.authentication.delay.ms": {
+    type: "int",
+    default: 100,
+    documentation: "How long the response to a failed authentication is delayed.",
+    ...low,
+    min: 0,
+  },
+  "queued.max.requests": {
+    type: "int",
+    default: 500,
+    documentation: "Maximum number of requests that Kafka's network threads queue for its I/O threads.",
+    ...high,
+    min: 1,
+    inert: "requests are handled as they are read; queued.max.request.bytes bounds their memory",
+  },
+  "queued.max.request.bytes": {
+    type: "long",
+    default: -1,
+    documentation:
+      "Memory limit for client requests in progress and unread responses; above it, new requests wait. -1 for 268435456.",
+  },
+  "num.network.threads": {
+    type: "int",
+    default: 3,
+    documentation: "Number of network threads.",
     ...dynamic,
     ...high,
     min: 1,
     inert: oneThread,
-  }),
-  define("int", "num.io.threads", 8, "Number of request handler threads.", {
+  },
+  "num.io.threads": {
+    type: "int",
+    default: 8,
+    documentation: "Number of request handler threads.",
     ...dynamic,
     ...high,
     min: 1,
     inert: oneThread,
-  }),
-  define(
-    "int",
-    "request.timeout.ms",
-    30_000,
-    "Upper limit of add.partitions.to.txn.retry.backoff.max.ms. Other " +
+  },
+  "request.timeout.ms": {
+    type: "int",
+    default: 30_000,
+    documentation:
+      "Upper limit of add.partitions.to.txn.retry.backoff.max.ms. Other " +
       "requests between nodes have fixed timeouts of 1 to 10 seconds.",
-    high,
-  ),
-  define(
-    "long",
-    "socket.connection.setup.timeout.ms",
-    3000,
-    "Timeout for connecting to another node. Kafka's default is 10000; a lower " +
+    ...high,
+  },
+  "socket.connection.setup.timeout.ms": {
+    type: "long",
+    default: 3000,
+    documentation:
+      "Timeout for connecting to another node. Kafka's default is 10000; a lower " +
       "value lets nodes reconnect sooner. Zero or less selects the default.",
-  ),
-  define(
-    "long",
-    "socket.connection.setup.timeout.max.ms",
-    3000,
-    "Maximum connection setup timeout after repeated failures. Kafka's " +
+  },
+  "socket.connection.setup.timeout.max.ms": {
+    type: "long",
+    default: 3000,
+    documentation:
+      "Maximum connection setup timeout after repeated failures. Kafka's " +
       "default is 30000. Zero or less selects the default.",
-  ),
-  define("int", "fetch.max.bytes", 57_671_680, "Maximum size of a Fetch response.", { min: 1024 }),
-  define(
-    "int",
-    "max.incremental.fetch.session.cache.slots",
-    1000,
-    "Maximum number of fetch sessions that a node caches. A standalone gateway has this many for each broker that it serves.",
-    { min: 0 },
-  ),
-  define(
-    "int",
-    "max.request.partition.size.limit",
-    2000,
-    "Maximum number of partitions in a DescribeTopicPartitions response.",
-    { min: 1 },
-  ),
-  define("int", "fetch.purgatory.purge.interval.requests", 1000, "Purge interval of Kafka's fetch request purgatory.", {
+  },
+  "fetch.max.bytes": {
+    type: "int",
+    default: 57_671_680,
+    documentation: "Maximum size of a Fetch response.",
+    min: 1024,
+  },
+  "max.incremental.fetch.session.cache.slots": {
+    type: "int",
+    default: 1000,
+    documentation:
+      "Maximum number of fetch sessions that a node caches. A standalone gateway has this many for each broker that it serves.",
+    min: 0,
+  },
+  "max.request.partition.size.limit": {
+    type: "int",
+    default: 2000,
+    documentation: "Maximum number of partitions in a DescribeTopicPartitions response.",
+    min: 1,
+  },
+  "fetch.purgatory.purge.interval.requests": {
+    type: "int",
+    default: 1000,
+    documentation: "Purge interval of Kafka's fetch request purgatory.",
     inert: "delayed requests are removed as soon as they complete",
-  }),
-  define(
-    "int",
-    "producer.purgatory.purge.interval.requests",
-    1000,
-    "Purge interval of Kafka's produce request purgatory.",
-    {
-      inert: "delayed requests are removed as soon as they complete",
-    },
-  ),
-  define(
-    "int",
-    "delete.records.purgatory.purge.interval.requests",
-    1,
-    "Purge interval of Kafka's DeleteRecords request purgatory.",
-    { inert: "delayed requests are removed as soon as they complete" },
-  ),
+  },
+  "producer.purgatory.purge.interval.requests": {
+    type: "int",
+    default: 1000,
+    documentation: "Purge interval of Kafka's produce request purgatory.",
+    inert: "delayed requests are removed as soon as they complete",
+  },
+  "delete.records.purgatory.purge.interval.requests": {
+    type: "int",
+    default: 1,
+    documentation: "Purge interval of Kafka's DeleteRecords request purgatory.",
+    inert: "delayed requests are removed as soon as they complete",
+  },
 
-  define("int", "quota.window.num", 11, "Number of samples over which client quotas are measured.", { ...low, min: 1 }),
-  define("int", "quota.window.size.seconds", 1, "Duration of each sample for client quotas.", { ...low, min: 1 }),
-  define(
-    "int",
-    "controller.quota.window.num",
-    11,
-    "Number of samples over which controller mutation quotas are measured.",
-    {
-      ...low,
-      min: 1,
-    },
-  ),
-  define("int", "controller.quota.window.size.seconds", 1, "Duration of each sample for controller mutation quotas.", {
+  "quota.window.num": {
+    type: "int",
+    default: 11,
+    documentation: "Number of samples over which client quotas are measured.",
     ...low,
     min: 1,
-  }),
-  define(
-    "long",
-    "leader.replication.throttled.rate",
-    LONG_MAX,
-    "Maximum number of bytes per second that a leader sends to throttled replicas.",
-    {
-      ...dynamic,
-      onlyWhenSet: true,
-      min: 0,
-    },
-  ),
-  define(
-    "long",
-    "follower.replication.throttled.rate",
-    LONG_MAX,
-    "Maximum number of bytes per second that a follower fetches for throttled replicas.",
-    {
-      ...dynamic,
-      onlyWhenSet: true,
-      min: 0,
-    },
-  ),
-  define(
-    "long",
-    "replica.alter.log.dirs.io.max.bytes.per.second",
-    LONG_MAX,
-    "Maximum number of bytes per second that are copied when replicas move between log directories.",
-    { ...dynamic, min: 0, onlyWhenSet: true },
-  ),
-  define(
-    "int",
-    "replication.quota.window.num",
-    11,
-    "Number of samples over which replication throttles are measured.",
-    {
-      ...low,
-      min: 1,
-    },
-  ),
-  define("int", "replication.quota.window.size.seconds", 1, "Duration of each sample for replication throttles.", {
+  },
+  "quota.window.size.seconds": {
+    type: "int",
+    default: 1,
+    documentation: "Duration of each sample for client quotas.",
     ...low,
     min: 1,
-  }),
-  define(
-    "int",
-    "alter.log.dirs.replication.quota.window.num",
-    11,
-    "Number of samples over which the throttle on moves between log directories is measured.",
-    { ...low, min: 1 },
-  ),
-  define(
-    "int",
-    "alter.log.dirs.replication.quota.window.size.seconds",
-    1,
-    "Duration of each sample for the throttle on moves between log directories.",
-    { ...low, min: 1 },
-  ),
-  define("list", "metric.reporters", "", "Kafka's metrics plug-ins.", {
+  },
+  "controller.quota.window.num": {
+    type: "int",
+    default: 11,
+    documentation: "Number of samples over which controller mutation quotas are measured.",
+    ...low,
+    min: 1,
+  },
+  "controller.quota.window.size.seconds": {
+    type: "int",
+    default: 1,
+    documentation: "Duration of each sample for controller mutation quotas.",
+    ...low,
+    min: 1,
+  },
+  "leader.replication.throttled.rate": {
+    type: "long",
+    default: LONG_MAX,
+    documentation: "Maximum number of bytes per second that a leader sends to throttled replicas.",
+    ...dynamic,
+    onlyWhenSet: true,
+    min: 0,
+  },
+  "follower.replication.throttled.rate": {
+    type: "long",
+    default: LONG_MAX,
+    documentation: "Maximum number of bytes per second that a follower fetches for throttled replicas.",
+    ...dynamic,
+    onlyWhenSet: true,
+    min: 0,
+  },
+  "replica.alter.log.dirs.io.max.bytes.per.second": {
+    type: "long",
+    default: LONG_MAX,
+    documentation: "Maximum number of bytes per second that are copied when replicas move between log directories.",
+    ...dynamic,
+    min: 0,
+    onlyWhenSet: true,
+  },
+  "replication.quota.window.num": {
+    type: "int",
+    default: 11,
+    documentation: "Number of samples over which replication throttles are measured.",
+    ...low,
+    min: 1,
+  },
+  "replication.quota.window.size.seconds": {
+    type: "int",
+    default: 1,
+    documentation: "Duration of each sample for replication throttles.",
+    ...low,
+    min: 1,
+  },
+  "alter.log.dirs.replication.quota.window.num": {
+    type: "int",
+    default: 11,
+    documentation: "Number of samples over which the throttle on moves between log directories is measured.",
+    ...low,
+    min: 1,
+  },
+  "alter.log.dirs.replication.quota.window.size.seconds": {
+    type: "int",
+    default: 1,
+    documentation: "Duration of each sample for the throttle on moves between log directories.",
+    ...low,
+    min: 1,
+  },
+  "metric.reporters": {
+    type: "list",
+    default: [],
+    documentation: "Kafka's metrics plug-ins.",
     ...low,
     ...dynamic,
     inert: "metrics are at /metrics",
-  }),
-  define("int", "metrics.num.samples", 2, "Number of samples over which Kafka's metrics are computed.", {
+  },
+  "metrics.num.samples": {
+    type: "int",
+    default: 2,
+    documentation: "Number of samples over which Kafka's metrics are computed.",
     ...low,
     min: 1,
     inert: "metrics are at /metrics",
-  }),
-  define("long", "metrics.sample.window.ms", 30_000, "Duration of each sample for Kafka's metrics.", {
+  },
+  "metrics.sample.window.ms": {
+    type: "long",
+    default: 30_000,
+    documentation: "Duration of each sample for Kafka's metrics.",
     ...low,
     min: 1,
     inert: "metrics are at /metrics",
-  }),
-  define("string", "metrics.recording.level", "INFO", "Recording level of Kafka's metrics.", {
+  },
+  "metrics.recording.level": {
+    type: "string",
+    default: "INFO",
+    documentation: "Recording level of Kafka's metrics.",
     ...low,
     inert: "metrics are at /metrics",
-  }),
-  define("int", "telemetry.max.bytes", 1_048_576, "Maximum size of the metrics that a client pushes in one request.", {
+  },
+  "telemetry.max.bytes": {
+    type: "int",
+    default: 1_048_576,
+    documentation: "Maximum size of the metrics that a client pushes in one request.",
     ...low,
     min: 1,
-  }),
-];
+  },
+} as const satisfies KeyDeclarations;

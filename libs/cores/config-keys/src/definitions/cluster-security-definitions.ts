@@ -1,22 +1,22 @@
-import { define, type ConfigDefinition } from "./definition";
+import type { KeyDeclarations } from "./definition";
 
 /** Keys about the connections between the processes of a cluster. */
-export const clusterSecurityRows: readonly ConfigDefinition[] = [
-  define(
-    "string",
-    "moldau.cluster.certificates",
-    "",
-    "Directory with the node certificate, which authenticates this node to other nodes: tls.crt, tls.key, " +
+export const clusterSecurityRows = {
+  "moldau.cluster.certificates": {
+    type: "string",
+    default: "",
+    documentation:
+      "Directory with the node certificate, which authenticates this node to other nodes: tls.crt, tls.key, " +
       "and ca.crt with the trusted CAs, as created by moldau cert node. Changed files are reloaded.",
-    { importance: "high" },
-  ),
-  define(
-    "boolean",
-    "moldau.cluster.insecure",
-    false,
-    "Whether other machines may connect to this node's RPC listener and admin port " +
+    importance: "high",
+  },
+  "moldau.cluster.insecure": {
+    type: "boolean",
+    default: false,
+    documentation:
+      "Whether other machines may connect to this node's RPC listener and admin port " +
       "without a certificate. If the node also has a certificate, it accepts both " +
       "kinds of connections, so that a running cluster can migrate.",
-    { importance: "high" },
-  ),
-];
+    importance: "high",
+  },
+} as const satisfies KeyDeclarations;

@@ -1,5 +1,7 @@
+import type { KeyDefinition } from "@moldau/base";
+
 /** The types of values, as `kafka-configs.sh` names them. */
-export type ConfigType = "boolean" | "string" | "int" | "short" | "long" | "double" | "list" | "class" | "password";
+export type ConfigType = KeyDefinition["type"] | "short";
 export type Importance = "high" | "medium" | "low";
 
 /**
@@ -14,7 +16,7 @@ export interface Synonym {
   scale: number;
 }
 
-/** The definition of a key. This file and the tables import nothing, so that any room may read them. */
+/** A declared key with its name, and with its default as text. */
 export interface ConfigDefinition {
   readonly name: string;
   readonly type: ConfigType;
@@ -40,36 +42,31 @@ export interface ConfigDefinition {
   readonly inert?: string;
 }
 
-type Details = Partial<
-  Pick<ConfigDefinition, "min" | "max" | "allowed" | "check" | "synonyms" | "inert" | "onlyWhenSet">
-> & {
-  importance?: Importance;
-  mode?: UpdateMode;
-};
+type Typed<Key> = Key extends KeyDefinition ? Pick<Key, "type" | "default"> : never;
 
-/** Defines a key. Importance is medium and the mode read-only unless the details say otherwise. */
-export function define(
-  type: ConfigType,
-  name: string,
-  value: string | number | boolean | null,
-  documentation: string,
-  details: Details = {},
-): ConfigDefinition {
-  const { importance = "medium", mode = "read-only", synonyms = [], ...rest } = details;
-  return {
-    name,
-    type,
-    default: value === null ? null : String(value),
-    importance,
-    mode,
-    documentation,
-    synonyms,
-    ...rest,
-  };
+/** A `KeyDefinition` with what only the keys of a cluster have. `check` gets the value as text, and `values` must match exactly. */
+export type KeyDeclaration = (
+  | Typed<KeyDefinition>
+  | { type: "short"; default?: number }
+  | { type: "long"; default: bigint }
+  // As Java prints it, where that differs.
+  | { type: "double"; default: `${number}` }
+) &
+  Pick<KeyDefinition, "values" | "min" | "max" | "importance"> &
+  Pick<ConfigDefinition, "documentation"> &
+  Partial<Pick<ConfigDefinition, "mode" | "check" | "synonyms" | "onlyWhenSet" | "inert">>;
+
+export type KeyDeclarations = Readonly<Record<string, KeyDeclaration>>;
+
+/** Importance is medium and the mode read-only unless they are declared. */
+export function definitionOf(name: string, declared: KeyDeclaration): ConfigDefinition {
+  const { default: value, values, importance = "medium", mode = "read-only", synonyms = [], ...rest } = declared;
+  const text = value === undefined ? null : String(value);
+  return { name, default: text, importance, mode, synonyms, ...rest, ...(values && { allowed: values }) };
 }
 
 /** Kafka's Long.MAX_VALUE: "no limit" in times and counts. */
-export const LONG_MAX = "9223372036854775807";
+export const LONG_MAX = 9_223_372_036_854_775_807n;
 export const INT_MAX = 2_147_483_647;
 /** Kafka's minimum before 4.0. KIP-1030 raises it to 1 MiB, which would reject the settings of existing programs. */
 export const SEGMENT_BYTES_MIN = 14;

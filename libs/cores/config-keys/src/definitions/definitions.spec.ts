@@ -73,7 +73,7 @@ describe("DescribeConfigs", () => {
       static: values(["log.retention.hours", "1"], ["log.segment.bytes", "2000000"]),
     });
     // Without internal.segment.bytes, the upload interval, the accepted losses and the keys of schema validation, which are not set.
-    expect(rows).toHaveLength(topicConfigDefinitions.size - 3 - schemaTopicRows.length);
+    expect(rows).toHaveLength(topicConfigDefinitions.size - 3 - Object.keys(schemaTopicRows).length);
     expect(row(rows, "retention.ms")).toMatchObject({
       value: "5",
       source: 1,

@@ -1,3 +1,4 @@
+import type { KeyName } from "@moldau/base";
 import { accessRows } from "./access-definitions";
 import { absentBrokerRows, absentGroupRows } from "./absent-feature-definitions";
 import { balancerRows } from "./balancer-definitions";
@@ -10,7 +11,14 @@ import { deploymentRows } from "./deployment-definitions";
 import { restoreRows } from "./restore-definitions";
 import { clusterSecurityRows } from "./cluster-security-definitions";
 import { clientMetricsRows } from "./client-metrics-definitions";
-import { splitList, validateValue, type ConfigDefinition } from "./definition";
+import {
+  type ConfigDefinition,
+  type ConfigType,
+  definitionOf,
+  type KeyDeclarations,
+  splitList,
+  validateValue,
+} from "./definition";
 import { groupRows } from "./group-definitions";
 import { listenerKeyOf } from "./listener-keys";
 import { loginRows } from "./login-definitions";
@@ -26,47 +34,45 @@ import { topicRows } from "./topic-definitions";
 
 export type ConfigDefinitions = ReadonlyMap<string, ConfigDefinition>;
 
-function table(...parts: (readonly ConfigDefinition[])[]): ConfigDefinitions {
-  return new Map(
-    parts
-      .flat()
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .map((definition) => [definition.name, definition] as const),
-  );
+function table(declarations: KeyDeclarations): ConfigDefinitions {
+  const names = Object.keys(declarations).sort();
+  return new Map(names.map((name) => [name, definitionOf(name, declarations[name]!)]));
 }
 
+const topicKeys = { ...topicRows, ...schemaTopicRows, ...tieringTopicRows, ...repairTopicRows, ...shareTopicRows };
+
+export type TopicKey<Type extends ConfigType = ConfigType> = KeyName<typeof topicKeys, Type>;
+
 /** Keys of a topic, by name, in alphabetical order. */
-export const topicConfigDefinitions: ConfigDefinitions = table(
-  topicRows,
-  schemaTopicRows,
-  tieringTopicRows,
-  repairTopicRows,
-  shareTopicRows,
-);
+export const topicConfigDefinitions: ConfigDefinitions = table(topicKeys);
+
+const nodeKeys = {
+  ...absentBrokerRows,
+  ...accessRows,
+  ...balancerRows,
+  ...mirrorRows,
+  ...brokerClusterRows,
+  ...brokerGroupRows,
+  ...brokerLogRows,
+  ...brokerNetworkRows,
+  ...loginRows,
+  ...clusterSecurityRows,
+  ...deploymentRows,
+  ...restoreRows,
+  ...moldauRows,
+  ...requestRows,
+  ...schemaBrokerRows,
+  ...tieringBrokerRows,
+  ...repairBrokerRows,
+  ...shareBrokerRows,
+  ...streamsBrokerRows,
+  ...tlsRows,
+};
+
+export type NodeKey<Type extends ConfigType = ConfigType> = KeyName<typeof nodeKeys, Type>;
 
 /** Keys of a node (any role), by name, in alphabetical order. */
-export const brokerConfigDefinitions: ConfigDefinitions = table(
-  absentBrokerRows,
-  accessRows,
-  balancerRows,
-  mirrorRows,
-  brokerClusterRows,
-  brokerGroupRows,
-  brokerLogRows,
-  brokerNetworkRows,
-  loginRows,
-  clusterSecurityRows,
-  deploymentRows,
-  restoreRows,
-  moldauRows,
-  requestRows,
-  schemaBrokerRows,
-  tieringBrokerRows,
-  repairBrokerRows,
-  shareBrokerRows,
-  streamsBrokerRows,
-  tlsRows,
-);
+export const brokerConfigDefinitions: ConfigDefinitions = table(nodeKeys);
 
 /** The definition of a node's key, also of one that holds for a single listener (`listener.name.NAME.KEY`). */
 export function brokerDefinitionOf(key: string): ConfigDefinition | undefined {
@@ -78,13 +84,14 @@ export function isSecretKey(key: string): boolean {
   return (brokerDefinitionOf(key)?.type ?? "password") === "password";
 }
 
+const groupKeys = { ...groupRows, ...shareGroupRows, ...streamsGroupRows, ...absentGroupRows };
+
+export type GroupKey<Type extends ConfigType = ConfigType> = KeyName<typeof groupKeys, Type>;
+
 /** Keys of a group, by name, in alphabetical order. */
-export const groupConfigDefinitions: ConfigDefinitions = table(
-  groupRows,
-  shareGroupRows,
-  streamsGroupRows,
-  absentGroupRows,
-);
+export const groupConfigDefinitions: ConfigDefinitions = table(groupKeys);
+
+export type ClientMetricsKey<Type extends ConfigType = ConfigType> = KeyName<typeof clientMetricsRows, Type>;
 
 /** Keys of a client metrics subscription, by name, in alphabetical order. */
 export const clientMetricsConfigDefinitions: ConfigDefinitions = table(clientMetricsRows);

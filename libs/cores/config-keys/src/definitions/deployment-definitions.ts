@@ -1,4 +1,4 @@
-import { define, type ConfigDefinition, splitList } from "./definition";
+import { type KeyDeclarations, splitList } from "./definition";
 
 function advertiseMap(value: string): string | undefined {
   const wrong = splitList(value).find((item) => !/^[\w.-]+:(ports|sni)$/.test(item));
@@ -29,128 +29,129 @@ function passwordsByName(value: string): string | undefined {
 }
 
 /** Keys for processes that an orchestrator starts, probes and stops, and for gateways behind load balancers. */
-export const deploymentRows: readonly ConfigDefinition[] = [
-  define(
-    "int",
-    "moldau.node.id.base",
-    -1,
-    "If node.id is not set, the node id is this value plus the number at the end of the " +
+export const deploymentRows = {
+  "moldau.node.id.base": {
+    type: "int",
+    default: -1,
+    documentation:
+      "If node.id is not set, the node id is this value plus the number at the end of the " +
       "host name, such as the ordinal of a StatefulSet's pod; -1 disables this.",
-    { min: -1 },
-  ),
-  define(
-    "int",
-    "moldau.shutdown.timeout.ms",
-    10_000,
-    "How long a clean shutdown may go without progress before the process exits with status 1. If it is set, it also limits " +
+    min: -1,
+  },
+  "moldau.shutdown.timeout.ms": {
+    type: "int",
+    default: 10_000,
+    documentation:
+      "How long a clean shutdown may go without progress before the process exits with status 1. If it is set, it also limits " +
       "the last uploads to tiered storage. Keep it within the grace period of the process supervisor.",
-    { min: 2_000 },
-  ),
-  define(
-    "long",
-    "moldau.ready.isr.timeout.ms",
-    0,
-    "How long after registration a broker's /readyz waits for its replicas to be in sync, so " +
+    min: 2_000,
+  },
+  "moldau.ready.isr.timeout.ms": {
+    type: "long",
+    default: 0,
+    documentation:
+      "How long after registration a broker's /readyz waits for its replicas to be in sync, so " +
       "that it can gate a rolling restart; 0 disables the wait, -1 removes the limit.",
-    { min: -1 },
-  ),
-  define(
-    "password",
-    "moldau.controller.initial.users",
-    null,
-    "The initial users of a new cluster, as a JSON object of names and passwords. Ignored once the cluster exists.",
-    { check: passwordsByName },
-  ),
-  define(
-    "string",
-    "moldau.controller.initial.users.dir",
-    "",
-    "Directory with the initial users of a new cluster: one file per user, named after " +
+    min: -1,
+  },
+  "moldau.controller.initial.users": {
+    type: "password",
+    documentation:
+      "The initial users of a new cluster, as a JSON object of names and passwords. Ignored once the cluster exists.",
+    check: passwordsByName,
+  },
+  "moldau.controller.initial.users.dir": {
+    type: "string",
+    default: "",
+    documentation:
+      "Directory with the initial users of a new cluster: one file per user, named after " +
       "the user and containing the password. Ignored once the cluster exists.",
-  ),
-  define(
-    "list",
-    "moldau.advertise.map",
-    "",
-    "Advertising modes of a gateway's additional listeners under moldau.advertise=ports or " +
+  },
+  "moldau.advertise.map": {
+    type: "list",
+    default: [],
+    documentation:
+      "Advertising modes of a gateway's additional listeners under moldau.advertise=ports or " +
       "sni, e.g. EXTERNAL:sni. moldau.advertise applies to the first listener.",
-    { check: advertiseMap },
-  ),
-  define(
-    "string",
-    "moldau.advertise.sni.host",
-    "node-{id}.{host}",
-    "Host name of a node under moldau.advertise=sni: {id} is its id, {host} the listener's advertised host.",
-    { check: hostPattern },
-  ),
-  define(
-    "string",
-    "moldau.gateway.pool",
-    "",
-    "Standalone gateways with the same pool send clients only to each other. Those without a name form the default pool.",
-    { check: poolName },
-  ),
-  define(
-    "boolean",
-    "moldau.gateway.balance.enable",
-    false,
-    "Whether clients are moved between the standalone gateways of a pool to even out their load. The default is true for a gateway that is ephemeral or in a named pool.",
-    { mode: "cluster-wide" },
-  ),
-  define(
-    "boolean",
-    "moldau.node.ephemeral",
-    false,
-    "Whether the cluster forgets this gateway or coordinator when it has stopped or failed. Always true without node.id.",
-  ),
-  define(
-    "boolean",
-    "moldau.gateway.subscriptions.enable",
-    true,
-    "Whether a gateway subscribes to the partitions whose consumers have caught up, and serves them from one copy of " +
+    check: advertiseMap,
+  },
+  "moldau.advertise.sni.host": {
+    type: "string",
+    default: "node-{id}.{host}",
+    documentation:
+      "Host name of a node under moldau.advertise=sni: {id} is its id, {host} the listener's advertised host.",
+    check: hostPattern,
+  },
+  "moldau.gateway.pool": {
+    type: "string",
+    default: "",
+    documentation:
+      "Standalone gateways with the same pool send clients only to each other. Those without a name form the default pool.",
+    check: poolName,
+  },
+  "moldau.gateway.balance.enable": {
+    type: "boolean",
+    default: false,
+    documentation:
+      "Whether clients are moved between the standalone gateways of a pool to even out their load. The default is true for a gateway that is ephemeral or in a named pool.",
+    mode: "cluster-wide",
+  },
+  "moldau.node.ephemeral": {
+    type: "boolean",
+    default: false,
+    documentation:
+      "Whether the cluster forgets this gateway or coordinator when it has stopped or failed. Always true without node.id.",
+  },
+  "moldau.gateway.subscriptions.enable": {
+    type: "boolean",
+    default: true,
+    documentation:
+      "Whether a gateway subscribes to the partitions whose consumers have caught up, and serves them from one copy of " +
       "the new records. Otherwise it calls the broker for each Fetch request.",
-  ),
-  define(
-    "int",
-    "moldau.gateway.linger.ms",
-    5,
-    "How long a standalone gateway may hold a small Produce request to send it to the broker together with others. " +
+  },
+  "moldau.gateway.linger.ms": {
+    type: "int",
+    default: 5,
+    documentation:
+      "How long a standalone gateway may hold a small Produce request to send it to the broker together with others. " +
       "Applies only while at least 100 connections write to that broker within 100 ms; 0 disables it.",
-    { min: 0, max: 100 },
-  ),
-  define(
-    "int",
-    "moldau.node.port.offset",
-    0,
-    "Under moldau.advertise=ports, clients reach this node at a gateway's bootstrap port plus this " +
+    min: 0,
+    max: 100,
+  },
+  "moldau.node.port.offset": {
+    type: "int",
+    default: 0,
+    documentation:
+      "Under moldau.advertise=ports, clients reach this node at a gateway's bootstrap port plus this " +
       "offset, which must be unique in the cluster; 0 uses the node id.",
-    { min: 0, max: 65_535 },
-  ),
-  define(
-    "list",
-    "moldau.proxy.protocol.addresses",
-    "",
-    "IP addresses and CIDR ranges of the load balancers that may name their clients " +
+    min: 0,
+    max: 65_535,
+  },
+  "moldau.proxy.protocol.addresses": {
+    type: "list",
+    default: [],
+    documentation:
+      "IP addresses and CIDR ranges of the load balancers that may name their clients " +
       "with the PROXY protocol, version 1 or 2. Empty disables the protocol.",
-  ),
-  define(
-    "list",
-    "moldau.proxy.protocol.listeners",
-    "",
-    "The listeners that accept the PROXY protocol. Empty means all listeners for clients.",
-  ),
-  define(
-    "boolean",
-    "moldau.proxy.protocol.required",
-    true,
-    "Whether a connection from moldau.proxy.protocol.addresses is rejected without a PROXY protocol " +
+  },
+  "moldau.proxy.protocol.listeners": {
+    type: "list",
+    default: [],
+    documentation: "The listeners that accept the PROXY protocol. Empty means all listeners for clients.",
+  },
+  "moldau.proxy.protocol.required": {
+    type: "boolean",
+    default: true,
+    documentation:
+      "Whether a connection from moldau.proxy.protocol.addresses is rejected without a PROXY protocol " +
       "header. Disable this only while you enable the protocol on a load balancer.",
-  ),
-  define(
-    "string",
-    "moldau.quota.scope",
-    "gateway",
-    "Whether a client quota holds for each gateway separately, or for all gateways of the cluster together.",
-    { allowed: ["gateway", "cluster"], mode: "cluster-wide" },
-  ),
-];
+  },
+  "moldau.quota.scope": {
+    type: "string",
+    default: "gateway",
+    documentation:
+      "Whether a client quota holds for each gateway separately, or for all gateways of the cluster together.",
+    values: ["gateway", "cluster"],
+    mode: "cluster-wide",
+  },
+} as const satisfies KeyDeclarations;

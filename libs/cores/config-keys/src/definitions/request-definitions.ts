@@ -1,4 +1,4 @@
-import { define, type ConfigDefinition } from "./definition";
+import type { KeyDeclarations } from "./definition";
 
 /** API names with a number each. */
 function limitsByApi(value: string): string | undefined {
@@ -10,21 +10,22 @@ function limitsByApi(value: string): string | undefined {
 }
 
 /** Limits on the cost of a decoded request. Kafka has fixed limits instead. */
-export const requestRows: readonly ConfigDefinition[] = [
-  define(
-    "list",
-    "moldau.request.max.elements",
-    "",
-    "Per-API overrides of the maximum number of array elements in a request: " +
+export const requestRows = {
+  "moldau.request.max.elements": {
+    type: "list",
+    default: [],
+    documentation:
+      "Per-API overrides of the maximum number of array elements in a request: " +
       "API:number, e.g. DescribeGroups:200000. Default: 1000000 for requests that " +
       "name partitions, 100 before authentication, otherwise 100000.",
-    { mode: "cluster-wide", check: limitsByApi },
-  ),
-  define(
-    "long",
-    "moldau.request.max.memory.bytes",
-    134_217_728,
-    "Maximum memory that a decoded request may use, in addition to its size on the wire.",
-    { mode: "cluster-wide", min: 1_048_576 },
-  ),
-];
+    mode: "cluster-wide",
+    check: limitsByApi,
+  },
+  "moldau.request.max.memory.bytes": {
+    type: "long",
+    default: 134_217_728,
+    documentation: "Maximum memory that a decoded request may use, in addition to its size on the wire.",
+    mode: "cluster-wide",
+    min: 1_048_576,
+  },
+} as const satisfies KeyDeclarations;

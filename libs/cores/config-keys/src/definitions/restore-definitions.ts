@@ -1,4 +1,4 @@
-import { define, type ConfigDefinition, splitList } from "./definition";
+import { type KeyDeclarations, splitList } from "./definition";
 
 const KEY_LENGTH_MIN = 16;
 
@@ -17,51 +17,50 @@ function nodeIds(value: string): string | undefined {
 }
 
 /** Keys for the cluster's state in the bucket of tiered storage. */
-export const restoreRows: readonly ConfigDefinition[] = [
-  define(
-    "password",
-    "moldau.remote.storage.encryption.key",
-    null,
-    "Encrypts users, delegation tokens and secret broker settings in the bucket. Without it they are not uploaded. " +
+export const restoreRows = {
+  "moldau.remote.storage.encryption.key": {
+    type: "password",
+    documentation:
+      "Encrypts users, delegation tokens and secret broker settings in the bucket. Without it they are not uploaded. " +
       "A restore needs the same key, so keep a copy outside the cluster.",
-    { importance: "high", check: longEnough },
-  ),
-  define(
-    "boolean",
-    "moldau.remote.storage.accept.empty",
-    false,
-    "Whether a cluster that already has a bucket may continue with an empty one, without its remote records. " +
+    importance: "high",
+    check: longEnough,
+  },
+  "moldau.remote.storage.accept.empty": {
+    type: "boolean",
+    default: false,
+    documentation:
+      "Whether a cluster that already has a bucket may continue with an empty one, without its remote records. " +
       "Set it on the controllers only after the bucket was lost, and then remove it.",
-    { importance: "low" },
-  ),
-  define(
-    "string",
-    "moldau.remote.storage.restore",
-    "false",
-    "Whether a new cluster begins with the contents of the bucket, and fences the former cluster. " +
+    importance: "low",
+  },
+  "moldau.remote.storage.restore": {
+    type: "string",
+    default: "false",
+    documentation:
+      "Whether a new cluster begins with the contents of the bucket, and fences the former cluster. " +
       "without-credentials restores without the encryption key. Ignored once the cluster exists.",
-    { allowed: ["false", "true", "without-credentials"] },
-  ),
-  define(
-    "list",
-    "moldau.remote.storage.restore.brokers",
-    "",
-    "The node ids of a restored cluster's brokers. If empty, replicas stay on brokers with the former ids.",
-    { check: nodeIds },
-  ),
-  define(
-    "boolean",
-    "moldau.remote.storage.restore.force",
-    false,
-    "Whether a restore takes the bucket without checking that the former cluster has stopped.",
-    { importance: "low" },
-  ),
-  define(
-    "string",
-    "moldau.remote.storage.overlay.url",
-    "",
-    "Makes a restore read-only: the new cluster only reads moldau.remote.storage.url, and writes to this empty folder or " +
+    values: ["false", "true", "without-credentials"],
+  },
+  "moldau.remote.storage.restore.brokers": {
+    type: "list",
+    default: [],
+    documentation:
+      "The node ids of a restored cluster's brokers. If empty, replicas stay on brokers with the former ids.",
+    check: nodeIds,
+  },
+  "moldau.remote.storage.restore.force": {
+    type: "boolean",
+    default: false,
+    documentation: "Whether a restore takes the bucket without checking that the former cluster has stopped.",
+    importance: "low",
+  },
+  "moldau.remote.storage.overlay.url": {
+    type: "string",
+    default: "",
+    documentation:
+      "Makes a restore read-only: the new cluster only reads moldau.remote.storage.url, and writes to this empty folder or " +
       "S3 prefix instead. Set it on all brokers and controllers of that cluster.",
-    { importance: "low" },
-  ),
-];
+    importance: "low",
+  },
+} as const satisfies KeyDeclarations;

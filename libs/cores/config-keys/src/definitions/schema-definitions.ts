@@ -1,5 +1,5 @@
 // Validation of records against registered schemas. Apache Kafka has none of these keys, so topics show them only where they are set.
-import { type ConfigDefinition, define } from "./definition";
+import type { KeyDeclarations } from "./definition";
 
 const onlyWhenSet = true;
 const strategyClasses = ["TopicName", "RecordName", "TopicRecordName"].map(
@@ -9,68 +9,76 @@ const strategyClasses = ["TopicName", "RecordName", "TopicRecordName"].map(
 const contextName = (value: string): string | undefined =>
   /^[\w.-]*$/.test(value) ? undefined : "a context name may contain only letters, digits, '.', '_' and '-'";
 
-/** Moldau's keys have no default, which would hide Confluent's. */
-export const schemaTopicRows: readonly ConfigDefinition[] = [
-  ...["key", "value"].flatMap((part) => [
-    define(
-      "string",
-      `moldau.${part}.schema.validation`,
-      null,
-      `id: each record's ${part} must reference a schema of the topic's ` +
-        "subject. true: it must also conform to that schema.",
-      { allowed: ["false", "id", "true"], onlyWhenSet },
-    ),
-    define(
-      "string",
-      `moldau.${part}.subject.name.strategy`,
-      null,
-      `The subject for ${part}s: TOPIC-${part}, the record's full name, or TOPIC- and that name.`,
-      { allowed: ["topic", "record", "topic-record"], onlyWhenSet },
-    ),
-    define(
-      "boolean",
-      `confluent.${part}.schema.validation`,
-      false,
-      `Confluent's key: true is equivalent to moldau.${part}.schema.validation=id.`,
-      {
-        onlyWhenSet,
-      },
-    ),
-    define(
-      "string",
-      `confluent.${part}.subject.name.strategy`,
-      strategyClasses[0]!,
-      `Equivalent to moldau.${part}.subject.name.strategy, but takes the name of a Confluent class.`,
-      { allowed: strategyClasses, onlyWhenSet },
-    ),
-  ]),
-  ...["moldau", "confluent"].map((maker) =>
-    define(
-      "string",
-      `${maker}.schema.validation.context.name`,
-      null,
-      "The schema registry context that holds the topic's schemas.",
-      { check: contextName, onlyWhenSet },
-    ),
-  ),
-  define(
-    "string",
-    "moldau.schema.validation.failure",
-    "refuse",
-    "What happens to an invalid record: refuse rejects its batch; " +
-      "dead-letter moves the record to TOPIC.dead-letters.",
-    { allowed: ["refuse", "dead-letter"], onlyWhenSet },
-  ),
-];
+const context = {
+  type: "string",
+  documentation: "The schema registry context that holds the topic's schemas.",
+  check: contextName,
+  onlyWhenSet,
+} as const;
 
-export const schemaBrokerRows: readonly ConfigDefinition[] = [
-  define(
-    "string",
-    "moldau.schema.topic",
-    "_schemas",
-    "The registry's topic, from which brokers read the schemas for validation.",
-  ),
-  define("int", "moldau.schema.validation.timeout.ms", 10_000, "A batch whose validation takes longer is rejected.", {
+/** Moldau's keys have no default, which would hide Confluent's. */
+function ofPart(part: "key" | "value") {
+  return {
+    level: {
+      type: "string",
+      documentation: `id: each record's ${part} must reference a schema of the topic's subject. true: it must also conform to that schema.`,
+      values: ["false", "id", "true"],
+      onlyWhenSet,
+    },
+    strategy: {
+      type: "string",
+      documentation: `The subject for ${part}s: TOPIC-${part}, the record's full name, or TOPIC- and that name.`,
+      values: ["topic", "record", "topic-record"],
+      onlyWhenSet,
+    },
+    confluentLevel: {
+      type: "boolean",
+      default: false,
+      documentation: `Confluent's key: true is equivalent to moldau.${part}.schema.validation=id.`,
+      onlyWhenSet,
+    },
+    confluentStrategy: {
+      type: "string",
+      default: strategyClasses[0]!,
+      documentation: `Equivalent to moldau.${part}.subject.name.strategy, but takes the name of a Confluent class.`,
+      values: strategyClasses,
+      onlyWhenSet,
+    },
+  } as const satisfies KeyDeclarations;
+}
+
+export const schemaTopicRows = {
+  "moldau.key.schema.validation": ofPart("key").level,
+  "moldau.key.subject.name.strategy": ofPart("key").strategy,
+  "confluent.key.schema.validation": ofPart("key").confluentLevel,
+  "confluent.key.subject.name.strategy": ofPart("key").confluentStrategy,
+  "moldau.value.schema.validation": ofPart("value").level,
+  "moldau.value.subject.name.strategy": ofPart("value").strategy,
+  "confluent.value.schema.validation": ofPart("value").confluentLevel,
+  "confluent.value.subject.name.strategy": ofPart("value").confluentStrategy,
+  "moldau.schema.validation.context.name": context,
+  "confluent.schema.validation.context.name": context,
+  "moldau.schema.validation.failure": {
+    type: "string",
+    default: "refuse",
+    documentation:
+      "What happens to an invalid record: refuse rejects its batch; " +
+      "dead-letter moves the record to TOPIC.dead-letters.",
+    values: ["refuse", "dead-letter"],
+    onlyWhenSet,
+  },
+} as const satisfies KeyDeclarations;
+
+export const schemaBrokerRows = {
+  "moldau.schema.topic": {
+    type: "string",
+    default: "_schemas",
+    documentation: "The registry's topic, from which brokers read the schemas for validation.",
+  },
+  "moldau.schema.validation.timeout.ms": {
+    type: "int",
+    default: 10_000,
+    documentation: "A batch whose validation takes longer is rejected.",
     min: 1,
-  }),
-];
+  },
+} as const satisfies KeyDeclarations;

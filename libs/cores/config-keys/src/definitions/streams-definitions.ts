@@ -1,79 +1,110 @@
 // Keys of streams groups. Source: GroupCoordinatorConfig, GroupConfig (KIP-1071).
 import { atOnce } from "./absent-feature-definitions";
-import { define, INT_MAX, type ConfigDefinition } from "./definition";
+import { INT_MAX, type KeyDeclarations } from "./definition";
 
 const onlySticky = "sticky is the only assignor";
 
 /** A key of one group. The broker key with the prefix `group.` sets its default. */
-const settings: readonly ConfigDefinition[] = [
-  define("int", "streams.heartbeat.interval.ms", 5000, "How often members of a streams group send heartbeats.", {
+const settings = {
+  "streams.heartbeat.interval.ms": {
+    type: "int",
+    default: 5000,
+    documentation: "How often members of a streams group send heartbeats.",
     min: 1,
-  }),
-  define("int", "streams.session.timeout.ms", 45_000, "Session timeout for members of a streams group.", { min: 1 }),
-  define(
-    "int",
-    "streams.initial.rebalance.delay.ms",
-    3000,
-    "How long an empty streams group waits for more members before its first assignment.",
-    { min: 0 },
-  ),
-  define(
-    "int",
-    "streams.num.standby.replicas",
-    0,
-    "Number of standby replicas for each stateful task of a streams group.",
-    { min: 0 },
-  ),
-  define(
-    "list",
-    "streams.rack.aware.assignment.tags",
-    "",
-    "Client tags across whose values the replicas of a streams task are spread.",
-    { importance: "low" },
-  ),
-];
+  },
+  "streams.session.timeout.ms": {
+    type: "int",
+    default: 45_000,
+    documentation: "Session timeout for members of a streams group.",
+    min: 1,
+  },
+  "streams.initial.rebalance.delay.ms": {
+    type: "int",
+    default: 3000,
+    documentation: "How long an empty streams group waits for more members before its first assignment.",
+    min: 0,
+  },
+  "streams.num.standby.replicas": {
+    type: "int",
+    default: 0,
+    documentation: "Number of standby replicas for each stateful task of a streams group.",
+    min: 0,
+  },
+  "streams.rack.aware.assignment.tags": {
+    type: "list",
+    default: [],
+    documentation: "Client tags across whose values the replicas of a streams task are spread.",
+    importance: "low",
+  },
+  "streams.assignment.interval.ms": {
+    type: "int",
+    default: 1000,
+    documentation: "Interval between assignment updates of a streams group.",
+    min: 0,
+    inert: atOnce,
+  },
+} as const satisfies KeyDeclarations;
 
-const interval = define(
-  "int",
-  "streams.assignment.interval.ms",
-  1000,
-  "Interval between assignment updates of a streams group.",
-  { min: 0, inert: atOnce },
-);
+function ofGroup<Name extends keyof typeof settings>(name: Name) {
+  return { ...settings[name], synonyms: [{ key: `group.${name}`, scale: 1 }] };
+}
 
-export const streamsGroupRows: readonly ConfigDefinition[] = [
-  ...[...settings, interval].map((each) => ({ ...each, synonyms: [{ key: `group.${each.name}`, scale: 1 }] })),
-  define("string", "streams.assignor.name", null, "Assignor of this streams group.", {
+export const streamsGroupRows = {
+  "streams.heartbeat.interval.ms": ofGroup("streams.heartbeat.interval.ms"),
+  "streams.session.timeout.ms": ofGroup("streams.session.timeout.ms"),
+  "streams.initial.rebalance.delay.ms": ofGroup("streams.initial.rebalance.delay.ms"),
+  "streams.num.standby.replicas": ofGroup("streams.num.standby.replicas"),
+  "streams.rack.aware.assignment.tags": ofGroup("streams.rack.aware.assignment.tags"),
+  "streams.assignment.interval.ms": ofGroup("streams.assignment.interval.ms"),
+  "streams.assignor.name": {
+    type: "string",
+    documentation: "Assignor of this streams group.",
     synonyms: [{ key: "group.streams.assignors", scale: 1 }],
     inert: onlySticky,
-  }),
-];
+  },
+} as const satisfies KeyDeclarations;
 
-export const streamsBrokerRows: readonly ConfigDefinition[] = [
-  ...settings.map((each) => ({ ...each, name: `group.${each.name}` })),
-  { ...interval, name: `group.${interval.name}`, mode: "cluster-wide" },
-  define("int", "group.streams.max.size", INT_MAX, "Maximum number of members in a streams group.", { min: 1 }),
-  bound("min.heartbeat.interval.ms", 5000, "Minimum heartbeat interval", { min: 1 }),
-  bound("max.heartbeat.interval.ms", 15_000, "Maximum heartbeat interval", { min: 1 }),
-  bound("min.session.timeout.ms", 45_000, "Minimum session timeout", { min: 1 }),
-  bound("max.session.timeout.ms", 60_000, "Maximum session timeout", { min: 1 }),
-  bound("max.standby.replicas", 2, "Maximum number of standby replicas", { min: 0 }),
-  bound("min.assignment.interval.ms", 0, "Minimum assignment interval", { min: 0, inert: atOnce }),
-  bound("max.assignment.interval.ms", 15_000, "Maximum assignment interval", { min: 0, inert: atOnce }),
-  define("list", "group.streams.assignors", "sticky", "Assignors of streams groups; the first is the default.", {
+export const streamsBrokerRows = {
+  "group.streams.heartbeat.interval.ms": settings["streams.heartbeat.interval.ms"],
+  "group.streams.session.timeout.ms": settings["streams.session.timeout.ms"],
+  "group.streams.initial.rebalance.delay.ms": settings["streams.initial.rebalance.delay.ms"],
+  "group.streams.num.standby.replicas": settings["streams.num.standby.replicas"],
+  "group.streams.rack.aware.assignment.tags": settings["streams.rack.aware.assignment.tags"],
+  "group.streams.assignment.interval.ms": { ...settings["streams.assignment.interval.ms"], mode: "cluster-wide" },
+  "group.streams.max.size": {
+    type: "int",
+    default: INT_MAX,
+    documentation: "Maximum number of members in a streams group.",
+    min: 1,
+  },
+  "group.streams.min.heartbeat.interval.ms": bound("Minimum heartbeat interval", { default: 5000, min: 1 }),
+  "group.streams.max.heartbeat.interval.ms": bound("Maximum heartbeat interval", { default: 15_000, min: 1 }),
+  "group.streams.min.session.timeout.ms": bound("Minimum session timeout", { default: 45_000, min: 1 }),
+  "group.streams.max.session.timeout.ms": bound("Maximum session timeout", { default: 60_000, min: 1 }),
+  "group.streams.max.standby.replicas": bound("Maximum number of standby replicas", { default: 2, min: 0 }),
+  "group.streams.min.assignment.interval.ms": bound("Minimum assignment interval", {
+    default: 0,
+    min: 0,
+    inert: atOnce,
+  }),
+  "group.streams.max.assignment.interval.ms": bound("Maximum assignment interval", {
+    default: 15_000,
+    min: 0,
+    inert: atOnce,
+  }),
+  "group.streams.assignors": {
+    type: "list",
+    default: ["sticky"],
+    documentation: "Assignors of streams groups; the first is the default.",
     inert: onlySticky,
-  }),
-  define(
-    "class",
-    "group.streams.topology.description.plugin.class",
-    null,
-    "Plugin that stores topology descriptions.",
-    {
-      inert: "Java plugins are not supported",
-    },
-  ),
-];
+  },
+  "group.streams.topology.description.plugin.class": {
+    type: "class",
+    documentation: "Plugin that stores topology descriptions.",
+    inert: "Java plugins are not supported",
+  },
+} as const satisfies KeyDeclarations;
 
-function bound(name: string, value: number, what: string, options: { min: number; inert?: string }): ConfigDefinition {
-  return define("int", `group.streams.${name}`, value, `${what} that a streams group may set.`, options);
+function bound(what: string, range: { default: number; min: number; inert?: string }) {
+  return { type: "int", documentation: `${what} that a streams group may set.`, ...range } as const;
 }

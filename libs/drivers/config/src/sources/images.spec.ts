@@ -168,8 +168,8 @@ describe("bitnami/kafka", () => {
       "%j begin a cluster",
       (variables) => {
         const config = loadConfig({ env: { ...node, ...variables } });
-        expect(config.string("moldau.controller.initial.voters")).toBe("1@a:9094,2@[::1]:9094");
-        expect(config.string("controller.quorum.bootstrap.servers")).toBe("a:9094,[::1]:9094");
+        expect(config.text("moldau.controller.initial.voters")).toBe("1@a:9094,2@[::1]:9094");
+        expect(config.text("controller.quorum.bootstrap.servers")).toBe("a:9094,[::1]:9094");
         expect(config.warnings()).toEqual([]);
       },
     );

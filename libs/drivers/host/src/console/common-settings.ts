@@ -32,7 +32,7 @@ export function settingDigests(
   const roles = config.list("process.roles");
   const values = Object.entries(READERS)
     .filter(([, readers]) => readers.some((role) => roles.includes(role)))
-    .map(([key]): [string, unknown] => [key, config.string(key)]);
+    .map(([key]): [string, unknown] => [key, config.text(key)]);
   if (roles.includes("gateway")) values.push(...listenerOverrides(config));
   if (roles.some((role) => role !== "broker")) {
     // Controllers are the source of the stored policy, so each of them needs its own.
@@ -53,7 +53,7 @@ function listenerOverrides(config: Config): [string, unknown][] {
   return parseListeners("listeners", config.list("listeners")).flatMap(({ name }) =>
     OF_LISTENER.map(([key, mechanism]): [string, unknown] => {
       const value = listenerSecurity(config, name).read(key, mechanism);
-      return [`${key} of listener ${name}`, value === config.string(key) ? null : value];
+      return [`${key} of listener ${name}`, value === config.text(key) ? null : value];
     }),
   );
 }

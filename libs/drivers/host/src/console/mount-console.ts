@@ -74,7 +74,7 @@ function settingsOf(config: Config, { registry = "", sql = "", connect = "" }: S
     sqlUrl: config.string("moldau.console.sql.url") || sql,
     connectUrl: config.string("moldau.console.connect.url") || connect,
     traceUrls: [
-      ...["schema.registry", "sql", "connect"].flatMap((name) =>
+      ...(["schema.registry", "sql", "connect"] as const).flatMap((name) =>
         config.string(`moldau.console.${name}.url`).split(","),
       ),
       ...config.list("moldau.console.trace.urls"),

@@ -21,7 +21,7 @@ interface NamedProtocol {
   readonly protocol: string;
 }
 
-type ConfigReader = Pick<Config, "list" | "string" | "boolean" | "isSet" | "number">;
+type ConfigReader = Pick<Config, "list" | "string" | "text" | "boolean" | "isSet" | "number">;
 
 /**
  * Decides it from a node's configuration. Loopback needs nothing. Any other address needs certificates, or somebody who has said that it
@@ -92,7 +92,7 @@ function isSingleNode(config: ConfigReader): boolean {
   if (!roles.includes("controller") || !roles.includes("broker") || only === undefined) return false;
   if (others.length > 0 || config.list("moldau.controller.initial.voters").length > 1) return false;
   if (only.id >= 0) return config.isSet("node.id") && only.id === config.number("node.id");
-  const own = ["listeners", "advertised.listeners"]
+  const own = (["listeners", "advertised.listeners"] as const)
     .flatMap((key) => parseListeners(key, config.list(key)))
     .filter(({ name, port }) => name === "RPC" && port === only.port);
   return own.some(({ host }) => isLoopback(only.host) || only.host === host || only.host === hostname());

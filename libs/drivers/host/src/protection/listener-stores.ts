@@ -16,7 +16,7 @@ const anyNode: NodeIdentity = {
  * accepts gets all internal calls. Kafka grants the same at an SSL listener, but only if there is no authorizer.
  */
 export function storesProblem(
-  config: Pick<Config, "string" | "isSet">,
+  config: Pick<Config, "string" | "text" | "isSet">,
   listeners: readonly string[],
 ): string | undefined {
   const other = listeners.find((name) => listenerSecurity(config, name).protocol !== "SSL");
@@ -37,7 +37,7 @@ export function storesProblem(
 
 /** Loads the stores of a listener, and follows changes of their files. Rejects with a ConfigError. */
 export async function openListenerStores(
-  config: Pick<Config, "string" | "isSet">,
+  config: Pick<Config, "string" | "text" | "isSet">,
   { listener, hasPlaintextControllers }: { listener: string; hasPlaintextControllers: boolean },
   log: Pick<Logger, "warn" | "info">,
 ): Promise<{ readonly tls: ClusterTls; close(): void }> {
@@ -64,7 +64,7 @@ export async function openListenerStores(
   return { tls, close: () => credentials.close() };
 }
 
-function settingsOf(config: Pick<Config, "string" | "isSet">, listener: string): TlsSettings {
+function settingsOf(config: Pick<Config, "string" | "text" | "isSet">, listener: string): TlsSettings {
   const security = listenerSecurity(config, listener);
   return tlsSettingsOf((key) => security.read(key));
 }

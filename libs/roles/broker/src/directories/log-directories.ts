@@ -48,7 +48,7 @@ export function withLostLogs(
 /** `log.dirs`, else `log.dir`. */
 export function logDirectories({ config }: Pick<RoleContext, "config">): string[] {
   const several = config.list("log.dirs");
-  return several.length > 0 ? several : [config.string("log.dir")];
+  return several.length > 0 ? several : [config.text("log.dir")];
 }
 
 /** Unreadable directories are skipped here: the store reports them when it opens them. */

@@ -1,5 +1,6 @@
 import { type LostOffsets, readLostOffsets } from "@moldau/extensions";
 import { compressionId, compressionNames } from "@moldau/compression";
+import type { TopicKey } from "@moldau/config";
 import { readThrottledReplicas, type PartitionSettings, type ThrottledReplicas } from "@moldau/partition";
 import { readSchemaRules, type SchemaRules } from "@moldau/schema-validation";
 import { defaultLogConfig, type LogConfig } from "@moldau/segment-store";
@@ -43,7 +44,7 @@ export interface BrokerSettings {
 /** The default of max.decompressed.message.bytes: no record that fits into a batch is larger. */
 const RECORD_BYTES_UNBOUNDED = 2_147_483_639;
 
-const levelKeys: ReadonlyMap<string, string> = new Map([
+const levelKeys: ReadonlyMap<string, TopicKey> = new Map([
   ["gzip", "compression.gzip.level"],
   ["lz4", "compression.lz4.level"],
   ["zstd", "compression.zstd.level"],
@@ -60,8 +61,8 @@ function limit(value: number): number {
  */
 export function readTopicSettings(given: (key: string) => string | undefined, broker: BrokerSettings): TopicSettings {
   // Kafka accepts values with spaces around them.
-  const value = (key: string): string | undefined => given(key)?.trim();
-  const number = (key: string, otherwise: number): number => {
+  const value = (key: TopicKey): string | undefined => given(key)?.trim();
+  const number = (key: TopicKey<"int" | "long" | "double">, otherwise: number): number => {
     const text = value(key);
     const parsed = text === undefined || text === "" ? NaN : Number(text);
     return Number.isFinite(parsed) ? limit(parsed) : otherwise;

@@ -1,4 +1,5 @@
 import type { Uuid } from "@moldau/base";
+import type { NumberKey } from "@moldau/config";
 import { bucketClaimOf, bucketLocationOf, isActive, type MetadataImage, retainedTopicsOf } from "@moldau/metadata";
 import type { ObjectEntry } from "@moldau/object-store";
 import {
@@ -48,7 +49,7 @@ export class BucketSweep {
     const isDue = clock.monotonicMs() >= this.#dueMs || (isInCharge && !this.#wasInCharge);
     this.#wasInCharge = isInCharge;
     if (!isDue) return;
-    const after = (key: string) => clock.monotonicMs() + config.number(key);
+    const after = (key: NumberKey) => clock.monotonicMs() + config.number(key);
     this.#dueMs = after("moldau.remote.storage.sweep.interval.ms");
     this.#running = this.#run(isInCharge, this.#dueMs)
       .catch((error: unknown) => {

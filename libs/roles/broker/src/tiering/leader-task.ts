@@ -1,4 +1,5 @@
 import { backoffMs, KafkaError } from "@moldau/base";
+import type { NumberKey } from "@moldau/config";
 import { within } from "@moldau/host";
 import { bucketClaimOf } from "@moldau/metadata";
 import {
@@ -428,7 +429,7 @@ export class LeaderTask {
     return this.mode === "copy" ? this.#nowMs() + intervalMs : Infinity;
   }
 
-  #sweepAfter(intervalKey: string): void {
+  #sweepAfter(intervalKey: NumberKey): void {
     this.#sweepDueMs = Math.min(this.#sweepDueMs, this.#nowMs() + this.#led.shared.context.config.number(intervalKey));
   }
 

@@ -1,4 +1,5 @@
 import { InvariantError } from "@moldau/base";
+import type { NumberKey } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import { overlayMismatch } from "@moldau/metadata";
 import type { PartitionLog } from "@moldau/segment-store";
@@ -70,7 +71,7 @@ export function createSharedTiering(
   const { config, clock, telemetry } = context;
   const { openStore = openConfiguredStore, sizes = defaultSizes } = options;
   const counters = tieringCounters(telemetry.metrics);
-  const current = (key: string) => () => config.number(key);
+  const current = (key: NumberKey) => () => config.number(key);
   const loggedMs = new Map<string, number>();
   const hasOverlay = config.string("moldau.remote.storage.overlay.url") !== "";
   const objection = () => overlayMismatch(context.observer.image, { hasOverlay });

@@ -1,4 +1,4 @@
-import { type Config, splitList } from "@moldau/config";
+import { type Config, type ConfigValues, type GroupKey, splitList } from "@moldau/config";
 import type { StreamsSettings } from "@moldau/groups";
 import { type MetadataImage, STREAMS_FEATURE } from "@moldau/metadata";
 
@@ -30,7 +30,7 @@ const numberKeys = [
 ] as const;
 
 /** The settings that a group's own configuration overrides. */
-export function streamsOverridesOf(configs: ReadonlyMap<string, string>): Partial<StreamsSettings> {
+export function streamsOverridesOf(configs: ConfigValues<GroupKey>): Partial<StreamsSettings> {
   const overrides: { -readonly [K in keyof StreamsSettings]?: StreamsSettings[K] } = {};
   for (const [setting, key] of numberKeys) if (configs.has(key)) overrides[setting] = Number(configs.get(key));
   const tags = configs.get("streams.rack.aware.assignment.tags");

@@ -5,6 +5,7 @@
  * one the topic. Topics that the client may not describe look alike, whether they exist or not. KIPs: 4, 430 (authorized operations), 516 (topic ids), 526, 1102 (rebootstrap).
  */
 import { KafkaError, topicNameProblem, ZERO_UUID } from "@moldau/base";
+import type { NumberKey } from "@moldau/config";
 import {
   formerIdsOf,
   GROUP_METADATA_TOPIC,
@@ -236,6 +237,6 @@ async function createOne(call: Call, gateway: Gateway, name: string): Promise<nu
  * stands for that of the controller. Source: AutoTopicCreationManager.creatableTopic.
  */
 function ownTopicDefaults({ config }: Gateway): { numPartitions: number; replicationFactor: number } {
-  const own = (key: string) => (config.isSet(key) ? config.number(key) : -1);
+  const own = (key: NumberKey) => (config.isSet(key) ? config.number(key) : -1);
   return { numPartitions: own("num.partitions"), replicationFactor: own("default.replication.factor") };
 }

@@ -111,7 +111,7 @@ const dynamic = [...brokerConfigDefinitions.values()].filter(({ mode }) => mode 
 /** The property: a change is rejected, or the node has what a start with these values would give it. */
 async function isApplied(node: Awaited<ReturnType<typeof start>>, change: Values): Promise<boolean> {
   if ((await node.alter(change)) !== undefined) return false;
-  for (const [key, value] of Object.entries(change)) expect([key, node.config.string(key)]).toEqual([key, value]);
+  for (const [key, value] of Object.entries(change)) expect([key, node.config.text(key)]).toEqual([key, value]);
   using restarted = await start(change);
   expect([change, await node.state()]).toEqual([change, await restarted.state()]);
   node.config.update({ own: new Map(), clusterDefault: new Map() });

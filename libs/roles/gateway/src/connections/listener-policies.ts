@@ -16,7 +16,7 @@ export interface SharedListener {
  * @throws ConfigError
  */
 export function sharedListeners(
-  config: Pick<Config, "list" | "string" | "isSet">,
+  config: Pick<Config, "list" | "string" | "text" | "isSet">,
   warn: (message: string) => void,
 ): SharedListener[] {
   const [first, ...others] = clientListeners(config);

@@ -1,4 +1,11 @@
-import { type Config, ConfigError, listenerSecurity, type ListenerSecurity, splitList } from "@moldau/config";
+import {
+  type Config,
+  ConfigError,
+  listenerSecurity,
+  type ListenerSecurity,
+  type NodeKey,
+  splitList,
+} from "@moldau/config";
 import {
   type JaasModule,
   type Mechanism,
@@ -10,7 +17,7 @@ import {
 import { modulesOf } from "./java-options";
 
 export interface LoginSources {
-  readonly config: Pick<Config, "string" | "isSet">;
+  readonly config: Pick<Config, "string" | "text" | "isSet">;
   readonly listener: string;
   /** The sections of the file that KAFKA_OPTS names. Only PLAIN reads it: the variable may be meant for a client. */
   readonly loginFile: () => ReadonlyMap<string, readonly JaasModule[]>;
@@ -54,8 +61,8 @@ export class LoginSettings {
   }
 
   protected tokenRules(): TokenRules {
-    const read = (key: string) => this.security.read(key, "OAUTHBEARER") ?? "";
-    const isTrue = (key: string) => read(key).trim().toLowerCase() === "true";
+    const read = (key: NodeKey) => this.security.read(key, "OAUTHBEARER") ?? "";
+    const isTrue = (key: NodeKey<"boolean">) => read(key).trim().toLowerCase() === "true";
     const audiences = splitList(read("sasl.oauthbearer.expected.audience"));
     const issuer = read("sasl.oauthbearer.expected.issuer") || undefined;
     if (audiences.length === 0 && !isTrue("sasl.oauthbearer.allow.unverified.audience")) {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { atLeastMs, type NodeId, timerMs } from "@moldau/base";
-import { type Config, listenerSecurity } from "@moldau/config";
+import { type Config, listenerSecurity, type NumberKey } from "@moldau/config";
 import type { RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import { type Mechanism, refused } from "@moldau/sasl";
@@ -155,7 +155,7 @@ export class Logins {
     if (keys === undefined) {
       const { config, clock, telemetry } = this.options.context;
       const { read } = listenerSecurity(config, listener);
-      const number = (key: string) => Number(read(key, "OAUTHBEARER"));
+      const number = (key: NumberKey) => Number(read(key, "OAUTHBEARER"));
       keys = new TokenKeys({
         url: allowedKeyUrl(text),
         refreshMs: number("sasl.oauthbearer.jwks.endpoint.refresh.ms"),

@@ -1,31 +1,21 @@
 // A service declares its configuration keys. It can read no others, and the table in its manual is generated from them.
+import type { ConfigOf, KeyDefinition } from "@moldau/base";
 
-export interface KeyDeclaration {
-  /** Keys that are described together. `*` stands for the rest of a name. */
-  readonly keys: readonly string[];
-  /** Markdown, like `meaning`. */
-  readonly preset: string;
-  readonly meaning: string;
+/**
+ * The manual describes a key without `documentation` together with the key before it. A final `*` in a name stands for any
+ * suffix. Defaults belong to the service's options, so `defaultText` only describes them, in Markdown.
+ */
+export type ServiceKey = KeyDefinition & { readonly defaultText?: string; readonly default?: never };
+export type ServiceKeys = Readonly<Record<string, ServiceKey>>;
+
+export interface DeclaredKeys<Keys extends ServiceKeys> {
+  /** The value in its declared type. A list that is not set is empty. @throws an error that names the key and what it takes */
+  get<Name extends keyof Keys & string>(
+    name: Name,
+  ): Keys[Name]["type"] extends "list" ? string[] : ConfigOf<Keys>[Name];
 }
-
-export type KeyOf<Declarations extends readonly KeyDeclaration[]> = Declarations[number]["keys"][number];
-
-/** A view of `Properties` in which an undeclared key does not compile. */
-export interface DeclaredKeys<Key extends string> {
-  readonly text: (key: Key) => string | undefined;
-  readonly list: (key: Key) => string[];
-  readonly number: (key: Key, minimum?: number) => number | undefined;
-  readonly flag: (key: Key) => boolean | undefined;
-  readonly word: <const T extends string>(key: Key, words: readonly T[]) => T | undefined;
-}
-
-export const declareKeys = <const Keys extends readonly string[]>(
-  keys: Keys,
-  preset: string | number,
-  meaning: string,
-) => ({ keys, preset: `${preset}`, meaning }) satisfies KeyDeclaration;
 
 /** The declared keys that have no `*`. */
-export function exactKeys(declarations: readonly KeyDeclaration[]): string[] {
-  return declarations.flatMap(({ keys }) => keys).filter((key) => !key.endsWith("*"));
+export function exactKeys(keys: ServiceKeys): string[] {
+  return Object.keys(keys).filter((key) => !key.endsWith("*"));
 }

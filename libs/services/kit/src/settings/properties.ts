@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { JAAS_FILE_PROPERTY, nearestName, parseProperties, provideSettings, systemProperty } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
+import type { DeclaredKeys, ServiceKey, ServiceKeys } from "./declared-keys";
 
 export interface SettingSources {
   /** The content of a properties file. */
@@ -64,6 +65,11 @@ export class Properties {
     return undefined;
   }
 
+  declared<Keys extends ServiceKeys>(keys: Keys): DeclaredKeys<Keys> {
+    return { get: (name) => this.parse(name, keys[name]!) as never };
+  }
+
+  /** For a key whose name is computed, or that is only rejected. */
   text(key: string): string | undefined {
     this.read.add(key);
     if (this.problems.has(key)) throw new Error(`${key}: ${this.problems.get(key)}`);
@@ -72,25 +78,6 @@ export class Properties {
 
   list(key: string): string[] {
     return (this.text(key) ?? "").split(",").flatMap((each) => each.trim() || []);
-  }
-
-  number(key: string, minimum = 1): number | undefined {
-    const value = this.text(key);
-    if (!value) return undefined;
-    if (/^\d+$/.test(value) && Number(value) >= minimum) return Number(value);
-    throw new Error(`${key}=${value}: expected a whole number from ${minimum} on`);
-  }
-
-  word<const T extends string>(key: string, words: readonly T[]): T | undefined {
-    const value = this.text(key);
-    const word = words.find((each) => each === value?.toLowerCase());
-    if (value && word === undefined) throw new Error(`${key}=${value}: expected ${words.join(" or ")}`);
-    return word;
-  }
-
-  flag(key: string): boolean | undefined {
-    const word = this.word(key, ["true", "false"]);
-    return word && word === "true";
   }
 
   /** Those of the keys that are set. */
@@ -116,5 +103,22 @@ export class Properties {
       const nearest = nearestName(key, [...this.read, ...alsoKnown]);
       return `${key} has no effect here${nearest ? `; did you mean ${nearest}?` : ""}`;
     });
+  }
+
+  private parse(name: string, { type, aliases = [], values, min = 0 }: ServiceKey): unknown {
+    const key = [name, ...aliases].find((each) => this.text(each)) ?? name;
+    if (type === "list") return this.list(key);
+    const value = this.text(key);
+    const isNumber = type === "int" || type === "long";
+    const words = type === "boolean" ? ["true", "false"] : values;
+    if (!isNumber && words === undefined) return value;
+    if (!value) return undefined;
+    if (words === undefined) {
+      if (/^\d+$/.test(value) && Number(value) >= min) return Number(value);
+      throw new Error(`${key}=${value}: expected a whole number from ${min} on`);
+    }
+    const word = words.find((each) => each === value.toLowerCase());
+    if (word === undefined) throw new Error(`${key}=${value}: expected ${words.join(" or ")}`);
+    return type === "boolean" ? word === "true" : word;
   }
 }

@@ -5,6 +5,7 @@ import { registryCredentials } from "@moldau/http-client";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 import type { ListenOptions } from "../listen";
 import { isLoopback } from "../cross-site";
+import type { ServiceKeys } from "./declared-keys";
 import type { Properties } from "./properties";
 
 export type Endpoint = Pick<ListenOptions, "host" | "port" | "tls">;
@@ -20,6 +21,24 @@ export const TELEMETRY_KEYS = [
   "moldau.trace.sample.ratio",
   "moldau.trace.parent.max.per.second",
 ] as const;
+
+/** The row of these keys in a service's table. */
+export const TELEMETRY_DECLARATIONS = {
+  ...(Object.fromEntries(TELEMETRY_KEYS.map((key) => [key, { type: "string" }])) as object),
+  [TELEMETRY_KEYS[0]]: {
+    type: "string",
+    defaultText: "As for the roles",
+    documentation: "[Logs and traces](../reference/configuration.md).",
+  },
+} as const satisfies ServiceKeys;
+
+export const HTTP_KEYS = {
+  listeners: { type: "list" },
+  port: { type: "int", min: 0 },
+  "authentication.method": { type: "string", values: ["none", "basic", "bearer"] },
+  "ssl.client.authentication": { type: "string", values: ["none", "requested", "required"] },
+  "ssl.client.auth": { type: "string", values: ["none", "requested", "required", "true", "false"] },
+} as const satisfies ServiceKeys;
 
 interface ClusterKeys {
   readonly bootstrapKey: string;
@@ -60,7 +79,7 @@ export async function registryAccessOf(
 }
 
 export function needsAuthentication(properties: Properties, { sasl, tls }: ClientOptions): boolean {
-  const method = properties.word("authentication.method", ["none", "basic", "bearer"]);
+  const method = properties.declared(HTTP_KEYS).get("authentication.method");
   if (method !== undefined) return method !== "none";
   if (sasl === undefined && typeof tls === "object" && (tls.cert ?? tls.key) !== undefined) {
     throw new Error(
@@ -72,8 +91,9 @@ export function needsAuthentication(properties: Properties, { sasl, tls }: Clien
 
 export function listenersOf(properties: Properties, usualPort: number): Endpoint[] {
   const tls = tlsOf(properties);
-  const given = properties.list("listeners");
-  return (given.length > 0 ? given : [`127.0.0.1:${properties.number("port", 0) ?? usualPort}`]).map((listener) => {
+  const declared = properties.declared(HTTP_KEYS);
+  const given = declared.get("listeners");
+  return (given.length > 0 ? given : [`127.0.0.1:${declared.get("port") ?? usualPort}`]).map((listener) => {
     const [, scheme, v6, host, port] = /^(?:(https?):\/\/)?(?:\[([^\]]+)\]|([^:/]*)):(\d+)\/?$/i.exec(listener) ?? [];
     if (port === undefined || Number(port) > 65_535) {
       throw new Error(`cannot listen at ${listener}: expected host:port, http://host:port or https://host:port`);
@@ -91,10 +111,8 @@ function everyAddress(): string {
 
 function tlsOf(properties: Properties): TlsSettings {
   const keys = new Map(properties.under("", /^ssl\./));
-  const modes = ["none", "requested", "required"] as const;
-  const mode =
-    properties.word("ssl.client.authentication", modes) ??
-    properties.word("ssl.client.auth", [...modes, "true", "false"]);
+  const declared = properties.declared(HTTP_KEYS);
+  const mode = declared.get("ssl.client.authentication") ?? declared.get("ssl.client.auth");
   keys.set("ssl.client.auth", mode === "true" ? "required" : mode === undefined || mode === "false" ? "none" : mode);
   return tlsSettingsOf((key) => keys.get(key));
 }

@@ -1,4 +1,5 @@
 // Options from the configuration of Confluent's proxy. Source: KafkaRestConfig, and RestConfig of rest-utils.
+import type { KeyName } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import {
   clientOf,
@@ -15,9 +16,9 @@ import {
 } from "@moldau/services-kit";
 import type { Limits } from "../options";
 import type { StartOptions } from "../start-rest-proxy";
-import { PROXY_KEYS, type ProxyKey } from "./proxy-keys";
+import { PROXY_KEYS } from "./proxy-keys";
 
-const limitKeys: Record<keyof Limits, ProxyKey> = {
+const limitKeys: Record<keyof Limits, KeyName<typeof PROXY_KEYS, "int" | "long">> = {
   requestBytesMax: "moldau.request.max.bytes",
   bufferBytesMax: "moldau.buffer.max.bytes",
   readBytesMax: "consumer.request.max.bytes",
@@ -33,7 +34,7 @@ const restrictions =
 /** Rejects with an error that names key and remedy. */
 export async function readSettings(sources: SettingSources): Promise<{ options: StartOptions } & ProcessSettings> {
   const properties = new Properties("KAFKA_REST_", sources);
-  const declared: DeclaredKeys<ProxyKey> = properties;
+  const declared = properties.declared(PROXY_KEYS);
   const [restriction] = properties.under("", restrictions).filter(([, value]) => !/^(?:true|\**)$/i.test(value));
   if (restriction) throw new Error(`${restriction[0]} is not supported; remove it, and restrict callers with ACLs`);
   const client = {
@@ -42,29 +43,29 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
       prefix: "client.",
       otherwise: sources.client,
     })),
-    clientId: declared.text("client.id") || "moldau-rest",
+    clientId: declared.get("client.id") || "moldau-rest",
   };
   const required = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8082);
-  const limits = Object.entries(limitKeys).map(([name, key]) => [name, declared.number(key)]);
+  const limits = Object.entries(limitKeys).map(([name, key]) => [name, declared.get(key)]);
   const options: StartOptions = {
     client,
     listeners,
-    authentication: { required, subjectClaim: declared.text("sasl.oauthbearer.sub.claim.name") },
+    authentication: { required, subjectClaim: declared.get("sasl.oauthbearer.sub.claim.name") },
     registry: await registryOf(properties, client, required),
     peers: peersOf(declared),
-    names: declared.list("moldau.host.names"),
-    checksAllHosts: declared.word("moldau.host.check", ["loopback", "all"]) === "all",
+    names: declared.get("moldau.host.names"),
+    checksAllHosts: declared.get("moldau.host.check") === "all",
     producer: {
-      compression: declared.word("producer.compression.type", ["none", "gzip", "snappy", "lz4", "zstd"]),
-      lingerMs: declared.number("producer.linger.ms", 0),
+      compression: declared.get("producer.compression.type"),
+      lingerMs: declared.get("producer.linger.ms"),
     },
     consumer: {
-      isolation: declared.word("consumer.isolation.level", ["read_committed", "read_uncommitted"]),
-      offsetReset: declared.word("consumer.auto.offset.reset", ["earliest", "latest", "none"]),
-      sessionTimeoutMs: declared.number("consumer.session.timeout.ms"),
+      isolation: declared.get("consumer.isolation.level"),
+      offsetReset: declared.get("consumer.auto.offset.reset"),
+      sessionTimeoutMs: declared.get("consumer.session.timeout.ms"),
     },
-    commitsByDefault: declared.flag("consumer.enable.auto.commit") ?? true,
+    commitsByDefault: declared.get("consumer.enable.auto.commit") ?? true,
     limits: Object.fromEntries(limits.filter(([, value]) => value !== undefined)) as Partial<Limits>,
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
@@ -80,7 +81,7 @@ async function registryOf(
 ): Promise<StartOptions["registry"]> {
   // Callers' passwords go only to a registry that was named.
   const url =
-    properties.text("schema.registry.url" satisfies ProxyKey) ??
+    properties.declared(PROXY_KEYS).get("schema.registry.url") ??
     (requiresAuthentication ? "" : "http://127.0.0.1:8081");
   if (url === "") return undefined;
   if (!url.split(",").every((each) => isHttpUrl(each.trim())))
@@ -93,16 +94,16 @@ async function registryOf(
   };
 }
 
-function peersOf(declared: DeclaredKeys<ProxyKey>): StartOptions["peers"] {
-  const [url] = declared.list("advertised.listeners");
+function peersOf(declared: DeclaredKeys<typeof PROXY_KEYS>): StartOptions["peers"] {
+  const [url] = declared.get("advertised.listeners");
   if (url !== undefined && !isHttpUrl(url)) throw new Error(`cannot advertise ${url}: expected http://host:port`);
   const peers = {
     url: url && new URL(url).origin,
-    host: declared.text("host.name") || undefined,
-    groupId: declared.text("moldau.peers.group.id") || undefined,
-    secret: declared.text("moldau.peers.secret") || undefined,
+    host: declared.get("host.name") || undefined,
+    groupId: declared.get("moldau.peers.group.id") || undefined,
+    secret: declared.get("moldau.peers.secret") || undefined,
   };
-  return declared.flag("moldau.peers.enable") === false ? undefined : peers;
+  return declared.get("moldau.peers.enable") === false ? undefined : peers;
 }
 
 function isHttpUrl(text: string): boolean {
