@@ -46,12 +46,16 @@ export function closedPortMarker(listener: string, nodeId: NodeId): string {
   return `${CLOSED_PORT}${nodeId}-${listener}`;
 }
 
+/** The prefix of the markers with the ACL policy of a node that has an authorizer. */
+export const AUTHORIZER_MARKER = "authorizer";
+
 export function isMarker(name: string): boolean {
   return (
     name === BROKERS_ONLY_MARKER ||
     name === PLACEMENT_MARKER ||
     name === EPHEMERAL_MARKER ||
     name === SELF_MARKER ||
+    name.startsWith(AUTHORIZER_MARKER) ||
     name.startsWith(POOL) ||
     name.startsWith(PORT_OFFSET) ||
     name.startsWith(CLOSED_PORT)

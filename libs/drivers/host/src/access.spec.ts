@@ -2,7 +2,15 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@moldau/config";
-import { aclPolicyRecord, applyRecords, emptyImage, imageOf, record } from "@moldau/metadata";
+import {
+  type AclPolicy,
+  aclPolicyMarkers,
+  aclPolicyRecord,
+  applyRecords,
+  emptyImage,
+  imageOf,
+  record,
+} from "@moldau/metadata";
 import { AclOperation, AclResourceType, AclsUnknown } from "@moldau/security";
 import { openAuditLog, createTestTelemetry } from "@moldau/telemetry";
 import { createAccess } from "./access";
@@ -51,6 +59,35 @@ it("follows the controllers' policy, unless it has its own", () => {
   expect(nodes[0]!.access.isOn).toBe(true);
   expect(allowedAfter(undefined)).toEqual([true, false]);
   expect(nodes[0]!.access.isOn).toBe(false);
+});
+
+it("allows only what all registered nodes with an authorizer allow, if the controllers have none", () => {
+  const registered = (...policies: (AclPolicy | undefined)[]) => {
+    const records = policies.map((policy, brokerId) => {
+      const names = ["RPC", ...(policy ? aclPolicyMarkers(policy) : [])];
+      const endPoints = names.map((name) => ({ name, host: "a", port: 1, securityProtocol: 0 }));
+      const node = { incarnationId: "", brokerEpoch: -1, rack: null, inControlledShutdown: false, logDirs: [] };
+      return record("RegisterBrokerRecord", { brokerId, endPoints, fenced: true, ...node });
+    });
+    return accessWith({}, applyRecords(image, records, image).image);
+  };
+  const allowsBob = (...policies: (AclPolicy | undefined)[]) =>
+    registered(...policies).access.allows(bob, READ, TOPIC, "t");
+  const closed = { superUsers: ["User:admin"], opensUncovered: false };
+  const ofBob = { superUsers: ["User:admin", "User:bob"], opensUncovered: false };
+  const open = { superUsers: [], opensUncovered: true };
+  expect([allowsBob(undefined), allowsBob(undefined, ofBob), allowsBob(open, open)]).toEqual([true, true, true]);
+  expect([allowsBob(undefined, closed), allowsBob(ofBob, closed), allowsBob(open, closed)]).toEqual([
+    false,
+    false,
+    false,
+  ]);
+
+  const { access, lines, store } = registered(undefined, closed);
+  expect(access.isOn).toBe(true);
+  expect(lines).toEqual([[expect.stringContaining("of the nodes that have it (1)")]]);
+  store(ofBob);
+  expect(access.allows(bob, READ, TOPIC, "t")).toBe(true);
 });
 
 it("denies nobody before the metadata are loaded", () => {

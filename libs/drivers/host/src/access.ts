@@ -1,6 +1,13 @@
 import type { Clock } from "@moldau/base";
 import type { Config } from "@moldau/config";
-import { type AclPolicy, isSameAclPolicy, type MetadataImage, storedAclPolicy } from "@moldau/metadata";
+import {
+  type AclPolicy,
+  clusterAclPolicy,
+  isSameAclPolicy,
+  type MetadataImage,
+  nodesWithAuthorizer,
+  storedAclPolicy,
+} from "@moldau/metadata";
 import { type Access, AclAccess, openAccess } from "@moldau/security";
 import type { AuditLog, Logger } from "@moldau/telemetry";
 import { DenialLog } from "./denial-log";
@@ -26,7 +33,7 @@ export function aclSettingsOf(config: AccessParts["config"]): AclPolicy {
   };
 }
 
-/** Enforces the ACLs in `image` with the node's own policy, or else with the controllers' if they have one. */
+/** Enforces the ACLs in `image` with the node's own policy, or else with the cluster's. */
 export function createAccess({ config, clock, telemetry, audit }: AccessParts, image: () => MetadataImage): Access {
   const denials = new DenialLog(telemetry.log, clock, audit);
   const accessBy = ({ superUsers, opensUncovered }: AclPolicy) =>
@@ -44,12 +51,18 @@ export function createAccess({ config, clock, telemetry, audit }: AccessParts, i
   let access = openAccess;
   function current(): Access {
     if (seen === image()) return access;
-    const stored = storedAclPolicy((seen = image()));
-    if (isSameAclPolicy(stored, policy)) return access;
-    if (policy === undefined)
-      telemetry.log.info("this node has no authorizer.class.name, so it enforces ACLs with the controllers' settings");
-    policy = stored;
-    return (access = stored === undefined ? openAccess : accessBy(stored));
+    const shared = clusterAclPolicy((seen = image()));
+    if (isSameAclPolicy(shared, policy)) return access;
+    if (shared !== undefined) {
+      const ids = storedAclPolicy(seen) ? undefined : nodesWithAuthorizer(seen).map(({ nodeId }) => nodeId);
+      const source = ids ? `the settings of the nodes that have it (${ids.join(", ")})` : "the controllers' settings";
+      // Controllers without the key are a mistake, whereas other nodes may rely on the controllers.
+      telemetry.log[ids ? "warn" : "info"](
+        `this node has no authorizer.class.name, so it enforces ACLs with ${source}`,
+      );
+    }
+    policy = shared;
+    return (access = shared === undefined ? openAccess : accessBy(shared));
   }
   return {
     get isOn() {

@@ -1,5 +1,5 @@
 import { configuredAclPolicy, type RoleContext } from "@moldau/host";
-import { aclPolicyRecord, isSameAclPolicy, storedAclPolicy } from "@moldau/metadata";
+import { aclPolicyRecord, isSameAclPolicy, nodesWithAuthorizer, storedAclPolicy } from "@moldau/metadata";
 import { noContext } from "@moldau/rpc";
 import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
 import type { MetadataLog } from "./metadata/metadata-log";
@@ -36,7 +36,8 @@ export function publishAclPolicy(context: RoleContext, { metadata, queue, quorum
     const others = own === undefined ? quorum.describe().voters.filter(({ id }) => id !== nodeId) : [];
     for (const { id } of others) if (await mayHaveAuthorizer(id)) return;
     await queue.decide(() => ({ records: [aclPolicyRecord(own)], reply: undefined }));
-    if (own === undefined) telemetry.log.warn("ACLs are turned off, because no controller has authorizer.class.name");
+    if (own === undefined && nodesWithAuthorizer(metadata.image).length === 0)
+      telemetry.log.warn("ACLs are turned off, because no controller has authorizer.class.name");
   }
 
   function check(): void {

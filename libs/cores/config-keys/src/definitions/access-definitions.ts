@@ -22,7 +22,7 @@ export const accessRows = {
   "authorizer.class.name": {
     type: "string",
     default: "",
-    documentation: `The authorizer. ${authorizers[0]} enforces ACLs; if empty, the controllers' setting applies, and without that all operations are allowed.`,
+    documentation: `The authorizer. ${authorizers[0]} enforces ACLs; if empty, the other nodes' settings apply, and without those all operations are allowed.`,
     importance: "low",
     check: javaClass(authorizers, `${authorizers[0]} enforces ACLs`),
   },

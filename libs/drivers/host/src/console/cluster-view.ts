@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Clock, formatAddress, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import { isMarker, type MetadataImage, type NodeRegistration, poolOf, storedAclPolicy } from "@moldau/metadata";
+import { clusterAclPolicy, isMarker, type MetadataImage, type NodeRegistration, poolOf } from "@moldau/metadata";
 import { type MetadataObserver, type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import { noContext, type Peers } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
@@ -98,7 +98,7 @@ export class ClusterView {
   /** True also while the metadata are unknown. */
   async mayEnforceAcls(): Promise<boolean> {
     const image = (await this.observer())?.image;
-    return image === undefined || image.offset < 0 || storedAclPolicy(image) !== undefined;
+    return image === undefined || image.offset < 0 || clusterAclPolicy(image) !== undefined;
   }
 
   async nodes(): Promise<KnownNode[]> {

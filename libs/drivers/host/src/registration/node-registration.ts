@@ -2,8 +2,9 @@ import { backoffMs, formatAddress, KafkaError, kafkaErrorName, timerMs, type Uui
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Demotions, Endpoint, RegisterNodeRequest } from "@moldau/contracts";
 import {
-  clusterFeatures,
+  aclPolicyMarkers,
   BROKERS_ONLY_MARKER,
+  clusterFeatures,
   EPHEMERAL_MARKER,
   MIRROR_FEATURE,
   PLACEMENT_MARKER,
@@ -14,6 +15,7 @@ import {
 } from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
 import { alignedDelayMs } from "@moldau/timers";
+import { configuredAclPolicy } from "../access";
 import { isEveryAddress, isForControllers, type Listener, parseListeners } from "../parse-listeners";
 import type { RoleContext } from "../role";
 import { ownHostName } from "./host-name";
@@ -159,6 +161,8 @@ function markersOf(
   if (!roles.includes("broker") && config.boolean("moldau.node.ephemeral")) names.push(EPHEMERAL_MARKER);
   const portOffset = config.number("moldau.node.port.offset");
   if (portOffset > 0) names.push(portOffsetMarker(portOffset));
+  const aclPolicy = configuredAclPolicy(config);
+  if (aclPolicy !== undefined) names.push(...aclPolicyMarkers(aclPolicy));
   return first === undefined ? [] : names.map((name) => ({ ...first, name }));
 }
 

@@ -8,13 +8,13 @@ import {
   topicRacksOf,
 } from "@moldau/groups";
 import {
+  clusterAclPolicy,
+  isSameAclPolicy,
   type MetadataDelta,
   type MetadataImage,
   offsetsMirroredUntilMs,
   type PartitionImage,
   type TopicImage,
-  isSameAclPolicy,
-  storedAclPolicy,
 } from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
 import type { Matcher } from "../expressions/matcher";
@@ -119,7 +119,7 @@ export class ClusterTopics implements ClusterView {
   /** Must be called for each new image before the image is used. */
   onImage({ topics, nodes, before, after, aclsChanged }: MetadataDelta): void {
     let changed =
-      (aclsChanged && this.access.isOn) || !isSameAclPolicy(storedAclPolicy(before), storedAclPolicy(after));
+      (aclsChanged && this.access.isOn) || !isSameAclPolicy(clusterAclPolicy(before), clusterAclPolicy(after));
     if (changed) this.described = new WeakMap();
     const added: string[] = [];
     const removed: string[] = [];
