@@ -1,4 +1,4 @@
-import { MemoryDisk } from "@moldau/disk";
+import { MemoryDisk } from "@moldau/memory-disk";
 import { type MissingVolumes, TOPICS } from "./damage-plan";
 import { Broken } from "./model";
 import type { Scene } from "./scene";
