@@ -1,5 +1,5 @@
 import { connect, type Socket } from "node:net";
-import { framed, FrameReader, writeAtEndOfTurn } from "@moldau/net";
+import { framed, FrameReader } from "@moldau/net";
 
 /** Another bare broker. The requests of one turn of the event loop reach it in one write. */
 export class BarePeer {
@@ -14,7 +14,7 @@ export class BarePeer {
     const socket = (this.socket ??= this.open());
     if (socket.writableCorked === 0) {
       socket.cork();
-      writeAtEndOfTurn(() => socket.uncork());
+      setImmediate(() => socket.uncork());
     }
     for (const piece of framed([request])) socket.write(piece);
     return new Promise((resolve) => this.waiting.push(resolve));

@@ -75,14 +75,14 @@ interface Document<Name extends string, Key extends string, Value> {
   readShared(image: Configs, ...address: Address<Name, Key>): Value | undefined;
 }
 
-interface ShortDocument<Name extends string, Key extends string, Value> extends Document<Name, Key, Value> {
+export interface ShortDocument<Name extends string, Key extends string, Value> extends Document<Name, Key, Value> {
   /** Undefined removes the document. @throws RangeError if it is too large */
   record(value: Value | undefined, ...address: Address<Name, Key>): MetadataRecord;
   /** All documents whose keys match, by the argument of the key. The result is shared like that of `readShared`. */
   all(image: Configs, ...address: Argument<Name>): ReadonlyMap<string, Value>;
 }
 
-interface LongDocument<Name extends string, Key extends string, Value> extends Document<Name, Key, Value> {
+export interface LongDocument<Name extends string, Key extends string, Value> extends Document<Name, Key, Value> {
   /** The records of the parts that change. Undefined removes the document. @throws RangeError if it is too large */
   records(image: Configs, value: Value | undefined, ...address: Address<Name, Key>): MetadataRecord[];
 }

@@ -30,7 +30,7 @@ import {
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
-  metadata: Pick<MetadataLog, "image" | "includes">;
+  metadata: Pick<MetadataLog, "image" | "includes" | "provablyIncludes">;
   quorum: Pick<Quorum, "isActive" | "leaderId" | "readBarrier">;
   settings: ControlSettings;
   sessions: NodeSessions;
