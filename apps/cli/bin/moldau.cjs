@@ -13,7 +13,17 @@ const called = basename(process.argv[1]);
 if (called.startsWith("kafka-")) process.argv.splice(2, 0, called);
 const command = process.argv[2];
 const local = ["up", "status", "down"];
-const server = [...local, "server", "cert", "import", "log", "bucket", "recover-quorum", "kafka-dump-log", "kafka-storage"];
+const server = [
+  ...local,
+  "server",
+  "cert",
+  "import",
+  "log",
+  "bucket",
+  "recover-quorum",
+  "kafka-dump-log",
+  "kafka-storage",
+];
 // Shell completion calls `moldau __complete -- WORDS`, and the flags are defined where the command is.
 const completesLocal = command === "__complete" && local.includes(process.argv[4]) && process.argv.length > 5;
 const program = server.includes(command) || completesLocal ? "standalone" : "cli";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { connect } from "node:tls";
-import { eventually, until } from "@moldau/e2e-support";
+import { eventually, simulateDelay, until } from "@moldau/e2e-support";
 import {
   type ConsumerConfig,
   type ConsumerRunConfig,
@@ -206,7 +206,7 @@ describe("a consumer", () => {
     const { consumer, seen, run } = consumerOf({ maxBytesPerPartition: 1 });
     const handledAtFetch: number[] = [];
     consumer.on(consumer.events.FETCH_START, () => handledAtFetch.push(seen.values.length));
-    const slowly = async () => void (await new Promise((resolve) => setTimeout(resolve, 60)), seen.values.push(""));
+    const slowly = async () => void (await simulateDelay(60), seen.values.push(""));
     await run({ eachMessage: slowly });
     await until(() => new Set(handledAtFetch).size < handledAtFetch.length);
     expect(handledAtFetch.find((count, index) => count === handledAtFetch[index - 1])).toBe(4);

@@ -4,7 +4,9 @@ import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { classPath, prepareReference } from "./reference.mjs";
 
-const target = fileURLToPath(new URL("../../../libs/cores/config-keys/testdata/apache-kafka-keys.tsv", import.meta.url));
+const target = fileURLToPath(
+  new URL("../../../libs/cores/config-keys/testdata/apache-kafka-keys.tsv", import.meta.url),
+);
 const missing = prepareReference((line) => process.stderr.write(`${line}\n`));
 if (missing !== undefined) {
   console.error(missing);

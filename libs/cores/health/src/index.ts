@@ -37,7 +37,7 @@ export {
   rebuildsText,
   type Workload,
 } from "./restore/findings";
-export type { RestoredQueries } from "./restore/queries";
+export type { RestoredQueries } from "./restore/restored-queries";
 export {
   ALWAYS,
   NEVER,

@@ -1,16 +1,6 @@
 import { DOCTOR_PROBLEMS } from "./declarations/doctor";
-import type { Declaration, FactsOf, Text } from "./problem";
-
-/** A problem that only `moldau doctor` finds. */
-export interface DoctorProblem extends Declaration {
-  readonly check: string;
-  readonly level: "warning" | "error";
-  /** As for a `HealthProblem`. */
-  readonly mildIf?: string;
-  readonly text: Text;
-  /** The line that follows the message; empty if there is none. */
-  readonly fix: Text;
-}
+import type { DoctorProblem } from "./kinds";
+import type { FactsOf } from "./problem";
 
 /** A line of `moldau doctor`. */
 export interface Diagnosis {

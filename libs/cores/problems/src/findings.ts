@@ -3,19 +3,8 @@ import { CLUSTER_PROBLEMS } from "./declarations/cluster";
 import { MIRROR_PROBLEMS } from "./declarations/mirrors";
 import { PIPELINE_PROBLEMS } from "./declarations/pipeline";
 import { STORAGE_PROBLEMS } from "./declarations/storage";
-import type { Declaration, FactsOf, Text } from "./problem";
-
-/** A problem that the health checks find. */
-export interface HealthProblem extends Declaration {
-  /** The checks that can report it. The first is the default. Empty if it can affect any check. */
-  readonly checks: readonly HealthCheckName[];
-  readonly level: HealthFinding["level"];
-  /** Completes "It is only a warning if". The raising code then passes `isMild`. */
-  readonly mildIf?: string;
-  /** The message names its remedy, so `moldau doctor` does not add that of the check. */
-  readonly isSelfContained?: true;
-  readonly text: Text;
-}
+import type { HealthProblem } from "./kinds";
+import type { FactsOf } from "./problem";
 
 export const HEALTH_PROBLEMS = { ...CLUSTER_PROBLEMS, ...STORAGE_PROBLEMS, ...PIPELINE_PROBLEMS, ...MIRROR_PROBLEMS };
 

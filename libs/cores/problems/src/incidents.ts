@@ -1,19 +1,7 @@
 import { CONNECTOR_INCIDENTS } from "./declarations/connector-incidents";
 import { WORKLOAD_INCIDENTS } from "./declarations/workload-incidents";
-import type { Declaration, FactsOf, Text } from "./problem";
-
-/** Data was lost, skipped or falsified. The workload stores that until it is repaired or acknowledged. */
-export interface IncidentProblem extends Omit<Declaration, "alerts"> {
-  /** What reports it, for the manual. */
-  readonly workload: string;
-  /** What the key names after the id and a colon, such as `TABLE`. The raising code then passes `subject`. */
-  readonly subject?: string;
-  /** An acknowledged incident stays closed until its message changes, because each start finds the cause again. */
-  readonly ifChanged?: true;
-  readonly text: Text;
-  /** The sentence that is stored with the message. */
-  readonly repair: Text;
-}
+import type { IncidentProblem } from "./kinds";
+import type { FactsOf } from "./problem";
 
 export const INCIDENT_PROBLEMS = { ...CONNECTOR_INCIDENTS, ...WORKLOAD_INCIDENTS };
 

@@ -1,13 +1,7 @@
 import type { MirrorNote } from "@moldau/extensions";
 import { MIRROR_NOTES } from "./declarations/mirror-notes";
-import { type Declaration, type FactsOf, listed, type Text } from "./problem";
-
-/** What a mirror, or its preview, cannot copy as it is. Notes of the level `info` are no problems, and are not declared. */
-export interface NoteProblem extends Declaration, Pick<MirrorNote, "kind" | "affectsData" | "isPending"> {
-  /** A `problem` prevents the mirror's creation, or its promotion. */
-  readonly level: "warning" | "problem";
-  readonly text: Text;
-}
+import type { NoteProblem } from "./kinds";
+import { type FactsOf, listed } from "./problem";
 
 type Problems = typeof MIRROR_NOTES;
 export type MirrorNoteId = keyof Problems;

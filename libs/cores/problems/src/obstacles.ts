@@ -1,13 +1,7 @@
 import type { BalancerGoal, BalancerObstacle } from "@moldau/extensions";
 import { BALANCER_OBSTACLES } from "./declarations/balancer-obstacles";
-import type { Declaration, FactsOf, Text } from "./problem";
-
-/** Why the balancer cannot do something, or not yet. */
-export interface ObstacleProblem extends Declaration {
-  /** `waiting` ends by itself, and `blocked` needs an operator. */
-  readonly level: "waiting" | "blocked";
-  readonly text: Text;
-}
+import type { ObstacleProblem } from "./kinds";
+import type { FactsOf } from "./problem";
 
 type Problems = typeof BALANCER_OBSTACLES;
 export type ObstacleId = keyof Problems;

@@ -6,26 +6,8 @@ import { disagreementOf } from "./applications";
 import type { Findings } from "./findings";
 import { type Reading, scan } from "./reading";
 import type { RestoredContents, TextRecord } from "./restored-cluster";
+import type { Problems, RestoredQueries } from "./restored-queries";
 import { COMMAND_TOPIC } from "./service-topics";
-
-/** By the name of a query. */
-type Problems = ReadonlyMap<string, string>;
-
-export interface RestoredQueries {
-  /** Of all queries that the topic has ever started. */
-  readonly groupIds: readonly string[];
-  readonly queries: readonly {
-    readonly name: string;
-    readonly groupId: string;
-    readonly outputs: readonly string[];
-    /** The queries whose recomputation replaces something that this one reads or writes. */
-    readonly dependencies: readonly string[];
-    readonly isPaused: boolean;
-    readonly resumeStatement: string;
-  }[];
-  pauseRecords(problems: Problems): TextRecord[];
-  rebuildScript(serviceId: string, problems: Problems): string;
-}
 
 /** Returns the groups that it has reviewed. Those of an unreadable topic are left to the review of applications. */
 export function* reviewQueries(

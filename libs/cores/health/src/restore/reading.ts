@@ -1,6 +1,6 @@
 // The review needs the records of some topics, which can be too many to hold. It yields each read to its driver.
-import type { RestoredQueries } from "./queries";
 import type { TextRecord } from "./restored-cluster";
+import type { RestoredQueries } from "./restored-queries";
 
 export type Read =
   /** The committed records of a compacted topic, partition by partition. */

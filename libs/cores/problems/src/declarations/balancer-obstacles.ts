@@ -1,5 +1,5 @@
 import { countText, durationText } from "@moldau/base";
-import type { ObstacleProblem } from "../obstacles";
+import type { ObstacleProblem } from "../kinds";
 
 type Broker = { id: number };
 /** `brokers` names them, and `limit` is a percentage. */

@@ -1,6 +1,6 @@
 // The problems of nodes and processes, and the checks that could not run.
 import { countText } from "@moldau/base";
-import type { HealthProblem } from "../findings";
+import type { HealthProblem } from "../kinds";
 import { verbatim } from "../problem";
 
 type Node = { nodeId: number };

@@ -1,6 +1,6 @@
 // The incidents of the built-in connectors, and of the worker that runs them.
 import { shellWord } from "@moldau/base";
-import type { IncidentProblem } from "../incidents";
+import type { IncidentProblem } from "../kinds";
 import { verbatim } from "../problem";
 
 type Subject = { subject: string };

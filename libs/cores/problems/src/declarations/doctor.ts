@@ -1,5 +1,5 @@
 // What only `moldau doctor` finds. It also reports the problems of the health checks.
-import type { DoctorProblem } from "../diagnoses";
+import type { DoctorProblem } from "../kinds";
 import { listed, verbatim } from "../problem";
 
 type Address = { address: string };

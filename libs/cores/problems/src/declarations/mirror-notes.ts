@@ -1,6 +1,6 @@
 // The notes of `moldau mirror create` and `moldau mirror status`.
 import { countText } from "@moldau/base";
-import type { NoteProblem } from "../notes";
+import type { NoteProblem } from "../kinds";
 import { verbatim } from "../problem";
 
 type List = { list: string };

@@ -1,7 +1,7 @@
 // What the health checks report about mirrors. The notes that they quote are in mirror-notes.ts.
 import { countText, durationText } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
-import type { HealthProblem } from "../findings";
+import type { HealthProblem } from "../kinds";
 import { listed } from "../problem";
 
 type Mirror = { subject: string };

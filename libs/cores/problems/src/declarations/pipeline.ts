@@ -1,7 +1,7 @@
 // The problems of services, queries, connectors, streams applications, queues and consumer groups.
 import { countText, durationText } from "@moldau/base";
 import { SERVICE_KINDS, SERVICE_TITLES, type ServiceKind } from "@moldau/extensions";
-import type { HealthProblem } from "../findings";
+import type { HealthProblem } from "../kinds";
 
 type Service = { kind: ServiceKind };
 type Process = Service & { instance: string };

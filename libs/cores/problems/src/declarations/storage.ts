@@ -1,6 +1,6 @@
 // The problems of replicas, disks, the bucket and restores.
 import { countText, durationText } from "@moldau/base";
-import type { HealthProblem } from "../findings";
+import type { HealthProblem } from "../kinds";
 import { listed } from "../problem";
 
 type Names = { names: readonly string[] };

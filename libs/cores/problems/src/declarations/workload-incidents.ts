@@ -1,7 +1,7 @@
 // The incidents of queries, streams applications and queues, and those that a restore opens.
 import { shellWord } from "@moldau/base";
 import { FURTHER_INCIDENTS } from "@moldau/extensions";
-import type { IncidentProblem } from "../incidents";
+import type { IncidentProblem } from "../kinds";
 import { listed, verbatim } from "../problem";
 
 /** Both names are quoted for SQL. */

@@ -58,7 +58,7 @@ export async function settleWorkloads(
       !stateTopics.has(name) &&
       former.byTopic.get(image.topicsByName.get(name)!.id)!.some((each) => each.hasTransactions),
   );
-  const split = splitTransactionsNote(transactional);
+  const split = splitTransactionsNote(transactional, (ms) => new Date(ms).toISOString());
   if (split) findings.notes.push(split);
   for (const [name, why] of unreadable) {
     findings.appends.delete(name);

@@ -42,8 +42,7 @@ export class StrayLogs {
     const { observer, telemetry } = this.#context;
     const log = this.#store.log(topicId, partition);
     if (log === undefined) return;
-    if (log.logEndOffset === 0)
-      return this.#store.deleteLog(topicId, partition);
+    if (log.logEndOffset === 0) return this.#store.deleteLog(topicId, partition);
     const { highWatermark } = log;
     const leaderEpoch = log.epochForOffset(highWatermark - 1);
     const isKnown = observer.image.partition(topicId, partition) !== undefined;

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { KafkaError } from "@moldau/base";
+import { KafkaError, timerMs } from "@moldau/base";
 import type { ClientOptions, Schedule, ScheduledJob, ScheduleOptions } from "../api";
 import { isClientError } from "../client-error";
 import { Cluster } from "../cluster";
@@ -107,7 +107,7 @@ class RunningSchedule implements Schedule {
 
   private async run(): Promise<void> {
     const { signal } = this.closing;
-    const pause = (ms: number) => delay(ms, undefined, { signal }).catch(() => undefined);
+    const pause = (ms: number) => delay(timerMs(ms), undefined, { signal }).catch(() => undefined);
     for (let failures = 0; !signal.aborted;) {
       try {
         if (failures > 0) await this.step.log.create();
@@ -180,7 +180,7 @@ async function untilNotOvertaken<T>(attempt: () => Promise<T>): Promise<T> {
       return await attempt();
     } catch (error) {
       if (!isOvertaken(error) || failures === OVERTAKEN_MAX) throw error;
-      await delay(retryMs(failures));
+      await delay(timerMs(retryMs(failures)));
     }
   }
 }

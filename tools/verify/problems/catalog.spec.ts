@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { catalog } from "./catalog";
-import { incident, incidentIdOf } from "./incidents";
+import { catalog, incident, incidentIdOf } from "@moldau/problems";
 
-const root = join(__dirname, "../../../..");
+const root = join(__dirname, "../../..");
 
 function filesIn(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
@@ -15,7 +14,7 @@ function filesIn(folder: string): string[] {
 
 const files = ["libs", "apps", "tools/verify/problems"]
   .flatMap(filesIn)
-  .filter((path) => !path.startsWith("libs/cores/problems/"));
+  .filter((path) => !path.startsWith("libs/cores/problems/") && !path.endsWith("problems/catalog.spec.ts"));
 const read = (path: string) => readFileSync(join(root, path), "utf8");
 const sources = files
   .filter((path) => !/\.spec\.ts$|\/testing\//.test(path))
