@@ -195,6 +195,19 @@ export const sinkChecks: Checks<Subject> = {
     );
   },
 
+  async "a decimal with more digits than any type holds is rounded with one warning"(db) {
+    const value = `1.${"1".repeat(40)}`;
+    const records = [1, 2].map((id) => recordOf("finest", id, { n: [Schemas.decimal(40), Decimal.parse(value)] }));
+    const warnings = await warningsOf(db, {}, records);
+    const stored = await rowsOf(db, "SELECT concat(n) AS x FROM finest");
+    const expected = stored[0] === value ? [value] : [value.slice(0, 32), "rounds values of finest.n"];
+    assert.deepEqual(
+      [...new Set(stored), ...warnings.map((line) => /rounds values of [\w.]+/.exec(line)?.[0])],
+      expected,
+    );
+    assert.equal(stored.length, 2);
+  },
+
   async "a connector of release 0.4 changes no column, and another one reports the change"(db) {
     await db.query("CREATE TABLE days (id int PRIMARY KEY, due date)");
     const records = [recordOf("days", 1, { due: [debezium("int64", "time.Timestamp"), 60_000] })];

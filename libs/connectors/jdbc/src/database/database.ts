@@ -124,6 +124,8 @@ export interface Rows {
 export interface Database {
   readonly dialect: "postgresql" | "mysql";
   readonly name: string;
+  /** The most digits after the point that a decimal type holds. It is unset if there is no practical limit. */
+  readonly scaleMax?: number;
   quote(name: string): string;
   literal(cell: Cell, type: ColumnType): string;
   /** For a column of the primary key, `key` has the types of all its columns. */

@@ -1,7 +1,7 @@
 import type { FieldPacket } from "mysql2";
 import { type Column, type ColumnKind, type ColumnType, integerRange } from "./database";
 
-const SCALE_MAX = 30;
+export const SCALE_MAX = 30;
 /** InnoDB's limit for an index entry, and the most that a key column of a fixed size takes of it. */
 const KEY_BYTES = { max: 3072, fixed: 144 };
 const NOT_NULL = 1;

@@ -14,7 +14,7 @@ import {
   type Ties,
 } from "./database";
 import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
-import { columnOfField, typeNameOf, typeOfName } from "./mysql-types";
+import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types";
 
 /**
  * Strict mode rejects values that would be cut. The mode also excludes NO_BACKSLASH_ESCAPES, which `literal` relies on.
@@ -77,6 +77,7 @@ export async function connectMysql(login: Login, usesTls = login.tlsMode !== "di
 class Mysql implements Database {
   readonly dialect = "mysql";
   readonly name: string;
+  scaleMax = SCALE_MAX;
   private isMariadb = false;
   /** Fails the running statement, because the driver does not after `destroy`, or while it streams. */
   private interrupt: ((error: Error) => void) | undefined;
@@ -93,6 +94,7 @@ class Mysql implements Database {
   async start(): Promise<void> {
     await this.query(SESSION);
     this.isMariadb = (await this.query<string[][]>("SELECT version()"))[0]![0]!.includes("MariaDB");
+    if (this.isMariadb) this.scaleMax = 38;
   }
 
   readonly close = (): void => {

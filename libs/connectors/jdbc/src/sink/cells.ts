@@ -32,6 +32,7 @@ export interface CellTarget {
   /** The type of the existing column. */
   readonly type: ColumnType;
   readonly dialect: Database["dialect"];
+  readonly scaleMax: Database["scaleMax"];
   readonly zone: Zone;
   /** Whether the value is written although the column changes it. */
   readonly accepts: (misfit: Misfit) => boolean;
@@ -91,6 +92,7 @@ export function cellOf(value: Value, schema: Schema | undefined, target: CellTar
     cell,
     { type, isText: typeof value === "string", isDecimal: typeof value === "object" },
     column,
+    target.scaleMax,
   );
   if (misfit) requireAccepted(misfit, target);
   // PostgreSQL rejects 12.00 as an integer, and MySQL reads a number with an exponent as a float.

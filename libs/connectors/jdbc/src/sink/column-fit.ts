@@ -3,15 +3,16 @@ import { formerDefaultSetting } from "@moldau/base";
 import { DataError, Decimal } from "@moldau/connect";
 import { shortestFloat } from "@moldau/rows";
 import type { ColumnType } from "../database/database";
+import { SCALE_MAX } from "../database/mysql-types";
 
 /**
  * How a column would change a value:
  * - `rounds`: only the last digits of a float or of a second.
- * - `rounds-nanos`: only digits after the microsecond, which no type of either database holds.
+ * - `must-round`: only digits that no type of the database holds, such as nanoseconds.
  * - `cuts`: the fraction of an exact number. No setting accepts that.
  * - `converts`: in any other way. The database may also reject the value.
  */
-export type Effect = "rounds" | "rounds-nanos" | "cuts" | "converts";
+export type Effect = "rounds" | "must-round" | "cuts" | "converts";
 
 /** The column would change the value. */
 export class Misfit extends DataError {
@@ -47,10 +48,11 @@ const NOT_FINITE = /^(NaN|-?Infinity)$/i;
 const UUID = /^\{?([\da-f]{4}-?){8}\}?$/i;
 const TEXT: ColumnType = { kind: "string" };
 
-export function misfitOf(cell: string, origin: Origin, column: ColumnType): Misfit | undefined {
+/** `scaleMax` is that of the database. */
+export function misfitOf(cell: string, origin: Origin, column: ColumnType, scaleMax?: number): Misfit | undefined {
   const { kind, length = Infinity } = column;
   if (column.scale !== undefined || kind === "decimal" || kind === "float32" || kind === "float64")
-    return numberMisfit(cell, origin, column);
+    return numberMisfit(cell, origin, column, scaleMax);
   if (kind === "date" || kind === "time" || kind === "timestamp" || kind === "instant" || kind === "zonedTime")
     return timeMisfit(cell, origin, column);
   if (kind === "boolean" && !/^(true|false|[tf01])$/i.test(cell)) return otherType("a boolean", origin);
@@ -68,7 +70,7 @@ function otherType(expected: string, { type }: Origin): Misfit {
   );
 }
 
-function numberMisfit(cell: string, origin: Origin, column: ColumnType): Misfit | undefined {
+function numberMisfit(cell: string, origin: Origin, column: ColumnType, scaleMax?: number): Misfit | undefined {
   const { kind, scale, precision, range } = column;
   if (!NUMBER.test(cell)) return NOT_FINITE.test(cell) && !range ? undefined : otherType("a number", origin);
   if (kind === "float32" || kind === "float64") return floatMisfit(cell, origin, column);
@@ -80,8 +82,13 @@ function numberMisfit(cell: string, origin: Origin, column: ColumnType): Misfit 
   const decimal: ColumnType = { kind: "decimal", scale: origin.type?.scale && Math.max(scale, origin.type.scale) };
   if (fitted.compare(number) !== 0) {
     const becomesFloat = origin.type?.kind.startsWith("float") && range && range[1] < 2n ** 53n;
+    const problem = `The number has more than the column's ${scale} digits after the point.`;
+    // A float has a type that holds it, and a column with fewer digits than a new one can be widened first.
+    const isTooFine =
+      scaleMax !== undefined && scale >= SCALE_MAX && number.withScale(scaleMax, "down").compare(number) !== 0;
+    if (isTooFine && (origin.isDecimal || origin.isText)) return new Misfit(problem, undefined, "must-round");
     return new Misfit(
-      `The number has more than the column's ${scale} digits after the point.`,
+      problem,
       becomesFloat ? { kind: "float64" } : decimal,
       scale > 0 && !origin.isDecimal ? "rounds" : origin.isText ? "converts" : "cuts",
     );
@@ -142,6 +149,6 @@ function timeMisfit(cell: string, { type }: Origin, { kind, digits = 6 }: Column
   return new Misfit(
     `The time has more than the column's ${digits} digits after the second.`,
     fraction.length <= 6 ? { kind } : undefined,
-    digits >= 6 ? "rounds-nanos" : "rounds",
+    digits >= 6 ? "must-round" : "rounds",
   );
 }

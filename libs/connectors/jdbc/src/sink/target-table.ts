@@ -130,6 +130,7 @@ export class TargetTable {
     return cellOf(value, schema, {
       type: column,
       dialect: database.dialect,
+      scaleMax: database.scaleMax,
       zone,
       keepsEncodings: settings.keepsEncodings,
       accepts: (misfit) => this.accepts(column.name, misfit),
@@ -142,9 +143,10 @@ export class TargetTable {
     await this.describe();
     if (!isDeepStrictEqual(this.columnOf(column.name), column)) return true;
     // MySQL's decimals cannot hold every float, or more than 30 digits after the point.
-    const wouldRound =
-      this.database.dialect === "mysql" && wider?.kind === "decimal" && (column.scale ?? Infinity) > 30;
-    if (!wider || !this.evolves || this.settings.keepsColumns || wouldRound) return false;
+    const { scale = Infinity, precision } = column;
+    const hasNoWiderDecimal = this.database.dialect === "mysql" && (scale > 30 || (scale === 30 && precision === 65));
+    if (!wider || !this.evolves || this.settings.keepsColumns) return false;
+    if (wider.kind === "decimal" && hasNoWiderDecimal) return false;
     await this.alter(await this.database.alteration(this.name, column, wider)).catch((cause: Error) => {
       if (errorKindOf(cause) === "retriable") throw cause;
       throw new DataError(
@@ -186,7 +188,7 @@ export class TargetTable {
       return true;
     };
     if (effect === "cuts") return false;
-    if (effect === "rounds-nanos") return warn("it has no type for nanoseconds");
+    if (effect === "must-round") return warn("it has no type with enough digits");
     if (effect === "rounds" && settings["rounding.enabled"]) return warn("rounding.enabled is set");
     if (settings.keepsColumns)
       return warn("the connector has the defaults of release 0.4, which moldau.compatibility=0.5 ends");
