@@ -7,7 +7,7 @@ import { levelOf, type Logger, Loggers } from "../loggers";
 import { resolveConfig } from "../security/resolve-config";
 import type { WorkerSettings } from "../settings/worker-settings";
 import type { ConfigEvent } from "../state/config-state";
-import { releaseOf, withRelease } from "../state/connector-release";
+import { defaultsOf, withRelease } from "../state/connector-release";
 import { StatusKey } from "../state/status-state";
 import { WorkerStore } from "../state/worker-store";
 import { ConnectorSupervisor } from "./connector-supervisor";
@@ -73,7 +73,7 @@ export class Herder implements Services {
 
   resolve(properties: Properties): ResolvedConfig {
     const stored = this.store.config.connectors.get(properties.name ?? "");
-    const release = stored && releaseOf(stored, this.store.statuses);
+    const release = stored && defaultsOf(stored, this.store.statuses, process.env);
     const { config, problems } = resolveConfig(withRelease(properties, release), this.settings);
     const [problem] = problems;
     if (problem !== undefined) throw new ConfigError(problem.message, { key: problem.key });

@@ -21,8 +21,19 @@ export function releaseOf({ name, release }: StoredConnector, statuses: StatusSt
   return release ?? FORMER_RELEASES.get(statuses.connectors.get(name)?.version);
 }
 
+/** The release whose defaults a stored connector has. Undefined if it follows the worker's `MOLDAU_COMPATIBILITY`. */
+export function defaultsOf(
+  connector: StoredConnector,
+  statuses: StatusState,
+  env: NodeJS.ProcessEnv,
+): string | undefined {
+  const release = releaseOf(connector, statuses);
+  // Release 0.5 accepted the value 0.3, which did not affect its connectors.
+  if (release === undefined) return env["MOLDAU_COMPATIBILITY"]?.trim() === "0.3" ? "0.5" : undefined;
+  return [...FORMER_RELEASES.values()].includes(release) ? release : undefined;
+}
+
 /** The properties that a task runs with. Clients and the stored configurations never get the added key. */
 export function withRelease(properties: Properties, release: string | undefined): Properties {
-  const isFormer = release !== undefined && [...FORMER_RELEASES.values()].includes(release);
-  return isFormer ? { "moldau.compatibility": release, ...properties } : properties;
+  return release === undefined ? properties : { "moldau.compatibility": release, ...properties };
 }

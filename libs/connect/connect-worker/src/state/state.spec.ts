@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { StoredRecord } from "@moldau/services-kit";
 import * as records from "./config-records";
 import { ConfigState } from "./config-state";
-import { releaseOf, withRelease } from "./connector-release";
+import { defaultsOf, withRelease } from "./connector-release";
 import { StatusState } from "./status-state";
 
 function recordsOf(file: string): StoredRecord[] {
@@ -52,11 +52,21 @@ it.each([
   (stored, version, expected) => {
     const statuses = new StatusState();
     statuses.apply({ key: `status-connector-${name}`, value: JSON.stringify({ state: "RUNNING", version }) });
-    const release = releaseOf(stateOf([records.connectorRecord(name, config, stored)]).connectors.get(name)!, statuses);
+    const release = defaultsOf(
+      stateOf([records.connectorRecord(name, config, stored)]).connectors.get(name)!,
+      statuses,
+      {},
+    );
     expect(withRelease(config, release)["moldau.compatibility"]).toBe(expected);
     expect(withRelease({ "moldau.compatibility": "0.5" }, release)).toEqual({ "moldau.compatibility": "0.5" });
   },
 );
+
+it("keeps the defaults of 0.5 for its connector, if the worker has the value that 0.5 accepted", () => {
+  const connector = stateOf([records.connectorRecord(name, config)]).connectors.get(name)!;
+  const under = (value: string) => defaultsOf(connector, new StatusState(), { MOLDAU_COMPATIBILITY: value });
+  expect([under("0.3"), under("0.4")]).toEqual(["0.5", undefined]);
+});
 
 it("reads Kafka's config topic", () => {
   const after = (count: number) => stateOf(kafkas.slice(0, count)).connectors.get(name);
