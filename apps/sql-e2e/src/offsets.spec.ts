@@ -71,7 +71,8 @@ it("keeps its warnings on another server, until RESUME of the running query", as
   await fixture.producer.send({ ...row, partition: 0, value: '{"n":"x"}' });
   await expectStock(null);
   await server.close();
-  sql = new SqlCaller((await fixture.start("c", { logsRecords: true })).url);
+  server = await fixture.start("c", { logsRecords: true });
+  sql = new SqlCaller(server.url);
   await expectWarning("may disagree with its topics");
   await expectStock(null);
   expect(await sql.warningOf("SELECT n FROM stock;")).toContain("has met invalid records");
@@ -124,4 +125,24 @@ it("shares incidents with the cluster in both directions, until they are acknowl
   await eventually(async () => expect(await warning()).toContain("the topic visits may have wrong or missing records"));
   await sql.run("DROP TABLE views;");
   await eventually(async () => expect(await record()).toBeUndefined());
+});
+
+it("does not report a recreated topic again after RESUME and a restart, until it is recreated once more", async () => {
+  const { admin, producer } = fixture;
+  const restartWith = async (n: number, { isRecreated }: { isRecreated: boolean }) => {
+    await server.close();
+    if (isRecreated) {
+      await admin.deleteTopic("TOTALS");
+      await admin.createTopic({ name: "TOTALS", partitions: 1 });
+    }
+    server = await fixture.start("c");
+    sql = new SqlCaller(server.url);
+    await producer.send({ topic: "sales", value: '{"shop":"a","n":1}' });
+    await expectTotal(n);
+    return sql.warningOf("SELECT n FROM totals;");
+  };
+  expect(await restartWith(16, { isRecreated: true })).toContain("may disagree with its topics");
+  await sql.run(`RESUME ${(await sql.writerOf("TOTALS")).id};`);
+  expect(await restartWith(17, { isRecreated: false })).toBeUndefined();
+  expect(await restartWith(18, { isRecreated: true })).toContain("may disagree with its topics");
 });

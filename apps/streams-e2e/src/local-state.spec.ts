@@ -66,6 +66,28 @@ test("an open window outlasts the retention of its changelog, and an instance wi
   expect(fixture.warningCodes()).toEqual(["STATE_LOST"]);
 });
 
+test("an acknowledged loss of state is reported again only if more is lost", async () => {
+  const { admin } = fixture;
+  const topology = topologyOf((builder) => builder.stream("known.in", text).groupByKey().count({ name: "state" }));
+  const topic = "known-state-changelog";
+  const loseBefore = (beforeOffset: number) =>
+    admin.deleteRecords([0, 1].map((partition) => ({ topic, partition, beforeOffset })));
+  const openAfterRun = async (instance: string) => {
+    await fixture.run("known", topology, { instance });
+    const { incidents } = (await admin.describeWorkloads())!.workloads.find(({ name }) => name === "known")!;
+    await admin.changeWorkload({ action: "acknowledge", workload: { kind: "streams", name: "known" } });
+    return incidents.filter(({ isAcknowledged }) => !isAcknowledged).map(({ key }) => key);
+  };
+  await fixture.createTopics(2, "known.in");
+  await fixture.send("known.in", ...Array<string>(20).fill("x"));
+  await fixture.run("known", topology, {});
+  await admin.alterConfigs({ type: "topic", name: topic }, { "cleanup.policy": "compact,delete" });
+  await loseBefore(1);
+  expect([await openAfterRun("b"), await openAfterRun("c")]).toEqual([["lost-state"], []]);
+  await loseBefore(2);
+  expect(await openAfterRun("d")).toEqual(["lost-state"]);
+});
+
 test("stores keep their files when subtopologies are renumbered", async () => {
   await fixture.createTopics(1, "moved.in", "moved.other");
   const count = (builder: StreamsBuilder) =>

@@ -21,6 +21,8 @@ export class FollowedFiles {
   private readers: LineReader[] = [];
   /** Rotated files that were deleted and read to their end. A restart need not look for them. */
   private readonly deleted = new WeakSet<LineReader>();
+  /** The stored offset names a file that is gone, so each restart would report that until the offset is replaced. */
+  private isOffsetStale = false;
 
   constructor(private readonly context: Context<{ readonly file: string; readonly "rotate.wait.ms": number }>) {}
 
@@ -36,6 +38,7 @@ export class FollowedFiles {
       if (reader) this.readers.push(reader);
       else this.reportGap(bookmark.position);
     }
+    this.isOffsetStale = this.readers.length > 0 && this.readers.length < bookmarks.length;
     const position = Number(offset.position ?? 0);
     if (bookmarks.length > 0 || position === 0) return;
     const reader = await LineReader.open(await this.path(), position);
@@ -45,6 +48,10 @@ export class FollowedFiles {
 
   /** Undefined if nothing has happened. */
   async next(): Promise<Step[] | undefined> {
+    if (this.isOffsetStale) {
+      this.isOffsetStale = false;
+      return [{ offset: this.offset() }];
+    }
     for (const reader of this.readers) {
       const lines = await reader.read();
       if (lines === "overwritten") return this.replaceOverwritten(reader);

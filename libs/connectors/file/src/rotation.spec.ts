@@ -86,6 +86,15 @@ it("reads a replacement from its start, and reports that the old file is gone", 
   expect([await drain(), incidents]).toEqual([`x,${HEADER.trim()},y`, ["replaced-file"]]);
 });
 
+it("reports a rotated file that is gone only at the first restart", async () => {
+  renameSync(file, `${file}.1`);
+  writeFileSync(file, "new\n");
+  await drain();
+  rmSync(`${file}.1`);
+  for (let start = 0; start < 2; start++) await restart().then(drain);
+  expect(incidents).toEqual(["replaced-file"]);
+});
+
 it("ends a rotated file with its unterminated line, and then forgets it", async () => {
   appendFileSync(file, "rest");
   renameSync(file, `${file}.1`);

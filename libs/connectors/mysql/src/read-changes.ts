@@ -39,6 +39,7 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
       reportMissedChanges(
         context.log,
         `A new snapshot starts. Rows that were deleted meanwhile get no events. ${error.message}`,
+        { ifChanged: true },
       );
       yield* readFrom(task, undefined);
     }

@@ -1,4 +1,5 @@
 // The effect of a change on a workload's record. The controller stores it, and gateways skip the changes without effect.
+import { murmur2 } from "@moldau/base";
 import {
   FURTHER_INCIDENTS,
   type Incident,
@@ -98,7 +99,10 @@ function copyOver(before: WorkloadRecord | undefined, original: WorkloadRecord):
   return copiedWorkload({ ...original, incidents });
 }
 
-/** An open incident keeps its first report, so a repeated loss causes no further writes. */
+/**
+ * An open incident keeps its first report, so a repeated loss causes no further writes. It does note each message that has
+ * `ifChanged`, because one acknowledgement covers them all, such as those of several partitions.
+ */
 function withIncident(
   incidents: Incident[],
   { key, message, repair, topics, atMs }: Incident,
@@ -106,13 +110,17 @@ function withIncident(
 ): Incident[] {
   const cut = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
   const known = incidents.find((each) => each.key === key);
-  const isRepeated = known?.atMs === atMs || (ifChanged && known?.message === cut(message));
-  if (known && (!known.isAcknowledged || isRepeated)) return incidents;
+  const cause = ifChanged ? murmur2(Buffer.from(cut(message))) : undefined;
+  if (known && cause !== undefined && (known.message === cut(message) || known.causes?.includes(cause)))
+    return incidents;
+  const causes = cause === undefined ? known?.causes : [...(known?.causes ?? []), cause].slice(-WORKLOAD_LIMITS.causes);
+  if (known && (!known.isAcknowledged || known.atMs === atMs))
+    return incidents.map((each) => (each === known ? { ...known, causes } : each));
   const others = incidents.filter((each) => each !== known);
   const kept = others.length < WORKLOAD_LIMITS.incidents ? others : openIncidentsOf({ incidents: others });
   if (kept.length >= WORKLOAD_LIMITS.incidents && key !== FURTHER_INCIDENTS.key)
     return withIncident(kept, { ...FURTHER_INCIDENTS, atMs });
-  return [...kept, { key, message: cut(message), repair: cut(repair), topics, atMs }];
+  return [...kept, { key, message: cut(message), repair: cut(repair), topics, atMs, causes }];
 }
 
 function acknowledged(incident: Incident): Incident {

@@ -22,7 +22,7 @@ export function createWorkloadReporter(options: WorkloadReporterOptions): Worklo
 }
 
 class Reporter implements WorkloadReporter {
-  /** The latest change of the declaration, and of each incident by its key. */
+  /** The latest change of the declaration, and of each incident by its key. With `ifChanged`, each message counts. */
   private readonly unsent = new Map<string | symbol, WorkloadChange>();
   private declaration: WorkloadDeclaration | undefined;
   private cluster: Cluster | undefined;
@@ -48,10 +48,17 @@ class Reporter implements WorkloadReporter {
 
   openIncident(...[given, options]: Parameters<WorkloadReporter["openIncident"]>): void {
     const [key, message, repair] = [cut(given.key), cut(given.message), cut(given.repair)];
-    const waiting = [...this.unsent.values()].filter(({ action }) => action === "open-incident");
-    if (waiting.length > WORKLOAD_LIMITS.incidents || waiting.includes(this.unsent.get(key)!)) return;
+    const slot = options?.ifChanged ? JSON.stringify([key, message]) : key;
+    if (this.unsent.get(key)?.action === "resolve") this.unsent.delete(key);
+    const waiting = [...this.unsent.values()].flatMap((each) =>
+      each.action === "open-incident" ? each.incident.key : [],
+    );
+    const ownCount = waiting.filter((each) => each === key).length;
+    const isFull =
+      ownCount > 0 ? ownCount >= WORKLOAD_LIMITS.causes : new Set(waiting).size > WORKLOAD_LIMITS.incidents;
+    if (isFull || this.unsent.has(slot)) return;
     const incident = { key, message, repair, topics: given.topics, atMs: Date.now() };
-    this.add(key, {
+    this.add(slot, {
       action: "open-incident",
       workload: this.options.workload,
       incident,
@@ -60,6 +67,8 @@ class Reporter implements WorkloadReporter {
   }
 
   resolveIncident(key: string): void {
+    for (const [slot, change] of this.unsent)
+      if (change.action === "open-incident" && change.incident.key === cut(key)) this.unsent.delete(slot);
     this.add(cut(key), { action: "resolve", workload: this.options.workload, key: cut(key) });
   }
 

@@ -29,7 +29,9 @@ export function withWorkloadRecord(plan: TopologyPlan, { runtime, topology }: Ap
   const onWarning = (warning: StreamsWarning): void => {
     const declared = STREAMS_WARNINGS[warning.code];
     if ("incident" in declared && !warning.isLossless)
-      reporter.openIncident(incident(declared.incident, { message: warning.message, applicationId: name }));
+      reporter.openIncident(incident(declared.incident, { message: warning.message, applicationId: name }), {
+        ifChanged: warning.damagedPartition !== undefined,
+      });
     emitWarning(runtime.onWarning, warning);
   };
   const onStateChange: TopologyOptions["onStateChange"] = (state, previous) => {

@@ -13,7 +13,7 @@ export const WORKLOAD_TITLES: Readonly<Record<WorkloadKind, string>> = {
 };
 
 /** Longer texts and lists are cut. Further incidents of a workload are combined into one. */
-export const WORKLOAD_LIMITS = { textLength: 1_000, listLength: 1_000, incidents: 100 } as const;
+export const WORKLOAD_LIMITS = { textLength: 1_000, listLength: 1_000, incidents: 100, causes: 256 } as const;
 
 /** The incident that replaces those beyond the limit. */
 export const FURTHER_INCIDENTS = {
@@ -66,6 +66,8 @@ export interface Incident {
   /** When it happened. An acknowledged incident is opened again only by a report with another time. */
   atMs: number;
   isAcknowledged?: boolean | undefined;
+  /** Set by the cluster: hashes of the latest messages that were reported with `ifChanged`. */
+  causes?: number[] | undefined;
 }
 
 export interface WorkloadRecord extends WorkloadId, WorkloadDeclaration {
@@ -94,7 +96,7 @@ export type WorkloadChange = { workload: WorkloadId } & (
   | {
       action: "open-incident";
       incident: Incident;
-      /** Keeps an acknowledged incident with the same message closed. It suits a cause that every start finds again. */
+      /** Keeps an acknowledged incident closed if the message was reported before. It suits a cause that every start finds again. */
       ifChanged?: boolean | undefined;
     }
   /** The damage was repaired. Without a key, this applies to all incidents. */

@@ -18,7 +18,7 @@ export interface Incident {
   /** The topics whose readers are affected. The default is all that the connector writes. */
   readonly topics?: readonly string[] | undefined;
   /**
-   * Keeps the incident closed if it was acknowledged with the same message. Set it if the message identifies a cause that each
+   * Keeps the incident closed if it was acknowledged after the same report. Set it if the message identifies a cause that each
    * start of the task finds again, such as a column or a range of offsets.
    */
   readonly ifChanged?: boolean | undefined;

@@ -50,10 +50,13 @@ it("keeps an acknowledged incident closed if a restart finds the same cause", ()
     incident: { key: "a", atMs, message: message + ".".repeat(5_000), repair: "r" },
     ifChanged: true,
   });
-  store([found("one column", 1), { action: "acknowledge", workload }]);
-  expect(store(found("one column", 2)).writes).toBe(0);
-  store(found("two columns", 3));
+  const acknowledge: WorkloadChange = { action: "acknowledge", workload };
+  store([found("orders-0", 1), found("orders-1", 2), acknowledge]);
+  expect(store([found("orders-1", 3), found("orders-0", 4)]).writes).toBe(0);
+  store(found("orders-2", 5));
   expect(openKeys()).toEqual(["a"]);
+  store([acknowledge, found("orders-0", 6), found("orders-1", 7)]);
+  expect(openKeys()).toEqual([]);
 });
 
 it("combines the incidents above the limit", () => {

@@ -24,7 +24,7 @@ export interface WorkloadReporterOptions {
 export interface WorkloadReporter {
   /** Declares that the workload should be running. With `ifAbsent`, it keeps the topics of an existing record. */
   declare(declaration: WorkloadDeclaration, options?: { ifAbsent?: boolean }): void;
-  /** With `ifChanged`, an acknowledged incident stays closed if its message is the same. */
+  /** With `ifChanged`, an acknowledged incident stays closed if the message was reported before. */
   openIncident(
     incident: Pick<Incident, "key" | "message" | "repair" | "topics">,
     options?: { ifChanged?: boolean | undefined },

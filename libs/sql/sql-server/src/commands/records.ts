@@ -75,6 +75,11 @@ export function incidentKey(applicationId: string, kind: IncidentKind): string {
   return `incident/${applicationId}/${kind}`;
 }
 
+/** Its record has the last loss in a topic or partition as its message. It remains when the incident is dismissed. */
+export function causeKey(applicationId: string, place: string): string {
+  return `incident/${applicationId}/cause/${place}`;
+}
+
 export function incidentRecord(key: string, value: IncidentRecord | null): StoredRecord {
   return { key, value: value && JSON.stringify({ version: COMMAND_LOG_VERSION, ...value }) };
 }

@@ -19,7 +19,7 @@ import {
   WAIT_FOR_CLOCK,
 } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
-import type { Incidents } from "./incidents";
+import type { Cause, Incidents } from "./incidents";
 import type { ProcessingLog } from "./processing-log";
 import { QueryTracer } from "./query-tracer";
 import { checkTopicIds } from "./recreated-topics";
@@ -176,9 +176,12 @@ export class HostedQuery {
   }
 
   /** Reports a warning of the runtime that means that the result lacks input. */
-  onLoss(message: string): void {
+  onLoss(message: string, cause?: Cause): void {
+    const { incidents } = this.services;
+    if (cause && incidents.knows(this.query, cause)) return;
     this.remember(message, "UNKNOWN");
     this.drop({ stage: "processing", message }, "lost_input");
+    if (cause) incidents.remember(this.query, cause);
   }
 
   onTopicsChanged(): void {
@@ -188,9 +191,7 @@ export class HostedQuery {
   }
 
   private async checkTopics(): Promise<void> {
-    for (const warning of await checkTopicIds(this.services.admin, this.query)) {
-      if (!this.errors.some(({ errorMessage }) => errorMessage === warning)) this.onLoss(warning);
-    }
+    for (const { message, cause } of await checkTopicIds(this.services.admin, this.query)) this.onLoss(message, cause);
   }
 
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {

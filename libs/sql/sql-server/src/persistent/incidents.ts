@@ -2,12 +2,20 @@
 // also after a restart.
 import { Condition } from "@moldau/services-kit";
 import type { CommandStore } from "../commands/command-store";
-import { incidentKey, type IncidentKind, type IncidentRecord } from "../commands/records";
+import { causeKey, incidentKey, type IncidentKind, type IncidentRecord } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 
 /** All queries of a server share a commit, so an unavailable command topic must not stop it. */
 const COMMIT_DELAY_MS_MAX = 5_000;
+
+/** A loss that each start of a query finds again. */
+export interface Cause {
+  /** A topic or a partition. */
+  readonly place: string;
+  /** It differs for a further loss in that place. */
+  readonly identity: string;
+}
 
 export class Incidents {
   /** Those of this server that it has not read back yet, by key. */
@@ -33,10 +41,17 @@ export class Incidents {
   add(query: StoredQuery, kind: IncidentKind, message: string): void {
     if (this.find(query, kind)) return;
     const { applicationId } = query;
-    const incident = { applicationId, kind, message, timestampMs: Date.now(), sequence: this.store.state.sequence };
-    const key = incidentKey(applicationId, kind);
-    this.unconfirmed.set(key, incident);
-    this.write(key, incident);
+    this.put(incidentKey(applicationId, kind), { applicationId, kind, message });
+  }
+
+  /** Whether a server has already reported it, even if the incident has been dismissed since. */
+  knows({ applicationId }: StoredQuery, { place, identity }: Cause): boolean {
+    const key = causeKey(applicationId, place);
+    return [this.store.incidents.get(key), this.unconfirmed.get(key)].some((each) => each?.message === identity);
+  }
+
+  remember({ applicationId }: StoredQuery, { place, identity }: Cause): void {
+    this.put(causeKey(applicationId, place), { applicationId, kind: "lost_input", message: identity });
   }
 
   /** Repeats the writes that have failed. */
@@ -52,6 +67,12 @@ export class Incidents {
   /** A commit waits for this, because a query does not meet the cause of an incident again afterwards. */
   async flush(): Promise<void> {
     if (this.writing.size > 0) await this.written.until(() => this.writing.size === 0, COMMIT_DELAY_MS_MAX);
+  }
+
+  private put(key: string, facts: Omit<IncidentRecord, "timestampMs" | "sequence">): void {
+    const incident = { timestampMs: Date.now(), sequence: this.store.state.sequence, ...facts };
+    this.unconfirmed.set(key, incident);
+    this.write(key, incident);
   }
 
   private write(key: string, incident: IncidentRecord): void {

@@ -73,9 +73,10 @@ export class QueryRunner {
     return this.lastRelease;
   }
 
-  onWarning({ code, applicationId, message }: StreamsWarning): void {
+  onWarning({ code, applicationId, message, damagedPartition }: StreamsWarning): void {
     const hosted = [...this.queries.values()].find(({ query }) => query.applicationId === applicationId);
-    if (code === "OFFSET_RESET" || code === "STATE_LOST" || code === "UNMERGED_INPUT") hosted?.onLoss(message);
+    const cause = damagedPartition === undefined ? undefined : { place: damagedPartition, identity: message };
+    if (code === "OFFSET_RESET" || code === "STATE_LOST" || code === "UNMERGED_INPUT") hosted?.onLoss(message, cause);
     if (code === "TOPICS") hosted?.onTopicsChanged();
   }
 

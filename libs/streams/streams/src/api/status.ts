@@ -38,6 +38,8 @@ export interface StreamsWarning {
   readonly message: string;
   /** For OFFSET_RESET: true if the input is known to be complete, so that no record is skipped. */
   readonly isLossless?: boolean;
+  /** For OFFSET_RESET and STATE_LOST: the partition, as `TOPIC-N`, if a restart can report the same loss with the same message. */
+  readonly damagedPartition?: string;
 }
 
 /** Totals of this instance since the topology was started. Work that was rolled back and repeated counts twice. */

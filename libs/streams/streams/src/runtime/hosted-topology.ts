@@ -69,7 +69,7 @@ export class HostedTopology {
   readonly warn = (
     code: StreamsWarning["code"],
     message: string,
-    details?: Pick<StreamsWarning, "isLossless">,
+    details?: Pick<StreamsWarning, "isLossless" | "damagedPartition">,
   ): void => {
     emitWarning(this.onWarning, { code, applicationId: this.plan.applicationId, message, ...details });
   };

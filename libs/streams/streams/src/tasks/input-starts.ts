@@ -17,7 +17,11 @@ export interface InputServices {
   readonly topics: Topics;
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;
-  readonly warn: (code: StreamsWarning["code"], message: string, details?: Pick<StreamsWarning, "isLossless">) => void;
+  readonly warn: (
+    code: StreamsWarning["code"],
+    message: string,
+    details?: Pick<StreamsWarning, "isLossless" | "damagedPartition">,
+  ) => void;
   readonly admin: Admin;
   /** The partitions that have a committed record. */
   withRecords(partitions: readonly TopicPartitionName[]): Promise<TopicPartitionName[]>;
@@ -75,8 +79,10 @@ export class InputStarts {
       );
     }
     const offset = start.at === "latest" ? await offsets.lastStable(input) : start.at;
+    // A paused task commits nothing, so its next start misses the same offsets.
+    const details = committed !== undefined && committed < range.start ? { damagedPartition: name } : {};
     if (problem !== undefined)
-      warn("OFFSET_RESET", `Reading ${name} continues at offset ${offset}, because ${problem}.`);
+      warn("OFFSET_RESET", `Reading ${name} continues at offset ${offset}, because ${problem}.`, details);
     return { topic, offset, leaderEpoch: offset === committed ? leaderEpoch : -1, metadata: last?.metadata ?? "" };
   }
 

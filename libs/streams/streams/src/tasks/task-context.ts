@@ -46,7 +46,7 @@ export interface TaskContext {
   hasGlobalState(): boolean;
   /** The processing loop should call the tasks again. */
   wake(): void;
-  warn(code: StreamsWarning["code"], message: string): void;
+  warn(code: StreamsWarning["code"], message: string, details?: Pick<StreamsWarning, "damagedPartition">): void;
 }
 
 const RETRY_MS = 1000;

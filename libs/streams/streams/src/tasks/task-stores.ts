@@ -287,7 +287,8 @@ export class TaskStores {
     const { warn, wake, tombstoneMs } = this.context;
     const offset = this.offsetOf(log);
     const loss = lossIn(log, offset !== undefined);
-    if (loss !== undefined) warn("STATE_LOST", `The changelog ${topic}-${partition} ${loss}.`);
+    const damagedPartition = `${topic}-${partition}`;
+    if (loss !== undefined) warn("STATE_LOST", `The changelog ${damagedPartition} ${loss}.`, { damagedPartition });
     const position = Math.max(offset ?? 0, start);
     if (!this.unlogged.has(store.name)) this.setPosition(log, position);
     if (offset === undefined) this.setCurrentAt(log, Date.now());

@@ -82,7 +82,14 @@ const id = anyOf(
 const declaration = { groups: texts, inputs: texts, outputs: texts, stateTopics: texts, ...details };
 /** The range of `Date`. */
 const time: Rule = (value) => typeof value === "number" && Math.abs(value) <= 8.64e15;
-const incident = fields({ key: name, message: text, repair: text, topics: optional(texts), atMs: time });
+const incident = fields({
+  key: name,
+  message: text,
+  repair: text,
+  topics: optional(texts),
+  atMs: time,
+  causes: optional(listOf(Number.isInteger)),
+});
 const target = oneOf(["running", "stopped", "retired"]);
 const change = (actions: WorkloadChange["action"][], rules: Record<string, Rule> = {}) =>
   fields({ action: oneOf(actions), workload: id, ...rules });
