@@ -1,5 +1,5 @@
 // Finds the copies of kafkajs that a project's code can load.
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, opendirSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { type Manifest, readManifest } from "./manifest";
 
@@ -12,6 +12,7 @@ export interface InstalledCopies {
 
 /** How far below the project's root the packages of a workspace are looked for. */
 const WORKSPACE_DEPTH = 4;
+const UNREADABLE = ["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP"];
 
 export function findCopies(project: string): InstalledCopies {
   const root = realpathSync(project);
@@ -41,6 +42,8 @@ export function findCopies(project: string): InstalledCopies {
   }
 
   function visitSources(folder: string, depth: number): void {
+    // pnpm does not link the packages of a workspace into the root's node_modules.
+    if (existsSync(join(folder, "node_modules"))) visit(realpathSync(folder));
     visitModules(join(folder, "node_modules"));
     if (depth === WORKSPACE_DEPTH) return;
     for (const each of foldersIn(folder)) if (basename(each) !== "node_modules") visitSources(each, depth + 1);
@@ -51,10 +54,21 @@ export function findCopies(project: string): InstalledCopies {
 }
 
 function foldersIn(folder: string): string[] {
-  const paths = (existsSync(folder) ? readdirSync(folder) : [])
+  const paths = (isReadableFolder(folder) ? readdirSync(folder) : [])
     .filter((name) => !name.startsWith("."))
     .map((name) => join(folder, name));
-  return paths.filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
+  return paths.filter(isReadableFolder);
+}
+
+/** A project may contain broken links, or another user's folder, such as a container's volume. No code is loaded from these. */
+function isReadableFolder(path: string): boolean {
+  try {
+    opendirSync(path).closeSync();
+    return true;
+  } catch (error) {
+    if (UNREADABLE.includes((error as NodeJS.ErrnoException).code!)) return false;
+    throw error;
+  }
 }
 
 export function needsVersion1({ dependencies, optionalDependencies, peerDependencies }: Manifest): boolean {

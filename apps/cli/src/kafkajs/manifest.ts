@@ -12,6 +12,7 @@ export interface Manifest {
   license?: string;
   engines?: Versions;
   packageManager?: string;
+  workspaces?: unknown;
   dependencies?: Versions;
   devDependencies?: Versions;
   optionalDependencies?: Versions;

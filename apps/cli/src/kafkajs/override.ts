@@ -1,6 +1,6 @@
 // Makes a project's package manager install a tarball wherever kafkajs is required.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { parseDocument } from "yaml";
 import { type Manifest, readManifest } from "./manifest";
 
@@ -16,11 +16,25 @@ export function projectManifest(folder: string): Manifest {
 export function packageManagerOf(folder: string): PackageManager {
   const declared = projectManifest(folder).packageManager?.split("@")[0];
   const locks = Object.entries({ ...LOCK_FILES, bun: "bun.lock" }).filter(([, file]) => existsSync(join(folder, file)));
+  const root = locks.length === 0 ? workspaceAbove(folder) : undefined;
+  if (root !== undefined) {
+    throw new Error(
+      `only the root of a workspace can override kafkajs; run this command in ${root}, ` +
+        "or add --package-manager if this folder is a project of its own",
+    );
+  }
   const [name = "npm", ...others] = declared ? [declared] : locks.map(([name]) => name);
   if (others.length === 0 && Object.hasOwn(LOCK_FILES, name)) return name as PackageManager;
   throw new Error(
     `the project uses ${[name, ...others].join(" and ")}; choose npm, pnpm or yarn with --package-manager`,
   );
+}
+
+function workspaceAbove(folder: string): string | undefined {
+  const parent = dirname(folder);
+  if (parent === folder) return undefined;
+  const isRoot = existsSync(join(parent, "pnpm-workspace.yaml")) || readManifest(parent)?.workspaces !== undefined;
+  return isRoot ? parent : workspaceAbove(parent);
 }
 
 /** Returns the names of the changed files. `major` is the package manager's major version. */

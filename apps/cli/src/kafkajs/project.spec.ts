@@ -58,6 +58,25 @@ it("finds the copies that can be loaded, also in workspaces and behind pnpm's li
   expect(dependentsOfVersion1).toEqual(["bus"]);
 });
 
+it("names a package of a pnpm workspace that needs kafkajs 1, and passes over what it cannot read", () => {
+  write("packages/old/package.json", { name: "old", dependencies: { kafkajs: "^1.16.0" } });
+  write("packages/old/node_modules/kafkajs/package.json", { name: "kafkajs", version: "2.2.4", moldau: "0.6.0" });
+  write("fixtures/package.json", "{");
+  symlinkSync(join(folder, "loop"), join(folder, "loop"), "junction");
+  expect(findCopies(folder).dependentsOfVersion1).toEqual(["old"]);
+});
+
+it.each([
+  ["package.json", { workspaces: ["packages/*"] }],
+  ["pnpm-workspace.yaml", ""],
+])("names the root of the workspace that %s declares", (file, contents) => {
+  write(file, contents);
+  write("packages/api/package.json", {});
+  expect(() => packageManagerOf(join(folder, "packages/api"))).toThrow(`run this command in ${folder},`);
+  write("packages/api/yarn.lock", "");
+  expect(packageManagerOf(join(folder, "packages/api"))).toBe("yarn");
+});
+
 it("recognizes the ranges that exclude kafkajs 2", () => {
   const ranges = ["1.x", "~1.16.0", ">=1.12 <2", "^1.15 || ^2", ">=1.4", "2.2.4", "*"];
   expect(ranges.filter((kafkajs) => needsVersion1({ dependencies: { kafkajs } }))).toEqual(ranges.slice(0, 3));
