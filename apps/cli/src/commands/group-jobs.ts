@@ -1,7 +1,8 @@
 import type { JobPosition, QueuedJob } from "@moldau/client";
 import { JOB_STATES } from "@moldau/extensions";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { examples, type Session, showTime, table, wholeNumber } from "@moldau/admin-kit";
+import { examples, printable, type Session, showTime, table, wholeNumber } from "@moldau/admin-kit";
+import { exactText } from "../records/exact-text";
 
 const SHOWN_LENGTH_MAX = 60;
 
@@ -12,6 +13,19 @@ function parseJob(text: string): JobPosition {
   if (topic === undefined)
     throw new InvalidArgumentError("Expected TOPIC:PARTITION:OFFSET, as moldau group jobs prints it.");
   return { topic, partition: Number(partition), offset: Number(offset) };
+}
+
+function fieldsOf(job: QueuedJob) {
+  const { topic, partition, offset, state, deliveryCount, timestampMs, dueMs } = job;
+  const { text: key, encoding: keyEncoding } = exactText(job.key);
+  const { text: value, encoding: valueEncoding } = exactText(job.value);
+  return { topic, partition, offset, state, deliveryCount, timestampMs, dueMs, key, keyEncoding, value, valueEncoding };
+}
+
+function shown(text: string | null, encoding: "utf8" | "hex"): string | undefined {
+  if (text === null) return undefined;
+  const whole = encoding === "hex" ? `0x${text}` : printable(text);
+  return whole.length > SHOWN_LENGTH_MAX ? `${whole.slice(0, SHOWN_LENGTH_MAX)}…` : whole;
 }
 
 export function groupJobs(parent: Command, session: Session): void {
@@ -28,21 +42,15 @@ export function groupJobs(parent: Command, session: Session): void {
     )
     .action(async (groupId: string, options: { state?: QueuedJob["state"]; limit: number; after?: JobPosition }) => {
       const jobs = await session.withAdmin((admin) => admin.listJobs(groupId, options));
-      const data = jobs.map(({ topic, partition, offset, state, deliveryCount, timestampMs, dueMs, key, value }) => ({
-        ...{ topic, partition, offset, state, deliveryCount, timestampMs, dueMs },
-        key: key && String(key),
-        value: value && String(value),
-      }));
-      const shown = (text: string | null) =>
-        text !== null && text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}…` : (text ?? undefined);
+      const data = jobs.map(fieldsOf);
       const rows = data.map((job) => [
         idOf(job),
         job.state,
         job.deliveryCount,
         showTime(job.timestampMs),
         job.dueMs === null ? undefined : showTime(job.dueMs),
-        shown(job.key),
-        shown(job.value),
+        shown(job.key, job.keyEncoding),
+        shown(job.value, job.valueEncoding),
       ]);
       const head = ["JOB", "STATE", "ATTEMPTS", "SENT", "DUE", "KEY", "VALUE"];
       await session.print({ data, text: () => (rows.length === 0 ? "no jobs" : table(head, rows)) });

@@ -1,4 +1,3 @@
-import { isUtf8 } from "node:buffer";
 import {
   CliError,
   examples,
@@ -16,6 +15,7 @@ import type { Command } from "commander";
 import { withTopic } from "../nearest";
 import { jsonDecoder, type SchemaFlags } from "../schemas/json-records";
 import { startProgress } from "../terminal/progress";
+import { exactText } from "../records/exact-text";
 
 const ROWS_MAX = 20;
 const SAMPLED_PARTITIONS_MAX = 3;
@@ -95,9 +95,8 @@ async function sample(session: Session, admin: Admin, range: PartitionSkew & { t
 }
 
 function keyFields(bytes: Uint8Array | null): { key: string | null; encoding: "utf8" | "hex" } {
-  const isText = bytes === null || (isUtf8(bytes) && !bytes.includes(0));
-  const encoding = isText ? "utf8" : "hex";
-  return { key: bytes && Buffer.from(bytes).toString(encoding), encoding };
+  const { text, encoding } = exactText(bytes);
+  return { key: text, encoding };
 }
 
 async function partitionsText(partitions: readonly PartitionSkew[]): Promise<string> {

@@ -1,0 +1,33 @@
+import type { Admin } from "@moldau/client";
+import { run } from "../run";
+import { FakeCluster } from "../testing/fake-cluster";
+import { fakeTerminal } from "../testing/fake-terminal";
+
+const at = { topic: "emails", partition: 0, offset: 7 };
+
+async function moldau(args: string[], calls: object) {
+  const cluster = new FakeCluster();
+  const client = cluster.client();
+  const createAdmin = (): Admin => Object.assign(client.createAdmin({ bootstrap: [] }), calls);
+  jest.spyOn(cluster, "client").mockReturnValue({ ...client, createAdmin });
+  const terminal = fakeTerminal(cluster);
+  return { status: await run(["group", ...args], terminal), out: terminal.out().toString() };
+}
+
+it("prints a job's bytes without a loss, and without their control characters in a table", async () => {
+  const record = { key: Buffer.from([0xff, 0x01]), value: Buffer.from("a\u001b[2J\nb"), timestampMs: 0 };
+  const calls = { listJobs: async () => [{ ...at, ...record, state: "waiting", deliveryCount: 0, dueMs: null }] };
+  expect((await moldau(["jobs", "emails"], calls)).out).toMatch(/emails:0:7 +waiting .* 0xff01 +a\\u001b\[2J\\nb/);
+  expect(JSON.parse((await moldau(["jobs", "emails", "--output", "json"], calls)).out)).toMatchObject([
+    { key: "ff01", keyEncoding: "hex", value: "a\u001b[2J\nb", valueEncoding: "utf8" },
+  ]);
+});
+
+it.each([
+  ["cancel-job", "cancelJob", "done", 0],
+  ["run-job", "runJobNow", "running", 1],
+])("%s calls %s, and after %s exits with status %i", async (command, method, outcome, status) => {
+  const call = jest.fn(async () => outcome);
+  expect(await moldau([command, "mailers", "emails:0:7"], { [method]: call })).toMatchObject({ status });
+  expect(call).toHaveBeenCalledWith("mailers", at);
+});
