@@ -18,7 +18,8 @@ let cluster: TestCluster;
 let admin: Admin;
 let producer: Producer;
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 2, tls: true, sasl: { users: { ada: "secret" } } });
+  const config = { "transaction.state.log.num.partitions": "1" };
+  cluster = await startCluster({ brokers: 2, tls: true, sasl: { users: { ada: "secret" } }, config });
   admin = createAdmin(cluster.client);
   producer = createProducer(cluster.client);
 });
@@ -45,6 +46,7 @@ it.concurrent("lists jobs, and keeps a cancellation and an ended delay through a
   expect(await listed({ after: at(0), limit: 2 })).toEqual(["b waiting", "c delayed"]);
   expect([await admin.runJobNow(topic, at(3)), await admin.cancelJob(topic, at(1))]).toEqual(["done", "done"]);
   await expect(admin.cancelJob(topic, at(4))).rejects.toThrow("no such offset");
+  await expect(admin.cancelJob(topic, { ...at(0), topic: `dlq.${topic}` })).rejects.toThrow("does not read");
   await expect(admin.listJobs("misspelled")).rejects.toThrow("there is no share group misspelled");
   await cluster.moveLeader(topic);
 
@@ -88,5 +90,21 @@ it.concurrent("sends each occurrence of the latest declaration once, also when t
   expect(jobs).toEqual([year, year + 1].map((each) => `new report ${each}-12-31T15:00:00.000Z`));
   await expect(startSchedule({ ...options, timeZone: "Mars" })).rejects.toThrow("time zone Mars is invalid");
   await expect(startSchedule({ ...options, cron: "0 0 30 2 *" })).rejects.toThrow("no future occurrence");
+  await expect(startSchedule({ ...options, cron: "2999-01-01T00:00:00" })).rejects.toThrow("with delayMs");
   await expect(startSchedule({ ...options, topic: "missing" })).rejects.toThrow("topic missing");
+});
+
+it.concurrent("lets a new declaration correct a value that the topic rejects", async () => {
+  const topic = "corrected";
+  await admin.createQueue({ name: topic, partitions: 1 });
+  await admin.alterConfigs({ type: "topic", name: topic }, { "max.message.bytes": "1000" });
+  const onWarning = jest.fn();
+  const options = { ...cluster.client, topic, name: "report", cron: "* * * * * *", onWarning };
+  {
+    await using _rejected = await startSchedule({ ...options, value: "x".repeat(2_000) });
+    await until(() => onWarning.mock.calls.length > 0);
+    expect(onWarning).not.toHaveBeenCalledWith(expect.stringContaining("abortTransaction"));
+  }
+  await using _corrected = await startSchedule({ ...options, cron: "0 0 1 1 *", value: "short" });
+  await eventually(async () => expect(String((await admin.listJobs(topic))[0]?.value)).toBe("short"));
 });

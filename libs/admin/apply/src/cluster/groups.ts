@@ -111,7 +111,7 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
       const settings = Object.entries(QUEUE_KEYS)
         .filter(([field, key]) => key in all && !(field === "attempts" && isSingle))
         .map(([field, key]) => [key, values[field]] as const);
-      if (isSingle || SINGLE_ATTEMPT_KEY in all) settings.push([SINGLE_ATTEMPT_KEY, String(isSingle)]);
+      if (isSingle || all[SINGLE_ATTEMPT_KEY] === "true") settings.push([SINGLE_ATTEMPT_KEY, String(isSingle)]);
       if (Number(values.backoffMs) > Number(all[BACKOFF_MAX_KEY])) settings.push([BACKOFF_MAX_KEY, values.backoffMs]);
       await admin.alterConfigs(
         { type: "group", name },

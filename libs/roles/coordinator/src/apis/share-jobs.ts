@@ -55,6 +55,12 @@ async function askLeader(
   if (topic !== undefined && !mayUseTopic(topic.name)) return { errorCode: TOPIC_AUTHORIZATION_FAILED };
   const leader = topic?.partitions[request.partition]?.leader;
   if (leader === undefined) return { errorCode: UNKNOWN_TOPIC_OR_PARTITION };
+  const { groupId } = request;
+  const answer = await context.shards.ask(groupId, "sharePartitions", { groupId });
+  if ("refused" in answer) return { errorCode: answer.refused };
+  if (!answer.reply.get(request.topicId)?.includes(request.partition)) {
+    return { errorCode: KafkaError.INVALID_REQUEST, errorMessage: "The group does not read this partition." };
+  }
   if (leader < 0) return { errorCode: KafkaError.LEADER_NOT_AVAILABLE };
   try {
     const options = { traceparent: "", deadlineMs: TIMEOUT_MS, callerNodeId: context.nodeId };

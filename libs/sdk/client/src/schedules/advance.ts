@@ -13,7 +13,7 @@ export interface Step {
   readonly log: ScheduleLog;
   readonly name: string;
   readonly writer: string;
-  /** Applies if nothing is stored. With `replaces`, it also replaces what is stored, after the jobs that were due by that. */
+  /** Applies if nothing is stored. With `replaces`, it also replaces what is stored. */
   readonly declaration?: Declaration;
   readonly replaces?: boolean;
   /** Sends the next occurrence even if it is in the future. */
@@ -34,7 +34,7 @@ export async function advance(
     await producer.initTransactions();
     await log.readAll();
     const nowMs = Date.now();
-    const before = log.get(name);
+    const before = inForce(log.get(name), step);
     const due = dueOf(before, nowMs, step);
     const stored = storedAfter(before, due, nowMs, step);
     if (stored === undefined) return { ...due, stored: before, places: [] };
@@ -50,6 +50,15 @@ export async function advance(
     // The next step completes or aborts a transaction that stays open.
     await producer.close().catch(() => undefined);
   }
+}
+
+/**
+ * A new declaration also applies to the occurrences that are still due by the stored expression. Otherwise, a value that the topic
+ * rejects could never be corrected, and a changed `missed` would come too late.
+ */
+function inForce(stored: StoredSchedule | undefined, { declaration, replaces }: Step): StoredSchedule | undefined {
+  if (stored === undefined || !replaces) return stored;
+  return { ...stored, ...declaration, cron: stored.cron, timeZone: stored.timeZone };
 }
 
 function dueOf(stored: StoredSchedule | undefined, nowMs: number, { isEarly }: Step): Due {

@@ -5,7 +5,7 @@ import type { ClientOptions, Schedule, ScheduledJob, ScheduleOptions } from "../
 import { isClientError } from "../client-error";
 import { Cluster } from "../cluster";
 import { readOptions } from "../options";
-import { readRecord } from "../producer/read-record";
+import { JOB_ID_REMEDY, readRecord } from "../producer/read-record";
 import { invalid } from "../share/read-share-options";
 import { warnOnce } from "../warn-once";
 import { advance, type Step } from "./advance";
@@ -26,6 +26,19 @@ const OVERTAKEN: readonly number[] = [
   KafkaError.INVALID_PRODUCER_EPOCH,
   KafkaError.INVALID_TXN_STATE,
 ];
+
+/** Options of BullMQ's job schedulers, and of a record. They decide when jobs run, so the program must learn that they are ignored. */
+const FOREIGN_OPTIONS = {
+  every: "use cron",
+  startDate: "start the schedule at that time",
+  endDate: "close the schedule at that time",
+  limit: "close the schedule after its last job",
+  immediately: "send the first job with a producer",
+  jobId: JOB_ID_REMEDY,
+  data: "use value",
+  delayMs: "use cron",
+  partition: "use key",
+};
 
 /**
  * Declares a schedule, and sends a job for each of its occurrences until it is closed. Any number of instances may declare the same
@@ -115,7 +128,7 @@ class RunningSchedule implements Schedule {
         await (waitMs > 0 ? pause(Math.min(waitMs, CHECK_MS)) : this.advance({ replaces: false }));
         failures = 0;
       } catch (error) {
-        if (!signal.aborted && !isOvertaken(error)) this.warn(`${(error as Error).message}; retrying`);
+        if (!signal.aborted && !isOvertaken(error)) this.warn(`${reasonOf(error as Error)}; retrying`);
         await pause(retryMs(failures++));
       }
     }
@@ -160,9 +173,14 @@ function readDeclaration(options: ScheduleOptions): Declaration {
   }
   const { tz, timezone } = options as { tz?: unknown; timezone?: unknown };
   if ((tz ?? timezone) !== undefined) throw invalid(`schedule ${name}: the option for the time zone is timeZone`);
+  for (const [option, remedy] of Object.entries(FOREIGN_OPTIONS)) {
+    if (Reflect.get(options, option) !== undefined) warnOnce(`${option} of a schedule has no effect; ${remedy}`);
+  }
   if (!["latest", "all", "none"].includes(missed))
     throw invalid(`schedule ${name}: missed must be "latest", "all" or "none"`);
   try {
+    // croner would accept a date, and every start of the program after that date would then fail.
+    if (cron.includes(":")) throw new Error("for a single job at a given time, send a record with delayMs");
     if (occurrencesOf({ cron, timeZone })(Date.now()) === Infinity) throw new Error("it has no future occurrence");
   } catch (error) {
     throw invalid(`schedule ${name}: "${cron}" in the time zone ${timeZone} is invalid: ${(error as Error).message}`);
@@ -183,6 +201,12 @@ async function untilNotOvertaken<T>(attempt: () => Promise<T>): Promise<T> {
       await delay(timerMs(retryMs(failures)));
     }
   }
+}
+
+/** The error of a failed transaction advises calls that only the schedule can make. */
+function reasonOf(error: Error): string {
+  const isOfTransaction = isClientError(error) && error.remedy === "abort";
+  return (isOfTransaction && error.cause instanceof Error ? error.cause : error).message;
 }
 
 function isOvertaken(error: unknown): boolean {

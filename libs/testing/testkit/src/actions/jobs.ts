@@ -19,8 +19,11 @@ export async function makeJobsDue(admin: Admin, client: ClientOptions, groupId: 
   // One pass in the order of the offsets, so that a job that fails again stays in its next backoff.
   for (let after: QueuedJob | undefined; ;) {
     const jobs = await admin.listJobs(groupId, { state: "delayed", after });
-    await Promise.all(jobs.map((job) => admin.runJobNow(groupId, job)));
-    for (const { topic, partition, offset } of jobs) due.add(`${topic} ${partition} ${offset}`);
+    // The coordinator handles a connection's requests in turn, so concurrent calls would only use up each other's time limit.
+    for (const job of jobs) {
+      await admin.runJobNow(groupId, job);
+      due.add(`${job.topic} ${job.partition} ${job.offset}`);
+    }
     after = jobs.at(-1);
     if (after === undefined) return due.size;
   }
