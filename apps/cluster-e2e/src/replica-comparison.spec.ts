@@ -1,12 +1,14 @@
 // Elections after all replicas have stopped, with real processes and files.
-import { existsSync, readFileSync, renameSync, rmSync, truncateSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, truncateSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { runMoldau } from "./testing/run-moldau";
 
-jest.setTimeout(180_000);
+jest.setTimeout(420_000);
 
 let cluster: TestCluster;
 let admin: Admin;
@@ -97,4 +99,53 @@ it("ends the wait on request, and keeps the records of the broker that returns l
   await eventually(async () => expect(await moldau("cluster health")).not.toMatch(/orders-0/));
   await cluster.restartNode(2);
   await until(() => !existsSync(expired));
+});
+
+it("restores a topic with its groups after all brokers have lost their disks", async () => {
+  await begin({ "offsets.topic.num.partitions": "2" });
+  await admin.commitOffsets("billing", [{ topic: "orders", partition: 0, offset: 1 }]);
+  const backup = join(cluster.dataDir, "backup");
+  expect(await moldau("backup", backup)).toMatch(/1 group/);
+  for (const id of [2, 1]) await cluster.stopNode(id);
+  for (const id of [2, 1]) rmSync(diskOf(id), { recursive: true });
+  for (const id of [2, 1]) await cluster.startNode(id);
+  await eventually(async () =>
+    expect(await moldau("restore --topic orders --prefix old.", backup)).toMatch(/offline.*--stop-waiting/),
+  );
+  await admin.deleteTopic("orders");
+  expect(await moldau("restore --topic orders", backup)).toMatch(/restored and verified/);
+  expect(await values()).toEqual(["first", "second"]);
+  expect(await admin.committedOffsets("billing")).toMatchObject([{ offset: 1 }]);
+});
+
+it("continues from the bucket when a partition's directories are removed, and names only the offsets that it lacks", async () => {
+  const bucket = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
+  try {
+    await begin({
+      "remote.log.storage.system.enable": "true",
+      "moldau.remote.storage.url": pathToFileURL(bucket).href,
+      "remote.log.manager.task.interval.ms": "100",
+    });
+    const orders = { type: "topic", name: "orders" } as const;
+    await admin.alterConfigs(orders, { "remote.storage.enable": "true" });
+    await eventually(async () => {
+      await moldau("cluster upload");
+      const [last] = await admin.offsetsFor([{ topic: "orders", partition: 0, timestamp: "latest-tiered" }]);
+      expect(last!.offset).toBe(1);
+    });
+    await using producer = createProducer(cluster.client);
+    await producer.send({ topic: "orders", value: "third" });
+    const checkpoint = join(diskOf(1), "replication-offset-checkpoint");
+    await until(() => existsSync(checkpoint) && readFileSync(checkpoint, "utf8").includes("orders 0 3"));
+    await Promise.all([2, 1].map((id) => cluster.killNode(id)));
+    for (const id of [2, 1]) rmSync(join(diskOf(id), "orders-0"), { recursive: true });
+    for (const id of [2, 1]) await cluster.startNode(id);
+    await eventually(async () =>
+      expect((await admin.compareReplicas())!.losses).toEqual([{ topic: "orders", partition: 0, from: 2, to: 3 }]),
+    );
+    expect(await values()).toEqual(["first", "second"]);
+  } finally {
+    await cluster.stop();
+    rmSync(bucket, { recursive: true });
+  }
 });

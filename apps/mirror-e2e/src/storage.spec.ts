@@ -69,7 +69,6 @@ test("leaves the source's open transaction open when a leader continues from the
     if (basename(path) === "open-0") rmSync(join(target.cluster.dataDir, path), { recursive: true });
   }
   await target.cluster.startNode("broker");
-  await target.admin.electLeaders("unclean", [{ topic: "open", partition: 0 }]);
   await eventually(async () => expect(await target.read("open", "read_uncommitted")).toEqual(["0:first", "1:second"]));
   await producer.commitTransaction();
   await eventually(async () => expect(await target.read("open")).toEqual(["0:first", "1:second"]));

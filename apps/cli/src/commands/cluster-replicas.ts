@@ -89,16 +89,18 @@ async function textOf({ partitions, omitted, setAside, losses = [] }: ReplicaCom
   if (partitions.some(({ emptied }) => emptied !== undefined)) {
     sections.push(
       "Brokers have started without their logs. Check that their data volumes are mounted at log.dirs, and restart them.\n" +
-        "If the volumes are lost, repeat this command with --stop-waiting. The partitions then start again at offset 0.",
+        "If the volumes are lost, repeat this command with --stop-waiting. The partitions then start again at offset 0, or continue from the bucket.",
     );
   }
   if (losses.length > 0) {
+    const lost = losses.map((each) => [
+      partitionName(each),
+      `${each.from}-${each.to - 1}`,
+      each.isAborted ? "a transaction was aborted, but may have been committed" : "the offsets are used again",
+    ]);
     sections.push(
-      "Committed records are lost, and their offsets are used again:",
-      await table(
-        ["PARTITION", "OFFSETS"],
-        losses.map((each) => [partitionName(each), `${each.from}-${each.to - 1}`]),
-      ),
+      "Records are lost:",
+      await table(["PARTITION", "OFFSETS", "NOTE"], lost),
       "Produce them again if you can, and repeat this command with --acknowledge.",
     );
   }

@@ -60,9 +60,15 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
     ask: { body: TxnOffsetCommitRequest; apiVersion: number; guard: string };
     reply: Draft<TxnOffsetCommitResponse>;
   };
-  /** NONE when the marker is committed. INVALID_PRODUCER_EPOCH for a late marker: a newer transaction is open. */
+  /** NONE when the marker is committed. INVALID_PRODUCER_EPOCH for a late marker: a newer transaction is open,
+   * or offsets were committed within `idleMs`. */
   endTransaction: {
-    ask: TransactionRef & { coordinatorEpoch: number; commit: boolean; transactionVersion: number };
+    ask: TransactionRef & {
+      coordinatorEpoch: number;
+      commit: boolean;
+      transactionVersion: number;
+      idleMs?: number | undefined;
+    };
     reply: KafkaErrorCode;
   };
   /** `topics: null` for all committed offsets. */

@@ -47,7 +47,7 @@ interface World extends Partial<GatheredFacts> {
   process?: Partial<ProcessState>;
   records?: Partial<WorkloadRecord>[];
   /** Of the first partition of `orders`. */
-  losses?: { from: number; to: number }[];
+  losses?: { from: number; to: number; isAborted?: true }[];
   groupConfig?: Record<string, string>;
   options?: HealthOptions;
   doctor?: Partial<DoctorFacts>;
@@ -313,6 +313,7 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
     comparison({}),
   ],
   "records-lost": [{ losses: [{ from: 5, to: 9 }] }, { losses: [] }],
+  "transaction-aborted": [{ losses: [{ from: 5, to: 9, isAborted: true }] }, { losses: [] }],
   "broker-draining": [draining("draining"), draining("drained")],
   "broker-drained": [draining("drained"), { balancer: {} }],
   "balancer-moving": [{ balancer: { running: [move] } }, { balancer: {} }],

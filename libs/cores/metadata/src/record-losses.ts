@@ -14,7 +14,7 @@ interface PartitionId {
 }
 
 const { replicaDoubts, recordLosses } = storedDocuments;
-/** Further losses of a partition are merged with its last one. */
+/** Further losses of a partition are merged with the last one of their kind. */
 const RANGES_MAX = 16;
 
 export function replicaDoubtsOf(image: Image, id: PartitionId): Map<NodeId, ReplicaDoubt> {
@@ -46,12 +46,7 @@ export function recordLossesOf(image: MetadataImage): RecordLoss[] {
     // Release 0.5 leaves the losses of a topic that it deletes.
     const topic = image.topicsById.get(topicId)?.name;
     if (topic === undefined) return [];
-    return (recordLosses.ranges.read(image, key) ?? []).map(({ from, to }) => ({
-      topic,
-      partition: Number(index),
-      from,
-      to,
-    }));
+    return (recordLosses.ranges.read(image, key) ?? []).map((range) => ({ topic, partition: Number(index), ...range }));
   });
 }
 
@@ -59,10 +54,10 @@ export function recordLossesOf(image: MetadataImage): RecordLoss[] {
 export function recordLossRecord(image: Image, id: PartitionId, added: LostRange): MetadataRecord {
   const key = partitionKey(id);
   const ranges: LostRange[] = [];
-  for (const { from, to } of [...(recordLosses.ranges.read(image, key) ?? []), added].sort((a, b) => a.from - b.from)) {
-    const last = ranges.at(-1);
-    if (last && (from <= last.to || ranges.length === RANGES_MAX)) last.to = Math.max(last.to, to);
-    else ranges.push({ from, to });
+  for (const range of [...(recordLosses.ranges.read(image, key) ?? []), added].sort((a, b) => a.from - b.from)) {
+    const last = ranges.findLast(({ isAborted }) => isAborted === range.isAborted);
+    if (last && (range.from <= last.to || ranges.length >= RANGES_MAX)) last.to = Math.max(last.to, range.to);
+    else ranges.push({ ...range });
   }
   return recordLosses.ranges.record(ranges, key);
 }

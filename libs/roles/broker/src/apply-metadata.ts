@@ -28,6 +28,7 @@ import { beginOwnEpoch, followMirroredTopic } from "./mirroring/take-over";
 import { HostedPartition, type PartitionHost } from "./partitions/hosted-partition";
 import type { AbsentReplicas } from "./replication/absent-replicas";
 import type { IsrChanges } from "./replication/isr-changes";
+import type { LossReports } from "./replication/loss-reports";
 import type { Partitions } from "./partitions/partitions";
 import type { LogRepairs } from "./repair/log-repairs";
 import { awaitIntactReplica } from "./repair/release-log";
@@ -47,6 +48,7 @@ export interface MetadataApplierOptions {
   fetchers: ReplicaFetchers;
   isrChanges: IsrChanges;
   absent: AbsentReplicas;
+  losses: LossReports;
   directories: DirectoryAssignments;
   moves: DirectoryMoves;
   strays: StrayLogs;
@@ -360,6 +362,7 @@ export class MetadataApplier {
       const transition = hosted.replica.assign(assignment, nowMs);
       hosted.settle();
       this.#options.absent.note(hosted);
+      if (transition.kind === "became-leader") this.#options.losses.noteLeader(hosted);
       if (isRecovering) isrChanges.note(hosted);
       const { log } = context.telemetry;
       switch (transition.kind) {

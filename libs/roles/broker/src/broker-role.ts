@@ -34,6 +34,7 @@ import { createEpochEnds } from "./requests/epoch-ends";
 import { HangingTransactions } from "./partitions/hanging-transactions";
 import { Housekeeping } from "./partitions/housekeeping";
 import { forgetIncarnation, recordIncarnation, type SurvivingIncarnations } from "./directories/incarnation-file";
+import { LossReports } from "./replication/loss-reports";
 import { AbsentReplicas } from "./replication/absent-replicas";
 import { SetAsideFiles } from "./replication/set-aside-files";
 import { IsrChanges } from "./replication/isr-changes";
@@ -110,7 +111,8 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
 
   await markOriginalDisks({ disk, role: "broker", directories });
   const absent = await AbsentReplicas.open(context, store);
-  const setAside = await SetAsideFiles.open(context, store);
+  const losses = new LossReports(context);
+  const setAside = await SetAsideFiles.open(context, store, losses);
   const applied = await AppliedMetadata.open(context, store);
   if (applied.acceptsOlder) facts = { ...facts, previousNodeEpoch: -1, previousIncarnationIds: [] };
   // Before the controller can know this incarnation: the broker may be killed between its registration and the reply.
@@ -129,13 +131,14 @@ async function startBroker(context: RoleContext, tieringOptions: TieringOptions)
     tiering,
     absent,
     setAside,
+    losses,
     applied,
   });
   running = parts;
   const core = createCore(context, parts);
   const stopGauges = registerGauges(context, parts);
 
-  const hanging = new HangingTransactions(context, core);
+  const hanging = new HangingTransactions(context, core, losses);
   parts.housekeeping.add(hanging.reviewIntervalMs, () => hanging.review());
   context.facts?.provide(() => Promise.resolve({ findings: hanging.findings() }));
   const shares = new ShareService(context, core);
@@ -191,6 +194,7 @@ interface BrokerBase {
   tiering: Tiering;
   absent: AbsentReplicas;
   setAside: SetAsideFiles;
+  losses: LossReports;
   applied: AppliedMetadata;
 }
 
@@ -316,6 +320,7 @@ function createParts(context: RoleContext, base: BrokerBase): BrokerParts {
     fetchers,
     isrChanges,
     absent,
+    losses: base.losses,
     directories: assignments,
     acceptsOlderMetadata: base.applied.acceptsOlder,
     moves,
@@ -418,7 +423,7 @@ async function stopParts(parts: BrokerParts, onProgress: RoleContext["onStopProg
   for (const hosted of partitions.all()) await hosted.whenIdle();
   await housekeeping.writeSnapshots();
   for (const hosted of partitions.all()) hosted.remove(KafkaError.NOT_LEADER_OR_FOLLOWER);
-  parts.setAside.stop();
+  parts.losses.stop();
   await parts.absent.stop();
   await store.close(registration.nodeEpoch, onProgress);
   timers.stop();

@@ -48,13 +48,15 @@ export interface ComparedPartition {
   emptied?: number[];
 }
 
-/** Committed records that no replica has any more. The partition uses their offsets again. */
+/** Committed records that no replica has any more, and whose offsets the partition uses again; or see `isAborted`. */
 export interface RecordLoss {
   topic: string;
   partition: number;
   from: number;
   /** Exclusive. Later records may be lost too, if no remaining checkpoint shows that they were committed. */
   to: number;
+  /** The offsets span a transaction whose outcome is lost. It was aborted, although its producer may have committed it. */
+  isAborted?: true;
 }
 
 export interface ReplicaComparison {

@@ -7,6 +7,7 @@ import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } fr
 import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";
 import { forEachAbortable, type Watcher } from "../work";
+import { giveUpLostGroupOffsets } from "./lost-group-offsets";
 import { isMarker, markerOf } from "./marker";
 import { planWorkloads } from "./plan-workloads";
 
@@ -77,7 +78,7 @@ export async function checkRestore(
   admin: Admin,
   stored: StoredFiles,
   plan: Snapshot,
-  watcher: Watcher,
+  watcher: Watcher & Pick<RestoreOptions, "dryRun" | "prefix">,
 ): Promise<{ hasBegun: boolean; missing: SavedTopic[]; liveTopics: string[] }> {
   for (const file of filesOf(plan.topics)) {
     const damage = stored.damageOf(file);
@@ -97,6 +98,7 @@ export async function checkRestore(
     );
   }
 
+  if (plan.groups.length + (plan.shareGroups?.length ?? 0) > 0) await giveUpLostGroupOffsets(admin, watcher);
   await checkGroups(admin, plan);
 
   if (plan.acls.length > 0 && !(await unless(admin.describeAcls(), KafkaError.SECURITY_DISABLED))) {

@@ -1,6 +1,14 @@
 import { KafkaError } from "@moldau/base";
-import { type MetadataImage, TIERING_FEATURE } from "@moldau/metadata";
+import {
+  bucketClaimOf,
+  type MetadataImage,
+  SHARE_GROUP_STATE_TOPIC,
+  TIERING_FEATURE,
+  TRANSACTION_STATE_TOPIC,
+  ConfigResourceType,
+} from "@moldau/metadata";
 import { type ApiError, apiError } from "../decision";
+import { type ControlSettings, topicConfig } from "./settings";
 
 /** A broker of an older release would delete a tiered topic's segments without uploading them. */
 export function tieringUnavailable(image: MetadataImage, values: ReadonlyMap<string, string>): ApiError | undefined {
@@ -10,4 +18,22 @@ export function tieringUnavailable(image: MetadataImage, values: ReadonlyMap<str
     KafkaError.INVALID_CONFIG,
     `Tiered storage needs the feature ${TIERING_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`,
   );
+}
+
+/** Whether the leaders of a topic keep its records in the bucket, as tiered segments or as the copy of a compacted log. */
+export function usesBucket(
+  image: MetadataImage,
+  settings: Pick<ControlSettings, "topicDefaults">,
+  topic: string,
+): boolean {
+  if (bucketClaimOf(image) === undefined) return false;
+  const isOn = (key: string) => topicConfig(image, settings, topic, key)?.trim().toLowerCase() === "true";
+  if (isOn("remote.storage.enable")) return true;
+  if (topic === TRANSACTION_STATE_TOPIC || (isOn("remote.log.copy.disable") && isOn("remote.log.delete.on.disable")))
+    return false;
+  const policy =
+    image.configs(ConfigResourceType.TOPIC, topic).get("cleanup.policy") ??
+    image.configs(ConfigResourceType.BROKER, "").get("log.cleanup.policy") ??
+    settings.topicDefaults.get("cleanup.policy");
+  return topic === SHARE_GROUP_STATE_TOPIC || (policy?.includes("compact") ?? false);
 }

@@ -90,7 +90,7 @@ function electOne(
       ? apiError(KafkaError.PREFERRED_LEADER_NOT_AVAILABLE, "The preferred leader was not available.")
       : apiError(KafkaError.ELIGIBLE_LEADERS_NOT_AVAILABLE, "Eligible topic partition leaders are not available.");
   }
-  records.push(change, ...(comparison ? resolvedDoubts(image, comparison, change.value) : []));
+  records.push(change, ...(comparison ? resolvedDoubts(image, settings, comparison, change.value) : []));
   return noError;
 }
 

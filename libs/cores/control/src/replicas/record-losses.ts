@@ -12,13 +12,14 @@ import {
 } from "@moldau/metadata";
 import type { Decision } from "../decision";
 
-/** A replica has removed committed records from its log, because its leader lacks them. */
+/** A broker has found that the leader lacks committed records, or has aborted a transaction whose outcome is lost. */
 export function reportRecordLoss(
   image: MetadataImage,
-  loss: { topicId: Uuid; partition: number; from: number; to: number },
+  loss: { topicId: Uuid; partition: number; from: number; to: number; isAborted?: boolean | undefined },
 ): Decision<undefined> {
   const isValid = image.partition(loss.topicId, loss.partition) !== undefined && loss.from < loss.to;
-  return { records: isValid ? [recordLossRecord(image, loss, loss)] : [], reply: undefined };
+  const range = { from: loss.from, to: loss.to, ...(loss.isAborted === true && { isAborted: true as const }) };
+  return { records: isValid ? [recordLossRecord(image, loss, range)] : [], reply: undefined };
 }
 
 /** Ends the incidents of these topics, or without topics all of them. Returns the losses. */

@@ -1,5 +1,5 @@
 import { atOnce, type NodeId } from "@moldau/base";
-import { absenceOf, partitionKey, record, recordLossesOf } from "@moldau/metadata";
+import { absenceOf, bucketClaimRecords, partitionKey, record, recordLossesOf, replicaDoubtsOf } from "@moldau/metadata";
 import { fenceNode } from "../nodes/heartbeat";
 import { type RegistrationRequest, registerNode, unregisterNode } from "../nodes/registration";
 import { NodeSessions } from "../nodes/sessions";
@@ -233,6 +233,45 @@ describe.each([
       expect(recordLossesOf(world.image)).toEqual([]);
     },
   );
+
+  describe("with a bucket", () => {
+    const lostLogs = { shortened: [], emptied: ["t-0"], committedEnds: [{ log: "t-0", offset: 5 }] };
+    const emptyLogs = () => surveyOf(...[1, 2, 3].map((id) => logOf(id, "")));
+    function beginWithBucket(defaults: Record<string, string>): void {
+      begin(defaults);
+      world.apply(bucketClaimRecords({ generation: 0, id: "claim" }));
+    }
+
+    it.each([{ "remote.storage.enable": "true" }, { "cleanup.policy": "compact" }] as Record<string, string>[])(
+      "a partition with %j continues from it if its logs were removed, but waits for missing volumes",
+      (defaults) => {
+        beginWithBucket(defaults);
+        for (const nodeId of [1, 2, 3]) start(nodeId, "clean stop", { lostLogs });
+        expect(recover(emptyLogs())).toBe("1 unclean");
+        const doubts = replicaDoubtsOf(world.image, { topicId: topic().id, partition: 0 });
+        expect([[...doubts], recordLossesOf(world.image)]).toEqual([[[1, { committedEnd: 5 }]], []]);
+        beginWithBucket(defaults);
+        [1, 2, 3].forEach(startWithoutVolume);
+        expect(recover(emptyLogs())).toBe("-1");
+      },
+    );
+
+    it("any other partition waits, and its loss is an incident", () => {
+      beginWithBucket({});
+      for (const nodeId of [1, 2, 3]) start(nodeId, "clean stop", { lostLogs });
+      expect(recover(emptyLogs())).toBe("-1");
+      const request = { electionType: 1, topicPartitions: null, timeoutMs: 0 };
+      world.decide(electLeaders(world.image, world.settings, request, emptyLogs()));
+      expect(recordLossesOf(world.image)).toEqual([{ topic: "t", partition: 0, from: 0, to: 5 }]);
+    });
+  });
+
+  it("an aborted transaction is an incident of its own", () => {
+    const at = { topicId: topic().id, partition: 0 };
+    for (const isAborted of [true, undefined, true])
+      world.decide(reportRecordLoss(world.image, { ...at, from: 2, to: 7, isAborted }));
+    expect(recordLossesOf(world.image).map(({ isAborted }) => isAborted)).toEqual([true, undefined]);
+  });
 
   it("a shortened log is no incident if another replica has its records", () => {
     const lostLogs = { shortened: ["t-0"], emptied: [], committedEnds: [{ log: "t-0", offset: 3 }] };

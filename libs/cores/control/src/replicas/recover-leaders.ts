@@ -16,13 +16,13 @@
  * a log that contains it. Hence two witnesses tolerate one such disk, whatever the absent replicas have.
  *
  * An empty directory is no evidence: while all running replicas are empty, and one of them has lost a log that may have had records,
- * rule 1 does not apply. The partition then waits for a volume, or for an unclean election.
+ * rule 1 does not apply. The partition then waits for a volume, or for an unclean election. If no volume is missing, there is nothing to
+ * wait for, and a partition with records in the bucket continues from there.
  */
 import { NO_NODE, type NodeId, type Steps, type Uuid } from "@moldau/base";
 import type { ReplicaSilence } from "@moldau/extensions";
 import {
   absenceOf,
-  bucketClaimOf,
   clearReplicaDoubts,
   hasOnlineDirectory,
   type MetadataImage,
@@ -35,6 +35,7 @@ import {
   type TopicImage,
 } from "@moldau/metadata";
 import { type ControlSettings, uncleanElectionEnabled } from "../configuration/settings";
+import { usesBucket } from "../configuration/tiering";
 import type { Decision } from "../decision";
 import {
   committedEndOf,
@@ -68,6 +69,8 @@ export interface Comparison {
   readonly witnesses: readonly NodeId[];
   /** The brokers that have lost their logs, if `best` is empty and not known to be complete. */
   readonly emptied: readonly NodeId[];
+  /** A broker has started without the volume that has its log. */
+  readonly lacksVolume: boolean;
   /** The records below this offset were committed, as the checkpoint of a shortened log shows. */
   readonly committedEnd: number;
 }
@@ -85,6 +88,7 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
   const [{ id: topicId }, { partition, replicas, isr, elr, lastKnownElr }] = wanted;
   const doubts = replicaDoubtsOf(image, { topicId, partition });
   const committedEnd = Math.max(...replicas.map((id) => doubts.get(id)?.committedEnd ?? 0));
+  const lacksVolume = replicas.some((id) => doubts.get(id)?.missingVolume !== undefined);
   const logs = new Map(replicas.map((id) => [id, logOf(image, survey, wanted, id)]));
   const known = [...logs.values()].filter((log) => typeof log !== "string");
   const wasEligible = [...isr, ...elr, ...lastKnownElr];
@@ -99,7 +103,7 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
   // An unregistered broker in the ISR has yet to start, after an import. Any other was given up by an administrator.
   const mayReturn = (id: NodeId) => image.brokers.has(id) || isr.includes(id);
   const awaited = replicas.filter((id) => typeof logs.get(id) === "string" && mayReturn(id) && !isContained(id));
-  if (best === undefined) return { logs, awaited, best, witnesses: [], emptied: [], committedEnd };
+  if (best === undefined) return { logs, awaited, best, witnesses: [], emptied: [], lacksVolume, committedEnd };
   const isComplete =
     best.logEndOffset >= committedEnd &&
     wasEligible.some(isContained) &&
@@ -117,6 +121,7 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
     best: { leader: best.brokerId, unclean: !isComplete },
     witnesses: witnesses.every(isContained) ? witnesses : [],
     emptied: best.logEndOffset === 0 && !isComplete ? replicas.filter(hasLostLog) : [],
+    lacksVolume,
     committedEnd,
   };
 }
@@ -151,14 +156,18 @@ export function withoutWaiting({ best, logs }: Comparison): Elected | undefined 
 /** The records that accompany an election after a comparison. They store the loss if the new leader ends before committed records. */
 export function resolvedDoubts(
   image: MetadataImage,
+  settings: Pick<ControlSettings, "topicDefaults">,
   { logs, committedEnd }: Comparison,
   { topicId, partitionId, leader = NO_NODE }: { topicId: Uuid; partitionId: number; leader?: NodeId },
 ): MetadataRecord[] {
   const id = { topicId, partition: partitionId };
   const log = logs.get(leader);
   if (typeof log !== "object" || log.logEndOffset >= committedEnd) return storeReplicaDoubt(image, id, leader, {});
-  // An empty leader continues from the bucket, whose end the controller does not know. Only an unclean election has chosen it.
-  if (log.logEndOffset === 0 && bucketClaimOf(image) !== undefined) return clearReplicaDoubts(image, id);
+  // The controller does not know where the bucket ends. The leader continues from there, and reports what it then still lacks.
+  if (usesBucket(image, settings, image.topicsById.get(topicId)!.name))
+    return [...logs.keys()].flatMap((each) =>
+      storeReplicaDoubt(image, id, each, each === leader ? { committedEnd } : {}),
+    );
   const lost = { from: log.logEndOffset, to: committedEnd };
   return [...clearReplicaDoubts(image, id), recordLossRecord(image, id, lost)];
 }
@@ -196,13 +205,16 @@ export function* recoverLeadersInSteps(
       comparison.witnesses.length >= (settings.electionWitnesses ?? WITNESSES) ||
       uncleanElectionEnabled(image, settings, topic.name);
     const stopsWaiting = needsNoOthers && (isOverdue || !lacksResponse);
+    const awaitsLogs =
+      comparison.emptied.length > 0 && (comparison.lacksVolume || !usesBucket(image, settings, topic.name));
+    const safe = awaitsLogs ? undefined : safeLeader(image, partition, comparison);
     const change = changePartition({
       ...unchangedPartition(image, settings, topic, partition),
       isAcceptableLeader: (id) => mayLead(image, partition, id) && (survey.has(id) || !silences.isSilent(id)),
-      lastResort: safeLeader(image, partition, comparison) ?? (stopsWaiting ? withoutWaiting(comparison) : undefined),
+      lastResort: safe ?? (stopsWaiting ? withoutWaiting(comparison) : undefined),
     });
     if (change?.value.leader !== undefined) {
-      records.push(change, ...resolvedDoubts(image, comparison, change.value));
+      records.push(change, ...resolvedDoubts(image, settings, comparison, change.value));
       reply.elected++;
     } else {
       for (const nodeId of comparison.awaited) reply.awaited.add(nodeId);
@@ -213,7 +225,6 @@ export function* recoverLeadersInSteps(
 }
 
 function safeLeader(image: MetadataImage, partition: PartitionImage, comparison: Comparison): Elected | undefined {
-  if (comparison.emptied.length > 0) return undefined;
   if (comparison.awaited.length === 0) return comparison.best;
   if (![...comparison.logs.values()].includes("earlier-release")) return undefined;
   // During an upgrade, logs cannot be compared, so a killed replica is trusted as it is in earlier releases.

@@ -29,6 +29,18 @@ export class PendingOffsets {
     return this.transactions.get(producerId)?.producerEpoch;
   }
 
+  /** Whether the producer's open transaction has an offset that was committed after this time. */
+  hasCommitAfter(producerId: number, timeMs: number): boolean {
+    const open = this.transactions.get(producerId);
+    if (open === undefined) return false;
+    for (const groupId of open.groupIds) {
+      for (const [, partitions] of open.offsets.ofGroup(groupId)) {
+        for (const [, { commitTimestampMs }] of partitions) if (commitTimestampMs > timeMs) return true;
+      }
+    }
+    return false;
+  }
+
   put(transaction: TransactionRef, groupId: string, topic: string, partition: number, value: StoredOffset): void {
     const { producerId, producerEpoch } = transaction;
     let open = this.transactions.get(producerId);

@@ -80,11 +80,12 @@ export function endTransaction(
   ask: GroupCalls["endTransaction"]["ask"],
   step: Step,
 ): void {
-  const { producerId, producerEpoch, coordinatorEpoch, commit, transactionVersion } = ask;
+  const { producerId, producerEpoch, coordinatorEpoch, commit, transactionVersion, idleMs } = ask;
   const openEpoch = state.pending.epochOf(producerId);
-  const late =
+  const isFenced =
     openEpoch !== undefined &&
     (transactionVersion >= EPOCH_BUMPS_FROM_VERSION ? producerEpoch <= openEpoch : producerEpoch < openEpoch);
+  const late = isFenced || (idleMs !== undefined && state.pending.hasCommitAfter(producerId, step.nowMs - idleMs));
   if (!late) step.record({ kind: "marker", producerId, producerEpoch, coordinatorEpoch, commit });
   step.answer("endTransaction", call, late ? KafkaError.INVALID_PRODUCER_EPOCH : KafkaError.NONE);
 }

@@ -295,6 +295,7 @@ export class GroupTranscript {
           coordinatorEpoch: 0,
           commit: word("commit", "yes") === "yes",
           transactionVersion: number("tv", 0),
+          idleMs: words.has("idle") ? number("idle", 0) : undefined,
         };
       case "fetchOffsets": {
         const wanted = words.get("offsets");

@@ -3,10 +3,12 @@ import { type MetadataImage, recordLossesOf } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
 import { groupBy } from "./stage";
 
-/** One finding for each topic that has lost committed records, until an administrator acknowledges them. */
+/** One finding for each topic and kind of loss, until an administrator acknowledges them. */
 export function lossFindings(image: MetadataImage): HealthFinding[] {
-  return [...groupBy(recordLossesOf(image), ({ topic }) => topic)].map(([subject, losses]) => {
-    const ranges = losses.map(({ partition, from, to }) => `offsets ${from}-${to - 1} of ${subject}-${partition}`);
-    return finding("records-lost", { subject, ranges });
-  });
+  return [...groupBy(recordLossesOf(image), ({ topic }) => topic)].flatMap(([subject, losses]) =>
+    [...groupBy(losses, ({ isAborted }) => String(isAborted)).values()].map((alike) => {
+      const ranges = alike.map(({ partition, from, to }) => `offsets ${from}-${to - 1} of ${subject}-${partition}`);
+      return finding(alike[0]!.isAborted ? "transaction-aborted" : "records-lost", { subject, ranges });
+    }),
+  );
 }

@@ -129,4 +129,4 @@ interface MissingVolume {
   readonly complete?: { readonly nodeEpoch: number; readonly leaderEpoch: number } | undefined;
 }
 
-export type LostRange = Pick<RecordLoss, "from" | "to">;
+export type LostRange = Pick<RecordLoss, "from" | "to" | "isAborted">;

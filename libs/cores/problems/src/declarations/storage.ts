@@ -11,7 +11,7 @@ type HangingTransaction = {
   partition: number;
   producerId: number;
   firstOffset: number;
-  abortedAfterMs: number | undefined;
+  abortedAfterMs: number;
 };
 type Uploads = { brokerId: number; roomMs: number };
 
@@ -180,6 +180,23 @@ export const STORAGE_PROBLEMS = {
     alerts: ["MoldauIncidentOpen"],
     page: "operations/offline-partitions.md#lost-records",
   },
+  "transaction-aborted": {
+    checks: ["incidents"],
+    level: "degraded",
+    isSelfContained: true,
+    text: ({ subject, ranges }: { subject: string; ranges: readonly string[] }) =>
+      `a transaction that may have been committed was aborted, because its outcome is lost: ${listed(ranges)}; ` +
+      (subject === "__consumer_offsets"
+        ? "check whether its group has read records twice"
+        : "produce its records again if it was committed") +
+      `, and run moldau cluster replicas ${subject} --acknowledge`,
+    cause:
+      "A leader has aborted a transaction that no coordinator knew. If its producer had committed it, `read_committed` consumers miss its records.",
+    remedy:
+      "Read the offsets with `read_uncommitted`, and produce the records again if they were committed. Then run `moldau cluster replicas TOPIC --acknowledge`.",
+    alerts: ["MoldauIncidentOpen"],
+    page: "concepts/durability.md#hanging-transactions",
+  },
   "state-topics-lack-replicas": {
     checks: ["replication"],
     level: "warning",
@@ -303,12 +320,11 @@ export const STORAGE_PROBLEMS = {
     isSelfContained: true,
     text: ({ topic, partition, producerId, firstOffset, abortedAfterMs }: HangingTransaction) =>
       `a transaction that no coordinator knows blocks ${topic}-${partition} at offset ${firstOffset}; ` +
-      (abortedAfterMs === undefined ? "" : `the broker aborts it after ${durationText(abortedAfterMs)}; `) +
+      `the broker aborts it after ${durationText(abortedAfterMs)}; ` +
       `to abort it now, run moldau txn abort --topic ${topic} -p ${partition} --producer-id ${producerId}`,
     cause:
       "A partition has an open transaction that no coordinator will end, as after a power failure. It blocks `read_committed` consumers, compaction and uploads.",
-    remedy:
-      "Run the command in the message, or wait for `transaction.max.timeout.ms`. Only the command ends one in `__consumer_offsets`.",
+    remedy: "Run the command in the message, or wait for `transaction.max.timeout.ms`.",
     page: "concepts/durability.md#hanging-transactions",
   },
   "hidden-transaction-hanging": {

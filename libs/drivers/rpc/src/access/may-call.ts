@@ -14,11 +14,12 @@ export function methodRefusal(caller: NodeIdentity, service: string, method: str
 
 /** Why a request says something about its sender that the sender's certificate does not; undefined if it does not. */
 export function claimRefusal(caller: NodeIdentity, rule: Rule, request: unknown): string | undefined {
-  const { nodeId, roles } = rule.claims?.(request) ?? {};
+  const { nodeId, roles, anyRole } = rule.claims?.(request) ?? {};
   if (nodeId !== undefined && caller.nodeId !== undefined && nodeId !== caller.nodeId) {
     return `the request claims to come from node ${nodeId}, but the caller's certificate belongs to node ${caller.nodeId}`;
   }
-  const missing = roles?.find((role) => !(caller.roles as readonly string[]).includes(role));
+  const has = (role: string) => (caller.roles as readonly string[]).includes(role);
+  const missing = anyRole && !anyRole.some(has) ? anyRole.join(" or ") : roles?.find((role) => !has(role));
   if (missing === undefined) return undefined;
   return `only a ${missing} may send this request, but the caller's certificate names ${caller.roles.join(", ")}`;
 }

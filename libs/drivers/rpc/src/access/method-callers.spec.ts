@@ -62,7 +62,7 @@ it("shows who may call what", () => {
     "Controller.watchMetadata: controller broker coordinator gateway",
     "Coordinator.handle: gateway broker coordinator",
     "Coordinator.verifyTransaction: broker coordinator",
-    "Coordinator.writeMarkers: coordinator gateway",
+    "Coordinator.writeMarkers: coordinator gateway broker",
     "Coordinator.prepareShards: coordinator",
     "Coordinator.findGroups: gateway",
     "Coordinator.findTransactions: broker",

@@ -14,6 +14,8 @@ export interface Claims {
   readonly nodeId?: NodeId;
   /** The sender must have all of them. */
   readonly roles?: readonly string[];
+  /** The sender must have one of them. */
+  readonly anyRole?: readonly RoleName[];
 }
 
 /** Who may call a method. */
@@ -112,7 +114,14 @@ const coordinator: Rules<typeof CoordinatorDefinition> = {
     claims: ({ apiKey }) => (shareStateApis.has(apiKey) ? {} : { roles: ["gateway"] }),
   },
   verifyTransaction: { callers: ["broker", "coordinator"] },
-  writeMarkers: { callers: ["coordinator", "gateway"] },
+  writeMarkers: {
+    callers: ["coordinator", "gateway", "broker"],
+    // A broker only aborts hanging transactions.
+    claims: ({ markers }) =>
+      markers.every(({ commit, idleMs }) => !commit && idleMs !== undefined)
+        ? {}
+        : { anyRole: ["coordinator", "gateway"] },
+  },
   prepareShards: { callers: ["coordinator"], claims: ({ leavingNodeId }) => ({ nodeId: leavingNodeId }) },
   findGroups: { callers: ["gateway"] },
   findTransactions: { callers: ["broker"] },

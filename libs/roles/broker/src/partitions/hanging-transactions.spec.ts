@@ -55,6 +55,8 @@ it("aborts only the transaction that a loaded coordinator does not list for the 
   await eventually(async () => expect(await consumeCommitted(cluster, 1, topic)).toEqual({ values: [], end: 1 }));
   expect(await endTransaction(cluster, 1, topic, { producerId: 8, commit: true })).toBe("NONE");
   expect((await consumeCommitted(cluster, 1, topic)).values).toEqual(["8:0"]);
+  await until(() => cluster.losses.length > 0);
+  expect(cluster.losses).toEqual([{ topicId: topic, partition: 0, from: 0, to: 1, isAborted: true }]);
 });
 
 it("keeps a transaction to which its producer has written since the coordinator was asked", async () => {
@@ -65,4 +67,5 @@ it("keeps a transaction to which its producer has written since the coordinator 
   questions.push(await nextQuestion());
   expect(await endTransaction(cluster, 1, topic, { producerId: 7, commit: true })).toBe("NONE");
   expect((await consumeCommitted(cluster, 1, topic)).values).toEqual(["7:0", "7:1"]);
+  expect(cluster.losses).toEqual([]);
 });

@@ -1,10 +1,11 @@
 import { KafkaError, type NodeId } from "@moldau/base";
-import type { KnownTransaction, OwnedShardRef } from "@moldau/contracts";
+import type { KnownTransaction, OwnedShardRef, TransactionMarker } from "@moldau/contracts";
 import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
-import { isInternalTopic, isReadOnly, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
+import { GROUP_METADATA_TOPIC, isReadOnly, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
 import type { BrokerCore } from "../broker-core";
+import type { LossReports } from "../replication/loss-reports";
 import { writeMarker } from "../requests/write-markers";
 import type { HostedPartition } from "./hosted-partition";
 
@@ -42,8 +43,10 @@ interface Watched extends OpenTransaction {
  *   append are one synchronous step. The marker keeps the producer's epoch, so a later transaction begins normally.
  * - The timeout covers producers that write before they add a partition, which `transaction.partition.verification.enable=false` allows.
  *
- * Only its coordinator writes to a partition of `__consumer_offsets`, so a transaction that hangs there is only reported. The
- * transactions of a mirrored topic belong to the coordinators of its source.
+ * The marker of a commit may be what was lost, so each abort is stored as an incident.
+ *
+ * Only its owner writes to a partition of `__consumer_offsets`, so that coordinator makes the last comparison, and appends the marker.
+ * The transactions of a mirrored topic belong to the coordinators of its source.
  */
 export class HangingTransactions {
   readonly #timeoutMaxMs: number;
@@ -52,6 +55,7 @@ export class HangingTransactions {
   constructor(
     private readonly context: RoleContext,
     private readonly core: BrokerCore,
+    private readonly losses: LossReports,
   ) {
     this.#timeoutMaxMs = context.config.number("transaction.max.timeout.ms");
   }
@@ -80,7 +84,7 @@ export class HangingTransactions {
     for (const [key, watched] of idle) {
       const { hosted, producerId, sinceMs } = watched;
       watched.isHanging = !awaited.has(`${producerId} ${hosted.topicId} ${hosted.partition}`);
-      const isDue = watched.isHanging && nowMs - sinceMs >= this.#timeoutMaxMs && !isInternalTopic(hosted.topic);
+      const isDue = watched.isHanging && nowMs - sinceMs >= this.#timeoutMaxMs;
       if (isDue && openTransactionsOf(hosted).has(key)) void this.#abort(watched);
     }
   }
@@ -91,14 +95,13 @@ export class HangingTransactions {
       .slice(0, FINDINGS_MAX)
       .map(([, { hosted, producerId, firstOffset }]) => {
         const { topic, partition } = hosted;
-        const abortedAfterMs = isInternalTopic(topic) ? undefined : this.#timeoutMaxMs;
         return finding("transaction-hanging", {
           subject: topic,
           topic,
           partition,
           producerId,
           firstOffset,
-          abortedAfterMs,
+          abortedAfterMs: this.#timeoutMaxMs,
         });
       });
   }
@@ -131,14 +134,9 @@ export class HangingTransactions {
   }
 
   /** After a failure, the transaction is still open at the next review. */
-  async #abort({
-    hosted,
-    producerId,
-    producerEpoch,
-    coordinatorEpoch,
-    firstOffset,
-    lastOffset,
-  }: Watched): Promise<void> {
+  async #abort(watched: Watched): Promise<void> {
+    const { hosted, producerId, producerEpoch, coordinatorEpoch, firstOffset, lastOffset } = watched;
+    const { topicId, partition } = hosted;
     // The epoch of the last coordinator neither is fenced nor fences the next one (KIP-664).
     const marker = {
       producerId,
@@ -146,14 +144,36 @@ export class HangingTransactions {
       coordinatorEpoch: Math.max(coordinatorEpoch, 0),
       commit: false,
       transactionVersion: 0,
-      partitions: [],
+      partitions: [{ topicId, partition }],
     };
-    const { errorCode } = await writeMarker(this.core, hosted, marker, CALL_TIMEOUT_MS);
-    if (errorCode !== KafkaError.NONE) return;
+    const errorCode =
+      hosted.topic === GROUP_METADATA_TOPIC
+        ? await this.#sendToOwner(hosted, marker)
+        : (await writeMarker(this.core, hosted, marker, CALL_TIMEOUT_MS)).errorCode;
+    // A marker that has timed out takes effect too, if it is in the log.
+    const isOpen = [...hosted.replica.producers.export()].some(
+      (each) => each.producerId === producerId && each.currentTxnFirstOffset === firstOffset,
+    );
+    if (isOpen || errorCode === KafkaError.INVALID_PRODUCER_EPOCH) return;
     this.context.telemetry.log.warn(
       { partition: hosted.name, producerId, producerEpoch, firstOffset, lastOffset },
       "aborted a transaction that no coordinator knows",
     );
+    await this.losses.report({ topicId, partition, from: firstOffset, to: lastOffset + 1, isAborted: true });
+  }
+
+  async #sendToOwner({ topicId, partition }: HostedPartition, marker: TransactionMarker): Promise<number> {
+    const { observer, peers, nodeId, telemetry } = this.context;
+    const ownerId = observer.image.shardOwner(topicId, partition)?.ownerId ?? -1;
+    if (ownerId < 0) return KafkaError.COORDINATOR_NOT_AVAILABLE;
+    const request = { markers: [{ ...marker, idleMs: this.#timeoutMaxMs }], timeoutMs: CALL_TIMEOUT_MS };
+    const call = { traceparent: "", deadlineMs: CALL_TIMEOUT_MS, callerNodeId: nodeId };
+    try {
+      return (await peers.coordinator(ownerId).writeMarkers(request, call)).markers[0]!.partitions[0]!.errorCode;
+    } catch (error) {
+      telemetry.log.debug({ err: error }, "cannot ask a coordinator to abort a transaction");
+      return KafkaError.COORDINATOR_NOT_AVAILABLE;
+    }
   }
 }
 

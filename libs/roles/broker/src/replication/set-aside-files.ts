@@ -1,23 +1,20 @@
-import { KafkaError } from "@moldau/base";
 import { isMissing } from "@moldau/disk";
 import type { RoleContext } from "@moldau/host";
-import { isUnknownMethod, noContext } from "@moldau/rpc";
 import { listSetAside, type LogStore, type SetAsideFile } from "@moldau/segment-store";
-import { pause } from "../repair/pause";
 import type { HostedPartition } from "../partitions/hosted-partition";
-
-const REPORT_DEADLINE_MS = 10_000;
-const REPORT_RETRY_MS = 1_000;
+import type { LossReports } from "./loss-reports";
 
 /** Truncates the logs of followers, and keeps the records that may have been committed for a limited time. */
 export class SetAsideFiles {
   readonly #files = new Set<SetAsideFile>();
-  readonly #stopping = new AbortController();
 
-  private constructor(private readonly context: RoleContext) {}
+  private constructor(
+    private readonly context: RoleContext,
+    private readonly losses: LossReports,
+  ) {}
 
-  static async open(context: RoleContext, store: LogStore): Promise<SetAsideFiles> {
-    const opened = new SetAsideFiles(context);
+  static async open(context: RoleContext, store: LogStore, losses: LossReports): Promise<SetAsideFiles> {
+    const opened = new SetAsideFiles(context, losses);
     for (const { path } of store.directories()) {
       // The store reports a directory that cannot be read.
       for (const file of await listSetAside(context.disk, path).catch(() => [])) opened.#files.add(file);
@@ -50,27 +47,8 @@ export class SetAsideFiles {
     else {
       const message = "committed records are lost: the elected leader does not have them; they were set aside";
       log.warn({ partition, from, to: committedTo, path }, message);
-      void this.#report(file);
+      void this.losses.report({ topicId: file.topicId, partition: file.partition, from, to: committedTo });
     }
-  }
-
-  /** The controller keeps the loss as an incident, which outlasts the file. Never rejects. */
-  async #report({ topicId, partition, from, committedTo: to }: SetAsideFile): Promise<void> {
-    const { peers, nodeId, telemetry } = this.context;
-    const call = { ...noContext, deadlineMs: REPORT_DEADLINE_MS, callerNodeId: nodeId };
-    for (const { signal } = this.#stopping; !signal.aborted; await pause(REPORT_RETRY_MS, signal)) {
-      try {
-        const { errorCode } = await peers.controller().reportRecordLoss({ topicId, partition, from, to }, call);
-        if (errorCode === KafkaError.NONE) return;
-      } catch (error) {
-        if (isUnknownMethod(error)) return;
-        telemetry.log.debug({ err: error }, "cannot report a loss to the controller");
-      }
-    }
-  }
-
-  stop(): void {
-    this.#stopping.abort();
   }
 
   /** The files that an administrator has not deleted. */

@@ -11,6 +11,7 @@ import {
   type CoordinatorDefinition,
   type ReadPartition,
   type ReadRequest,
+  type ReportRecordLossRequest,
 } from "@moldau/contracts";
 import type { Disk, DiskSpace } from "@moldau/disk";
 import { eventually } from "@moldau/e2e-support";
@@ -75,6 +76,7 @@ export class TestCluster {
   /** ISR changes are answered only while this is true. */
   acceptsIsrChanges = true;
   /** Coordinators that a test provides, by node. */
+  readonly losses: ReportRecordLossRequest[] = [];
   readonly coordinators = new Map<NodeId, Partial<Service<typeof CoordinatorDefinition>>>();
   /** Whether the controller proves that its log has the metadata that a registering broker has applied. */
   hasAppliedMetadata = false;
@@ -393,7 +395,10 @@ export class TestCluster {
       return { errorCode: 0, results: [], leaderId: 100 };
     },
     changeMirror: () => Promise.reject(new Error("not in this test")),
-    reportRecordLoss: () => Promise.resolve({ errorCode: KafkaError.NONE, leaderId: -1 }),
+    reportRecordLoss: (request) => {
+      this.losses.push(request);
+      return Promise.resolve({ errorCode: KafkaError.NONE, leaderId: -1 });
+    },
     changeWorkloads: () => Promise.reject(new Error("not in this test")),
     reportClientLoad: () => Promise.reject(new Error("not in this test")),
     divideQuotas: () => Promise.reject(new Error("not in this test")),

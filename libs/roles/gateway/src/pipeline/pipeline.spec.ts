@@ -367,7 +367,7 @@ it.each<Partial<GroupFacts>>([{ kind: "streams" }, { kind: "queue" }, { groupId:
 );
 
 it("names the topic of a hanging transaction only to a user who may describe it", async () => {
-  const facts = { subject: "in", topic: "in", partition: 0, producerId: 7, firstOffset: 3, abortedAfterMs: undefined };
+  const facts = { subject: "in", topic: "in", partition: 0, producerId: 7, firstOffset: 3, abortedAfterMs: 1000 };
   const describes = [CLUSTER_NAME];
   const observe = () => examine({ findings: [finding("transaction-hanging", facts)], describes }).findings;
   await remedied("hidden-transaction-hanging", observe, () => describes.push("in"));

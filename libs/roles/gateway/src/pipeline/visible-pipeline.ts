@@ -45,8 +45,10 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
   };
 }
 
+const ABOUT_TOPICS = new Set<string | undefined>(["transaction-hanging", "transaction-aborted", "records-lost"]);
+
 function withoutHiddenTopic(found: HealthFinding, permissions: Permissions): HealthFinding {
-  const isAboutTopic = found.check === "restore" || found.id === "transaction-hanging" || found.id === "records-lost";
+  const isAboutTopic = found.check === "restore" || ABOUT_TOPICS.has(found.id);
   if (!isAboutTopic || permissions.describesTopic(found.subject)) return found;
   if (found.check === "restore") return finding("restore-unfinished", {});
   if (found.id === "transaction-hanging") return finding("hidden-transaction-hanging", {});

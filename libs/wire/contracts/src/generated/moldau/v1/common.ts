@@ -135,6 +135,8 @@ export interface TransactionMarker {
   /** transaction.version of the transaction. From version 2 on the marker's producer epoch is higher than that of the records (KIP-890). */
   transactionVersion: number;
   partitions: TopicPartitionRef[];
+  /** Set for a hanging transaction in __consumer_offsets. The marker is rejected if the producer has committed offsets this recently. */
+  idleMs?: number | undefined;
 }
 
 export interface WriteMarkersReply {
@@ -919,7 +921,15 @@ export const WriteMarkersRequest: MessageFns<WriteMarkersRequest> = {
 };
 
 function createBaseTransactionMarker(): TransactionMarker {
-  return { producerId: 0, producerEpoch: 0, coordinatorEpoch: 0, commit: false, transactionVersion: 0, partitions: [] };
+  return {
+    producerId: 0,
+    producerEpoch: 0,
+    coordinatorEpoch: 0,
+    commit: false,
+    transactionVersion: 0,
+    partitions: [],
+    idleMs: undefined,
+  };
 }
 
 export const TransactionMarker: MessageFns<TransactionMarker> = {
@@ -941,6 +951,9 @@ export const TransactionMarker: MessageFns<TransactionMarker> = {
     }
     for (const v of message.partitions) {
       TopicPartitionRef.encode(v!, writer.uint32(50).fork()).join();
+    }
+    if (message.idleMs !== undefined) {
+      writer.uint32(56).int64(message.idleMs);
     }
     return writer;
   },
@@ -1004,6 +1017,14 @@ export const TransactionMarker: MessageFns<TransactionMarker> = {
             }
 
             message.partitions.push(TopicPartitionRef.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.idleMs = longToNumber(reader.int64());
             continue;
           }
         }

@@ -209,6 +209,8 @@ export interface ReportRecordLossRequest {
   from: number;
   /** Exclusive. */
   to: number;
+  /** The offsets span a transaction that the leader has aborted. */
+  isAborted?: boolean | undefined;
 }
 
 export interface ReportRecordLossReply {
@@ -2085,7 +2087,7 @@ export const ReplicaDirectoryResult: MessageFns<ReplicaDirectoryResult> = {
 };
 
 function createBaseReportRecordLossRequest(): ReportRecordLossRequest {
-  return { topicId: "", partition: 0, from: 0, to: 0 };
+  return { topicId: "", partition: 0, from: 0, to: 0, isAborted: undefined };
 }
 
 export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
@@ -2101,6 +2103,9 @@ export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
     }
     if (message.to !== 0) {
       writer.uint32(32).int64(message.to);
+    }
+    if (message.isAborted !== undefined) {
+      writer.uint32(40).bool(message.isAborted);
     }
     return writer;
   },
@@ -2148,6 +2153,14 @@ export const ReportRecordLossRequest: MessageFns<ReportRecordLossRequest> = {
             }
 
             message.to = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.isAborted = reader.bool();
             continue;
           }
         }
@@ -3408,7 +3421,7 @@ export const ControllerDefinition = {
       responseStream: false,
       options: {},
     },
-    /** Stores an incident for committed records that a replica has removed, because its leader lacks them. */
+    /** Stores an incident for committed records that the leader lacks, or for a transaction whose outcome is lost. */
     reportRecordLoss: {
       name: "ReportRecordLoss",
       requestType: ReportRecordLossRequest as typeof ReportRecordLossRequest,
