@@ -148,6 +148,8 @@ async function writeBeyondBucket(cluster: LocalCluster, bucket: Bucket, admin: A
     bootstrap: cluster.bootstrap,
     transactionalId: "shop",
     timeoutMs: 5000,
+    // On a slow machine, the default would abort the transaction before the crash, and its records would be uploaded.
+    transactionTimeoutMs: 600_000,
   });
   await producer.initTransactions();
   await producer.beginTransaction();
