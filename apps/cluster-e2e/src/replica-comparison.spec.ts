@@ -20,7 +20,10 @@ const values = async () => (await cluster.waitForRecords("orders", 2)).map(({ va
 async function begin(config: Record<string, string> = {}): Promise<void> {
   cluster = await startCluster({ mode: "split", brokers: 2, readyMs: 90_000, config });
   admin = createAdmin(cluster.client);
-  await admin.createTopic({ name: "orders", assignments: [[1, 2]] });
+  // On a slow machine, the client repeats the request, and finds the topic.
+  await admin
+    .createTopic({ name: "orders", assignments: [[1, 2]] })
+    .catch((error: unknown) => expect(String(error)).toMatch("TOPIC_ALREADY_EXISTS"));
   const producer = createProducer(cluster.client);
   for (const value of ["first", "second"]) await producer.send({ topic: "orders", value });
   await producer.close();
