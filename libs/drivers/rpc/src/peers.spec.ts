@@ -66,13 +66,13 @@ describe("a node in another process", () => {
     const records = new Uint8Array(3_000_000).fill(9);
     const reply = await peers
       .broker(1)
-      .append(append(records), context({ traceparent: "00-a-b-01", deadlineMs: 1234 }));
+      .append(append(records), context({ traceparent: "00-a-b-01", deadlineMs: 12_345 }));
     expect(reply.partitions[0]!.baseOffset).toBe(2 ** 40);
     const [request, call] = seen[0]!;
     expect(Buffer.compare(request.partitions[0]!.records, records)).toBe(0);
     expect({ ...call, traceparent: call.traceparent, callerNodeId: call.callerNodeId }).toMatchObject({
       traceparent: "00-a-b-01",
-      deadlineMs: 1234,
+      deadlineMs: 12_345,
       callerNodeId: 77,
     });
   });

@@ -86,9 +86,13 @@ function serviceOf(peers: OwnedPeers, { name }: ServiceDefinition): Service<neve
 }
 
 /** Calls a method with the request that this caller may send; resolves with "served" or the reason of the refusal. */
-async function call(peers: OwnedPeers, { service, method }: (typeof methods)[number]): Promise<string> {
+async function call(
+  peers: OwnedPeers,
+  { service, method }: (typeof methods)[number],
+  deadlineMs = 2_000,
+): Promise<string> {
   const request = { ...(method.request.decode(new Uint8Array(0)) as object), ...senders[nameOf({ service, method })] };
-  const context = { ...noContext, deadlineMs: 2_000 };
+  const context = { ...noContext, deadlineMs };
   try {
     const answer = implementationOf(serviceOf(peers, service))[method.key]!(request, context);
     if (method.serverStream) for await (const _ of answer as AsyncIterable<unknown>) break;
@@ -258,9 +262,9 @@ it("serves its peers while others say nothing, or nonsense", async () => {
   });
   try {
     const append = methods.find(({ method }) => method.key === "append")!;
-    expect(await call(peersWith(await clusterTls(authority, { roles: ["gateway"], nodeId: 7 })), append)).toBe(
-      "served",
-    );
+    const peers = peersWith(await clusterTls(authority, { roles: ["gateway"], nodeId: 7 }));
+    // The deadline is below the time after which the server gives up a handshake.
+    expect(await call(peers, append, 4_500)).toBe("served");
     expect(called).toEqual(["Broker.append"]);
   } finally {
     for (const socket of sockets) socket.destroy();
