@@ -7,7 +7,7 @@ export type { Admission } from "./pending-connections";
 export { createKafkaServer } from "./kafka-server";
 export type { ConnectionLimits, Limits } from "./limits";
 export { defaultLimits } from "./limits";
-export type { TlsPort } from "./tls/handshakes";
+export { CLOSED_WITHOUT_BYTES, type TlsPort } from "./tls/handshakes";
 export { KernelPipes } from "./parcels/kernel-pipes";
 export { connectLocally, listenLocally } from "./parcels/local-socket";
 export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";

@@ -8,6 +8,9 @@ import { onFirstBytes } from "./first-bytes";
 import { certificateProblem, handshakeProblem, notTls } from "./handshake-problem";
 import { SecureSocket } from "./secure-socket";
 
+/** The reason for a connection that only tests whether the port is open, as load balancers and the `moldau` command do. */
+export const CLOSED_WITHOUT_BYTES = "the client disconnected before the TLS handshake";
+
 /** A port's keys. They are read for each connection, so that they can change while the port is open. */
 export interface TlsPort {
   readonly context: SecureContext;
@@ -68,7 +71,7 @@ export class Handshakes {
       oldest!.fail(`${UNDER_WAY_MAX} TLS handshakes are in progress, and this one is the oldest`);
     this.underWay.add(handshake);
 
-    const lost = () => handshake.fail("the client disconnected before the TLS handshake");
+    const lost = () => handshake.fail(CLOSED_WITHOUT_BYTES);
     const failedBy = (error: Error) => handshake.fail(handshakeProblem(error));
     accepted.on("error", failedBy).on("close", lost).on("end", lost);
     onFirstBytes(accepted, ({ bytes, areRead }) => {

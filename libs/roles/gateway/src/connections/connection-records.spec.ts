@@ -1,4 +1,5 @@
 import { loadConfig } from "@moldau/config";
+import { CLOSED_WITHOUT_BYTES } from "@moldau/net";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { CloseConnection } from "../requests/call";
 import { clientLimits } from "./connection-limits";
@@ -20,6 +21,16 @@ it("counts ends and refusals of connections by reason, and exposes the memory th
   expect(text).toContain('moldau_gateway_connections_refused_total{reason="max_connections_per_ip"} 1');
   expect(text).toMatch(/memorypoolused 300\n[^]*memorypoolavailable 700\n/);
   records.stop();
+});
+
+it("warns of a failed handshake, but not of a connection that only tests a TLS port", () => {
+  const telemetry = createTestTelemetry();
+  const warn = jest.spyOn(telemetry.log, "warn");
+  const records = new ConnectionRecords(telemetry);
+  for (const reason of [CLOSED_WITHOUT_BYTES, "no shared cipher"])
+    records.refused("10.0.0.1", 9093, reason, "tls_handshake");
+  records.stop();
+  expect(warn.mock.calls).toMatchObject([[{ reason: "no shared cipher" }, "connection rejected"]]);
 });
 
 it("takes limits from Kafka's keys, where -1 means the default or never", () => {

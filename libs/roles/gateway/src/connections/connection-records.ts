@@ -1,4 +1,10 @@
-import type { Connection, EndedBy, KafkaServer, RejectionReason } from "@moldau/net";
+import {
+  CLOSED_WITHOUT_BYTES,
+  type Connection,
+  type EndedBy,
+  type KafkaServer,
+  type RejectionReason,
+} from "@moldau/net";
 import type { Metrics, Telemetry } from "@moldau/telemetry";
 import { CloseConnection } from "../requests/call";
 import { CountedLog } from "../counted-log";
@@ -45,7 +51,8 @@ export class ConnectionRecords {
     this.refusedFor.cell(refusedFor).value++;
     // Handshakes and headers fail for a few reasons, each with a remedy of its own.
     const kind = refusedFor === "tls_handshake" || refusedFor === "proxy_protocol" ? reason : refusedFor;
-    this.log.write("warn", `refused: ${kind}`, { client, port, reason }, "connection rejected");
+    const level = reason === CLOSED_WITHOUT_BYTES ? "debug" : "warn";
+    this.log.write(level, `refused: ${kind}`, { client, port, reason }, "connection rejected");
   }
 
   /** New connections wait until others are closed (max.connections). */
