@@ -21,6 +21,7 @@ import {
   type Producer,
 } from "@moldau/client";
 import { OPERATING_SYSTEMS, writeFile } from "@moldau/disk";
+import { openIncidents, remedied } from "@moldau/e2e-support";
 import { MemoryDisk } from "@moldau/memory-disk";
 import { directoryStore, type ObjectStore } from "@moldau/object-store";
 import { startCluster, type TestCluster } from "@moldau/testkit";
@@ -543,4 +544,10 @@ it("opens an incident for each connector of the target whose offsets a restored 
     "capture running restored-topic:captured",
     "lake running restored-topic:captured",
   ]);
+  await remedied("restored-topic", openIncidents(target.admin, "lake"), () =>
+    target.admin.changeWorkload({
+      action: "acknowledge",
+      workload: { kind: "connector", name: "lake", service: "workers" },
+    }),
+  );
 });

@@ -11,7 +11,7 @@ import {
   RetryLaterError,
   text,
 } from "@moldau/client";
-import { isApacheKafka, until } from "@moldau/e2e-support";
+import { isApacheKafka, openIncidents, remedied, until } from "@moldau/e2e-support";
 import { readQueue } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -142,4 +142,7 @@ check("deleting a topic is an incident if it has unfinished jobs", async () => {
   }
   await until(async () => (await incidentsOf("full"))?.includes("lost-jobs:full"));
   expect(await incidentsOf("empty")).toBeUndefined();
+  await remedied("lost-jobs", openIncidents(admin, "full"), () =>
+    admin.changeWorkload({ action: "acknowledge", workload: { kind: "queue", name: "full" } }),
+  );
 });

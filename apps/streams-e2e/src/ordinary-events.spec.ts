@@ -1,3 +1,4 @@
+import { openIncidents, remedied } from "@moldau/e2e-support";
 import { type Serde, TimeWindows } from "@moldau/streams";
 import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
 
@@ -105,18 +106,19 @@ test.each([
 ])("a late record after $partitions upstream tasks opens $incidents", async ({ partitions, incidents }) => {
   const app = `writers-${partitions}`;
   await fixture.createTopics(partitions, `${app}.in`);
-  const topology = topologyOf((builder) =>
-    builder
-      .stream(`${app}.in`, text)
-      .repartition({ name: "all", partitions: 1 })
-      .groupByKey()
-      .windowedBy(TimeWindows.of({ sizeMs: 1000 }))
-      .count({ name: "counts" }),
-  );
+  const counts = (windows: { graceMs?: number } = {}) =>
+    topologyOf((builder) =>
+      builder
+        .stream(`${app}.in`, text)
+        .repartition({ name: "all", partitions: 1 })
+        .groupByKey()
+        .windowedBy(TimeWindows.of({ sizeMs: 1000, ...windows }))
+        .count({ name: "counts" }),
+    );
   const send = (ageMs: number) =>
     fixture.producer.send({ topic: `${app}.in`, key: "k", value: "", timestampMs: Date.now() - ageMs });
   await send(0);
-  const streams = await fixture.start(app, topology);
+  const streams = await fixture.start(app, counts());
   await eventually(async () => {
     await send(DAY_MS);
     return streams.status().droppedLate > 0;
@@ -124,6 +126,19 @@ test.each([
   await streams.close();
   const { workloads } = (await fixture.admin.describeWorkloads())!;
   expect(workloads.find(({ name }) => name === app)!.incidents.map(({ key }) => key)).toEqual(incidents);
+  if (incidents.length === 0) return;
+  await remedied(
+    "UNMERGED_INPUT",
+    () => fixture.reported(),
+    async () => {
+      await remedied("unmerged-input", openIncidents(fixture.admin, app), () => fixture.reset(app, `${app}.in`));
+      fixture.warnings.length = 0;
+      const patient = await fixture.start(app, counts({ graceMs: 2 * DAY_MS }));
+      const total = () => [...patient.store("counts").all()].length;
+      await eventually(() => total() > 1, true);
+      expect(patient.status().droppedLate).toBe(0);
+    },
+  );
 });
 
 test("an idle window stays in its changelog, and an option closes it", async () => {

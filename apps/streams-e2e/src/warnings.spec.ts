@@ -1,10 +1,11 @@
 // A warning is an event, so each remedy is followed by more work, which must not cause the warning again.
-import { remedied } from "@moldau/e2e-support";
+import { openIncidents, remedied } from "@moldau/e2e-support";
 import { type KafkaStreamsOptions, TimeWindows, type Topology } from "@moldau/streams";
 import { counting, Fixture, text, topologyOf } from "./testing/fixture";
 
 const fixture = new Fixture();
 const warnings = () => fixture.reported();
+const incidentsOf = (app: string) => openIncidents(fixture.admin, app);
 
 /** Forgets the earlier warnings, and runs an instance until it has processed records with these timestamps. */
 async function run(app: string, topology: Topology, options: Partial<KafkaStreamsOptions> = {}, times = [Date.now()]) {
@@ -71,7 +72,7 @@ test("input and state that were deleted", async () => {
   await fixture.admin.deleteRecords([{ topic: "deleted.in", partition: 0, beforeOffset: 3 }]);
   await run("deleted", topology, { offsetReset: "earliest" });
   await remedied("OFFSET_RESET", warnings, async () => {
-    expect(await fixture.reset("deleted", "deleted.in")).toBe(0);
+    await remedied("lost-input", incidentsOf("deleted"), () => fixture.reset("deleted", "deleted.in"));
     await run("deleted", topology);
   });
   await remedied("STATE_REBUILT", warnings, () => run("deleted", topology));
@@ -82,7 +83,7 @@ test("input and state that were deleted", async () => {
   await fixture.run("unlogged", unlogged, { instance: "b" }, [["k", "v"]]);
   await run("unlogged", unlogged);
   await remedied("STATE_LOST", warnings, async () => {
-    expect(await fixture.reset("unlogged", "unlogged.in")).toBe(0);
+    await remedied("lost-state", incidentsOf("unlogged"), () => fixture.reset("unlogged", "unlogged.in"));
     await run("unlogged", unlogged);
   });
 });
@@ -116,7 +117,7 @@ test("a table of another partitioner", async () => {
   const first = await fixture.start("placed", joining(false));
   await remedied("MISPLACED_KEYS", warnings, async () => {
     await first.close();
-    expect(await fixture.reset("placed", "placed.in,placed.users")).toBe(0);
+    await remedied("misplaced-keys", incidentsOf("placed"), () => fixture.reset("placed", "placed.in,placed.users"));
     await run("placed", joining(true));
   });
 });

@@ -6,7 +6,7 @@ exports.longSpecs = [
   "/apps/backup-e2e/src/(?!backup\\.spec)",
   "/apps/cluster-e2e/src/(idle-cluster|replica-comparison|testkit-processes)\\.spec",
   "/apps/connect-e2e/src/(?!worker\\.spec)",
-  "/apps/mirror-e2e/src/(access|diverged-storage|groups|replaced-topics|restored-source|schemas|secrets|services|standby)\\.spec",
+  "/apps/mirror-e2e/src/(access|diverged-storage|groups|notes|replaced-topics|restored-source|schemas|secrets|services|standby)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
   "/apps/sql-e2e/src/(?!queries\\.spec)",
   "/apps/streams-e2e/src/(?!runtime\\.spec)",

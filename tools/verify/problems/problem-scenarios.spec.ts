@@ -3,11 +3,13 @@ import { execFile } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { type Admin, createAdmin, createWorkloadReporter } from "@moldau/client";
+import { type Admin, createAdmin, createProtocolClient, createWorkloadReporter } from "@moldau/client";
 import { remedied } from "@moldau/e2e-support";
 import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import { examineHealth } from "@moldau/inspect";
 import { type Diagnosis, incident, type IncidentId } from "@moldau/problems";
+import { ApiKey, readProduceResponse, writeProduceRequest } from "@moldau/protocol";
+import { buildBatch } from "@moldau/record-batch";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 const launcher = join(__dirname, "../../../apps/cli/bin/moldau.cjs");
@@ -18,7 +20,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     brokers: 3,
     offsetsTopic: false,
-    config: { "moldau.state.topic.replication.factor": "2" },
+    config: { "moldau.state.topic.replication.factor": "2", "transaction.partition.verification.enable": "false" },
   });
   admin = createAdmin(cluster.client);
 });
@@ -70,6 +72,32 @@ it("reports the stray log with which a broker starts", async () => {
   await remedied("stray-logs", health, (message) => rmSync(/such as (.*);/.exec(message)![1]!, { recursive: true }));
 });
 
+it("reports a transaction that no coordinator knows, until the printed command aborts it", async () => {
+  await cluster.createTopics({ blocked: {} });
+  const produce = {
+    key: ApiKey.Produce,
+    name: "Produce",
+    min: 9,
+    max: 9,
+    write: writeProduceRequest,
+    read: readProduceResponse,
+  };
+  const producer = { producerId: 7_000, producerEpoch: 0, baseSequence: 0, transactional: true };
+  const records = buildBatch({ records: [{ key: null, value: null, timestamp: Date.now() }], ...producer });
+  const topicData = [{ name: "blocked", partitionData: [{ index: 0, records }] }];
+  const client = createProtocolClient(cluster.client);
+  const leader = { nodeId: await cluster.leaderOf("blocked"), connection: 0, timeoutMs: 30_000 };
+  const { responses } = await client.request(leader, produce, {
+    transactionalId: "lost",
+    acks: -1,
+    timeoutMs: 20_000,
+    topicData,
+  });
+  await client.close();
+  expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+  await remedied("transaction-hanging", health, (message) => moldau(/moldau txn abort .*\d/.exec(message)![0]));
+}, 240_000);
+
 it("reports the checks that a cluster does not support", async () => {
   let client: Admin = { ...admin, describePipeline: () => Promise.resolve(undefined) };
   await remedied(
@@ -113,7 +141,7 @@ it("reports what a user may not see, until that user gets the permission", async
   );
 });
 
-// The specs of each connector provoke the causes. Here, the declared incidents are stored, reported and acknowledged.
+// This provokes no cause, so it is no scenario. It shows that each declared incident is stored, reported and acknowledged.
 const [table, text] = [{ subject: "public.orders" }, { message: "Rows are missing." }];
 const [query, application] = [
   { query: "Q", sink: "TOTALS", ...text },

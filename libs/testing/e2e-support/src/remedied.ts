@@ -20,3 +20,18 @@ export async function remedied(
     async () => !(await find()),
   );
 }
+
+type Incident = { readonly key: string; readonly message: string; readonly repair: string };
+type Workload = { readonly name: string; readonly incidents: readonly (Incident & { isAcknowledged?: boolean })[] };
+
+/** For `remedied`: observes the open incidents of the workloads whose names include `name`. A message ends with its repair. */
+export function openIncidents(
+  admin: { describeWorkloads(): Promise<{ readonly workloads: readonly Workload[] } | undefined> },
+  name: string,
+): () => Promise<Reported[]> {
+  return async () =>
+    (await admin.describeWorkloads())!.workloads
+      .flatMap((each) => (each.name.includes(name) ? each.incidents : []))
+      .filter(({ isAcknowledged }) => !isAcknowledged)
+      .map(({ key, message, repair }) => ({ id: key.split(":")[0], message: `${message} ${repair}` }));
+}

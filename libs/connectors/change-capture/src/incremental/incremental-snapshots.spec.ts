@@ -9,6 +9,7 @@ import {
   type TopicComparison,
 } from "@moldau/connect";
 import { cascadesHeader, unavailableHeaders } from "@moldau/connectors-kit";
+import { remedied } from "@moldau/e2e-support";
 import { ChangeCapture } from "../change-capture";
 import { changeCaptureConfig } from "../config";
 import { IncrementalSnapshots } from "./incremental-snapshots";
@@ -153,7 +154,8 @@ it.each([
     migrate("removed");
     for (let round = 0; round < 2; round++) await streamTo(1);
     expect([stateOfTable(), open.has("stale-rows:s.t")]).toEqual(["REPAIRING", true]);
-    expect((await streamTo(9))[0]).toBe(first);
+    const reported = () => [...open].map((key) => ({ id: key.split(":")[0], message: key }));
+    await remedied("stale-rows", reported, async () => expect((await streamTo(9))[0]).toBe(first));
     expect([stateOfTable(), ...open]).toEqual(["IN_SYNC", ...incidents]);
   },
 );

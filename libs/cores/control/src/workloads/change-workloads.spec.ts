@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import { remedied } from "@moldau/e2e-support";
 import { openIncidentsOf, type WorkloadChange, type WorkloadId } from "@moldau/extensions";
 import { applyRecords, emptyImage, workloadOf, workloadsOf } from "@moldau/metadata";
 import { changeWorkloads } from "./change-workloads";
@@ -59,9 +60,14 @@ it("keeps an acknowledged incident closed if a restart finds the same cause", ()
   expect(openKeys()).toEqual([]);
 });
 
-it("combines the incidents above the limit", () => {
+it("combines the incidents above the limit", async () => {
   store(Array.from({ length: 150 }, (_, i) => open(`${i}`)));
   expect(openKeys().slice(99)).toEqual(["99", "further-incidents"]);
+  await remedied(
+    "further-incidents",
+    () => openKeys().map((id) => ({ id, message: "" })),
+    () => store({ action: "acknowledge", workload, key: "further-incidents" }),
+  );
 });
 
 it("retires a service with its own connectors", () => {

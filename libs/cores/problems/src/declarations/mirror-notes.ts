@@ -174,7 +174,8 @@ export const MIRROR_NOTES = {
     text: ({ list, grant }: List & Grant) =>
       `Only this cluster has ${list}, so going back would leave their records here. The source gets new topics if the mirror's user has Create. ${grant}`,
     cause: "A topic was created here during a cut-over, so going back would leave its records here.",
-    remedy: "Create it at the source. With Create there, the mirror does that for new topics.",
+    remedy:
+      "Grant the mirror's user Create at the source. Then save the topic's records, delete it here, and create it here again. A topic of that name that you create at the source conflicts with this one.",
   },
   "service-topics-replaced": {
     level: "warning",
@@ -418,7 +419,8 @@ export const MIRROR_NOTES = {
     text: ({ list }: List) =>
       `The source has transactional producers: ${list}. Their records are copied, but their writes cannot be forwarded. If they write to mirrored topics, stop them before the promotion, and start them here after it.`,
     cause: "The source has transactional producers, whose writes cannot be forwarded.",
-    remedy: "Stop them before the promotion, and start them here after it.",
+    remedy:
+      "Stop them before the promotion, and start them here after it. The note ends when the source expires their transactional ids.",
   },
   "source-written": {
     level: "warning",

@@ -1,0 +1,57 @@
+// Each incident of a query is provoked, and ended by the repair that it prints.
+import { eventually, openIncidents, remedied } from "@moldau/e2e-support";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+const fixture = new Fixture({});
+let sql: SqlCaller;
+
+beforeAll(async () => void (sql = new SqlCaller((await fixture.start("a")).url)));
+
+const incidentsOf = (result: string) => openIncidents(fixture.admin, result);
+const runPrinted = (message: string) => sql.run(`${/moldau sql -e '(.*)'`/.exec(message)![1]!};`);
+
+it("a record that cannot be read", async () => {
+  await sql.run(`
+    CREATE STREAM visits (page STRING) WITH (kafka_topic='visits', partitions=1, value_format='JSON');
+    CREATE STREAM pages AS SELECT page FROM visits;`);
+  await fixture.producer.send({ topic: "visits", value: "{" });
+  await remedied("invalid_row", incidentsOf("PAGES"), runPrinted);
+});
+
+it("a sum that overflows", async () => {
+  const create = (amount: string) => `CREATE TABLE sums AS SELECT id, SUM(${amount}) AS total FROM sales GROUP BY id;`;
+  await sql.run(`
+    CREATE STREAM sales (id STRING KEY, amount INT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');
+    ${create("amount")}
+    INSERT INTO sales VALUES ('a', 2000000000);
+    INSERT INTO sales VALUES ('a', 2000000000);`);
+  await remedied("inexact_value", incidentsOf("SUMS"), async () => {
+    await sql.run(`DROP TABLE sums DELETE TOPIC; ${create("CAST(amount AS BIGINT)")}`);
+    await eventually(async () => expect(await sql.rows("SELECT total FROM sums;")).toEqual([[4_000_000_000]]));
+  });
+});
+
+it("an input that was deleted and created again", async () => {
+  const create = "CREATE TABLE uses AS SELECT word, COUNT(*) AS n FROM words GROUP BY word;";
+  await sql.run(`
+    CREATE STREAM words (word STRING) WITH (kafka_topic='words', partitions=1, value_format='JSON');
+    ${create}
+    INSERT INTO words VALUES ('a');`);
+  await fixture.cluster.waitForRecords("USES", 1, { timeoutMs: 80_000 });
+  await fixture.admin.deleteTopic("words");
+  await fixture.admin.createTopic({ name: "words" });
+  await remedied("lost_input", incidentsOf("USES"), () => sql.run(`DROP TABLE uses DELETE TOPIC; ${create}`));
+});
+
+it("a key in two partitions of a topic that is declared to be partitioned by key", async () => {
+  const create = "CREATE TABLE counts AS SELECT id, COUNT(*) AS n FROM clicks GROUP BY id;";
+  await sql.run(
+    "CREATE STREAM clicks (id STRING KEY, page STRING) WITH (kafka_topic='clicks', partitions=2, value_format='JSON');",
+  );
+  await sql.run(`SET 'moldau.key.placement' = 'murmur2'; ${create}`);
+  await fixture.producer.send([0, 1].map((partition) => ({ topic: "clicks", partition, key: "a", value: "{}" })));
+  await remedied("misplaced_key", incidentsOf("COUNTS"), async () => {
+    await sql.run(`DROP TABLE counts DELETE TOPIC; ${create}`);
+    await eventually(async () => expect(await sql.rows("SELECT n FROM counts;")).toEqual([[2]]));
+  });
+});
