@@ -35,7 +35,10 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     /^transaction\.max\.timeout\.ms$/,
     {
       roles: ["coordinator"],
-      partly: { roles: ["broker"], effect: "decides which transactions the metrics count as late" },
+      partly: {
+        roles: ["broker"],
+        effect: "decides which transactions the metrics count as late, and when hanging ones are aborted",
+      },
     },
   ],
   [/^(fetch|socket\.request)\.max\.bytes$/, { roles: ["gateway"], partly: limitsMessages }],
@@ -66,6 +69,8 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "moldau.balancer.",
     "moldau.compare.",
     "moldau.controller.",
+    "moldau.election.",
+    "moldau.state.topic.",
     "unclean.",
   ),
   ...only(
