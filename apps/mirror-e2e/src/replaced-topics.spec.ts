@@ -36,7 +36,9 @@ function expectCounts(counts: number[]): Promise<void> {
 
 async function untilCaughtUp(site: Site, source: Site): Promise<void> {
   const { groupId } = (await source.admin.listGroups()).find((each) => each.groupId.includes("CTAS_COUNTS"))!;
-  const offsetsAt = async ({ admin }: Site) => new Set(await admin.committedOffsets(groupId));
+  // A mirror copies committed offsets without their leader epochs.
+  const offsetsAt = async ({ admin }: Site) =>
+    new Set((await admin.committedOffsets(groupId)).map((each) => ({ ...each, leaderEpoch: -1 })));
   await eventually(
     async () => {
       const topics = (await site.status(name)).topics.filter((each) => !each.name.includes(".unmirrored"));

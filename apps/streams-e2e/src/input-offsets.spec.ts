@@ -192,19 +192,19 @@ test("the lag includes records that are queued, and those that have not been fet
 });
 
 test("after its input has lost processed records, an application reads their successors and has an incident", async () => {
-  await fixture.createTopics(1, "cut.in");
-  await write("cut.in", 0, "kept");
-  const loseEnd = markLogEnds(fixture.cluster.dataDir, ["cut.in-0"]);
-  await fixture.run("cut", counting("cut"), {}, [k, k]);
+  await fixture.createTopics(1, "shortened.in");
+  await write("shortened.in", 0, "kept");
+  const loseEnd = markLogEnds(fixture.cluster.dataDir, ["shortened.in-0"]);
+  await fixture.run("shortened", counting("shortened"), {}, [k, k]);
   await fixture.whileStopped(loseEnd);
-  await write("cut.in", 0, "new", "new", "new");
-  expect(await fixture.run("cut", counting("cut"), {})).toEqual({ kept: 1, k: 2, new: 3 });
+  await write("shortened.in", 0, "new", "new", "new");
+  expect(await fixture.run("shortened", counting("shortened"), {})).toEqual({ kept: 1, k: 2, new: 3 });
   expect(fixture.warnings).toMatchObject([
     {
       code: "OFFSET_RESET",
-      message: expect.stringContaining("at offset 1, because the log of cut.in-0 was truncated"),
+      message: expect.stringContaining("at offset 1, because the log of shortened.in-0 was truncated"),
     },
   ]);
   const { workloads } = (await fixture.admin.describeWorkloads())!;
-  expect(workloads.find(({ name }) => name === "cut")).toMatchObject({ incidents: [{ key: "lost-input" }] });
+  expect(workloads.find(({ name }) => name === "shortened")).toMatchObject({ incidents: [{ key: "lost-input" }] });
 });

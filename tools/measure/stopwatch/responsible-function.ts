@@ -52,9 +52,11 @@ export function responsibleFunction(
 
 /** Maps frames of the bundle to files and lines of this repository. */
 export function sourcesOf(bundle: string): (frame: CallFrame) => string | undefined {
-  const map = new SourceMap(JSON.parse(readFileSync(`${bundle}.map`, "utf8")));
+  let map: SourceMap | undefined;
   return ({ url, lineNumber, columnNumber }) => {
     if (!url.endsWith(bundle)) return undefined;
+    // Only a build for measurements has the file, and only a profile needs it.
+    map ??= new SourceMap(JSON.parse(readFileSync(`${bundle}.map`, "utf8")));
     const entry = map.findEntry(lineNumber, columnNumber);
     if (!("originalSource" in entry)) return undefined;
     const file = /(?:libs|apps)\/.*/.exec(entry.originalSource)?.[0];
