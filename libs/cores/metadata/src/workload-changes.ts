@@ -99,6 +99,11 @@ function copyOver(before: WorkloadRecord | undefined, original: WorkloadRecord):
   return copiedWorkload({ ...original, incidents });
 }
 
+/** Hashes the UTF-16 code units, low byte first. The result is stored, so it must not change. */
+function hashOf(text: string): number {
+  return murmur2(Uint8Array.from({ length: 2 * text.length }, (_, i) => text.charCodeAt(i >> 1) >> (8 * (i & 1))));
+}
+
 /**
  * An open incident keeps its first report, so a repeated loss causes no further writes. It does note each message that has
  * `ifChanged`, because one acknowledgement covers them all, such as those of several partitions.
@@ -110,7 +115,7 @@ function withIncident(
 ): Incident[] {
   const cut = (text: string) => text.slice(0, WORKLOAD_LIMITS.textLength);
   const known = incidents.find((each) => each.key === key);
-  const cause = ifChanged ? murmur2(Buffer.from(cut(message))) : undefined;
+  const cause = ifChanged ? hashOf(cut(message)) : undefined;
   if (known && cause !== undefined && (known.message === cut(message) || known.causes?.includes(cause)))
     return incidents;
   const causes = cause === undefined ? known?.causes : [...(known?.causes ?? []), cause].slice(-WORKLOAD_LIMITS.causes);
