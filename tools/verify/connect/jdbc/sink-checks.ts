@@ -209,17 +209,17 @@ export const sinkChecks: Checks<Subject> = {
   },
 
   async "a connector of release 0.4 changes no column, and another one reports the change"(db) {
-    await db.query("CREATE TABLE days (id int PRIMARY KEY, due date)");
-    const records = [recordOf("days", 1, { due: [debezium("int64", "time.Timestamp"), 60_000] })];
-    const stored = async () => (await rowsOf(db, "SELECT concat(due) AS x FROM days"))[0]!;
+    await db.query("CREATE TABLE deadlines (id int PRIMARY KEY, due date)");
+    const records = [recordOf("deadlines", 1, { due: [debezium("int64", "time.Timestamp"), 60_000] })];
+    const stored = async () => (await rowsOf(db, "SELECT concat(due) AS x FROM deadlines"))[0]!;
     assert.match(
       (await warningsOf(db, { "moldau.compatibility": "0.4" }, records)).join(),
-      /converts or rejects values of days\.due/,
+      /converts or rejects values of deadlines\.due/,
     );
     assert.equal(await stored(), "1970-01-01");
     assert.match(
       (await warningsOf(db, {}, records)).join(),
-      /widened the date column due of days.*MOLDAU_COMPATIBILITY=0\.4/,
+      /widened the date column due of deadlines.*MOLDAU_COMPATIBILITY=0\.4/,
     );
     assert.match(await stored(), /^1970-01-01 00:01:00/);
   },
