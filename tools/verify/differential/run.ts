@@ -37,7 +37,7 @@ const { values: options } = parseArgs({
 if (options.help) {
   console.log(`Sends the same requests to Apache Kafka and to Moldau, and compares the answers field by field.
 
-  --secured         clusters with logins and access rights: each request with each relevant right granted, denied and absent
+  --secured         clusters with authentication and ACLs: each request with each relevant right granted, denied and absent
   --tiered          clusters with tiered storage: Kafka with its store for tests, Moldau with a directory
   --self            with --secured: Apache Kafka against itself, to see which answers vary
   --scenarios a,b   scenarios by the beginning of their names (default all)

@@ -8,7 +8,7 @@ export const authorizers: readonly string[] = [
   "kafka.security.auth.SimpleAclAuthorizer",
 ];
 
-/** Each with its type: a name without one would be nobody. */
+/** Each principal must include its type, because a name alone matches no principal. */
 function principals(value: string): string | undefined {
   const wrong = value
     .split(";")
@@ -17,7 +17,7 @@ function principals(value: string): string | undefined {
   return wrong === undefined ? undefined : `"${wrong}" is not TYPE:NAME, e.g. User:admin`;
 }
 
-/** Keys about access rights. Source: ServerConfigs, StandardAuthorizer. */
+/** Configuration keys for ACLs. Source: ServerConfigs, StandardAuthorizer. */
 export const accessRows = {
   "authorizer.class.name": {
     type: "string",

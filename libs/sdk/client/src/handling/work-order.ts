@@ -124,7 +124,7 @@ export class WorkOrder {
     return dropped;
   }
 
-  /** The program goes elsewhere in this partition: what nobody has begun with is dropped, and what counts is what comes from now on. */
+  /** Handles a seek in this partition: drops the records that no handler has started, and tracks only records that arrive later. */
   restart(at: TopicPartition): IncomingRecord[] {
     const dropped = this.drop([at]);
     const progress = this.progressOf(at);
@@ -134,7 +134,7 @@ export class WorkOrder {
     return dropped;
   }
 
-  /** Other records will take the offsets from `at` on. Drops and returns those that nobody has begun with; the others no longer count. */
+  /** Handles a truncation at offset `at`: drops and returns the unstarted records from there on, and stops tracking the started ones. */
   truncate(at: HandledOffset): IncomingRecord[] {
     const { offset, leaderEpoch } = at;
     const name = partitionName(at);
@@ -154,7 +154,7 @@ export class WorkOrder {
     });
   }
 
-  /** Drops all records of these partitions (of all if absent) that nobody has begun with, and returns them. */
+  /** Drops all records of these partitions (of all if absent) that no handler has started, and returns them. */
   drop(partitions?: readonly TopicPartition[]): IncomingRecord[] {
     const names = partitions === undefined ? undefined : new Set(partitions.map(partitionName));
     return this.dropIf((record) => names?.has(partitionName(record)) ?? true);
