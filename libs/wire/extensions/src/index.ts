@@ -15,4 +15,5 @@ export type { RegisteredNode } from "./registered-node";
 export type * from "./replica-comparison";
 export { isServiceTopic, STOPPED_BY_RESTORE } from "./service-topics";
 export * from "./state-topics";
+export * from "./tenants";
 export * from "./workloads";

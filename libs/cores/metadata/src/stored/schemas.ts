@@ -18,6 +18,13 @@ export interface AclPolicy {
   readonly opensUncovered: boolean;
 }
 
+export interface TenantMember {
+  readonly tenant: string;
+  readonly admin: boolean;
+  /** Set when the tenant is deleted, so that a new tenant with the same name does not inherit the principal. */
+  readonly isBlocked?: boolean;
+}
+
 export interface OwnMove extends BalancerMove {
   readonly topicId: Uuid;
   /** Set for a move between the log directories of one broker. */

@@ -6,7 +6,7 @@
  * A change copies all values of its resource, so each topic, group, ACL and workload is a resource of its own.
  */
 import type { NodeId, Uuid } from "@moldau/base";
-import type { MirrorHandover, MirrorNote, MirrorReview, MirrorStop, WorkloadRecord } from "@moldau/extensions";
+import type { MirrorHandover, MirrorNote, MirrorReview, MirrorStop, Tenant, WorkloadRecord } from "@moldau/extensions";
 import type { ConfigResource } from "../image";
 import { decimal, json, long, present, resource, type ResourcePolicy, short, text } from "./document";
 import type {
@@ -21,6 +21,7 @@ import type {
   OwnMove,
   ReplicaDoubt,
   StoredMirrorSource,
+  TenantMember,
 } from "./schemas";
 
 // A release treats a resource that it does not know by its type, so a new row takes one of these policies unchanged.
@@ -97,6 +98,11 @@ export const storedDocuments = {
   mirroredGroup: resource(MIRROR, "group:*", { state: short("*", json<MirroredGroup>()) }),
   /** By ACL id, and then by mirror. It is `true` for a long ACL, and for one that release 0.4 has copied. */
   mirroredAcl: resource(MIRROR, "acl:*", { copy: short("*", json<MirrorAcl | true>()) }),
+
+  /** By name. Tenants share a resource, so that one comparison tells whether any has changed. */
+  tenants: resource(MIRROR, "tenants", { tenant: short("*", json<Tenant>()) }),
+  /** By principal: those that are assigned to a tenant. */
+  tenantMembers: resource(MIRROR, "tenant-members", { member: short("*", json<TenantMember>()) }),
 
   /** By `workloadKeyOf`. The controller also limits the sum of the records, for each owner and for the cluster. */
   workload: resource(WORKLOAD, "*", { record: long("record", json<WorkloadRecord>(), { bytesMax: 16 * MIB }) }),
