@@ -132,7 +132,7 @@ it("allocates little memory for a length alone, and more as bytes arrive", () =>
   expect(Buffer.compare(frames[0]!, bytes.subarray(4))).toBe(0);
 });
 
-it("never copies more than 16 MB at a time", () => {
+it("never copies more than 4 MB at a time", () => {
   const { reader } = collect(100_000_000);
   const head = Buffer.alloc(4);
   head.writeInt32BE(100_000_000);
@@ -151,7 +151,7 @@ it("never copies more than 16 MB at a time", () => {
     }
   }
   expect(copied).toBeGreaterThan(2_000_000);
-  expect(copied).toBeLessThanOrEqual(16 * 1024 * 1024);
+  expect(copied).toBeLessThanOrEqual(4 * 1024 * 1024);
 });
 
 it("returns frames that later reads do not overwrite", () => {

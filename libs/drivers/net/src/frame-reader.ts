@@ -52,9 +52,9 @@ const DIRECT_BYTES = 32 * 1024;
 const AHEAD_BYTES = 2 * 1024 * 1024;
 /**
  * Once this much of a frame has arrived, all of its memory is allocated. The system provides only the pages that are written to, and
- * copying more at a time would keep the event loop for too long.
+ * copying more at a time would block the event loop for too long: on a virtual machine, each new page can cost 25 µs.
  */
-const COPIED_BYTES_MAX = 16 * 1024 * 1024;
+const COPIED_BYTES_MAX = 4 * 1024 * 1024;
 /** Up to this size Node's own pool is cheaper. */
 const SMALL_BYTES = 4 * 1024;
 
