@@ -1,4 +1,4 @@
-import { compare, differencesOf, explanationOf } from "./compare";
+import { compare, differencesOf, explanationOf, unexplained, withMatching } from "./compare";
 import { Normaliser } from "./normalise";
 import { without } from "./request";
 
@@ -87,5 +87,17 @@ describe("without", () => {
   it("removes a field at any depth, and keeps bytes", () => {
     const records = new Uint8Array([1]);
     expect(without({ a: 1, list: [{ a: 2, records }] }, "a")).toEqual({ list: [{ records }] });
+  });
+});
+
+describe("a second run of Apache Kafka", () => {
+  const run = (...codes: number[]) =>
+    codes.map((errorCode, i) => ({ api: "EndTxn", version: 3, label: `request ${i}`, answer: { errorCode } }));
+
+  it("accepts a response that Kafka gave in either run, and no other", () => {
+    const ours = run(0, 0, 0, 0);
+    const theirs = withMatching({ first: run(51, 0, 51, 51), second: run(0, 51, 48), ours }, []);
+    expect(theirs).toEqual(run(0, 0, 51, 51));
+    expect(unexplained(theirs, ours, [])).toEqual([2, 3]);
   });
 });

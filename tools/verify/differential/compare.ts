@@ -127,3 +127,23 @@ export function compare(
     };
   });
 }
+
+/** The positions of the exchanges that differ without an explanation. */
+export function unexplained(
+  apache: readonly Exchange[],
+  moldau: readonly Exchange[],
+  explanations: readonly Explanation[],
+): number[] {
+  return compare(apache, moldau).flatMap(({ differences }, i) =>
+    differences.some((each) => !explanationOf(each, explanations)) ? [i] : [],
+  );
+}
+
+/** Apache Kafka's first responses, with those of its second run where only they match Moldau's. */
+export function withMatching(
+  { first, second, ours }: Record<"first" | "second" | "ours", readonly Exchange[]>,
+  explanations: readonly Explanation[],
+): Exchange[] {
+  const [before, after] = [first, second].map((theirs) => new Set(unexplained(theirs, ours, explanations)));
+  return first.map((exchange, i) => (before!.has(i) && !after!.has(i) ? (second[i] ?? exchange) : exchange));
+}

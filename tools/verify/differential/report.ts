@@ -52,16 +52,8 @@ export class Report {
     else row.different++;
   }
 
-  print({
-    versions,
-    verbose,
-    expected,
-  }: {
-    versions: ReadonlyMap<number, VersionRange>;
-    verbose: boolean;
-    /** After a complete run: which APIs it should have covered, and the explanations that it should have used. */
-    expected?: { readonly apis: "open" | "secured"; readonly explanations: readonly Explanation[] } | undefined;
-  }): void {
+  /** Call this last, since viewers of CI logs often show only the end. */
+  printDifferences(verbose: boolean): void {
     for (const { api, version, label, path, apache, moldau, reason } of this.differences) {
       if (reason !== undefined && !verbose) continue;
       console.log(`${reason === undefined ? "DIFFERENT" : "explained"} ${api} v${version}, ${label}: ${path}`);
@@ -69,6 +61,16 @@ export class Report {
       console.log(`    Moldau       ${short(moldau)}`);
       if (reason !== undefined) console.log(`    ${reason}`);
     }
+  }
+
+  printTable({
+    versions,
+    expected,
+  }: {
+    versions: ReadonlyMap<number, VersionRange>;
+    /** After a complete run: which APIs it should have covered, and the explanations that it should have used. */
+    expected?: { readonly apis: "open" | "secured"; readonly explanations: readonly Explanation[] } | undefined;
+  }): void {
     const keyOf = (name: string) => [...apis.values()].find((api) => api.name === name)?.key ?? 1000;
     const table = [["API", "key", "versions", "requests", "same", "explained", "different"]];
     const sum: Row = { versions: new Set(), requests: 0, same: 0, explained: 0, different: 0 };

@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { ApiKey, apis, readApiVersionsResponse, Reader, readResponseHeader } from "@moldau/protocol";
 import { prepareReference, prepareTieredStorage, ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
 import { Cluster, shapes } from "../conformance/cluster.mjs";
-import { compare, explanationOf, type Explanation } from "./compare";
+import { compare, type Explanation, unexplained, withMatching } from "./compare";
 import { Connection, type ConnectionOptions } from "./connection";
 import { plainLogin } from "./login";
 import { Report } from "./report";
@@ -79,6 +79,8 @@ const config = {
 };
 /** ApiVersions reports a lower minimum for Produce than is supported, for librdkafka's sake. */
 const firstProduce = 3;
+/** How often Apache Kafka gets the requests again while a difference remains. */
+const REPETITIONS = 2;
 
 async function servedBy(address: string): Promise<Map<number, VersionRange>> {
   const connection = new Connection(address);
@@ -188,13 +190,15 @@ async function main(): Promise<number> {
   const isWanted = ({ name }: Scenario) => !wanted || wanted.some((start) => name.startsWith(start));
   const dir = mkdtempSync(join(tmpdir(), "moldau-differential-"));
   const port = Number(options.port);
-  const rounds = options.secured ? securedRoundsOf(dir, port) : [(options.tiered ? tieredRound : openRound)(dir, port)];
+  const roundsIn = (folder: string) =>
+    options.secured ? securedRoundsOf(folder, port) : [(options.tiered ? tieredRound : openRound)(folder, port)];
   const report = new Report(explanations);
   let versions: ReadonlyMap<number, VersionRange> = new Map();
   try {
-    for (const { title, apache, moldau, login, scenarios } of rounds) {
+    for (const [number, { title, apache, moldau, login, scenarios }] of roundsIn(dir).entries()) {
       if (!scenarios.some(isWanted)) continue;
       if (title !== undefined) process.stderr.write(`${title}\n`);
+      const played: Played[] = [];
       try {
         await Promise.all([apache.start(), moldau.start()]);
         versions = await commonVersions([apache.bootstrap, moldau.bootstrap]);
@@ -202,20 +206,24 @@ async function main(): Promise<number> {
           new Stage("apache", apache.bootstrap, versions, login),
           new Stage("moldau", moldau.bootstrap, versions, login),
         ];
-        for (const scenario of scenarios.filter(isWanted)) await compareBoth(scenario, stages, report, explanations);
+        for (const scenario of scenarios.filter(isWanted)) played.push(await playBoth(scenario, stages, explanations));
         stages.forEach((stage) => stage.close());
       } finally {
         await Promise.all([apache.stop(), moldau.stop()]);
       }
+      for (let i = 1; i <= REPETITIONS; i++)
+        await repeatWithKafka(roundsIn(join(dir, `repetition-${i}`))[number]!, played, { versions, explanations });
+      for (const { exchange, differences } of played.flatMap(({ theirs, ours }) => compare(theirs, ours)))
+        report.add(exchange, differences);
     }
-    report.print({
+    report.printTable({
       versions,
-      verbose: options.verbose,
       expected:
         wanted === undefined && !options.tiered
           ? { apis: options.secured ? "secured" : "open", explanations: own }
           : undefined,
     });
+    report.printDifferences(options.verbose);
     if (options.out) writeFileSync(options.out, JSON.stringify(report.differences, null, 1));
     return report.isClean ? 0 : 1;
   } finally {
@@ -224,12 +232,19 @@ async function main(): Promise<number> {
   }
 }
 
-async function compareBoth(
-  { name, run }: Scenario,
+/** The exchanges of one scenario with both clusters. */
+interface Played {
+  readonly scenario: Scenario;
+  theirs: readonly Exchange[];
+  readonly ours: readonly Exchange[];
+}
+
+async function playBoth(
+  scenario: Scenario,
   stages: readonly Stage[],
-  report: Report,
   explanations: readonly Explanation[],
-): Promise<void> {
+): Promise<Played> {
+  const { name, run } = scenario;
   const [theirs, ours] = (await Promise.all(stages.map((stage) => play(stage, run)))) as [Exchange[], Exchange[]];
   if (options.answers) {
     const lines = theirs.map(
@@ -237,10 +252,38 @@ async function compareBoth(
     );
     appendFileSync(options.answers, lines.join(""));
   }
-  const results = compare(theirs, ours);
-  for (const { exchange, differences } of results) report.add(exchange, differences);
-  const differing = results.filter(({ differences }) => differences.some((each) => !explanationOf(each, explanations)));
-  process.stderr.write(`  ${name}: ${results.length} requests, ${differing.length} different\n`);
+  const differing = unexplained(theirs, ours, explanations).length;
+  process.stderr.write(`  ${name}: ${theirs.length} requests, ${differing} different\n`);
+  return { scenario, theirs, ours };
+}
+
+/** Repeats the scenarios with a new Apache Kafka, some of whose responses depend on its threads. Moldau gets no second attempt. */
+async function repeatWithKafka(
+  { apache, login }: Round,
+  played: readonly Played[],
+  { versions, explanations }: { versions: ReadonlyMap<number, VersionRange>; explanations: readonly Explanation[] },
+): Promise<void> {
+  const last = played.findLastIndex(({ theirs, ours }) => unexplained(theirs, ours, explanations).length > 0);
+  if (last < 0) return;
+  process.stderr.write("  repeating the requests with a new Apache Kafka\n");
+  try {
+    await apache.start();
+    const stage = new Stage("apache", apache.bootstrap, versions, login);
+    for (const each of played.slice(0, last + 1)) {
+      const first = each.theirs;
+      each.theirs = withMatching(
+        { first, second: await play(stage, each.scenario.run), ours: each.ours },
+        explanations,
+      );
+      for (const { api, version, label } of each.theirs.filter((exchange, i) => exchange !== first[i]))
+        console.log(
+          `Apache Kafka's response varies, and Moldau gave one of its responses: ${api} v${version}, ${label}`,
+        );
+    }
+    stage.close();
+  } finally {
+    await apache.stop();
+  }
 }
 
 // With an exit of its own, the program ends the clusters, too.
