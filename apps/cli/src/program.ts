@@ -43,6 +43,7 @@ import { rebalanceCommands } from "./commands/rebalance";
 import { restoreCommand } from "./commands/restore";
 import { schemaCommands } from "./commands/schema";
 import { sqlCommands } from "./commands/sql";
+import { tenantCommands } from "./commands/tenant";
 import { topicAlter } from "./commands/topic-alter";
 import { topicCreate } from "./commands/topic-create";
 import { topicDelete } from "./commands/topic-delete";
@@ -144,6 +145,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   userCommands(user, session);
   const acl = program.command("acl").description("add, list and remove ACLs");
   aclCommands(acl, session);
+  tenantCommands(program, session);
   const rebalance = program.command("rebalance").description("balance replicas, leaders and bytes between brokers");
   rebalanceCommands(rebalance, session);
   balancerCommands(program, session);

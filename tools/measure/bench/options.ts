@@ -44,6 +44,7 @@ Sub-commands with options of their own (--help):
   npm run bench -- groups       many groups on one coordinator, and takeover after a failure
   npm run bench -- compaction   effect of compaction on other clients
   npm run bench -- logins       effect of many logins on producers
+  npm run bench -- tenants      effect of a busy tenant on another, and of many tenants on a gateway
   npm run bench -- --connect    change capture beside Debezium
   npm run bench -- --streams    moldau/streams beside Kafka Streams
   npm run bench -- --sql        the SQL server beside Flink SQL

@@ -18,6 +18,7 @@
 //   npm run bench -- worker …         queues/worker-run.ts: the worker of moldau/client beside BullMQ
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
+//   npm run bench -- tenants …        workloads/tenants.ts: a tenant beside one at its limits, and a gateway with 1,000 tenants
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 //   npm run bench -- kafkajs …        kafkajs/run.ts: the same program with moldau/kafkajs and with kafkajs
 //   npm run bench -- inspection …     batch-inspection.ts: CPU time that the search for trace contexts adds to untraced traffic
@@ -53,6 +54,7 @@ const others = {
   "--worker": "queues/worker-run.ts",
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
+  tenants: "workloads/tenants.ts",
   testkit: "workloads/testkit-reset.ts",
   kafkajs: "kafkajs/run.ts",
   inspection: "batch-inspection.ts",

@@ -73,8 +73,11 @@ async function run(session: Session, topic: string | undefined, options: Options
     const found = await Promise.all([readSpans(admin, query, signal), readServiceSpans(session, services, query)]);
     if (!hasUser) return found.flat();
     // The admin port knows certificates of the cluster, but no users.
-    const { visibleSpans } = await import("@moldau/services-kit");
-    return session.withAdmin((client) => visibleSpans(found.flat(), client));
+    const { spansOfTenant, visibleSpans } = await import("@moldau/services-kit");
+    return session.withAdmin(async (client) => {
+      const tenant = await client.ownTenant();
+      return visibleSpans([...(tenant ? spansOfTenant(found[0], tenant) : found[0]), ...found[1]], client);
+    });
   };
   if (topic !== undefined && !options.last)
     await session.withAdmin((client) => withTopic(client, topic, () => client.describeTopics([topic]), "create"));

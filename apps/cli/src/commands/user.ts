@@ -1,6 +1,6 @@
 import type { Admin, ScramChange, ScramMechanism } from "@moldau/client";
 import { type Command, Option } from "commander";
-import { CliError, examples, plural, type Session, table } from "@moldau/admin-kit";
+import { CliError, examples, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { readPassword } from "../connection/read-password";
 
 const mechanisms: readonly ScramMechanism[] = ["SCRAM-SHA-512", "SCRAM-SHA-256"];
@@ -16,17 +16,18 @@ export function userCommands(parent: Command, session: Session): void {
       new Option("--mechanism <mechanism>", "SASL mechanism of the user").choices(mechanisms).default(mechanisms[0]),
     )
     .option("--password-file <file>", PASSWORD_FILE)
+    .option("--tenant <tenant>", "the tenant that the user belongs to; see moldau tenant")
+    .option("--tenant-admin", "the user manages that tenant's topics, users, ACLs and quotas")
     .addHelpText(
       "after",
       examples([
         ["moldau user create alice", "prompts for the password"],
         ["openssl rand -base64 24 | tee alice.secret | moldau user create alice", "a generated one"],
         ["moldau acl add --user alice --producer --topic orders", "then grant her permissions"],
+        ["moldau user create ada --tenant shop --tenant-admin", "the administrator of a tenant"],
       ]),
     )
-    .action((user: string, options: { mechanism: ScramMechanism; passwordFile?: string }) =>
-      create(session, user, options),
-    );
+    .action((user: string, options: CreateOptions) => create(session, user, options));
   parent
     .command("passwd")
     .description("change a user's password; open connections stay open until their session ends")
@@ -62,19 +63,51 @@ export function userCommands(parent: Command, session: Session): void {
     .action((users: string[]) => remove(session, users));
 }
 
+interface CreateOptions {
+  mechanism: ScramMechanism;
+  passwordFile?: string;
+  tenant?: string;
+  tenantAdmin?: boolean;
+}
+
 async function create(
   session: Session,
   user: string,
-  { mechanism, passwordFile: file }: { mechanism: ScramMechanism; passwordFile?: string },
+  { mechanism, passwordFile: file, tenant, tenantAdmin = false }: CreateOptions,
 ): Promise<void> {
+  if (tenantAdmin && tenant === undefined) throw usageError("--tenant-admin needs --tenant");
   await session.withAdmin(async (admin) => {
     if ((await mechanismsOf(admin, user)).length > 0) {
       throw new CliError(`user ${user} already exists; change the password with moldau user passwd ${user}`);
     }
+    const assign = async (validateOnly: boolean) =>
+      tenant === undefined
+        ? undefined
+        : admin.assignTenantUser(tenant, `User:${user}`, { admin: tenantAdmin, validateOnly });
+    await assign(true);
     const password = await readPassword(session.terminal, { user, file, isNew: true });
+    // The membership precedes the password in the metadata log, so no gateway ever sees the user outside its tenant.
+    await assign(false);
     await apply(admin, [{ user, mechanism, password }]);
+    if (tenant === undefined) await noteMembership(session, admin, user);
   });
-  await session.print({ data: { user, mechanism }, text: () => `created user ${user} (${mechanism})` });
+  const role = tenant === undefined ? "" : ` as ${tenantAdmin ? "an administrator" : "a user"} of tenant ${tenant}`;
+  await session.print({
+    data: { user, mechanism, ...(tenant !== undefined && { tenant, tenantAdmin }) },
+    text: () => `created user ${user} (${mechanism})${role}`,
+  });
+}
+
+/** A user can belong to a tenant by its name, or by an assignment that has outlasted an earlier user of that name. */
+async function noteMembership(session: Session, admin: Admin, user: string): Promise<void> {
+  for (const { name, users, isDeleted } of await admin.listTenants().catch(() => [])) {
+    const member = users.find(({ principal }) => principal === `User:${user}`);
+    if (member === undefined) continue;
+    const isBlocked = isDeleted === true || member.isBlocked === true;
+    await session.note(
+      `${user} ${isBlocked ? "is blocked as a former user of" : "belongs to"} tenant ${name}; see moldau tenant describe ${name}`,
+    );
+  }
 }
 
 async function change(

@@ -1,7 +1,7 @@
 // The options that `mirror create` and `mirror update` share.
 import { collect, parseBootstrap, readMirrorSource, type Session, usageError } from "@moldau/admin-kit";
 import type { MirrorOptions, MirrorSource } from "@moldau/extensions";
-import { parseQuantity, printQuantity } from "@moldau/console-api";
+import { byteRate } from "../byte-rates";
 import { type Command, Option } from "commander";
 
 export interface MirrorFlags {
@@ -19,8 +19,6 @@ export interface MirrorFlags {
   /** Infinity removes the limit. */
   rate?: number;
 }
-
-const SIZE = { unit: "bytes", unlimited: null } as const;
 
 export function withMirrorOptions(command: Command): Command {
   return command
@@ -42,20 +40,11 @@ export function withMirrorOptions(command: Command): Command {
         "delete",
       ]),
     )
-    .option("--rate <size>", "bytes per second for the whole mirror, such as 50MB or 1GiB, or unlimited", parseRate);
-}
-
-function parseRate(text: string): number {
-  if (text === "unlimited") return Infinity;
-  const parsed = parseQuantity(text.replace(/\/s$/, ""), SIZE);
-  const rate = "value" in parsed ? Number(parsed.value) : 0;
-  if (rate >= 1 && Number.isSafeInteger(rate)) return rate;
-  throw usageError(`--rate ${text} is not a size above 0; write it like 50MB, 1GiB or unlimited`);
-}
-
-/** In the unit in which `--rate` has set it. */
-export function rateLimitText(bytesPerSecond: number): string {
-  return `${printQuantity(String(bytesPerSecond), SIZE) ?? `${bytesPerSecond} B`}/s`;
+    .option(
+      "--rate <size>",
+      "bytes per second for the whole mirror, such as 50MB or 1GiB, or unlimited",
+      byteRate("--rate"),
+    );
 }
 
 /** Only what the command line sets, so that the cluster's defaults or the mirror's present values apply to the rest. */

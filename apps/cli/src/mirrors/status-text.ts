@@ -10,7 +10,7 @@ import {
   stoppedPartitionsOf,
 } from "@moldau/inspect";
 import { bytes } from "../terminal/progress";
-import { rateLimitText } from "./mirror-options";
+import { rateLimitText } from "../byte-rates";
 import {
   lagText,
   namesText,

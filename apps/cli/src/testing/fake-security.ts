@@ -1,5 +1,12 @@
 import { KafkaError } from "@moldau/base";
-import type { Acl, AclFilter, KafkaClientErrorShape, ScramCredentialInfo, SecurityAdmin } from "@moldau/client";
+import type {
+  Acl,
+  AclFilter,
+  KafkaClientErrorShape,
+  ScramCredentialInfo,
+  SecurityAdmin,
+  TenantAdmin,
+} from "@moldau/client";
 
 /** Access rights and accounts of a cluster in memory. */
 export class FakeSecurity {
@@ -9,10 +16,18 @@ export class FakeSecurity {
   constructor(private readonly errorOf: (code: number, message: string) => KafkaClientErrorShape) {}
 
   admin(): Pick<
-    SecurityAdmin,
-    "describeAcls" | "createAcls" | "deleteAcls" | "describeUserScramCredentials" | "alterUserScramCredentials"
+    SecurityAdmin & TenantAdmin,
+    | "describeAcls"
+    | "createAcls"
+    | "deleteAcls"
+    | "describeUserScramCredentials"
+    | "alterUserScramCredentials"
+    | "listTenants"
+    | "ownTenant"
   > {
     return {
+      listTenants: async () => [],
+      ownTenant: async () => undefined,
       describeAcls: async (filter = {}) => this.acls.filter((acl) => matches(acl, filter)),
       createAcls: async (acls) => {
         const known = new Set(this.acls.map((acl) => JSON.stringify(acl)));

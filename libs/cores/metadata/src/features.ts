@@ -16,9 +16,12 @@ export const TIERING_FEATURE = "moldau.tiering.version";
 /** At level 1, every node implements mirrors, so none accepts a local write to a mirrored topic. */
 export const MIRROR_FEATURE = "moldau.mirror.version";
 
+/** At level 1, every gateway confines a tenant's users to their tenant. */
+export const TENANT_FEATURE = "moldau.tenant.version";
+
 /** Whether Apache Kafka does not know the feature. */
 export function isOwnFeature(name: string): boolean {
-  return name === SECURITY_FEATURE || name === TIERING_FEATURE || name === MIRROR_FEATURE;
+  return [SECURITY_FEATURE, TIERING_FEATURE, MIRROR_FEATURE, TENANT_FEATURE].includes(name);
 }
 
 /** Level 1 enables streams groups (KIP-1071). */
@@ -43,4 +46,5 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
   [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],
   [MIRROR_FEATURE, { min: 0, max: 1, initial: 1 }],
+  [TENANT_FEATURE, { min: 0, max: 1, initial: 1 }],
 ]);

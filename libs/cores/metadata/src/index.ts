@@ -18,6 +18,7 @@ export {
   MIRROR_FEATURE,
   SHARE_FEATURE,
   STREAMS_FEATURE,
+  TENANT_FEATURE,
   TIERING_FEATURE,
 } from "./features";
 export * from "./image";

@@ -10,3 +10,4 @@ export { throttleTimeMs } from "./throttle-time";
 export { TokenBucket } from "./token-bucket";
 export { QuotaShares } from "./quota-shares";
 export { SHARE_INTERVAL_MS, ShareLedger } from "./share-ledger";
+export type { QuotaShare } from "./quota-share";

@@ -3,9 +3,11 @@ import { QuotaShare } from "./quota-share";
 import type { AppliedQuota } from "./quota-table";
 import { type Demand, SHARE_INTERVAL_MS } from "./share-ledger";
 
+type LimitedQuota = AppliedQuota & { readonly limit: number };
+
 /** A gateway's parts of all cluster-wide quotas. */
 export class QuotaShares {
-  /** Whether quotas hold for the cluster. If not, they hold for each gateway, and there are no shares. */
+  /** Whether client quotas hold for the cluster. If not, they hold for each gateway, and have no shares. */
   enabled = false;
   /** The number of live gateways. A client without a grant has an equal part of its quota at each. */
   gateways = 1;
@@ -15,7 +17,12 @@ export class QuotaShares {
   /** Undefined unless the client has a cluster-wide quota. */
   of(key: string, quota: AppliedQuota, nowMs: number): QuotaShare | undefined {
     const { limit } = quota;
-    if (!this.enabled || limit === undefined) return undefined;
+    return this.enabled && limit !== undefined ? this.divided(key, quota as LimitedQuota, nowMs) : undefined;
+  }
+
+  /** The share of a quota that holds for the cluster even if `enabled` is false, as a tenant's does. */
+  divided(key: string, quota: LimitedQuota, nowMs: number): QuotaShare {
+    const { limit } = quota;
     let clients = this.byKey.get(key);
     if (clients === undefined) this.byKey.set(key, (clients = new ExpiringClients()));
     const share = clients.get(quota, nowMs, () => new QuotaShare(limit, this, nowMs));

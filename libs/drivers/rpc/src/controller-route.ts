@@ -32,6 +32,7 @@ const repeatable: ReadonlySet<string> = new Set([
   "reportRecordLoss",
   "allocateProducerIds",
   "divideQuotas",
+  "admitConnections",
 ]);
 
 /**

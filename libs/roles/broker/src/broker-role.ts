@@ -55,6 +55,7 @@ import { createAwaitMirrored } from "./mirroring/await-mirrored";
 import { createDescribeMirrored } from "./mirroring/describe-mirrored";
 import { mirrorGauges } from "./mirroring/mirror-gauges";
 import { partitionGauges } from "./partition-gauges";
+import { tenantGauges } from "./tenant-gauges";
 import { Partitions } from "./partitions/partitions";
 import { LogChecker } from "./repair/log-checker";
 import { LogRepairs } from "./repair/log-repairs";
@@ -384,6 +385,7 @@ function registerGauges({ clock, config, disk, observer, telemetry }: RoleContex
   const nowMs = () => clock.nowMs();
   const stopCleanerGauges = cleanerGauges(telemetry.metrics, { cleaner, nowMs });
   const transactionTimeoutMaxMs = config.number("transaction.max.timeout.ms");
+  const stopTenantGauges = tenantGauges(telemetry.metrics, { partitions, image: () => observer.image });
   const stopPartitionGauges = partitionGauges(telemetry.metrics, {
     partitions,
     fetchers,
@@ -398,6 +400,7 @@ function registerGauges({ clock, config, disk, observer, telemetry }: RoleContex
     stopMirrorGauges();
     stopDirectoryGauges();
     stopPartitionGauges();
+    stopTenantGauges();
     stopCleanerGauges();
   };
 }

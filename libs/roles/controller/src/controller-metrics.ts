@@ -1,6 +1,7 @@
 import { NO_NODE, type NodeId } from "@moldau/base";
 import { hasRole, type MetadataImage } from "@moldau/metadata";
 import type { GaugeReading, Metrics } from "@moldau/telemetry";
+import { tenantsOf, topicUsageOf } from "@moldau/tenants";
 import type { ControllerQueue } from "./metadata/controller-queue";
 import type { MetadataLog } from "./metadata/metadata-log";
 import type { Quorum } from "./quorum";
@@ -52,6 +53,11 @@ export function registerControllerMetrics(options: ControllerMetricsOptions): vo
   metrics.gauge("kafka_topic_partitions", "Partitions of the topic.", ["topic"], function* () {
     if (!quorum.isActive) return;
     for (const { name, partitions } of metadata.image.topicsById.values()) yield [[name], partitions.length] as const;
+  });
+  metrics.gauge("moldau_tenant_partitions", "Partitions of a tenant's topics.", ["tenant"], function* () {
+    if (!quorum.isActive) return;
+    for (const { name, isDeleted } of tenantsOf(metadata.image).values())
+      if (!isDeleted) yield [[name], topicUsageOf(metadata.image, name).partitions] as const;
   });
   metrics.gauge("kafka_broker_info", "1 for each broker that is not fenced.", ["id"], function* () {
     if (!quorum.isActive) return;

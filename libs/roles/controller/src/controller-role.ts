@@ -9,6 +9,8 @@ import { bucketClaimOf, isRestoring, type MetadataImage, type MetadataRecord } f
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
 import { type Balancer, startBalancer } from "./balancer/start-balancer";
+import { connectionAdmission } from "./connection-admission";
+import { tenantChanges } from "./change-tenants";
 import { workloadChanges } from "./change-workloads";
 import { startAutoJoin } from "./nodes/auto-join";
 import { metadataDisk } from "./metadata-disk";
@@ -386,6 +388,8 @@ function controllerService(
       }
     },
     changeMirror: mirrorChanges(handling, quorum, log),
+    admitConnections: connectionAdmission(quorum, metadata, clock),
+    changeTenant: tenantChanges(handling, quorum),
     changeWorkloads: workloadChanges(handling, quorum),
     divideQuotas: quotaDivision(quorum, clock),
     reportClientLoad: clientBalancing(context, parts),

@@ -40,12 +40,13 @@ import { PoolMember } from "./pools/pool-member";
 import { ClusterQuotas } from "./quotas/cluster-quotas";
 import { RequestMetrics } from "./requests/request-metrics";
 import { handleApiVersions, pipelineOf } from "./requests/served-apis";
+import { TenantConnections, type TenantSession } from "./tenants/tenant-connections";
 
 /** How long requests may take to finish when the role stops. */
 const stopGraceMs = 1_500;
 
 /** What is stored with a connection. */
-type Session = Omit<Origin, "signal" | "memory" | "channel"> & ClientSession;
+type Session = Omit<Origin, "signal" | "memory" | "channel"> & ClientSession & TenantSession;
 
 export interface GatewayOptions {
   /** Another transport than TCP for the clients, such as a simulated network. */
@@ -108,6 +109,7 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
       gateway.redirects?.disconnected(connection.data.client);
       gateway.subscriptions.release(connection.data.client);
       gateway.shareSessions.disconnected(connection.data.client);
+      tenants.release(connection.data);
       records.closed(connection, reason, endedBy);
     },
     blocked: (port, open) => records.blocked(port, open),
@@ -116,6 +118,7 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
       if (listener !== undefined) authenticator.handshakeFailed(listener, client, reason);
     },
   });
+  const tenants: TenantConnections = new TenantConnections(context, quotaShares, () => server.connections);
   records.follow(
     server,
     limits.maxQueuedBytes,
@@ -148,15 +151,18 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
   const stopListeners = shared ? () => undefined : followListeners(config, listeners);
 
   function handle(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory): Promise<ResponseFrame> {
-    if (gate.isOpen && authenticator.admits(connection.data, frame)) return serve(frame, connection, memory);
+    if (gate.isOpen && authenticator.admits(connection.data, frame) && tenants.admits(connection.data))
+      return serve(frame, connection, memory);
     return admit(frame, connection, memory);
   }
 
-  /** For the requests that arrive during the gateway's start, or that belong to an authentication. */
+  /** For the requests that arrive during the gateway's start, that belong to an authentication, or that follow one. */
   async function admit(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
     try {
       if (!gate.isOpen) await gate.wait(connection.signal);
       if (!authenticator.admits(connection.data, frame)) return await authenticator.receive(frame, connection);
+      const decided = tenants.admit(connection);
+      if (decided !== undefined) await decided;
     } catch (error) {
       noteFailure(connection, error);
       throw error;
@@ -180,7 +186,10 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
   const policies = served.map((each) => each.policy);
   const ports = served.flatMap((each) => each.ports ?? []);
   const pool = shared && new PoolMember(gateway, server, policies);
+  const clusterQuotas = new ClusterQuotas(context, quotaShares);
   const unsubscribe = observer.subscribe((_delta, image) => {
+    tenants.follow(image);
+    clusterQuotas.followTenants(tenants.hasRates);
     for (const each of ports) each.follow(addressableNodes(image));
     pool?.follow();
     if (shared) gateway.coordinatorResets.follow(image.brokers);
@@ -193,7 +202,6 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
   gateway.pipeline.start();
   if (loadMirrorAgent)
     gateway.mirrors.start(async () => (await loadMirrorAgent()).startMirrorAgent(agentHost(gateway, metrics)));
-  const clusterQuotas = new ClusterQuotas(context, quotaShares);
   const times = stopTimes(config);
 
   return {
@@ -218,6 +226,7 @@ async function startGateway(context: RoleContext, options: GatewayOptions): Prom
       pool?.stop();
       for (const each of ports) each.stop();
       clusterQuotas.stop();
+      tenants.stop();
       stopLimits();
       stopListeners();
       stopChecks();

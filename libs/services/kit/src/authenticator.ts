@@ -5,6 +5,7 @@ import { type ClientOptions, examineConnections, type SaslOptions } from "@molda
 import { Attempts } from "./attempts";
 import { type Claim, claimOf } from "./authorization-header";
 import { HttpError } from "./http-error";
+import { sameTenantCheck, type TenantSource } from "./same-tenant";
 
 export interface Caller {
   /** `User:alice`, as ACLs name it. */
@@ -18,6 +19,11 @@ export interface Caller {
    * with 503 if it cannot be reached. It contacts the cluster at most once in `validMs`.
    */
   confirm(): Promise<void>;
+  /**
+   * Rejects with 403 unless the caller belongs to the service's own tenant, or both belong to none. A success is kept as
+   * long as the authentication, unless `admin` is given, which has the caller's credentials. Absent without authentication.
+   */
+  requireSameTenant?(admin?: TenantSource): Promise<void>;
 }
 
 export interface AuthenticatorOptions {
@@ -32,6 +38,8 @@ export interface AuthenticatorOptions {
   readonly subjectClaim?: string | undefined;
   /** How long accepted credentials are cached. Default: 60 s. */
   readonly validMs?: number | undefined;
+  /** For a service that stores names of its own: authentication includes `Caller.requireSameTenant`. */
+  readonly rejectsOtherTenants?: boolean | undefined;
 }
 
 /** Both methods reject with 40101, with 42901 after too many failures, or with 503 if the cluster is unreachable. */
@@ -62,6 +70,8 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
   const byUser = new Attempts(USER_FAILURES_MAX);
   const byAddress = new Attempts(ADDRESS_FAILURES_MAX);
 
+  const checkTenant = sameTenantCheck(client);
+
   function countAttempt({ user }: Claim, from: string): (() => void)[] {
     const nowMs = Date.now();
     const who = digest(`${from} ${user}`);
@@ -87,7 +97,20 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     if (sasl === undefined) throw unauthorized("authentication failed; check the username and password, or the token");
     takeBack();
     const confirm = async (): Promise<void> => void (recent(key) ?? (await verifyOnce(key, claim, undefined)));
-    const caller = { principal: `User:${claim.user}`, client: { ...client, sasl }, key, confirm };
+    let isOfSameTenant = false;
+    const requireSameTenant = async (admin?: TenantSource): Promise<void> => {
+      if (isOfSameTenant && admin === undefined) return;
+      await checkTenant(admin ?? caller.client);
+      isOfSameTenant = true;
+    };
+    const caller: Caller = {
+      principal: `User:${claim.user}`,
+      client: { ...client, sasl },
+      key,
+      confirm,
+      requireSameTenant,
+    };
+    if (options.rejectsOtherTenants) await requireSameTenant();
     accepted.set(key, { caller, untilMs: Math.min(Date.now() + validMs, claim.expiresAtMs) });
     return caller;
   }

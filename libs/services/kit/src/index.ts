@@ -51,5 +51,6 @@ export { type StoreTopic, TopicStore, type TopicStoreOptions } from "./store/top
 export { validateBody, validateInput } from "./validate";
 export { tracesRoute } from "./traces-route";
 export { type FinishedSpan, type RecordSpans, RecordTracer, type TracedRecord } from "@moldau/telemetry";
+export { spansOfTenant } from "./tenant-spans";
 export { visibleSpans } from "./visible-spans";
 export { openUnlessStandby } from "./standby";

@@ -68,12 +68,15 @@ export class CallerPermissions {
     const admin = createAdmin(this.caller.client);
     try {
       const reported = await admin.authorizedOperations(topics.filter((topic) => topic !== CLUSTER));
+      // A user who has just joined a tenant has reported its permissions for that tenant's topics.
+      await this.caller.requireSameTenant?.(admin);
       for (const topic of topics) {
         this.known.set(topic, reported.topics.get(topic) ?? []);
         this.onCached(topic);
       }
       this.known.set(CLUSTER, reported.cluster);
     } catch (error) {
+      if (error instanceof HttpError) throw error;
       const isUnauthenticated =
         error instanceof KafkaClientError && error.code === KafkaError.SASL_AUTHENTICATION_FAILED;
       throw new HttpError(

@@ -146,7 +146,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
     sharedIncidents: new SharedIncidents(store, incidents, settings),
     cleaner: new ClusterCleaner(store, groups, settings),
     processingLog,
-    authenticator: createAuthenticator({ client, required, subjectClaim }),
+    authenticator: createAuthenticator({ client, required, subjectClaim, rejectsOtherTenants: true }),
     authorizer: new Authorizer(settings),
     acls,
     clients,

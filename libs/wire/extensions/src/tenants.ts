@@ -66,9 +66,20 @@ export type TenantChange =
 export type TenantRequest =
   | (TenantChange & { readonly validateOnly?: boolean | undefined })
   /** Without a name, all tenants. */
-  | { readonly action: "describe"; readonly name?: string | undefined };
+  | { readonly action: "describe"; readonly name?: string | undefined }
+  /** The caller's membership. Every user may request it. */
+  | { readonly action: "own"; readonly name?: undefined };
+
+export interface OwnTenant {
+  readonly name: string;
+  readonly prefix: string;
+  /** Whether the user administers the tenant. */
+  readonly admin: boolean;
+}
 
 export interface TenantResponse {
   /** Those that were described, or the changed one. */
   readonly tenants: readonly TenantDescription[];
+  /** For the action `own`, if the caller belongs to a tenant. */
+  readonly own?: OwnTenant | undefined;
 }

@@ -36,7 +36,12 @@ export class Dispatcher {
     private readonly forwarder: Forwarder,
   ) {
     const { client, requiresAuthentication, subjectClaim } = herder.settings;
-    this.authenticator = createAuthenticator({ client, required: requiresAuthentication, subjectClaim });
+    this.authenticator = createAuthenticator({
+      client,
+      required: requiresAuthentication,
+      subjectClaim,
+      rejectsOtherTenants: true,
+    });
   }
 
   async authenticate(request: Exchange["request"]): Promise<Permissions> {

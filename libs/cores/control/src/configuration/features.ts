@@ -8,9 +8,11 @@ import {
   MIRROR_FEATURE,
   record,
   SECURITY_FEATURE,
+  TENANT_FEATURE,
   TIERING_FEATURE,
 } from "@moldau/metadata";
 import type { UpdateFeaturesRequest } from "@moldau/protocol";
+import { tenantsOf } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { elrSafetyRecords, clearElrs } from "../replicas/eligible-replicas";
 import { type ControlSettings, elrEnabled } from "./settings";
@@ -114,6 +116,9 @@ export function* updateFeaturesInSteps(
     }
     if (level < current && feature === MIRROR_FEATURE && firstOwnProducerId(image) > 0) {
       return refuse("It cannot be lowered: topics may have been mirrored, which older releases do not support.");
+    }
+    if (level < current && feature === TENANT_FEATURE && tenantsOf(image).size > 0) {
+      return refuse("It cannot be lowered until all tenants are deleted and forgotten.");
     }
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };

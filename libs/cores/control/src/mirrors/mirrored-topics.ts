@@ -38,6 +38,7 @@ import {
 import { incrementalAlterConfigs } from "../configuration/alter-configs";
 import { isActiveBroker } from "../replicas/leadership";
 import { withLeaderEpoch } from "../replicas/leader-epoch";
+import { PartitionLimits } from "../tenants/partition-limits";
 import { createTopics, newPartition } from "../topics/create-topics";
 import { retainDeletedTopics } from "../topics/deleted-topics";
 import { placeReplicas } from "../topics/placement";
@@ -253,6 +254,8 @@ function followTopic(context: MirrorContext, topic: TopicImage, source: SourceTo
   const records = [...altered.records, ...copiedConfigsRecords(image, topic.id, source.configs)];
   const partitions = source.leaderEpochs.length - topic.partitions.length;
   if (partitions <= 0) return records;
+  const overLimit = new PartitionLimits(image).exceeded(topic.name, partitions);
+  if (overLimit !== undefined) return overLimit;
   const { replicas, removing } = topic.partitions[0]!;
   const placed = placeReplicas(image, { partitions, replicationFactor: replicas.length - removing.length }, random);
   if ("error" in placed) return placed.error;

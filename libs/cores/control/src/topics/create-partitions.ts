@@ -16,6 +16,7 @@ import { mirroredTopicError } from "../mirrors/mirrored-topic-guard";
 import { isActiveBroker } from "../replicas/leadership";
 import { AclOperation } from "@moldau/security";
 import { type MayUseTopic, mayUseAnyTopic, topicDenied } from "./topic-authorization";
+import { PartitionLimits } from "../tenants/partition-limits";
 import { placeReplicas } from "./placement";
 
 export interface ExtendedTopic extends ApiError {
@@ -36,6 +37,7 @@ export function* createPartitionsInSteps(
     yield;
     mentions.set(name, (mentions.get(name) ?? 0) + 1);
   }
+  const limits = new PartitionLimits(image);
   const reply: ExtendedTopic[] = [];
   for (const topic of request.topics) {
     yield;
@@ -57,8 +59,10 @@ export function* createPartitionsInSteps(
       admit,
       recordsMax: RECORDS_PER_REQUEST_MAX - records.length,
     });
-    if (!Array.isArray(outcome)) reply.push({ name, ...outcome });
-    else {
+    const error = Array.isArray(outcome) ? limits.exceeded(name, outcome.length) : outcome;
+    if (error !== undefined) reply.push({ name, ...error });
+    else if (Array.isArray(outcome)) {
+      limits.count(name, outcome.length);
       for (const each of outcome) records.push(each);
       reply.push({ name, ...noError });
     }

@@ -33,6 +33,7 @@ import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
 import { tieringUnavailable } from "../configuration/tiering";
 import { UNDELETE_KEY, undeleteTopic } from "./deleted-topics";
+import { PartitionLimits, tenantCollision } from "../tenants/partition-limits";
 import { collisionFinder } from "./topic-collisions";
 
 /** The name of the metadata log, which is not a topic. */
@@ -74,6 +75,7 @@ export function* createTopicsInSteps(
 
   const collision = collisionFinder(context.image);
   const { mayUse = mayUseAnyTopic } = context;
+  const limits = new PartitionLimits(context.image);
   const written = new WrittenRecords();
   const reply: CreatedTopic[] = [];
   for (const [name, topic] of seen) {
@@ -94,9 +96,11 @@ export function* createTopicsInSteps(
       reply.push(refused(name, outcome.error));
       continue;
     }
-    const tooMuch = written.add(outcome.records);
+    const { numPartitions } = outcome.topic;
+    const tooMuch = limits.exceeded(name, numPartitions) ?? written.add(outcome.records);
     if (tooMuch !== undefined) reply.push(refused(name, tooMuch));
     else {
+      limits.count(name, numPartitions);
       // Like Kafka, no id with validateOnly, since there is no topic.
       reply.push({ ...outcome.topic, topicId: request.validateOnly ? ZERO_UUID : outcome.topic.topicId });
     }
@@ -130,6 +134,8 @@ function* createTopic(
   if (image.topicsByName.has(name)) {
     return { error: apiError(KafkaError.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`) };
   }
+  const ofTenant = tenantCollision(image, name);
+  if (ofTenant !== undefined) return { error: ofTenant };
   const other = collision(name);
   if (other !== undefined) {
     const message = `Topic '${name}' collides with existing topic: ${other}`;

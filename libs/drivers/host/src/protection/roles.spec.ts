@@ -118,6 +118,7 @@ const senders: Record<string, object> = {
   "Controller.alterPartition": { brokerId: 7 },
   "Controller.assignReplicasToDirs": { brokerId: 7 },
   "Controller.allocateProducerIds": { nodeId: 7 },
+  "Controller.admitConnections": { nodeId: 7 },
   "Controller.divideQuotas": { nodeId: 7 },
   "Controller.reportClientLoad": { nodeId: 7 },
   "Controller.watchMetadata": { nodeId: 7 },

@@ -58,6 +58,8 @@ it("shows who may call what", () => {
     "Controller.reportClientLoad: gateway",
     "Controller.changeMirror: gateway",
     "Controller.changeWorkloads: broker gateway",
+    "Controller.admitConnections: gateway",
+    "Controller.changeTenant: gateway",
     "Controller.handle: gateway controller",
     "Controller.watchMetadata: controller broker coordinator gateway",
     "Coordinator.handle: gateway broker coordinator",

@@ -47,6 +47,8 @@ const controller: Rules<typeof ControllerDefinition> = {
   divideQuotas: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   reportClientLoad: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
   changeMirror: { callers: ["gateway"] },
+  admitConnections: { callers: ["gateway"], claims: ({ nodeId }) => ({ nodeId }) },
+  changeTenant: { callers: ["gateway"] },
   changeWorkloads: { callers: ["broker", "gateway"] },
   // Client calls name a user, which only a gateway has seen log in.
   handle: {

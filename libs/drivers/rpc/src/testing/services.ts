@@ -43,6 +43,8 @@ export function controller(
     divideQuotas: unused,
     reportClientLoad: unused,
     changeMirror: unused,
+    admitConnections: unused,
+    changeTenant: unused,
     changeWorkloads: unused,
     handle: unused,
 

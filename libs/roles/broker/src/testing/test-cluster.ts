@@ -399,6 +399,8 @@ export class TestCluster {
       this.losses.push(request);
       return Promise.resolve({ errorCode: KafkaError.NONE, leaderId: -1 });
     },
+    admitConnections: () => Promise.reject(new Error("not in this test")),
+    changeTenant: () => Promise.reject(new Error("not in this test")),
     changeWorkloads: () => Promise.reject(new Error("not in this test")),
     reportClientLoad: () => Promise.reject(new Error("not in this test")),
     divideQuotas: () => Promise.reject(new Error("not in this test")),

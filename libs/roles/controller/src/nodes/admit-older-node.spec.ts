@@ -1,5 +1,6 @@
-import { imageOf, record } from "@moldau/metadata";
-import { admitOlderNode } from "./admit-older-node";
+import type { RegisterNodeRequest } from "@moldau/contracts";
+import { imageOf, record, storedDocuments, TENANT_FEATURE } from "@moldau/metadata";
+import { admitNodeWithoutTenants, admitOlderNode, lacksTenants } from "./admit-older-node";
 
 const level = (featureLevel: number) => record("FeatureLevelRecord", { name: "share.version", featureLevel });
 const stateTopic = record("TopicRecord", { name: "__share_group_state", topicId: "c2hhcmVTdGF0ZUFBQUFBQQ" });
@@ -25,4 +26,20 @@ it("an older node disables share groups while they are unused, and is rejected o
 it("an older node is also rejected if share groups were disabled after their use", () => {
   const disabled = imageOf([level(2), stateTopic, level(0)], position);
   expect(admitOlderNode(disabled, { nodeId: 1 })).toEqual({ records: [], reply: expect.stringContaining("node 1") });
+});
+
+it("a node without tenants disables them while there are none, and is rejected even by a deleted one", () => {
+  const tenants = (featureLevel: number) => record("FeatureLevelRecord", { name: TENANT_FEATURE, featureLevel });
+  const unused = imageOf([tenants(1)], position);
+  const lacks = (tenantVersion?: number) => lacksTenants(unused, { tenantVersion } as RegisterNodeRequest);
+  expect([lacks(), lacks(1)]).toEqual([true, false]);
+  expect(admitNodeWithoutTenants(unused, 7)).toEqual({ records: [tenants(0)], reply: undefined });
+  const shop = storedDocuments.tenants.tenant.record(
+    { name: "shop", prefix: "shop.", limits: {}, isDeleted: true },
+    "shop",
+  );
+  expect(admitNodeWithoutTenants(imageOf([tenants(1), shop], position), 7)).toEqual({
+    records: [],
+    reply: expect.stringContaining("node 7 must be upgraded"),
+  });
 });

@@ -8,7 +8,9 @@ import {
   SHARE_FEATURE,
   SHARE_GROUP_STATE_TOPIC,
   STREAMS_FEATURE,
+  TENANT_FEATURE,
 } from "@moldau/metadata";
+import { tenantsOf } from "@moldau/tenants";
 
 type Registering = Pick<RegisterNodeRequest, "nodeId" | "shareVersion">;
 
@@ -56,4 +58,16 @@ export function admitNodeWithoutMirrors(image: MetadataImage, nodeId: number): D
       reply: `The cluster uses mirrors (${MIRROR_FEATURE} 1), so node ${nodeId} must be upgraded.`,
     };
   return { records: [record("FeatureLevelRecord", { name: MIRROR_FEATURE, featureLevel: 0 })], reply: undefined };
+}
+
+/** Whether the node's release would treat a tenant's users as users of the cluster. */
+export function lacksTenants({ features }: MetadataImage, { tenantVersion = 0 }: RegisterNodeRequest): boolean {
+  return tenantVersion < (features.get(TENANT_FEATURE) ?? 0);
+}
+
+/** Admits such a node, and disables tenants, unless the cluster has one. Then the reply is why it is rejected. */
+export function admitNodeWithoutTenants(image: MetadataImage, nodeId: number): Decision<string | undefined> {
+  if (tenantsOf(image).size > 0)
+    return { records: [], reply: `The cluster has tenants (${TENANT_FEATURE} 1), so node ${nodeId} must be upgraded.` };
+  return { records: [record("FeatureLevelRecord", { name: TENANT_FEATURE, featureLevel: 0 })], reply: undefined };
 }

@@ -22,10 +22,12 @@ import type { RollCall } from "../replicas/roll-call";
 import type { LastHeartbeats } from "./older-releases";
 import {
   admitNodeWithoutMirrors,
+  admitNodeWithoutTenants,
   admitOlderNode,
   isOlderNode,
   lacksMirrors,
   lacksStreamsGroups,
+  lacksTenants,
 } from "./admit-older-node";
 
 export interface NodeServicesOptions {
@@ -110,10 +112,15 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           }
           if (logEpochs) await queue.decide((image) => continueAboveLogs(image, logEpochs.logs));
           const isOlder = isOlderNode(metadata.image, request) || lacksStreamsGroups(metadata.image, request);
-          const withoutMirrors = lacksMirrors(metadata.image, request)
-            ? await queue.decide((image) => admitNodeWithoutMirrors(image, nodeId))
+          const withoutTenants = lacksTenants(metadata.image, request)
+            ? await queue.decide((image) => admitNodeWithoutTenants(image, nodeId))
             : undefined;
-          const tooOld = withoutMirrors?.reply ?? (isOlder ? await admitOlder(request) : undefined);
+          const withoutMirrors =
+            withoutTenants?.reply === undefined && lacksMirrors(metadata.image, request)
+              ? await queue.decide((image) => admitNodeWithoutMirrors(image, nodeId))
+              : undefined;
+          const tooOld =
+            withoutTenants?.reply ?? withoutMirrors?.reply ?? (isOlder ? await admitOlder(request) : undefined);
           const { reply, offset } =
             tooOld === undefined
               ? await queue.decide((image) =>

@@ -18,6 +18,7 @@ import {
   type MetadataImage,
   readMetadataRecord,
   MIRROR_FEATURE,
+  TENANT_FEATURE,
   SHARE_FEATURE,
 } from "@moldau/metadata";
 import { apis, Reader, Writer } from "@moldau/protocol";
@@ -235,6 +236,7 @@ export async function join(
       previousIncarnationIds: [],
       shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
       mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
+      tenantVersion: clusterFeatures.get(TENANT_FEATURE)!.max,
       ...incarnation,
     },
     noContext,

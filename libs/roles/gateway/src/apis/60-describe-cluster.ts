@@ -1,6 +1,6 @@
 /**
  * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. It also
- * carries the extension calls for nodes, the pipeline, mirrors and workloads.
+ * carries the extension calls for nodes, the pipeline, mirrors, tenants and workloads.
  * KIPs: 700, 919, 1073.
  */
 import { KafkaError } from "@moldau/base";
@@ -21,6 +21,7 @@ import { clusterOperations, noOperations } from "../authorized-operations";
 import type { Gateway } from "../gateway";
 import { handleMirrorRequest } from "../mirrors/mirror-requests";
 import { visiblePipeline } from "../pipeline/visible-pipeline";
+import { handleTenantRequest } from "../tenants/tenant-requests";
 import { handleServiceReport, handleWorkloadRequest } from "../workloads/workload-requests";
 import { controllerNodeId } from "./03-metadata";
 
@@ -34,6 +35,7 @@ const calls = [
   served("serviceReport", handleServiceReport),
   served("workloads", handleWorkloadRequest),
   served("mirror", handleMirrorRequest),
+  served("tenants", handleTenantRequest),
   served("pipeline", describePipeline),
 ];
 

@@ -68,11 +68,12 @@ export class ClientQuotas {
    * request of a connection at a time; here further ones would arrive meanwhile. Returns the throttle time. Unit: ms.
    */
   countProduce(call: Call): number {
-    if (!this.produce.enabled) return 0;
+    const tenantMs = call.client.tenantTraffic?.countProduce(call.channel, call.body.length, call.startedMs) ?? 0;
+    if (!this.produce.enabled) return tenantMs;
     const nowMs = this.clock.monotonicMs();
     const throttleMs = this.produce.record(call, call.body.length, nowMs);
     if (throttleMs > 0) mute(this.produce, call, throttleMs, nowMs);
-    return throttleMs;
+    return Math.max(throttleMs, tenantMs);
   }
 
   /** Counts the processing time of a produce request; returns the throttle time for its answer. Unit: ms. */
@@ -82,7 +83,9 @@ export class ClientQuotas {
 
   /** The most bytes that a fetch may return: fetch.max.bytes, and no more than would certainly be throttled. */
   fetchBytesMax(call: Call): number {
-    const { fetch, answerBytesMax } = this;
+    const { fetch } = this;
+    const ofTenant = call.client.tenantTraffic?.fetchBytesMax(call.channel, this.clock.monotonicMs()) ?? Infinity;
+    const answerBytesMax = Math.min(this.answerBytesMax, ofTenant);
     if (!fetch.enabled) return answerBytesMax;
     return Math.min(answerBytesMax, fetch.windowMax(call), fetch.shareMax(call, this.clock.monotonicMs()));
   }
@@ -92,6 +95,16 @@ export class ClientQuotas {
    * throttle time. Unit: ms.
    */
   countFetch(call: Call, bytes: number): number {
+    const tenant = call.client.tenantTraffic;
+    if (tenant === undefined) return this.countClientFetch(call, bytes);
+    const nowMs = this.clock.monotonicMs();
+    const tenantMs = tenant.withholdFetch(call.channel, bytes, nowMs);
+    const throttleMs = Math.max(tenantMs, this.countClientFetch(call, tenantMs > 0 ? 0 : bytes));
+    if (throttleMs === 0) tenant.countFetched(bytes, nowMs);
+    return throttleMs;
+  }
+
+  private countClientFetch(call: Call, bytes: number): number {
     const requestMs = this.countProcessing(call);
     if (!this.fetch.enabled) return requestMs;
     const nowMs = this.clock.monotonicMs();
@@ -107,9 +120,11 @@ export class ClientQuotas {
    * them an attempt. Returns the throttle time. Unit: ms.
    */
   countShareFetch(call: Call, bytes: number): number {
-    const requestMs = this.countProcessing(call);
-    if (!this.fetch.enabled) return requestMs;
+    const tenant = call.client.tenantTraffic;
     const nowMs = this.clock.monotonicMs();
+    tenant?.countFetched(bytes, nowMs);
+    const requestMs = Math.max(this.countProcessing(call), tenant?.withholdFetch(call.channel, 0, nowMs) ?? 0);
+    if (!this.fetch.enabled) return requestMs;
     const bandwidthMs = this.fetch.record(call, bytes, nowMs);
     if (bandwidthMs > requestMs) mute(this.fetch, call, bandwidthMs, nowMs);
     return Math.max(bandwidthMs, requestMs);

@@ -56,6 +56,7 @@ function cluster(key: Key, count: number, scope = "cluster") {
     const call = {
       user: "alice",
       clientId: "app",
+      client: {},
       body: { length },
       workMs: 10 * length,
       channel: { mute: () => undefined },
@@ -152,7 +153,7 @@ it("consumers that share a quota at one gateway take turns, also after one has l
   for (let step = 0; step < 4_000; step++) {
     if (step === 10) consumers.pop();
     for (const channel of consumers.filter(({ nextMs }) => nextMs <= Date.now())) {
-      const call = { user: "alice", clientId: "app", channel } as unknown as Call;
+      const call = { user: "alice", client: {}, clientId: "app", channel } as unknown as Call;
       const bytes = quotas.fetchBytesMax(call);
       const throttleMs = quotas.countFetch(call, bytes);
       channel.nextMs = Date.now() + throttleMs;

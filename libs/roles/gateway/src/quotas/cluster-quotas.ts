@@ -11,12 +11,16 @@ const NAME_LENGTH_MAX = 128;
 /** A controller failover takes fewer attempts, and needs no warning. */
 const FAILURES_BEFORE_WARNING = 5;
 
-/** Under `moldau.quota.scope=cluster`, reports this gateway's demands to the active controller and applies its grants. */
+/**
+ * Reports this gateway's demands to the active controller and applies its grants, under `moldau.quota.scope=cluster` or
+ * while a tenant has a byte rate.
+ */
 export class ClusterQuotas {
   private readonly failures: Cell;
   private readonly stopFollowing: () => void;
   private timer: NodeJS.Timeout | undefined;
   private isReporting = false;
+  private hasTenantRates = false;
   private hadDemands = false;
   private failuresInRow = 0;
 
@@ -35,10 +39,16 @@ export class ClusterQuotas {
     clearInterval(this.timer);
   }
 
+  followTenants(hasRates: boolean): void {
+    if (hasRates === this.hasTenantRates) return;
+    this.hasTenantRates = hasRates;
+    this.followScope();
+  }
+
   private followScope(): void {
     clearInterval(this.timer);
     this.shares.enabled = this.context.config.string(SCOPE) === "cluster";
-    if (!this.shares.enabled) return;
+    if (!this.shares.enabled && !this.hasTenantRates) return;
     this.countGateways();
     this.timer = setInterval(() => void this.report(), timerMs(SHARE_INTERVAL_MS)).unref();
   }

@@ -8,6 +8,7 @@ import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
+import type { TenantTraffic } from "../tenants/tenant-traffic";
 import type { TopicWriter } from "../traces/inspection-budget";
 import { remedy } from "./request-budgets";
 
@@ -128,6 +129,8 @@ export interface ClientInformation {
   smallReads?: number;
   /** Set by its first Produce or Fetch request. */
   traffic?: TrafficEntry;
+  /** Set while the connection counts towards a tenant's limits. */
+  tenantTraffic?: TenantTraffic | undefined;
 }
 
 /** The pieces of a response frame; null if the protocol has no response (acks=0). */

@@ -25,6 +25,9 @@ function describe(call: Call, span: Span): void {
   span.setAttribute("messaging.client.id", clientId ?? "");
   // The name of the same attribute before OpenTelemetry changed it; dashboards may use it.
   span.setAttribute("messaging.client_id", clientId ?? "");
+  const tenant = call.client.tenantTraffic?.name;
+  if (tenant !== undefined)
+    for (const each of [span, ...(call.otherSpans ?? [])]) each.setAttribute("moldau.tenant", tenant);
   if (operation !== undefined) {
     span.setAttribute("messaging.operation.name", operation[0]);
     span.setAttribute("messaging.operation.type", operation[1]);

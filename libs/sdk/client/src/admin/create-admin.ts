@@ -51,6 +51,7 @@ import {
 } from "./transactions";
 import { mirror } from "./mirrors";
 import { createQueue, setQueuePaused } from "./queues";
+import { tenantAdmin } from "./tenants";
 import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopics, listTopics } from "./topics";
 
 /** Creates an admin client. It connects with the first call; each call retries retriable errors within `timeoutMs`. */
@@ -79,6 +80,7 @@ export function adminOf(cluster: Cluster): Admin {
     describeBalancer: () => describeBalancer(cluster),
     decommissionBroker: (brokerId, { action = "start" } = {}) => decommissionBroker(cluster, { brokerId, action }),
     mirror: (request) => mirror(cluster, request),
+    ...tenantAdmin(cluster),
     describeConfigs: (resource) => describeConfigs(cluster, resource),
     topicConfigValues: (topics, key) => topicConfigValues(cluster, topics, key),
     alterConfigs: (resource, changes, options) => alterConfigs(cluster, resource, changes, options),

@@ -17,6 +17,7 @@ import type { IncomingRecord } from "./records";
 import type { SecurityAdmin } from "./security";
 import type { ShareGroupAdmin } from "./share-admin";
 import type { StreamsGroupDescription } from "./streams-groups";
+import type { TenantAdmin } from "./tenant-admin";
 
 export interface TopicDescription {
   name: string;
@@ -158,7 +159,7 @@ export interface ClusterNode {
   machine?: string | undefined;
 }
 
-export interface Admin extends SecurityAdmin, ShareGroupAdmin {
+export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin {
   /** The running brokers. As in Kafka, `controllerId` is a broker that forwards requests to the controller. */
   describeCluster(): Promise<{
     clusterId: string;

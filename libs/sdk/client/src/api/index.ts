@@ -24,8 +24,9 @@ export type * from "./serialization";
 export type * from "./share-admin";
 export type * from "./sharing";
 export type * from "./streams-groups";
+export type * from "./tenant-admin";
 export type * from "./workloads";
-export type { RebalanceSummary } from "@moldau/extensions";
+export type { OwnTenant, RebalanceSummary, TenantDescription, TenantLimitChanges } from "@moldau/extensions";
 
 export interface CreateAdmin {
   (options: ClientOptions): Admin;

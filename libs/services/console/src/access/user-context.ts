@@ -4,6 +4,7 @@ import type { ConsoleSettings } from "@moldau/console-api";
 import { type Caller, HttpError } from "@moldau/services-kit";
 import { createRegistryClient, type RegistryClient } from "@moldau/serdes";
 import type { ClusterReports } from "../cluster-reports";
+import { type NamedReports, tenantReports } from "../tenant-reports";
 import { TtlCache } from "../ttl-cache";
 import { ServiceClient } from "../service-client";
 import { rememberingTimestamps } from "../records/timestamps";
@@ -102,17 +103,25 @@ export class UserContext {
    * Load, nodes and traces need Describe on the cluster, as Kafka's DescribeLogDirs does. Rejects with 403 without it.
    */
   async clusterReports(): Promise<ClusterReports> {
-    const clusterReports = await this.clusterReportsIfAllowed();
+    const clusterReports = await this.reportsIfAllowed();
     if (clusterReports === undefined)
       throw new HttpError(403, "load, nodes and traces require the Describe permission on the cluster");
-    return clusterReports;
+    if ("nodes" in clusterReports) return clusterReports;
+    throw new HttpError(403, "load and nodes concern the whole cluster, so the users of a tenant cannot see them");
   }
 
-  async clusterReportsIfAllowed(): Promise<ClusterReports | undefined> {
+  /** A tenant's administrator gets the reports on the tenant's own topics, groups and requests. */
+  async reportsIfAllowed(): Promise<ClusterReports | NamedReports | undefined> {
     const { clusterReports } = this.parts;
     // A cluster without security needs no check, so its nodes are visible while its gateways are down.
     if (!(await this.isSecured())) return clusterReports;
-    return (await this.cache.get("right", () => this.mayDescribeCluster())) ? clusterReports : undefined;
+    return this.cache.get("reports", async () => {
+      const mayDescribe = await this.mayDescribeCluster();
+      // Requested last, so that a permission within a tenant is never taken for one on the whole cluster.
+      const tenant = await this.admin.ownTenant();
+      if (tenant === undefined) return mayDescribe ? clusterReports : undefined;
+      return mayDescribe || tenant.admin ? tenantReports(clusterReports, tenant) : undefined;
+    });
   }
 
   async isSecured(): Promise<boolean> {

@@ -45,7 +45,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     const [all, owners, estimates] = await Promise.all([
       ctx.cache.get("groups", () => ctx.admin.listGroups()),
       ownersOf(ctx, "internalGroups"),
-      byLag ? ctx.clusterReportsIfAllowed().then((clusterReports) => clusterReports?.lagSeconds()) : undefined,
+      byLag ? ctx.reportsIfAllowed().then((clusterReports) => clusterReports?.lagSeconds()) : undefined,
     ]);
     // The group of a query or a sink stays in the list under its owner's name, because its lag matters.
     const isInternal = ({ groupId, protocolType }: (typeof all)[number]) => {

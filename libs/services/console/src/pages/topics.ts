@@ -76,12 +76,12 @@ async function policyOf(admin: Admin, name: string): Promise<Topic["policy"]> {
 }
 
 async function loadsFor(ctx: UserContext): Promise<Loads> {
-  return (await ctx.clusterReportsIfAllowed())?.topicLoads();
+  return (await ctx.reportsIfAllowed())?.topicLoads();
 }
 
 async function rowsOf(ctx: UserContext, topics: readonly TopicDescription[], loads: Loads): Promise<TopicRow[]> {
   const boundsOf = await readBounds(ctx.admin, topics);
-  const remoteLogs = await (await ctx.clusterReportsIfAllowed())?.remoteLogs();
+  const remoteLogs = await (await ctx.reportsIfAllowed())?.remoteLogs();
   return (await withoutAddingReplicas(ctx.admin, topics)).map(({ name, partitions }) => ({
     name,
     partitions: partitions.length,

@@ -63,10 +63,12 @@ export const traceReads: Readers<"traces" | "trace"> = {
 };
 
 async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?: string }) {
-  const reports = await ctx.clusterReports();
+  const reports = (await ctx.reportsIfAllowed()) ?? (await ctx.clusterReports());
+  // The services of this console are the cluster's, and have no spans for a tenant.
+  const services = "nodes" in reports ? ctx.traceSources : [];
   const problems: string[] = [];
   const signal = AbortSignal.timeout(query.sampleMs ? SAMPLE_MS + RESPONSE_MS : RESPONSE_MS);
-  const ofServices = ctx.traceSources.map((service) =>
+  const ofServices = services.map((service) =>
     service.json<Span[]>(serviceTracesPath(query), { signal }).catch((error: HttpError) => {
       // The servers of other vendors and of earlier releases have no spans.
       if (error.status !== 404) problems.push(`spans may be missing: ${error.message}`);

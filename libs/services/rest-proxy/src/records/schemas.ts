@@ -119,12 +119,14 @@ export class Schemas {
     return { encode, type: actual, id, subject, version };
   }
 
-  private open(): NonNullable<Schemas["opened"]> {
+  private async open(): NonNullable<Schemas["opened"]> {
     const { access, caller } = this;
     if (access === undefined) {
       const remedy = "specify the type BINARY, JSON or STRING, or start the proxy with schema.registry.url";
       throw new HttpError(Code.REJECTED_BY_REGISTRY, `this proxy has no schema registry; ${remedy}`);
     }
+    // With the proxy's own credentials, the registry cannot reject the users of other tenants itself.
+    if (access.auth !== undefined) await caller.requireSameTenant?.();
     return (this.opened ??= import("@moldau/serdes").then((serdes) => ({
       serdes,
       registry: serdes.createRegistryClient({

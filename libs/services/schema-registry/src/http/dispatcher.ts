@@ -35,7 +35,12 @@ export class Dispatcher {
     forwarder: Forwarder,
   ) {
     const { client, requiresAuthentication, subjectClaim } = store.settings;
-    this.authenticator = createAuthenticator({ client, required: requiresAuthentication, subjectClaim });
+    this.authenticator = createAuthenticator({
+      client,
+      required: requiresAuthentication,
+      subjectClaim,
+      rejectsOtherTenants: true,
+    });
     this.leader = new LeaderForwarder({
       election: store.election,
       forwarder,

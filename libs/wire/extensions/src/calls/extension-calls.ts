@@ -12,6 +12,7 @@ import type { PipelineDescription, ServiceReport } from "../pipeline";
 import { isRebalanceSummary, type RebalanceSummary } from "../rebalance-summary";
 import { isRegisteredNode, type RegisteredNode } from "../registered-node";
 import type { RecordLoss, ReplicaComparison } from "../replica-comparison";
+import type { TenantRequest, TenantResponse } from "../tenants";
 import { guardingGroupOf, type WorkloadChange, type WorkloadsDescription } from "../workloads";
 import { call, type CallPermission, MARKER, type NeededAcls } from "./call";
 import {
@@ -23,6 +24,7 @@ import {
   type JobQuery,
 } from "./job-requests";
 import { readMirrorRequest } from "./mirror-requests";
+import { readTenantRequest } from "./tenant-requests";
 import { isServiceReport, isWorkloadChange, isWorkloadQuery, type WorkloadQuery } from "./workload-requests";
 
 const KIB = 1024;
@@ -130,6 +132,14 @@ export const extensionCalls = {
     // A preview needs Alter too, because it makes the gateway connect to an address.
     permission: ({ action }) =>
       action === "check" ? "filtered" : action === "describe" ? DESCRIBE_CLUSTER : ALTER_CLUSTER,
+  }),
+  /** Describes or changes tenants. The handler shows a tenant's user only its own tenant, and lets it change nothing. */
+  tenants: call<TenantRequest, TenantResponse>({
+    carriers: ["DescribeCluster"],
+    tag: 77_085,
+    bytesMax: 8 * KIB,
+    read: readTenantRequest,
+    permission: ({ action }) => (action === "describe" || action === "own" ? "filtered" : ALTER_CLUSTER),
   }),
 
   // The carriers of the remaining calls name no partitions, so Apache Kafka does nothing.

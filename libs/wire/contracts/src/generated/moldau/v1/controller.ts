@@ -51,6 +51,10 @@ export interface RegisterNodeRequest {
   mirrorVersion?:
     | number
     | undefined;
+  /** The same for moldau.tenant.version. */
+  tenantVersion?:
+    | number
+    | undefined;
   /** The newest metadata that the broker's logs have followed. If the metadata log lacks it, the error is OFFSET_OUT_OF_RANGE. */
   appliedMetadata?:
     | MetadataPosition
@@ -273,6 +277,41 @@ export interface ChangeMirrorReply {
   revision?: number | undefined;
 }
 
+export interface AdmitConnectionsRequest {
+  nodeId: number;
+  counts: TenantConnectionCount[];
+  /** The gateway has no connections of the tenants that it omits. */
+  isComplete: boolean;
+}
+
+export interface TenantConnectionCount {
+  tenant: string;
+  open: number;
+  /** New connections, whose first request waits for the reply. */
+  waiting: number;
+}
+
+export interface AdmitConnectionsReply {
+  errorCode: number;
+  leaderId: number;
+  /** In the order of the counts. Empty while a new active controller waits for the reports of all gateways. */
+  admitted: number[];
+}
+
+export interface ChangeTenantRequest {
+  /** A `TenantChange` (libs/wire/extensions) in JSON. */
+  change: string;
+  validateOnly: boolean;
+}
+
+export interface ChangeTenantReply {
+  errorCode: number;
+  errorMessage: string;
+  leaderId: number;
+  /** Metadata images show the outcome from this offset on. */
+  metadataOffset: number;
+}
+
 export interface ChangeWorkloadsRequest {
   /** The owner of the records that the changes declare. */
   principal: string;
@@ -440,6 +479,7 @@ function createBaseRegisterNodeRequest(): RegisterNodeRequest {
     hasCopiedDirs: undefined,
     shareVersion: undefined,
     mirrorVersion: undefined,
+    tenantVersion: undefined,
     appliedMetadata: undefined,
     logEpochs: undefined,
   };
@@ -485,6 +525,9 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
     }
     if (message.mirrorVersion !== undefined) {
       writer.uint32(248).int32(message.mirrorVersion);
+    }
+    if (message.tenantVersion !== undefined) {
+      writer.uint32(256).int32(message.tenantVersion);
     }
     if (message.appliedMetadata !== undefined) {
       MetadataPosition.encode(message.appliedMetadata, writer.uint32(562).fork()).join();
@@ -610,6 +653,14 @@ export const RegisterNodeRequest: MessageFns<RegisterNodeRequest> = {
             }
 
             message.mirrorVersion = reader.int32();
+            continue;
+          }
+          case 32: {
+            if (tag !== 256) {
+              break;
+            }
+
+            message.tenantVersion = reader.int32();
             continue;
           }
           case 70: {
@@ -2755,6 +2806,360 @@ export const ChangeMirrorReply: MessageFns<ChangeMirrorReply> = {
   },
 };
 
+function createBaseAdmitConnectionsRequest(): AdmitConnectionsRequest {
+  return { nodeId: 0, counts: [], isComplete: false };
+}
+
+export const AdmitConnectionsRequest: MessageFns<AdmitConnectionsRequest> = {
+  encode(message: AdmitConnectionsRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.nodeId !== 0) {
+      writer.uint32(8).int32(message.nodeId);
+    }
+    for (const v of message.counts) {
+      TenantConnectionCount.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.isComplete !== false) {
+      writer.uint32(24).bool(message.isComplete);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AdmitConnectionsRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAdmitConnectionsRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.nodeId = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.counts.push(TenantConnectionCount.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isComplete = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTenantConnectionCount(): TenantConnectionCount {
+  return { tenant: "", open: 0, waiting: 0 };
+}
+
+export const TenantConnectionCount: MessageFns<TenantConnectionCount> = {
+  encode(message: TenantConnectionCount, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.tenant !== "") {
+      writer.uint32(10).string(message.tenant);
+    }
+    if (message.open !== 0) {
+      writer.uint32(16).int32(message.open);
+    }
+    if (message.waiting !== 0) {
+      writer.uint32(24).int32(message.waiting);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TenantConnectionCount {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTenantConnectionCount();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.tenant = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.open = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.waiting = reader.int32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseAdmitConnectionsReply(): AdmitConnectionsReply {
+  return { errorCode: 0, leaderId: 0, admitted: [] };
+}
+
+export const AdmitConnectionsReply: MessageFns<AdmitConnectionsReply> = {
+  encode(message: AdmitConnectionsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(16).int32(message.leaderId);
+    }
+    if (message.admitted.length !== 0) {
+      writer.uint32(26).fork();
+      for (const v of message.admitted) {
+        writer.int32(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): AdmitConnectionsReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseAdmitConnectionsReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag === 24) {
+              message.admitted.push(reader.int32());
+
+              continue;
+            }
+
+            if (tag === 26) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.admitted.push(reader.int32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseChangeTenantRequest(): ChangeTenantRequest {
+  return { change: "", validateOnly: false };
+}
+
+export const ChangeTenantRequest: MessageFns<ChangeTenantRequest> = {
+  encode(message: ChangeTenantRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.change !== "") {
+      writer.uint32(10).string(message.change);
+    }
+    if (message.validateOnly !== false) {
+      writer.uint32(16).bool(message.validateOnly);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeTenantRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeTenantRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.change = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.validateOnly = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseChangeTenantReply(): ChangeTenantReply {
+  return { errorCode: 0, errorMessage: "", leaderId: 0, metadataOffset: 0 };
+}
+
+export const ChangeTenantReply: MessageFns<ChangeTenantReply> = {
+  encode(message: ChangeTenantReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.errorMessage !== "") {
+      writer.uint32(18).string(message.errorMessage);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(24).int32(message.leaderId);
+    }
+    if (message.metadataOffset !== 0) {
+      writer.uint32(32).int64(message.metadataOffset);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChangeTenantReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChangeTenantReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.errorMessage = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
 function createBaseChangeWorkloadsRequest(): ChangeWorkloadsRequest {
   return { principal: "", changes: "" };
 }
@@ -3471,6 +3876,24 @@ export const ControllerDefinition = {
       requestType: ChangeWorkloadsRequest as typeof ChangeWorkloadsRequest,
       requestStream: false,
       responseType: ChangeWorkloadsReply as typeof ChangeWorkloadsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Counts the connections of tenants at a gateway, and admits new ones up to the limits. */
+    admitConnections: {
+      name: "AdmitConnections",
+      requestType: AdmitConnectionsRequest as typeof AdmitConnectionsRequest,
+      requestStream: false,
+      responseType: AdmitConnectionsReply as typeof AdmitConnectionsReply,
+      responseStream: false,
+      options: {},
+    },
+    /** Changes a tenant or its members. */
+    changeTenant: {
+      name: "ChangeTenant",
+      requestType: ChangeTenantRequest as typeof ChangeTenantRequest,
+      requestStream: false,
+      responseType: ChangeTenantReply as typeof ChangeTenantReply,
       responseStream: false,
       options: {},
     },

@@ -1,0 +1,152 @@
+import { KafkaError } from "@moldau/base";
+import type { Admin } from "@moldau/client";
+import { type Command, Option } from "commander";
+import { CliError, examples, hasCode, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import type { TenantDescription } from "@moldau/extensions";
+import { addLimitOptions, limitChangesOf, type LimitOptions, tenantRows, tenantText } from "../tenants/tenant-limits";
+
+export function tenantCommands(program: Command, session: Session): void {
+  const parent = program
+    .command("tenant")
+    .description("give teams their own topics, groups, users and limits")
+    .addHelpText("after", examples([["moldau tenant create shop", "more: moldau tenant create --help"]]));
+  const command = (name: string, description: string, shown: Parameters<typeof examples>[0]) =>
+    parent.command(name).description(description).addHelpText("after", examples(shown));
+  addLimitOptions(
+    command("create <tenant>", "create a tenant, whose users see an empty cluster", [
+      ["moldau tenant create shop --max-partitions 500 --produce-rate 20MB", "its topics are stored as shop.NAME"],
+      ["moldau user create ada --tenant shop --tenant-admin", "then its administrator"],
+      ["moldau tenant create billing --prefix fin-", "a team whose topics and groups begin with fin-"],
+    ]),
+  )
+    .option("--prefix <prefix>", "the beginning of its full names; the default is its name and a dot")
+    .option("--adopt-users", "confirm that existing users whose names begin with the prefix become the tenant's")
+    .option("--dry-run", "validate only, change nothing")
+    .action((name: string, options: CreateOptions) => create(session, name, options));
+  command("list", "list the tenants with their limits", [["moldau tenant list --output json", "for scripts"]]).action(
+    () => list(session),
+  );
+  command("describe [tenant]", "show a tenant's limits and users", [
+    ["moldau tenant describe shop", "as the cluster's administrator"],
+    ["moldau tenant describe", "as one of its users"],
+  ]).action((name: string | undefined) => describe(session, name));
+  addLimitOptions(
+    command("alter <tenant>", "change a tenant's limits; existing partitions and connections remain", [
+      ["moldau tenant alter shop --max-connections 200 --produce-rate unlimited", "the other limits are unchanged"],
+    ]),
+  ).action((name: string, options: LimitOptions) => alter(session, name, options));
+  command("assign <tenant> <user>", "add a user to a tenant, or change whether it is an administrator", [
+    ["moldau tenant assign shop CN=checkout", "the subject of a client certificate"],
+    ["moldau tenant assign shop ada@example.com --admin", "the subject of an OAuth token"],
+  ])
+    .option("--admin", "the user manages the tenant's topics, users, ACLs and quotas")
+    .action(async (name: string, user: string, { admin: isAdmin = false }: { admin?: boolean }) => {
+      const principal = principalOf(user);
+      await session.withAdmin((admin) => admin.assignTenantUser(name, principal, { admin: isAdmin }));
+      const text = () => `${principal} is ${isAdmin ? "an administrator" : "a user"} of tenant ${name}`;
+      await session.print({ data: { tenant: name, principal, admin: isAdmin }, text });
+    });
+  command("release <tenant> <user>", "remove a user from a tenant, with its ACLs there; it can still authenticate", [
+    ["moldau tenant release shop CN=checkout", "it then sees the cluster's full names, as far as ACLs allow"],
+  ]).action(async (name: string, user: string) => {
+    const principal = principalOf(user);
+    await session.withAdmin((admin) => admin.releaseTenantUser(name, principal));
+    await session.print({ data: { tenant: name, principal }, text: () => `released ${principal} from tenant ${name}` });
+  });
+  command("delete <tenant>", "delete a tenant with its users' passwords, ACLs and quotas, and block its users", [
+    ["moldau tenant delete shop --delete-topics", "also all of its records and groups"],
+  ])
+    .addOption(new Option("--delete-topics", "delete its topics and groups").conflicts("keepTopics"))
+    .option("--keep-topics", "keep its topics and groups, under their full names")
+    .action((name: string, options: DeleteOptions) => remove(session, name, options));
+  command("forget <tenant>", "free the name and the prefix of a deleted tenant, and stop blocking its users", [
+    ["moldau tenant forget shop", "after its users' certificates and OAuth accounts are revoked"],
+  ]).action(async (name: string) => {
+    await session.withAdmin((admin) => admin.forgetTenant(name));
+    await session.print({ data: { tenant: name, forgotten: true }, text: () => `forgot tenant ${name}` });
+  });
+}
+
+type CreateOptions = LimitOptions & { prefix?: string; adoptUsers?: boolean; dryRun?: boolean };
+type DeleteOptions = { deleteTopics?: boolean; keepTopics?: boolean };
+
+function principalOf(user: string): string {
+  return user.startsWith("User:") ? user : `User:${user}`;
+}
+
+async function existing(admin: Admin, name: string): Promise<TenantDescription> {
+  const tenant = await admin.describeTenant(name);
+  if (tenant === undefined) throw new CliError(`there is no tenant ${name}; see moldau tenant list`);
+  return tenant;
+}
+
+async function create(session: Session, name: string, options: CreateOptions): Promise<void> {
+  const { prefix, adoptUsers, dryRun: validateOnly } = options;
+  const limits = limitChangesOf(options);
+  const tenant = await session.withAdmin(async (admin) => {
+    await admin.createTenant(name, { prefix, adoptUsers, validateOnly, limits });
+    return validateOnly ? undefined : admin.describeTenant(name);
+  });
+  const adopted = tenant?.topics ? `, and ${plural(tenant.topics, "existing topic")}` : "";
+  await session.print({
+    data: tenant ?? { name, limits, ...(validateOnly && { dryRun: true }) },
+    text: () =>
+      `${validateOnly ? "would create" : "created"} tenant ${name} with the prefix "${prefix ?? `${name}.`}"${adopted}`,
+  });
+  if (!validateOnly) await session.note(`next: moldau user create NAME --tenant ${name} --tenant-admin`);
+}
+
+async function list(session: Session): Promise<void> {
+  const tenants = await session.withAdmin((admin) => admin.listTenants());
+  if (tenants.length === 0) await session.note("no tenants yet; create one with moldau tenant create NAME");
+  await session.print({ data: tenants, text: () => table(...tenantRows(tenants)) });
+}
+
+async function describe(session: Session, name: string | undefined): Promise<void> {
+  const described = await session.withAdmin(async (admin) => {
+    const wanted = name ?? (await admin.ownTenant())?.name;
+    if (wanted === undefined) throw usageError("you belong to no tenant, so name one; see moldau tenant list");
+    return existing(admin, wanted);
+  });
+  await session.print({ data: described, text: () => tenantText(described) });
+}
+
+async function alter(session: Session, name: string, options: LimitOptions): Promise<void> {
+  const limits = limitChangesOf(options);
+  if (Object.keys(limits).length === 0) throw usageError("give a limit to change, such as --max-partitions 500");
+  await session.withAdmin((admin) => admin.alterTenant(name, limits));
+  await session.print({ data: { tenant: name, limits }, text: () => `changed the limits of tenant ${name}` });
+}
+
+async function remove(session: Session, name: string, { deleteTopics, keepTopics }: DeleteOptions): Promise<void> {
+  const deleted = await session.withAdmin(async (admin) => {
+    const { prefix, isDeleted } = await existing(admin, name);
+    // The users are blocked first, so that they create nothing meanwhile. A second run finishes an interrupted one.
+    if (!(isDeleted && deleteTopics)) await admin.deleteTenant(name, { keepTopics: keepTopics ?? deleteTopics });
+    if (!deleteTopics) return { topics: [], groups: [] };
+    const topics = (await admin.listTopics()).map((each) => each.name).filter((each) => each.startsWith(prefix));
+    for (const topic of topics) await admin.deleteTopic(topic);
+    const groups = (await admin.listGroups()).map(({ groupId }) => groupId).filter((each) => each.startsWith(prefix));
+    return { topics, groups: await deleteEmptyGroups(admin, groups) };
+  });
+  const { topics, groups } = deleted;
+  const contents = deleteTopics ? `, ${plural(topics.length, "topic")} and ${plural(groups.length, "group")}` : "";
+  await session.print({
+    data: { tenant: name, deleted: true, topics, groups },
+    text: () => `deleted tenant ${name}${contents}; its users stay blocked until moldau tenant forget ${name}`,
+  });
+}
+
+/** A group whose members have not timed out yet has no offsets left, and expires by itself. */
+async function deleteEmptyGroups(admin: Admin, groups: readonly string[]): Promise<string[]> {
+  const deleted: string[] = [];
+  for (const group of groups) {
+    try {
+      await admin.deleteGroup(group);
+      deleted.push(group);
+    } catch (error) {
+      if (!hasCode(error, KafkaError.NON_EMPTY_GROUP) && !hasCode(error, KafkaError.GROUP_ID_NOT_FOUND)) throw error;
+    }
+  }
+  return deleted;
+}

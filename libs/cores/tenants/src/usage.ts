@@ -1,0 +1,57 @@
+// What tenants have: topics, partitions and users.
+import type { Tenant, TenantDescription, TenantUser } from "@moldau/extensions";
+import { type MetadataImage, storedDocuments } from "@moldau/metadata";
+import { tenantByUserName, tenantsOf, tenantWithPrefixOf, USER_TYPE } from "./membership";
+
+export interface TopicUsage {
+  readonly topics: number;
+  readonly partitions: number;
+}
+
+type Topics = Pick<MetadataImage, "configs" | "topicsByName">;
+
+const NOTHING: TopicUsage = { topics: 0, partitions: 0 };
+const counted = new WeakMap<object, { tenants: object; byName: ReadonlyMap<string, TopicUsage> }>();
+
+/** One pass counts the topics of all tenants. Its result is kept until a topic or a tenant changes. */
+export function topicUsageOf(image: Topics, name: string): TopicUsage {
+  const tenants = tenantsOf(image);
+  let known = counted.get(image.topicsByName);
+  if (known?.tenants !== tenants) counted.set(image.topicsByName, (known = { tenants, byName: countTopics(image) }));
+  return known.byName.get(name) ?? NOTHING;
+}
+
+function countTopics(image: Topics): Map<string, TopicUsage> {
+  const byName = new Map<string, TopicUsage>();
+  for (const topic of image.topicsByName.values()) {
+    const name = tenantWithPrefixOf(image, topic.name)?.name;
+    if (name === undefined) continue;
+    const { topics, partitions } = byName.get(name) ?? NOTHING;
+    byName.set(name, { topics: topics + 1, partitions: partitions + topic.partitions.length });
+  }
+  return byName;
+}
+
+/** By tenant: the assigned principals, and the SCRAM users that belong to it by their names. */
+export function usersByTenant(image: MetadataImage): Map<string, TenantUser[]> {
+  const byName = new Map<string, TenantUser[]>();
+  const add = (name: string, user: TenantUser) => byName.get(name)?.push(user) ?? byName.set(name, [user]);
+  const members = storedDocuments.tenantMembers.member.all(image);
+  for (const [principal, { tenant, admin, isBlocked }] of members)
+    add(tenant, { principal, admin, isAssigned: true, ...(isBlocked && { isBlocked }) });
+  for (const user of image.scramCredentials.keys()) {
+    const principal = USER_TYPE + user;
+    const tenant = members.has(principal) ? undefined : tenantByUserName(image, principal);
+    if (tenant !== undefined) add(tenant.name, { principal, admin: false, isAssigned: false });
+  }
+  return byName;
+}
+
+export function describeTenants(image: MetadataImage, tenants: readonly Tenant[]): TenantDescription[] {
+  const users = usersByTenant(image);
+  return tenants.map((tenant) => ({
+    ...tenant,
+    ...topicUsageOf(image, tenant.name),
+    users: (users.get(tenant.name) ?? []).sort((a, b) => (a.principal < b.principal ? -1 : 1)),
+  }));
+}

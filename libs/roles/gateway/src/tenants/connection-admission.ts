@@ -1,0 +1,94 @@
+import { KafkaError, timerMs } from "@moldau/base";
+import type { RoleContext } from "@moldau/host";
+import { admittedAlone, type ConnectionCount, COUNT_INTERVAL_MS } from "@moldau/tenants";
+import { countLiveNodes } from "../live-nodes";
+import type { TenantTraffic } from "./tenant-traffic";
+
+/** Bounds the calls that a tenant causes by connecting again and again. */
+const PAUSE_MS = 10;
+
+type Decide = (isAdmitted: boolean) => void;
+
+/**
+ * Holds the tenants' limits on connections for all gateways together. The active controller admits each new connection
+ * of a tenant with a limit. One call is in flight at a time, so the counts that it reports include all earlier decisions.
+ */
+export class ConnectionAdmission {
+  private waiting = new Map<TenantTraffic, Decide[]>();
+  private isCalling = false;
+  private isReportDue = false;
+  private hadConnections = false;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly context: Pick<RoleContext, "nodeId" | "observer" | "peers">,
+    private readonly tenants: ReadonlyMap<string, TenantTraffic>,
+  ) {}
+
+  /** Reports regularly while any tenant has a limit. */
+  report(isOn: boolean): void {
+    if (isOn === (this.timer !== undefined)) return;
+    clearInterval(this.timer);
+    const due = () => {
+      this.isReportDue = true;
+      void this.call();
+    };
+    this.timer = isOn ? setInterval(due, timerMs(COUNT_INTERVAL_MS)).unref() : undefined;
+  }
+
+  /** `decide` must count an admitted connection before it returns. */
+  request(tenant: TenantTraffic, decide: Decide): void {
+    if (tenant.connections >= (tenant.limits.connections ?? Infinity)) return decide(false);
+    const waiting = this.waiting.get(tenant);
+    if (waiting === undefined) this.waiting.set(tenant, [decide]);
+    else waiting.push(decide);
+    void this.call();
+  }
+
+  private async call(): Promise<void> {
+    if (this.isCalling) return;
+    this.isCalling = true;
+    while (this.isReportDue || this.waiting.size > 0) {
+      await this.decideWaiting();
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    }
+    this.isCalling = false;
+  }
+
+  private async decideWaiting(): Promise<void> {
+    const { waiting, isReportDue: isComplete } = this;
+    this.waiting = new Map();
+    this.isReportDue = false;
+    const others = isComplete ? [...this.tenants.values()] : [];
+    const tenants = [
+      ...waiting.keys(),
+      ...others.filter((each) => each.connections > 0 && each.limits.connections !== undefined && !waiting.has(each)),
+    ];
+    // One empty report releases the last connections.
+    if (tenants.length === 0 && !this.hadConnections) return;
+    this.hadConnections = tenants.length > 0;
+    const counts = tenants.map((each) => ({
+      tenant: each.name,
+      open: each.connections,
+      waiting: waiting.get(each)?.length ?? 0,
+    }));
+    const admitted = await this.askController(counts, isComplete);
+    const gateways = Math.max(1, countLiveNodes(this.context.observer.image, "gateway"));
+    tenants.forEach((tenant, i) => {
+      const room = admitted[i] ?? admittedAlone(counts[i]!, { limit: tenant.limits.connections ?? Infinity, gateways });
+      waiting.get(tenant)?.forEach((decide, position) => decide(position < room));
+    });
+  }
+
+  /** Empty if no controller has decided. */
+  private async askController(counts: ConnectionCount[], isComplete: boolean): Promise<number[]> {
+    const { nodeId, peers } = this.context;
+    try {
+      const call = { traceparent: "", deadlineMs: COUNT_INTERVAL_MS, callerNodeId: nodeId };
+      const { errorCode, admitted } = await peers.controller().admitConnections({ nodeId, counts, isComplete }, call);
+      return errorCode === KafkaError.NONE ? admitted : [];
+    } catch {
+      return [];
+    }
+  }
+}

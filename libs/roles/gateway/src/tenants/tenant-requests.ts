@@ -1,0 +1,87 @@
+// The extension call that describes and changes tenants. It returns the fields of a DescribeCluster response.
+import { KafkaError } from "@moldau/base";
+import type { TenantChange, TenantDescription, TenantRequest } from "@moldau/extensions";
+import { auditedNames } from "@moldau/host";
+import { responseTag } from "@moldau/protocol";
+import { RemoteError } from "@moldau/rpc";
+import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
+import { describeTenants, tenantOf, tenantsOf } from "@moldau/tenants";
+import type { Gateway } from "../gateway";
+import { type Call, callContext } from "../requests/call";
+
+const WAIT_MS = 10_000;
+const { NONE, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
+
+export async function handleTenantRequest(call: Call, gateway: Gateway, request: TenantRequest) {
+  const { principal, host } = call.requester;
+  if (request.action === "describe") return responseWith(visibleTenants(call, gateway, request.name));
+  const own = tenantOf(gateway.image, principal);
+  if (request.action === "own") return { unknownTags: [responseTag("tenants", { tenants: [], own })] };
+  if (own !== undefined)
+    return {
+      errorCode: CLUSTER_AUTHORIZATION_FAILED,
+      errorMessage: "Only the cluster's administrators change tenants.",
+    };
+  if (request.action === "assign" && request.principal === principal)
+    return {
+      errorCode: KafkaError.INVALID_REQUEST,
+      errorMessage: "An administrator cannot assign itself to a tenant.",
+    };
+  const outcome = await store(call, gateway, request);
+  if (outcome.errorCode !== NONE) return outcome;
+  if (!request.validateOnly) {
+    const { action, name, ...details } = request;
+    const names = auditedNames([`${action} ${name} ${JSON.stringify(details)}`]);
+    const clientId = call.clientId ?? "";
+    gateway.context.audit?.write({ event: "change", principal, host, clientId, api: "Tenant", ...names });
+  }
+  return responseWith(described(gateway, request.name));
+}
+
+function responseWith(tenants: TenantDescription[] | undefined) {
+  if (tenants) return { unknownTags: [responseTag("tenants", { tenants })] };
+  return {
+    errorCode: CLUSTER_AUTHORIZATION_FAILED,
+    errorMessage: "This needs the Describe permission on the cluster.",
+  };
+}
+
+/** A tenant's user sees its own tenant, and only an administrator the other users. Undefined if the caller may see nothing. */
+function visibleTenants(
+  { requester }: Call,
+  gateway: Gateway,
+  name: string | undefined,
+): TenantDescription[] | undefined {
+  const own = tenantOf(gateway.image, requester.principal);
+  if (own === undefined) {
+    const mayDescribe = gateway.access.allows(requester, AclOperation.DESCRIBE, AclResourceType.CLUSTER, CLUSTER_NAME);
+    return mayDescribe ? described(gateway, name) : undefined;
+  }
+  if (name !== undefined && name !== own.name) return [];
+  return described(gateway, own.name).map((tenant) => ({
+    ...tenant,
+    users: tenant.users.filter(({ principal }) => own.admin || principal === requester.principal),
+  }));
+}
+
+function described({ image }: Gateway, name: string | undefined): TenantDescription[] {
+  const tenants = [...tenantsOf(image).values()].filter((each) => name === undefined || each.name === name);
+  return describeTenants(image, tenants).sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Waits until this gateway's metadata shows the change. */
+async function store(call: Call, gateway: Gateway, change: TenantChange & { validateOnly?: boolean | undefined }) {
+  const { peers, observer } = gateway.context;
+  const unknown = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "No active controller has responded." };
+  try {
+    const request = { change: JSON.stringify(change), validateOnly: change.validateOnly === true };
+    const reply = await peers.controller().changeTenant(request, callContext(call, gateway, WAIT_MS));
+    if (reply.errorCode === KafkaError.NOT_CONTROLLER) return unknown;
+    await observer.waitFor(reply.metadataOffset, WAIT_MS);
+    return { errorCode: reply.errorCode, errorMessage: reply.errorMessage };
+  } catch (error) {
+    if (!(error instanceof RemoteError)) return unknown;
+    const errorMessage = `The controller cannot change tenants; upgrade it if it runs an earlier release: ${error.message}`;
+    return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
+  }
+}

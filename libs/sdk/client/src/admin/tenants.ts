@@ -1,0 +1,38 @@
+import { KafkaError } from "@moldau/base";
+import type { TenantDescription, TenantRequest, TenantResponse } from "@moldau/extensions";
+import { callTag, readResponseTag } from "@moldau/protocol";
+import type { TenantAdmin } from "../api/tenant-admin";
+import { calls } from "../calls";
+import { check, KafkaClientError } from "../client-error";
+import type { Cluster } from "../cluster";
+
+export function tenantAdmin(cluster: Cluster): TenantAdmin {
+  const change = async (request: TenantRequest) => void (await send(cluster, request));
+  return {
+    listTenants: () => send(cluster, { action: "describe" }),
+    describeTenant: async (name) => (await send(cluster, { action: "describe", name }))[0],
+    ownTenant: async () => (await call(cluster, { action: "own" }))?.own,
+    createTenant: (name, options) => change({ ...options, action: "create", name }),
+    alterTenant: (name, limits) => change({ action: "alter", name, limits }),
+    deleteTenant: (name, options) => change({ ...options, action: "delete", name }),
+    forgetTenant: (name) => change({ action: "forget", name }),
+    assignTenantUser: (name, principal, options) => change({ ...options, action: "assign", name, principal }),
+    releaseTenantUser: (name, principal) => change({ action: "release", name, principal }),
+  };
+}
+
+async function send(cluster: Cluster, request: TenantRequest): Promise<TenantDescription[]> {
+  const result = await call(cluster, request);
+  if (result) return [...result.tenants];
+  const message = "this cluster is Apache Kafka or an earlier release of Moldau, which has no tenants";
+  throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
+}
+
+/** Undefined if the cluster does not know the call. */
+function call(cluster: Cluster, request: TenantRequest): Promise<TenantResponse | undefined> {
+  return cluster.retry(async () => {
+    const response = await cluster.callAny(calls.describeCluster, { unknownTags: [callTag("tenants", request)] });
+    check(request.name === undefined ? "tenants" : `tenant ${request.name}`, response.errorCode, response.errorMessage);
+    return readResponseTag("tenants", response.unknownTags);
+  });
+}

@@ -1,0 +1,42 @@
+import type { OwnTenant, TenantDescription, TenantLimitChanges } from "@moldau/extensions";
+
+export interface CreateTenantOptions {
+  /** The default is the name and a dot. Existing topics and groups with the prefix become the tenant's. */
+  prefix?: string | undefined;
+  limits?: TenantLimitChanges | undefined;
+  /** Confirms that existing users whose names begin with the prefix become the tenant's. */
+  adoptUsers?: boolean | undefined;
+  validateOnly?: boolean | undefined;
+}
+
+/**
+ * Tenants, as `moldau tenant` manages them. Changes need Alter on the cluster. Apache Kafka and earlier releases give
+ * UNSUPPORTED_VERSION. Principals have their type, as in `User:ada`.
+ */
+export interface TenantAdmin {
+  /** Needs Describe on the cluster, and includes the deleted tenants. A tenant's user gets only its own tenant. */
+  listTenants(): Promise<TenantDescription[]>;
+  /** Undefined if there is no such tenant. */
+  describeTenant(name: string): Promise<TenantDescription | undefined>;
+  /** The tenant of this client's user. Undefined if it has none, also in a cluster that does not support tenants. */
+  ownTenant(): Promise<OwnTenant | undefined>;
+  /** Fails with DUPLICATE_RESOURCE if the tenant exists. */
+  createTenant(name: string, options?: CreateTenantOptions): Promise<void>;
+  /** Changes the given limits. Null removes one. */
+  alterTenant(name: string, limits: TenantLimitChanges): Promise<void>;
+  /**
+   * Removes the passwords, tokens, ACLs and quotas of its users, and blocks these principals. Fails while the tenant has
+   * topics, unless they are kept.
+   */
+  deleteTenant(name: string, options?: { keepTopics?: boolean | undefined }): Promise<void>;
+  /** Frees the name and the prefix of a deleted tenant. Its principals are no longer blocked. */
+  forgetTenant(name: string): Promise<void>;
+  /** Adds a principal to a tenant, or changes whether it is an administrator. The user need not exist yet. */
+  assignTenantUser(
+    name: string,
+    principal: string,
+    options?: { admin?: boolean | undefined; validateOnly?: boolean | undefined },
+  ): Promise<void>;
+  /** Makes an assigned principal a user of the cluster. It loses its tokens, and its ACLs within the tenant. */
+  releaseTenantUser(name: string, principal: string): Promise<void>;
+}

@@ -1,0 +1,26 @@
+import { spansOfTenant } from "./tenant-spans";
+
+const TOPIC = "messaging.destination.name";
+const span = (spanId: string, parentSpanId: string, attributes: Record<string, string> = {}, nodeId = 1) => ({
+  ...{ spanId, parentSpanId, attributes, nodeId },
+  name: TOPIC in attributes ? `wait in ${attributes[TOPIC]}` : spanId,
+});
+const request = (tenant?: string) => ({ "messaging.client.id": "app", ...(tenant && { "moldau.tenant": tenant }) });
+
+it("keeps the spans of a tenant's requests, in its names", () => {
+  const spans = [
+    span("own", "client", { ...request("shop"), [TOPIC]: "shop.orders" }),
+    span("hop", "own"),
+    span("internal", "hop", { [TOPIC]: "__consumer_offsets", "moldau.possible_groups": '["shop.a","audit"]' }),
+    span("shared", "hop", { [TOPIC]: "bank.orders" }),
+    span("service", "own", {}, -1),
+    span("auditor", "own", { ...request(), [TOPIC]: "shop.orders" }),
+    span("other", "client", request("bank")),
+    span("below other", "other"),
+    span("loop", "loop"),
+  ];
+  const visible = spansOfTenant(spans, { name: "shop", prefix: "shop." });
+  expect(visible.map(({ spanId }) => spanId)).toEqual(["own", "hop", "internal"]);
+  expect(visible[0]).toMatchObject({ name: "wait in orders", attributes: { [TOPIC]: "orders" } });
+  expect(visible[2]!.attributes).toEqual({ "moldau.possible_groups": '["a"]' });
+});

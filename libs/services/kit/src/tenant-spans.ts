@@ -1,0 +1,54 @@
+// The nodes' spans as a tenant sees them: those of its own requests and records, without its prefix.
+import type { FinishedSpan } from "@moldau/telemetry";
+
+/** Set by a gateway on the spans of the requests of a tenant's user, and of the deliveries to it. */
+const TENANT = "moldau.tenant";
+/** The spans of requests and of deliveries have it. */
+const CLIENT_ID = "messaging.client.id";
+const NAMES = ["messaging.destination.name", "messaging.consumer.group.name", "messaging.kafka.transactional.id"];
+const POSSIBLE_GROUPS = "moldau.possible_groups";
+
+type Span = Pick<FinishedSpan, "spanId" | "parentSpanId" | "name" | "attributes" | "nodeId"> & {
+  error?: string | undefined;
+};
+type Tenant = { readonly name: string; readonly prefix: string };
+
+/** `spans` come from admin ports. Those of the services that run there are the cluster's, and are omitted too. */
+export function spansOfTenant<S extends Span>(spans: readonly S[], tenant: Tenant): S[] {
+  const byId = new Map(spans.filter(({ nodeId }) => nodeId >= 0).map((span) => [span.spanId, span]));
+  const isOwn = (span: Span): boolean => {
+    // A client chooses the parent of its request's span, so the ancestors may form a cycle.
+    const seen = new Set<Span>();
+    for (let at: Span | undefined = span; at !== undefined && !seen.has(at); at = byId.get(at.parentSpanId)) {
+      seen.add(at);
+      if (TENANT in at.attributes || CLIENT_ID in at.attributes) return at.attributes[TENANT] === tenant.name;
+      // Internal topics take part in a tenant's requests. Their names are removed.
+      if (!namesOf(at).every((name) => name.startsWith(tenant.prefix) || name.startsWith("__"))) return false;
+    }
+    return false;
+  };
+  return [...byId.values()].filter(isOwn).map((span) => withoutPrefix(span, tenant.prefix));
+}
+
+function namesOf({ attributes }: Span): string[] {
+  return NAMES.flatMap((key) => (key in attributes ? String(attributes[key]) : []));
+}
+
+function withoutPrefix<S extends Span>(span: S, prefix: string): S {
+  const own = (names: string[]) => names.flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []));
+  const attributes = { ...span.attributes };
+  let { name, error } = span;
+  for (const key of NAMES.filter((each) => each in attributes)) {
+    const full = String(attributes[key]);
+    const [short] = own([full]);
+    if (short === undefined) delete attributes[key];
+    else {
+      attributes[key] = short;
+      name = name.replace(` ${full}`, () => ` ${short}`);
+      error = error?.replaceAll(full, () => short);
+    }
+  }
+  if (POSSIBLE_GROUPS in attributes)
+    attributes[POSSIBLE_GROUPS] = JSON.stringify(own(JSON.parse(String(attributes[POSSIBLE_GROUPS])) as string[]));
+  return { ...span, name, attributes, error };
+}
