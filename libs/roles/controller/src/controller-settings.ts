@@ -3,6 +3,7 @@ import { apiError, type ConfigRules, type ControlSettings } from "@moldau/contro
 import { ConfigResourceType } from "@moldau/metadata";
 
 const STATE_KEY = "moldau.state.topic.replication.factor";
+const WITNESSES_KEY = "moldau.election.witnesses";
 const GRACE_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
 
 /** The part of the controller's configuration that `libs/cores/control` needs. */
@@ -16,7 +17,7 @@ export function controlSettingsOf(config: Config): ControlSettings {
     ...(config.isSet(GRACE_KEY) && { deletedTopicRetentionMs: config.number(GRACE_KEY) }),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),
     trustsKilledReplicas: !config.boolean("moldau.compare.replicas.after.kill"),
-    electionWitnesses: config.number("moldau.election.witnesses"),
+    ...(config.isSet(WITNESSES_KEY) && { electionWitnesses: config.number(WITNESSES_KEY) }),
     topicDefaults,
     configRules: configRulesOf(config, topicDefaults),
   };

@@ -44,6 +44,8 @@ export interface ComparedPartition {
   awaited: number[];
   /** The broker that an unclean election would choose; -1 if there is none, or the partition has a leader. */
   mostComplete: number;
+  /** Set if `moldau.election.witnesses=2` would end the wait: the brokers that were in sync, and show no sign of a loss. */
+  witnesses?: number[];
   /** Set if the partition is offline because all running replicas are empty: the brokers that have lost their logs. */
   emptied?: number[];
 }

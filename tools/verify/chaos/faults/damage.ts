@@ -22,7 +22,7 @@ export async function damageLogs(
   const { cluster, random } = env;
   const storing = cluster.nodes.filter(({ role }) => role === "broker" || role === "controller");
   // A log can lose its end without a sign, and an election tolerates that for all of its witnesses but one.
-  let concealable = Number(nodes[0]!.plan.config.get("moldau.election.witnesses") ?? 2) - 1;
+  let concealable = witnessesOf(nodes[0]!) - 1;
   const kinds = nodes.map(({ role }) => {
     if (role !== "broker") return "logs";
     return random.chance(0.5) && concealable-- > 0 ? "logs" : random.pick(["new-disk", "outdated-disk"]);
@@ -51,6 +51,11 @@ export async function damageLogs(
     await delay(intactLateByMs);
     for (const node of storing) node.start();
   };
+}
+
+/** How many replicas that have kept their writes end the wait for the others. */
+export function witnessesOf({ plan }: Node): number {
+  return Number(plan.config.get("moldau.election.witnesses") ?? Infinity);
 }
 
 export function dataOf({ role, plan }: Node): string {

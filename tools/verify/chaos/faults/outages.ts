@@ -5,7 +5,7 @@ import { holdsWithin } from "@moldau/e2e-support";
 import { delay } from "../cluster/machine";
 import type { Node } from "../cluster/nodes";
 import { shuffle } from "../cluster/random";
-import { dataOf } from "./damage";
+import { dataOf, witnessesOf } from "./damage";
 import type { FaultEnvironment, Heal } from "./fault-environment";
 
 /** Covers the start of the processes, and the session of a broker that does not return. */
@@ -44,8 +44,8 @@ export async function unmountVolumes(
 }
 
 /**
- * All brokers and controllers fail at once, and one of each returns only when all partitions have leaders. With synced writes and
- * disks of their own, they lose power.
+ * All brokers and controllers fail at once. One controller returns only when all partitions have leaders, and so does one broker if
+ * the others are enough witnesses. With synced writes and disks of their own, they lose power.
  */
 export async function blackOut(
   env: FaultEnvironment,
@@ -55,7 +55,8 @@ export async function blackOut(
   if (!(await isHealthy(env, inSync))) return () => Promise.resolve();
   const controllers = env.cluster.nodes.filter(({ role }) => role === "controller");
   const nodes = [...brokers, ...controllers];
-  const late = [env.random.pick(brokers), env.random.pick(controllers)];
+  const lateBrokers = witnessesOf(brokers[0]!) < brokers.length ? [env.random.pick(brokers)] : [];
+  const late = [...lateBrokers, env.random.pick(controllers)];
   const disks = env.durability === "fsync" ? nodes.flatMap(({ name }) => env.disks.get(name) ?? []) : [];
   for (const node of nodes) node.pause();
   for (const disk of disks) await disk.cutPower();
@@ -63,7 +64,7 @@ export async function blackOut(
   return async () => {
     for (const disk of disks) await disk.restorePower();
     for (const node of nodes) if (!late.includes(node)) node.start();
-    await expectLeaders(env, `only ${late[0]!.name} was down`, late[0]);
+    await expectLeaders(env, `only ${late[0]!.name} was down`, lateBrokers[0]);
     for (const node of late) node.start();
   };
 }

@@ -83,11 +83,11 @@ export const moldauRows = {
   },
   "moldau.election.witnesses": {
     type: "int",
-    default: 2,
     documentation:
-      "How many in-sync replicas must return with all their writes before a partition stops waiting for the others. All of them but " +
-      "one may have lost records without a sign, as a reverted snapshot has. With the replication factor, it waits for all.",
+      "How many in-sync replicas must return with all their writes before a partition stops waiting for the others. Committed " +
+      "records are lost if all of these replicas are reverted snapshots. If it is not set, a partition waits for all replicas.",
     min: 2,
+    mode: "cluster-wide",
   },
   "moldau.set.aside.retention.ms": {
     type: "long",

@@ -18,7 +18,7 @@ export interface ControlSettings {
   readonly sessionTimeoutMs: number;
   /** The opposite of moldau.compare.replicas.after.kill. */
   readonly trustsKilledReplicas?: boolean;
-  /** moldau.election.witnesses */
+  /** moldau.election.witnesses, unless a dynamic setting overrides it. Absent if it is not configured. */
   readonly electionWitnesses?: number;
   /** The defaults for topics in this controller's own configuration, by topic key. */
   readonly topicDefaults: ReadonlyMap<string, string>;
@@ -76,6 +76,12 @@ export function uncleanElectionEnabled(
 ): boolean {
   // The value is stored as the client sent it: it may contain capital letters and spaces.
   return topicConfig(image, settings, topic, "unclean.leader.election.enable")?.trim().toLowerCase() === "true";
+}
+
+/** How many witnesses end the wait for the other replicas of a partition. Infinite unless an operator has accepted the risk. */
+export function witnessesNeeded(image: MetadataImage, settings: Pick<ControlSettings, "electionWitnesses">): number {
+  const dynamic = image.configs(ConfigResourceType.BROKER, "").get("moldau.election.witnesses");
+  return dynamic === undefined ? (settings.electionWitnesses ?? Infinity) : Number(dynamic);
 }
 
 /** Whether partitions keep eligible leader replicas (KIP-966). */

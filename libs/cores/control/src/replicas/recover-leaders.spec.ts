@@ -1,5 +1,13 @@
 import { atOnce, type NodeId } from "@moldau/base";
-import { absenceOf, bucketClaimRecords, partitionKey, record, recordLossesOf, replicaDoubtsOf } from "@moldau/metadata";
+import {
+  absenceOf,
+  bucketClaimRecords,
+  ConfigResourceType,
+  partitionKey,
+  record,
+  recordLossesOf,
+  replicaDoubtsOf,
+} from "@moldau/metadata";
 import { fenceNode } from "../nodes/heartbeat";
 import { type RegistrationRequest, registerNode, unregisterNode } from "../nodes/registration";
 import { NodeSessions } from "../nodes/sessions";
@@ -280,6 +288,11 @@ describe.each([
     expect([partition().leader, recordLossesOf(world.image)]).toEqual([2, []]);
   });
 
+  function acceptTwoWitnesses(): void {
+    const setting = { name: "moldau.election.witnesses", value: "2" };
+    world.apply([record("ConfigRecord", { resourceType: ConfigResourceType.BROKER, resourceName: "", ...setting })]);
+  }
+
   it.each([
     ["two killed replicas elect the longer one", "kill", {}, "0|", "3"],
     ["a power failure leaves no witness", "power failure", {}, "0|", "waits for 1"],
@@ -289,11 +302,15 @@ describe.each([
     begin({}, { isAtOnce: true });
     start(2, after, more);
     start(3, "kill");
+    // Both may be reverted snapshots, so by default the partition waits for the replica that may be intact.
+    expect(recover(surveyOf(logOf(2, log), logOf(3, "0|0")))).toBe("waits for 1");
+    acceptTwoWitnesses();
     expect(recover(surveyOf(logOf(2, log), logOf(3, "0|0")))).toBe(elr ? expected : "waits for 1");
     if (partition().leader >= 0 && minIsr === 1) expect(partition().elr).toEqual([]);
   });
 
   it("a replica is no witness if records could be committed without it", () => {
+    acceptTwoWitnesses();
     for (const nodeId of [2, 3]) start(nodeId, "kill");
     expect(recover(surveyOf(logOf(2, "0"), logOf(3, "0")))).toBe(minIsr === 3 ? "2" : "waits for 1");
   });

@@ -5,7 +5,7 @@
  * That is the case under either of two rules:
  * 1. Every other replica has described its log, or is known to be behind, or was unregistered.
  * 2. Enough witnesses have described their logs, and the most complete log contains each of them. A witness is a member of the last
- *    known ELR whose log shows no sign of a loss.
+ *    known ELR whose log shows no sign of a loss. This rule needs moldau.election.witnesses, because it can give up an intact replica.
  *
  * Proof of rule 2. A record is committed only when all members of the ISR have written it, and none is committed while the ISR is
  * below min.insync.replicas. A replica enters the last known ELR only from the ISR or ELR, and the list is emptied by the first change
@@ -34,7 +34,7 @@ import {
   storeReplicaDoubt,
   type TopicImage,
 } from "@moldau/metadata";
-import { type ControlSettings, uncleanElectionEnabled } from "../configuration/settings";
+import { type ControlSettings, uncleanElectionEnabled, witnessesNeeded } from "../configuration/settings";
 import { usesBucket } from "../configuration/tiering";
 import type { Decision } from "../decision";
 import {
@@ -74,9 +74,6 @@ export interface Comparison {
   /** The records below this offset were committed, as the checkpoint of a shortened log shows. */
   readonly committedEnd: number;
 }
-
-/** The default of moldau.election.witnesses. */
-const WITNESSES = 2;
 
 export function leaderlessPartitions(image: MetadataImage): TopicPartitionImage[] {
   const found: TopicPartitionImage[] = [];
@@ -202,7 +199,7 @@ export function* recoverLeadersInSteps(
     const comparison = compareReplicas(image, survey, [topic, partition]);
     const lacksResponse = [...comparison.logs.values()].includes("no-response");
     const needsNoOthers =
-      comparison.witnesses.length >= (settings.electionWitnesses ?? WITNESSES) ||
+      comparison.witnesses.length >= witnessesNeeded(image, settings) ||
       uncleanElectionEnabled(image, settings, topic.name);
     const stopsWaiting = needsNoOthers && (isOverdue || !lacksResponse);
     const awaitsLogs =

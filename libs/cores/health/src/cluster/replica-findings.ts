@@ -8,7 +8,10 @@ export function* replicaFindings({ replicas, topics }: HealthFacts): Generator<H
   const waiting = replicas.partitions.filter(({ awaited, mostComplete }) => awaited.length > 0 && mostComplete >= 0);
   if (waiting.length > 0) {
     const ids = [...new Set(waiting.flatMap(({ awaited }) => awaited))].sort((a, b) => a - b);
-    yield finding("partitions-await-brokers", { ids });
+    yield finding("partitions-await-brokers", {
+      ids,
+      hasWitnesses: waiting.some(({ witnesses }) => witnesses !== undefined),
+    });
   }
   const visible = new Set(topics.map(({ name }) => name));
   const empty = replicas.partitions.filter(({ emptied, topic }) => emptied !== undefined && visible.has(topic));

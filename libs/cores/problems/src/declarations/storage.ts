@@ -42,11 +42,16 @@ export const STORAGE_PROBLEMS = {
   "partitions-await-brokers": {
     checks: ["replication"],
     level: "warning",
-    text: ({ ids }: { ids: readonly number[] }) =>
+    text: ({ ids, hasWitnesses }: { ids: readonly number[]; hasWitnesses: boolean }) =>
       `offline partitions wait for ${ids.length > 1 ? "brokers" : "broker"} ${ids.join(", ")}, which may have records that ` +
-      "the running replicas lack; moldau cluster replicas compares them, and can end the wait",
+      "the running replicas lack; moldau cluster replicas compares them, and can end the wait" +
+      (hasWitnesses
+        ? "; two in-sync replicas have returned with their writes, and `moldau config set broker all moldau.election.witnesses=2` " +
+          "elects one of them, which loses committed records if both are on reverted snapshots"
+        : ""),
     cause: "Offline partitions wait for a broker that may have records that the running replicas lack.",
-    remedy: "Start that broker, or end the wait with `moldau cluster replicas`.",
+    remedy:
+      "Start that broker, or end the wait with `moldau cluster replicas`. With `moldau.election.witnesses=2`, two in-sync replicas that have kept their writes suffice; records are then lost if both are on reverted snapshots.",
     page: "operations/offline-partitions.md",
   },
   "replicas-empty": {

@@ -43,7 +43,7 @@ export async function describeReplicas(
 
 function compared(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitionImage): ComparedPartition {
   const [{ name: topic }, { partition, leader, isr, elr }] = wanted;
-  const { logs, awaited, best, emptied } = compareReplicas(image, survey, wanted);
+  const { logs, awaited, best, emptied, witnesses } = compareReplicas(image, survey, wanted);
   const stateOf = (id: number): ComparedReplica["state"] => {
     if (isr.includes(id)) return id === leader ? "leader" : "in-sync";
     return elr.includes(id) ? "eligible" : "unverified";
@@ -64,6 +64,7 @@ function compared(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitio
     replicas,
     awaited: [...awaited],
     mostComplete,
+    ...(awaited.length > 0 && witnesses.length >= 2 && { witnesses: [...witnesses] }),
     ...(emptied.length > 0 && { emptied: [...emptied] }),
   };
 }

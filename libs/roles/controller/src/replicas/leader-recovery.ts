@@ -7,7 +7,7 @@ import {
   type Silences,
 } from "@moldau/control";
 import type { RoleContext } from "@moldau/host";
-import type { MetadataDelta } from "@moldau/metadata";
+import { ConfigResourceType, type MetadataDelta } from "@moldau/metadata";
 import { type ControllerQueue, isTemporaryFailure } from "../metadata/controller-queue";
 import type { MetadataLog } from "../metadata/metadata-log";
 import type { Quorum } from "../quorum";
@@ -114,8 +114,8 @@ export class LeaderRecovery {
   }
 }
 
-function concernsRecovery({ nodes, topics, after }: MetadataDelta): boolean {
-  if (nodes.size > 0) return true;
+function concernsRecovery({ nodes, topics, configs, after }: MetadataDelta): boolean {
+  if (nodes.size > 0 || configs.some(({ type }) => type === ConfigResourceType.BROKER)) return true;
   for (const { id, partitions } of topics.values())
     for (const partition of partitions) if (after.partition(id, partition)?.leader === NO_NODE) return true;
   return false;

@@ -75,7 +75,7 @@ export type Incident =
 export interface DamagePlan extends Plan {
   readonly replicationFactor: number;
   readonly minIsr: number;
-  /** moldau.election.witnesses */
+  /** moldau.election.witnesses; infinite if it is not set. */
   readonly witnesses: number;
   readonly incidents: readonly Incident[];
 }
@@ -101,9 +101,9 @@ export function drawDamagePlan(seed: number): DamagePlan {
   const replicationFactor = random.pick([2, 3, 3, 3]);
   const isTuned = random.chance(0.5);
   const fsync = isTuned && random.chance(0.5);
-  const witnesses = isTuned ? random.pick([2, 3]) : 2;
+  const witnesses = isTuned ? random.pick([2, 2, Infinity]) : Infinity;
   const tuned = {
-    "moldau.election.witnesses": witnesses,
+    ...(witnesses < Infinity && { "moldau.election.witnesses": witnesses }),
     "moldau.durability": fsync ? "fsync" : "buffer",
     "broker.session.timeout.ms": 2_000,
     "broker.heartbeat.interval.ms": 500,
