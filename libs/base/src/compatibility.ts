@@ -5,7 +5,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 const VARIABLE = "MOLDAU_COMPATIBILITY";
 
-/** The values of the variable. The last one selects the current defaults. */
+/** The releases that the variable can list. The last one has no rows. */
 export const COMPATIBILITY_RELEASES = ["0.3", "0.4", "0.5"] as const;
 
 /** The upgrade guide prints this table. `former` is the behavior up to and including `release`, and `readers` are the processes that decide. */
@@ -88,26 +88,33 @@ export const CONFLICTING_DEFAULTS = {
 
 export type ConflictingDefault = keyof typeof CONFLICTING_DEFAULTS;
 
+function releasesIn(env: Variables): string[] {
+  const value = env[VARIABLE]?.trim();
+  return value ? value.split(",").map((release) => release.trim()) : [];
+}
+
 /** Why the value of `MOLDAU_COMPATIBILITY` is invalid; undefined if it is valid, empty or not set. */
 export function compatibilityProblem(env: Variables): string | undefined {
-  const value = env[VARIABLE]?.trim();
-  if (!value || COMPATIBILITY_RELEASES.some((release) => release === value)) return undefined;
-  return `${VARIABLE} is ${JSON.stringify(value)}, but must be one of ${COMPATIBILITY_RELEASES.join(", ")}; unset it for the current defaults`;
+  if (releasesIn(env).every((given) => COMPATIBILITY_RELEASES.some((release) => release === given))) return undefined;
+  return `${VARIABLE} is ${JSON.stringify(env[VARIABLE]!.trim())}, but must be one of ${COMPATIBILITY_RELEASES.join(", ")}, or a list such as 0.3,0.4; unset it for the current defaults`;
 }
 
 /**
- * Whether the environment selects the former behavior for a row of the table. A release selects its own rows and those of later
- * releases. `own` is the release of a stored workload, which takes precedence.
+ * Whether the environment selects the former behavior for a row of the table. Each release in the variable selects only its own rows,
+ * because `0.3` meant that in release 0.5. `own` is the release of a stored workload, which takes precedence, and selects all that
+ * has changed since.
  * @throws RangeError if the variable is invalid
  */
 export function usesFormerDefault(row: ConflictingDefault, env: Variables, own?: string): boolean {
   const problem = compatibilityProblem(env);
   if (problem) throw new RangeError(problem);
-  const selected = COMPATIBILITY_RELEASES.findIndex((release) => release === (own ?? env[VARIABLE])?.trim());
-  return selected >= 0 && selected <= COMPATIBILITY_RELEASES.indexOf(CONFLICTING_DEFAULTS[row].release);
+  const { release } = CONFLICTING_DEFAULTS[row];
+  if (own === undefined) return releasesIn(env).includes(release);
+  const selected = COMPATIBILITY_RELEASES.findIndex((each) => each === own.trim());
+  return selected >= 0 && selected <= COMPATIBILITY_RELEASES.indexOf(release);
 }
 
-/** The assignment that restores the former behavior, for the message of an error that the current one causes. */
-export function formerDefaultSetting(row: ConflictingDefault): string {
-  return `${VARIABLE}=${CONFLICTING_DEFAULTS[row].release}`;
+/** The assignment that restores the former behavior and keeps the rows that are already selected, for the message of an error. */
+export function formerDefaultSetting(row: ConflictingDefault, env: Variables): string {
+  return `${VARIABLE}=${[...new Set([...releasesIn(env), CONFLICTING_DEFAULTS[row].release])].join()}`;
 }

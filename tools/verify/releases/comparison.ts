@@ -20,8 +20,9 @@ export function compareNames(released: Iterable<string>, current: Iterable<strin
 
 /** The environment in which this checkout has the defaults of a release. Undefined if the release needs none. */
 export function formerEnvironment(minor: number): Record<string, string> | undefined {
-  const hasRows = Object.values(CONFLICTING_DEFAULTS).some(({ release }) => release === `0.${minor}`);
-  return hasRows ? { MOLDAU_COMPATIBILITY: `0.${minor}` } : undefined;
+  const withRows: string[] = [...new Set(Object.values(CONFLICTING_DEFAULTS).map(({ release }) => release))];
+  const first = withRows.indexOf(`0.${minor}`);
+  return first < 0 ? undefined : { MOLDAU_COMPATIBILITY: withRows.slice(first).join() };
 }
 
 /**

@@ -7,6 +7,6 @@ export async function noteIncidentStatus(session: Session, { checks }: Pick<Heal
   const failed = checks.filter(({ status }) => status === "degraded" || status === "unhealthy");
   if (failed.length !== 1 || failed[0]!.name !== "incidents") return;
   await session.note(
-    `open incidents cause exit status 1; with ${formerDefaultSetting("incidentStatus")}, they are only warnings`,
+    `open incidents cause exit status 1; with ${formerDefaultSetting("incidentStatus", session.terminal.env)}, they are only warnings`,
   );
 }

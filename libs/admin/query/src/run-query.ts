@@ -63,7 +63,8 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
     } else await printResult(result, draft, session, signal);
   } catch (error) {
     if (signal.aborted) session.exitCode = 130;
-    else if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw namingFormerTexts(error, formerTexts);
+    else if ((error as NodeJS.ErrnoException).code !== "ENOSPC")
+      throw namingFormerTexts(error, formerTexts, session.terminal.env);
     else throw new CliError("the disk has no room for the decoded records; narrow the time range, or pass --temp-dir");
   } finally {
     database?.close();
@@ -116,11 +117,11 @@ async function defineTopics(
   });
 }
 
-function namingFormerTexts(error: unknown, columns: ReadonlySet<string>): unknown {
+function namingFormerTexts(error: unknown, columns: ReadonlySet<string>, env: NodeJS.ProcessEnv): unknown {
   if (columns.size === 0 || !isCliError(error) || !/^(?:Binder|Conversion|Invalid Input) Error/.test(error.message))
     return error;
   return new CliError(
-    `${error.message.trimEnd()}\nthe times in ${[...columns].join(", ")} are timestamps; to read them as text, set ${formerDefaultSetting("queryTimes")}`,
+    `${error.message.trimEnd()}\nthe times in ${[...columns].join(", ")} are timestamps; to read them as text, set ${formerDefaultSetting("queryTimes", env)}`,
   );
 }
 

@@ -73,7 +73,7 @@ export class Herder implements Services {
 
   resolve(properties: Properties): ResolvedConfig {
     const stored = this.store.config.connectors.get(properties.name ?? "");
-    const release = stored && defaultsOf(stored, this.store.statuses, process.env);
+    const release = stored && defaultsOf(stored, this.store.statuses);
     const { config, problems } = resolveConfig(withRelease(properties, release), this.settings);
     const [problem] = problems;
     if (problem !== undefined) throw new ConfigError(problem.message, { key: problem.key });

@@ -22,15 +22,9 @@ export function releaseOf({ name, release }: StoredConnector, statuses: StatusSt
 }
 
 /** The release whose defaults a stored connector has. Undefined if it follows the worker's `MOLDAU_COMPATIBILITY`. */
-export function defaultsOf(
-  connector: StoredConnector,
-  statuses: StatusState,
-  env: NodeJS.ProcessEnv,
-): string | undefined {
+export function defaultsOf(connector: StoredConnector, statuses: StatusState): string | undefined {
   const release = releaseOf(connector, statuses);
-  // Release 0.5 accepted the value 0.3, which did not affect its connectors.
-  if (release === undefined) return env["MOLDAU_COMPATIBILITY"]?.trim() === "0.3" ? "0.5" : undefined;
-  return [...FORMER_RELEASES.values()].includes(release) ? release : undefined;
+  return [...FORMER_RELEASES.values()].find((former) => former === release);
 }
 
 /** The properties that a task runs with. Clients and the stored configurations never get the added key. */

@@ -55,18 +55,11 @@ it.each([
     const release = defaultsOf(
       stateOf([records.connectorRecord(name, config, stored)]).connectors.get(name)!,
       statuses,
-      {},
     );
     expect(withRelease(config, release)["moldau.compatibility"]).toBe(expected);
     expect(withRelease({ "moldau.compatibility": "0.5" }, release)).toEqual({ "moldau.compatibility": "0.5" });
   },
 );
-
-it("keeps the defaults of 0.5 for its connector, if the worker has the value that 0.5 accepted", () => {
-  const connector = stateOf([records.connectorRecord(name, config)]).connectors.get(name)!;
-  const under = (value: string) => defaultsOf(connector, new StatusState(), { MOLDAU_COMPATIBILITY: value });
-  expect([under("0.3"), under("0.4")]).toEqual(["0.5", undefined]);
-});
 
 it("reads Kafka's config topic", () => {
   const after = (count: number) => stateOf(kafkas.slice(0, count)).connectors.get(name);

@@ -29,7 +29,7 @@ export class Misfit extends DataError {
 /** The end of an error's message: the settings with which the value would be written. */
 export function acceptanceOf({ effect }: Misfit): string {
   if (effect === "cuts") return "";
-  const former = `${formerDefaultSetting("columnFit")} on the workers, or moldau.compatibility=0.4 for this connector`;
+  const former = `${formerDefaultSetting("columnFit", process.env)} on the workers, or moldau.compatibility=0.4 for this connector`;
   return effect === "converts"
     ? ` To leave the value to the database, as release 0.4 did, set ${former}.`
     : ` To accept the rounding, set rounding.enabled. For the behavior of release 0.4, set ${former}.`;

@@ -23,7 +23,7 @@ export function checkUntyped(
   );
   if (encoded && !acceptsBase64)
     throw new DataError(
-      `The field ${encoded.name} has a decimal or bytes in Base64, and no schema gives its type or scale. ${REMEDY} To store it as text, as release 0.4 did, set ${formerDefaultSetting("columnEncodings")}.`,
+      `The field ${encoded.name} has a decimal or bytes in Base64, and no schema gives its type or scale. ${REMEDY} To store it as text, as release 0.4 did, set ${formerDefaultSetting("columnEncodings", process.env)}.`,
     );
   if (doubtful.length === 0) return;
   const names = doubtful.map(({ name }) => name).join(", ");
