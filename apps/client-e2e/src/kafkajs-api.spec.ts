@@ -104,10 +104,21 @@ describe("a producer", () => {
       expect.stringContaining("has no partition 9"),
     );
     await expect(send(recordOf("b", {} as string))).rejects.toThrow("is an object");
-    for (const lossy of [["a,b"], new Date(), Symbol()])
+    for (const lossy of [["a,b", "c"], new Date(1), Symbol()])
       await expect(send(recordOf(lossy as never))).rejects.toThrow("convert it to a string");
     expect(await send({ acks: 0, ...recordOf("c") })).toEqual([]);
     expect(await stored(1)).toEqual(["c"]);
+  });
+
+  it("stores an array whose text is complete, with one warning", async () => {
+    const warnings: string[] = [];
+    const logCreator: KafkaConfig["logCreator"] = () => (entry) => void warnings.push(entry.log.message);
+    const producer = new Kafka({ ...config, logLevel: 2, logCreator }).producer();
+    clients.push(producer);
+    await producer.connect();
+    for (const value of [["a"], ["b", "c"]]) await producer.send(recordOf(value as never));
+    expect(await stored(2)).toEqual(["a", "b,c"]);
+    expect(warnings.filter((message) => message.includes("is an array"))).toHaveLength(1);
   });
 
   it.each([0, 1])(

@@ -25,7 +25,17 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
   const partitioner = (config.createPartitioner ?? Partitioners.DefaultPartitioner)();
   let dispatcher: Dispatcher | undefined;
   let disconnecting: Promise<void> | undefined;
+  let isTextReported = false;
   const inTransaction = new WeakSet<Dispatcher>();
+
+  function reportText(kind: string): void {
+    if (isTextReported) return;
+    isTextReported = true;
+    session.logger.warn(
+      `A key, value or header is ${kind}, and is stored as its text. A send fails if the text would omit a part, such as ` +
+        "milliseconds or the boundaries of elements with commas, so convert it to a string or a Buffer",
+    );
+  }
 
   function connected(): Dispatcher {
     ensure(!disconnecting, "The producer is disconnecting; therefore, it can't safely accept messages anymore");
@@ -38,7 +48,7 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
     await session.verify();
     if (session.parts === undefined) throw new KafkaJSError("The producer was disconnected while it was connecting");
     reportCodecPlugins(session.logger);
-    dispatcher ??= new Dispatcher(session.parts, config, partitioner);
+    dispatcher ??= new Dispatcher(session.parts, config, partitioner, reportText);
     session.events.emit("CONNECT");
   }
 

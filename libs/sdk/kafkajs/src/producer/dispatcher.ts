@@ -41,6 +41,7 @@ export class Dispatcher {
     private readonly parts: ClientParts,
     private readonly config: ProducerConfig,
     private readonly partitioner: ReturnType<ICustomPartitioner>,
+    private readonly onText: (kind: string) => void,
   ) {
     this.leavesKeysToClient = [undefined, Partitioners.DefaultPartitioner].includes(config.createPartitioner);
     this.hooks = {
@@ -100,7 +101,7 @@ export class Dispatcher {
     const partitionMetadata = this.metadataOf(topic);
     const nowMs = Date.now();
     for (const message of messages) {
-      const record = recordOf(topic, message, nowMs);
+      const record = recordOf(topic, message, nowMs, this.onText);
       if (!this.leavesKeysToClient || record.key === null || message.partition !== undefined) {
         const chosen = this.partitioner({ topic, partitionMetadata, message });
         record.partition = integerOf(chosen);

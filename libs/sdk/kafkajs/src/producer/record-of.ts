@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { types } from "node:util";
 import type { RecordToSend } from "@moldau/client";
 import { type IHeaders, KafkaJSNonRetriableError, type Message } from "../api";
@@ -8,8 +9,11 @@ type Header = { name: string; value: Data };
 
 const NO_HEADERS: readonly Header[] = [];
 
+/** Is told of an array or a Date that is stored as its text, which kafkajs would not do. */
+type OnText = (kind: string) => void;
+
 /** Converts a message, so that the client cannot reject it after it has accepted other messages of the same call. */
-export function recordOf(topic: string, message: Message, nowMs: number): RecordToSend {
+export function recordOf(topic: string, message: Message, nowMs: number, onText: OnText): RecordToSend {
   const { key, value, headers, timestamp } = message;
   const timestampMs = timestamp ? integerOf(timestamp) : nowMs;
   if (Number.isNaN(timestampMs)) {
@@ -20,36 +24,52 @@ export function recordOf(topic: string, message: Message, nowMs: number): Record
   return {
     topic,
     partition: undefined,
-    key: dataOf(key),
-    value: dataOf(value),
-    headers: headers ? headersOf(headers) : NO_HEADERS,
+    key: dataOf(key, onText),
+    value: dataOf(value, onText),
+    headers: headers ? headersOf(headers, onText) : NO_HEADERS,
     timestampMs,
   };
 }
 
-export function dataOf(given: unknown): Data {
+export function dataOf(given: unknown, onText?: OnText): Data {
   if (typeof given === "string" || given instanceof Uint8Array) return given;
   if (given === undefined || given === null) return null;
   if (ArrayBuffer.isView(given)) return new Uint8Array(given.buffer, given.byteOffset, given.byteLength);
   if (types.isAnyArrayBuffer(given)) return new Uint8Array(given);
-  const kind = lossyKindOf(given);
-  if (kind === undefined) return String(given);
-  throw new KafkaJSNonRetriableError(`A key, value or header is ${kind}; convert it to a string or a Buffer`);
+  if (!isTextComplete(given))
+    throw new KafkaJSNonRetriableError(
+      `A key, value or header is ${kindOf(given)}; convert it to a string or a Buffer`,
+    );
+  if (Array.isArray(given) || types.isDate(given)) onText?.(kindOf(given));
+  return String(given);
 }
 
-/** Undefined if the value's text identifies it, as for a number, or a class with its own `toString`. */
-function lossyKindOf(given: NonNullable<unknown>): string | undefined {
+/** Whether a reader gets all of the value from its text, as for a number, or a class with its own `toString`. */
+function isTextComplete(given: unknown): boolean {
+  if (typeof given === "string") return true;
+  if (given === undefined || given === null || typeof given === "function" || typeof given === "symbol") return false;
+  if (Buffer.isBuffer(given)) return isUtf8(given);
+  // The text has no milliseconds.
+  if (types.isDate(given)) return new Date(String(given)).getTime() === given.getTime();
+  if (Array.isArray(given)) {
+    // Commas separate the elements, and nothing marks a nested array.
+    const isSeparable = (each: unknown) => given.length === 1 || !String(each).includes(",");
+    return [...given].every((each) => !Array.isArray(each) && isTextComplete(each) && isSeparable(each));
+  }
+  return typeof given.toString === "function" && !String(given).includes("[object ");
+}
+
+function kindOf(given: NonNullable<unknown>): string {
   if (Array.isArray(given)) return "an array";
   if (types.isDate(given)) return "a Date";
-  if (typeof given === "function" || typeof given === "symbol") return `a ${typeof given}`;
-  return typeof given.toString !== "function" || String(given).includes("[object ") ? "an object" : undefined;
+  return typeof given === "object" ? "an object" : `a ${typeof given}`;
 }
 
-function headersOf(headers: IHeaders): Header[] {
+function headersOf(headers: IHeaders, onText: OnText): Header[] {
   const list: Header[] = [];
   for (const [name, value] of types.isMap(headers) ? (headers as Map<string, unknown>) : Object.entries(headers)) {
-    if (Array.isArray(value)) for (const each of value) list.push({ name, value: dataOf(each) });
-    else if (value !== undefined) list.push({ name, value: dataOf(value) });
+    if (Array.isArray(value)) for (const each of value) list.push({ name, value: dataOf(each, onText) });
+    else if (value !== undefined) list.push({ name, value: dataOf(value, onText) });
   }
   return list;
 }
