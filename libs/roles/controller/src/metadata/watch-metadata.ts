@@ -8,7 +8,7 @@ import { nextTurn } from "../turns";
 
 /** Bytes of records in one update of a snapshot. Each update is encoded, sent and decoded in one turn of the event loop. */
 const SNAPSHOT_UPDATE_BYTES = 128 * 1024;
-/** Interval of updates without records. Watchers close a stream that is silent for 1.5 s. */
+/** Interval of updates without records. Watchers close a stream that is silent for 2 s, or for 1.5 s in earlier releases. */
 const HEARTBEAT_MS = 1_000;
 /**
  * After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another.
