@@ -11,6 +11,7 @@ import { type Diagnosis, incident, type IncidentId } from "@moldau/problems";
 import { ApiKey, readProduceResponse, writeProduceRequest } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import { startCluster, type TestCluster } from "@moldau/testkit";
+import { startLocalCluster } from "../../support/cluster";
 
 const launcher = join(__dirname, "../../../apps/cli/bin/moldau.cjs");
 let cluster: TestCluster;
@@ -29,15 +30,22 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-function moldau(command: string): Promise<{ stdout: string }> {
-  const env = { MOLDAU_BOOTSTRAP: cluster.bootstrap.join() };
+function moldau(command: string, bootstrap = cluster.bootstrap): Promise<{ stdout: string }> {
+  const env = { MOLDAU_BOOTSTRAP: bootstrap.join() };
   return promisify(execFile)(process.execPath, [launcher, ...command.split(" ").slice(1)], { env });
+}
+
+async function startUp(...args: string[]) {
+  const up = await startLocalCluster({ args: ["--brokers", "3", ...args] });
+  return { bootstrap: up.bootstrap, stop: () => up.stop("SIGKILL") };
 }
 
 const findingsOf = async (client: Admin) => (await examineHealth(client)).checks.flatMap(({ findings }) => findings);
 const health = () => findingsOf(admin);
-async function doctor() {
-  const { stdout } = await moldau("moldau doctor --output json").catch((failure: { stdout: string }) => failure);
+async function doctor(bootstrap = cluster.bootstrap) {
+  const { stdout } = await moldau("moldau doctor --output json", bootstrap).catch(
+    (failure: { stdout: string }) => failure,
+  );
   return (JSON.parse(stdout) as Diagnosis[]).map(({ id, message, fix }) => ({ id, message: `${message} -> ${fix}` }));
 }
 
@@ -54,10 +62,28 @@ it("gives state topics their own default, and names those that lack replicas in 
   });
 });
 
+it("finds nothing to warn of after moldau up --brokers 3 and the README's first topic", async () => {
+  const { bootstrap, stop } = await startUp();
+  try {
+    await moldau("moldau topic create orders --partitions 3", bootstrap);
+    const { stdout } = await moldau("moldau doctor", bootstrap);
+    expect(stdout).toMatch(/^ok +replication/im);
+    expect(stdout).not.toMatch(/^(warning|error)/im);
+  } finally {
+    await stop();
+  }
+});
+
 it("ends the doctor's findings about a topic", async () => {
-  await admin.createTopic({ name: "single", configs: { "min.insync.replicas": "3" } });
-  await remedied("single-replica", doctor, (message) => moldau(message.split("-> ")[1]!.replace("NAME…", "single")));
-  await remedied("min-isr-too-high", doctor, () => moldau("moldau config set topic single min.insync.replicas=2"));
+  const { bootstrap, stop } = await startUp("--racks", "a,b,c");
+  const [run, observe] = [(command: string) => moldau(command, bootstrap), () => doctor(bootstrap)];
+  try {
+    await run("moldau topic create single --config min.insync.replicas=3");
+    await remedied("single-replica", observe, (message) => run(message.split("-> ")[1]!.replace("NAME…", "single")));
+    await remedied("min-isr-too-high", observe, () => run("moldau config set topic single min.insync.replicas=2"));
+  } finally {
+    await stop();
+  }
 });
 
 it("ends the hold of a restore with its topic", async () => {

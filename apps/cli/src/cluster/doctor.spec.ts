@@ -102,6 +102,7 @@ it.each<[string, Partial<DoctorFacts>, string[]]>([
   ],
   ["a partition without a leader", withTopic({ leader: -1, isr: [] }), ["error: replication", "warning: replication"]],
   ["replicas that are behind", withTopic({ isr: [1, 2] }), ["warning: replication"]],
+  ["a single replica on one machine", { ...withTopic({ replicas: [1], isr: [1] }, 1), isOneMachine: true }, []],
   ["a single replica among three brokers", withTopic({ replicas: [1], isr: [1] }, 1), ["warning: replication"]],
   ["no room for one broker to restart", withTopic({}, 3), ["warning: replication"]],
   ["few files", { processes: [{ address: "k:1", openFiles: 5, openFilesMax: 1024 }] }, ["warning: open files"]],

@@ -136,6 +136,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     minInSync,
     placementProblem: placementProblem(partitions, locations),
     brokers: logDirs?.filter(({ dirs }) => dirs.length > 0).length ?? cluster.nodes.length,
+    isOneMachine: new Set(locations.map(({ machine, rack }) => `${machine} ${rack}`)).size === 1,
     voters: (quorum?.voters ?? []).flatMap(({ id, endpoints: [at] }) =>
       at === undefined ? [] : { id, host: at.host },
     ),

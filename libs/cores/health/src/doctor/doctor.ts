@@ -33,6 +33,8 @@ export interface DoctorFacts {
   /** `min.insync.replicas`, by topic. */
   minInSync: ReadonlyMap<string, number>;
   brokers: number;
+  /** All brokers run on one machine and in one rack, as those of `moldau up` do. */
+  isOneMachine?: boolean;
   /** Names the partitions whose replicas could be placed more safely. */
   placementProblem: string | undefined;
   /** The voters of the metadata quorum with the machines that they are on; none if the cluster does not tell. */
@@ -143,10 +145,11 @@ function levelOf({ check, level, subject }: HealthFinding, { logDirs = [] }: Doc
   return dirs?.some(({ usableBytes, totalBytes }) => usableBytes / totalBytes < DISK_ERROR) ? "error" : "warning";
 }
 
-function replicationSettings({ topics, minInSync, brokers }: DoctorFacts): Diagnosis[] {
+/** Accepts single replicas where all brokers share one machine: further ones would fail together with them. */
+function replicationSettings({ topics, minInSync, brokers, isOneMachine }: DoctorFacts): Diagnosis[] {
   const findings: Diagnosis[] = [];
   const factorOf = (topic: TopicFacts) => Math.max(0, ...topic.partitions.map(({ replicas }) => replicas.length));
-  const single = topics.filter((topic) => brokers >= 3 && factorOf(topic) === 1);
+  const single = topics.filter((topic) => brokers >= 3 && !isOneMachine && factorOf(topic) === 1);
   if (single.length > 0) findings.push(diagnosis("single-replica", { brokers, names: single.map(({ name }) => name) }));
   const brittle = topics.filter((topic) => factorOf(topic) > 1 && minInSync.get(topic.name) === factorOf(topic));
   if (brittle.length > 0) findings.push(diagnosis("min-isr-too-high", { names: brittle.map(({ name }) => name) }));

@@ -65,7 +65,8 @@ export const DOCTOR_PROBLEMS = {
     text: ({ brokers, names }: Topics & { brokers: number }) =>
       `only one replica, although there are ${brokers} brokers: ${listed(names)}`,
     fix: () => "moldau partition set-replication 3 NAME…",
-    cause: "Topics have one replica, although the cluster has three or more brokers.",
+    cause:
+      "Topics have one replica, although the cluster has three or more brokers in several racks or on several machines.",
     remedy: "Run `moldau partition set-replication 3 NAME`.",
   },
   "min-isr-too-high": {
