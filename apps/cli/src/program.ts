@@ -30,6 +30,7 @@ import { kafkaToolsCommand } from "./commands/kafka-tools";
 import { kafkajsCommands } from "./commands/kafkajs";
 import { mirrorCommands } from "./commands/mirror";
 import { partitionCommands } from "./commands/partition";
+import { policyCommands } from "./commands/policy";
 import { profileCommands } from "./commands/profile";
 import { produce } from "./commands/produce";
 import { query } from "./commands/query";
@@ -146,6 +147,7 @@ export function createProgram(terminal: Terminal): { program: Command; session: 
   const acl = program.command("acl").description("add, list and remove ACLs");
   aclCommands(acl, session);
   tenantCommands(program, session);
+  policyCommands(program, session);
   const rebalance = program.command("rebalance").description("balance replicas, leaders and bytes between brokers");
   rebalanceCommands(rebalance, session);
   balancerCommands(program, session);

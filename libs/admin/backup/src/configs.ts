@@ -26,3 +26,6 @@ export function ownEntries(type: keyof typeof OWN_SOURCE, entries: readonly Conf
 export function valuesOf(entries: readonly ConfigEntry[]): Record<string, string> {
   return Object.fromEntries(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
 }
+
+/** A restore brings back topics as they were, so topic policies must not reject them. */
+export const AS_RESTORE = { ignorePolicies: true };

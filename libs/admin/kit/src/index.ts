@@ -10,6 +10,8 @@ export * from "./input/lines";
 export * from "./input/offset-rows";
 export * from "./operations";
 export * from "./parse-options";
+export * from "./policy-rules";
+export * from "./policy-warnings";
 export * from "./replication-throttle";
 export * from "./session";
 export * from "./terminal/render";

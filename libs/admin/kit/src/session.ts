@@ -3,6 +3,7 @@ import type { Admin, ClientOptions } from "@moldau/client";
 import { Option, type Command } from "commander";
 import { DEFAULT_BOOTSTRAP, type Target, type TargetFlags, targetOf } from "./connection/target";
 import { wholeNumber } from "./parse-options";
+import { printPolicyWarnings } from "./policy-warnings";
 import { outputFormats, render, type OutputFormat, type View } from "./terminal/render";
 import type { Client, Terminal } from "./terminal/terminal";
 
@@ -50,6 +51,7 @@ export function targetFlags(program: Command): TargetFlags {
 
 export function createSession(program: Command, terminal: Terminal): Session {
   let target: Promise<Target> | undefined;
+  const onEvent = printPolicyWarnings(terminal);
   const session: Session = {
     terminal,
     exitCode: 0,
@@ -69,7 +71,7 @@ export function createSession(program: Command, terminal: Terminal): Session {
     },
     async withAdmin(run) {
       const client = await session.connect();
-      const admin = client.createAdmin(await session.clientOptions());
+      const admin = client.createAdmin({ ...(await session.clientOptions()), onEvent });
       try {
         return await run(admin);
       } finally {

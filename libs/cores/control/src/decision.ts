@@ -26,6 +26,11 @@ export function apiError(errorCode: KafkaErrorCode, errorMessage: string): ApiEr
   return { errorCode, errorMessage: `${errorMessage.slice(0, MESSAGE_LENGTH_MAX)}…` };
 }
 
+/** Takes the reason that a `PolicyCheck` has returned. */
+export function policyViolation(reason: string | undefined): ApiError | undefined {
+  return reason === undefined ? undefined : apiError(KafkaError.POLICY_VIOLATION, reason);
+}
+
 /** The error if a change exceeds the client's controller mutation quota. Source: KIP-599. */
 export const quotaExceeded: ApiError = {
   errorCode: KafkaError.THROTTLING_QUOTA_EXCEEDED,

@@ -16,7 +16,7 @@ export const TIERING_FEATURE = "moldau.tiering.version";
 /** At level 1, every node implements mirrors, so none accepts a local write to a mirrored topic. */
 export const MIRROR_FEATURE = "moldau.mirror.version";
 
-/** At level 1, every gateway confines a tenant's users to their tenant. */
+/** At level 1, every gateway confines a tenant's users to their tenant, and every controller enforces topic policies. */
 export const TENANT_FEATURE = "moldau.tenant.version";
 
 /** Whether Apache Kafka does not know the feature. */

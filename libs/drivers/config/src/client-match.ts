@@ -1,5 +1,5 @@
-import { createRequire } from "node:module";
 import { splitList } from "@moldau/config-keys";
+import { compileLinearPattern } from "./linear-pattern";
 
 /** The client attributes that a subscription can match. Source: ClientMetricsConfigs. */
 const matchable: ReadonlySet<string> = new Set([
@@ -49,14 +49,8 @@ export function readClientMatch(value: string): ClientMatch | string {
 
 function compile(source: string): ((text: string) => boolean) | "too large" | undefined {
   if (source.length > SOURCE_LENGTH_MAX) return "too large";
-  // Loaded only if there is a pattern: it costs a command 20 ms.
-  const { RE2JS, RE2JSException } = createRequire(__filename)("re2js") as typeof import("re2js");
-  try {
-    const pattern = RE2JS.compile(source);
-    if (pattern.programSize() > PROGRAM_SIZE_MAX) return "too large";
-    return (text) => text.length <= TEXT_LENGTH_MAX && pattern.matches(text);
-  } catch (error) {
-    if (error instanceof RE2JSException) return undefined;
-    throw error;
-  }
+  const pattern = compileLinearPattern(source);
+  if (typeof pattern === "string") return undefined;
+  if (pattern.size > PROGRAM_SIZE_MAX) return "too large";
+  return (text) => text.length <= TEXT_LENGTH_MAX && pattern.matches(text);
 }

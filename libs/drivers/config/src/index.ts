@@ -11,6 +11,7 @@ export {
   type LoadedConfig,
 } from "./load-config";
 export { type ClientAttributes, type ClientMatch, readClientMatch } from "./client-match";
+export { compileNamePattern } from "./linear-pattern";
 export { nearestName } from "@moldau/base";
 export { joinDirectories } from "./directory-lists";
 export { withoutSettings } from "./sources/environment";

@@ -2,8 +2,10 @@ import { KafkaError } from "@moldau/base";
 import type { ChangeMirrorReply, ChangeMirrorRequest } from "@moldau/contracts";
 import { changeMirror } from "@moldau/control";
 import { MIRROR_CHANGES_REVISION, type MirrorChange } from "@moldau/metadata";
+import { PolicyCheck } from "@moldau/policies";
 import type { Logger } from "@moldau/telemetry";
 import type { ControllerContext } from "./handle/controller-api";
+import { logPolicyWarnings } from "./handle/topic-policies";
 import { isTemporaryFailure } from "./metadata/controller-queue";
 import type { Quorum } from "./quorum";
 
@@ -12,9 +14,9 @@ const ROUTINE: ReadonlySet<MirrorChange["kind"]> = new Set(["notes", "groups", "
 
 /** Handles the changes of mirrors. Gateways have authorized and validated them. */
 export function mirrorChanges(
-  { queue, settings, random, newUuid, clock }: ControllerContext,
+  { queue, settings, random, newUuid, clock, policyRules }: ControllerContext,
   quorum: Pick<Quorum, "isActive" | "leaderId">,
-  log: Pick<Logger, "info">,
+  log: Pick<Logger, "info" | "warn">,
 ): (request: ChangeMirrorRequest) => Promise<ChangeMirrorReply> {
   const notActive = () => {
     return { errorCode: KafkaError.NOT_CONTROLLER, errorMessage: "", leaderId: quorum.leaderId, metadataOffset: -1 };
@@ -23,9 +25,12 @@ export function mirrorChanges(
     if (!quorum.isActive) return notActive();
     const change = JSON.parse(text) as MirrorChange;
     try {
-      const { reply, offset, image } = await queue.decide((image) =>
-        changeMirror({ image, settings, random, newUuid, nowMs: clock.nowMs() }, name, change),
-      );
+      let policies: PolicyCheck | undefined;
+      const { reply, offset, image } = await queue.decide((image) => {
+        policies = new PolicyCheck(image, policyRules);
+        return changeMirror({ image, settings, random, newUuid, nowMs: clock.nowMs(), policies }, name, change);
+      });
+      if (offset !== undefined) logPolicyWarnings({ log }, [...policies!.warnings.values()].flat(), { mirror: name });
       // Only the kind is logged, because a change may have credentials.
       if (offset !== undefined && !ROUTINE.has(change.kind))
         log.info({ mirror: name, change: change.kind }, "mirror changed");

@@ -1,6 +1,6 @@
 import { randomUuid } from "@moldau/base";
 import type { BucketKeeper } from "@moldau/cluster-bucket";
-import { ConfigError } from "@moldau/config";
+import { compileNamePattern, ConfigError } from "@moldau/config";
 import { ControllerDefinition } from "@moldau/contracts";
 import { bootstrapRecords, type ControlSettings, NodeSessions } from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
@@ -340,6 +340,8 @@ function controllerService(
     queue,
     settings,
     config,
+    policyRules: { compile: compileNamePattern, staticConfig: config.given() },
+    log,
     quorum,
     voterChanges: new VoterChanges(quorum, () => clock.nowMs()),
     clusterId: () => identity.clusterId,

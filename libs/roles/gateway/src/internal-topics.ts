@@ -43,8 +43,22 @@ export function createTopicOnce(gateway: Gateway, topic: WantedTopic, wantedBy: 
 
 async function create(gateway: Gateway, topic: WantedTopic, wantedBy: Creator): Promise<number> {
   const configs = topic.configs.map(([name, value]) => ({ name, value }));
-  const atSource = gateway.mirrors.areForwarding && (await gateway.mirrors.createTopic({ ...topic, configs }));
-  if (atSource) return atSource.errorCode;
+  if (gateway.mirrors.areForwarding) {
+    // The source must not get a topic whose copy this cluster would reject.
+    const verdict = await createHere(gateway, topic, { wantedBy, validateOnly: true });
+    if (verdict === KafkaError.POLICY_VIOLATION) return verdict;
+    const atSource = await gateway.mirrors.createTopic({ ...topic, configs });
+    if (atSource) return atSource.errorCode;
+  }
+  return createHere(gateway, topic, { wantedBy, validateOnly: false });
+}
+
+async function createHere(
+  gateway: Gateway,
+  topic: WantedTopic,
+  { wantedBy, validateOnly }: { wantedBy: Creator; validateOnly: boolean },
+): Promise<number> {
+  const configs = topic.configs.map(([name, value]) => ({ name, value }));
   const writer = new Writer();
   writeCreateTopicsRequest(
     writer,
@@ -58,6 +72,7 @@ async function create(gateway: Gateway, topic: WantedTopic, wantedBy: Creator): 
         },
       ],
       timeoutMs,
+      validateOnly,
     },
     createVersion,
   );

@@ -6,6 +6,10 @@ export class Events {
 
   constructor(private readonly listener: ClientOptions["onEvent"]) {}
 
+  get hasListener(): boolean {
+    return this.listener !== undefined;
+  }
+
   emit(event: ClientEvent): void {
     if (this.listener === undefined) return;
     try {

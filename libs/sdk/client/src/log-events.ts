@@ -28,6 +28,8 @@ function lineOf(event: ClientEvent): [isTrouble: boolean, line: string] {
       return [true, `offsets were not committed, and will be included in the next commit: ${event.error.message}`];
     case "truncated":
       return [true, describeTruncation(event)];
+    case "policy-warning":
+      return [true, `${event.topic && `topic ${event.topic}: `}${event.message}`];
     case "lag":
       return [false, `${event.records} records behind`];
     case "assigned":

@@ -16,4 +16,5 @@ export type * from "./replica-comparison";
 export { isServiceTopic, STOPPED_BY_RESTORE } from "./service-topics";
 export * from "./state-topics";
 export * from "./tenants";
+export type * from "./topic-policies";
 export * from "./workloads";

@@ -1,4 +1,4 @@
-import { CONNECT_WORKER, registryOptions, SCHEMA_REGISTRY, type Session, SQL_SERVER } from "@moldau/admin-kit";
+import { CONNECT_WORKER, printPolicyWarnings, registryOptions, SCHEMA_REGISTRY, type Session, SQL_SERVER } from "@moldau/admin-kit";
 import type { Addresses, Service } from "../cluster/connection";
 import { type Warn, withoutRepeats } from "../problems";
 
@@ -38,7 +38,8 @@ export async function addressesOf(session: Session, flags: ServiceFlags): Promis
   }
   const remedy = (name: Service) =>
     `name it with ${SERVICES[name].flag} URL, or with ${SERVICES[name].prefix}url in the profile`;
-  return { client: await session.clientOptions(), services, assumed, remedy };
+  const client = { ...(await session.clientOptions()), onEvent: printPolicyWarnings(session.terminal) };
+  return { client, services, assumed, remedy };
 }
 
 export function warningsOf({ terminal }: Session): Warn {

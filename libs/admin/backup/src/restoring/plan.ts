@@ -3,6 +3,7 @@ import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ClientOptions } from "@moldau/client";
 import type { LoadSql } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
+import { AS_RESTORE } from "../configs";
 import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";
@@ -110,13 +111,14 @@ export async function checkRestore(
   const missing = plan.topics.filter(({ name }) => !existing.has(name));
   await forEachAbortable(missing, watcher, ({ name, partitions, replicationFactor, configs }) =>
     admin
-      .createTopic({ name, partitions: partitions.length, replicationFactor, configs, validateOnly: true })
+      .createTopic({ name, partitions: partitions.length, replicationFactor, configs, validateOnly: true, ...AS_RESTORE })
       .catch(advise(KafkaError.INVALID_REPLICATION_FACTOR, "start more brokers, or pass --replication-factor"))
-      .catch(advise(KafkaError.INVALID_CONFIG, "--config KEY=VALUE changes a key, --config KEY= drops it")),
+      .catch(advise(KafkaError.INVALID_CONFIG, "--config KEY=VALUE changes a key, --config KEY= drops it"))
+      .catch(advise(KafkaError.POLICY_VIOLATION, "topic policies exempt only the restores of users with Alter on the cluster")),
   );
   await forEachAbortable(plan.configs, watcher, ({ resource, values }) =>
     admin
-      .alterConfigs(resource, values, { validateOnly: true })
+      .alterConfigs(resource, values, { validateOnly: true, ...AS_RESTORE })
       .catch(advise(KafkaError.INVALID_CONFIG, "--without configs leaves it out")),
   );
   for (const { name } of plan.topics) existing.delete(name);

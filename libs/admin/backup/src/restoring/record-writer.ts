@@ -4,7 +4,7 @@ import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, type ClientOptions, createProducer, type Producer, type TopicPartitionName } from "@moldau/client";
 import { Codec } from "@moldau/record-batch";
 import { BackupError, unless } from "../backup-error";
-import { valuesOf } from "../configs";
+import { AS_RESTORE, valuesOf } from "../configs";
 import { BATCH_BYTES_MAX, batchOf, type SavedRecord, sizeOf } from "../format/record-files";
 import { nameOf } from "../partition-reader";
 import { pollUntil, type Watcher } from "../work";
@@ -90,7 +90,7 @@ export class RecordWriter {
   private async enlarge(topic: string): Promise<boolean> {
     if (this.enlarged.has(topic)) return true;
     try {
-      await this.admin.alterConfigs({ type: "topic", name: topic }, FOR_OVERSIZED_RECORDS);
+      await this.admin.alterConfigs({ type: "topic", name: topic }, FOR_OVERSIZED_RECORDS, AS_RESTORE);
     } catch (error) {
       if (hasCode(error, KafkaError.INVALID_CONFIG, KafkaError.POLICY_VIOLATION)) return false;
       throw error;

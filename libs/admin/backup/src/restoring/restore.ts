@@ -4,7 +4,7 @@ import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import type { ObjectStore } from "@moldau/object-store";
 import { type Findings, noteOf } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
-import { OWN_SOURCE, valuesOf } from "../configs";
+import { AS_RESTORE, OWN_SOURCE, valuesOf } from "../configs";
 import { readSnapshot } from "../format/documents";
 import {
   filesOf,
@@ -102,9 +102,9 @@ export async function restore(
       );
     }
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
-    if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED });
+    if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED, ...AS_RESTORE });
     if (!isVerified) {
-      await forEachAbortable(markers, options, (name) => admin.createTopic({ name, partitions: 1 }));
+      await forEachAbortable(markers, options, (name) => admin.createTopic({ name, partitions: 1, ...AS_RESTORE }));
       await forEachAbortable(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
       await writeRecordsAndOffsets({ admin, writer, reader, stored, advance }, plan, options);
@@ -126,7 +126,7 @@ export async function restore(
 async function temporaryConfigs(admin: Admin, name: string): Promise<Record<string, string>> {
   const configs: Record<string, string> = { ...WHILE_FILLED };
   for (const [key, value] of Object.entries(WHERE_ALLOWED)) {
-    const trial = admin.createTopic({ name, partitions: 1, configs: { [key]: value }, validateOnly: true });
+    const trial = admin.createTopic({ name, partitions: 1, configs: { [key]: value }, validateOnly: true, ...AS_RESTORE });
     await unless(
       trial.then(() => (configs[key] = value)),
       KafkaError.INVALID_CONFIG,
@@ -148,7 +148,7 @@ async function createTopic(
   // Before Kafka 4.0, such a topic accepts records only from producers that do not wait for all replicas.
   if (Number(configs["min.insync.replicas"]) > replicationFactor)
     configs["min.insync.replicas"] = String(replicationFactor);
-  await admin.createTopic({ name, partitions: partitions.length, replicationFactor, configs });
+  await admin.createTopic({ name, partitions: partitions.length, replicationFactor, configs, ...AS_RESTORE });
   await shown(`topic ${name}`, options, () =>
     unless(admin.describeTopics([name]), KafkaError.UNKNOWN_TOPIC_OR_PARTITION),
   );
@@ -224,7 +224,7 @@ async function configureTopics(
     const protecting = protectingConfigs(await admin.describeConfigs(resource), isGiven);
     if (Object.keys(protecting).length > 0) protectedTopics.push(topic.name);
     const changes = { ...cleared, ...protecting, ...topic.configs };
-    await admin.alterConfigs(resource, changes);
+    await admin.alterConfigs(resource, changes, AS_RESTORE);
     const config = await shown(`the configuration of ${topic.name}`, options, async () => {
       const entries = await admin.describeConfigs(resource);
       const changed = entries.filter(({ name }) => name in changes);

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { unless } from "../backup-error";
-import { ownEntries, valuesOf } from "../configs";
+import { AS_RESTORE, ownEntries, valuesOf } from "../configs";
 import type { Settings } from "../format/snapshot";
 import { forEachAbortable, type Watcher } from "../work";
 
@@ -21,7 +21,7 @@ export async function writeSettings(admin: Admin, settings: Settings, watcher: W
   await forEachAbortable(settings.configs, watcher, async ({ resource, values }) => {
     const present = valuesOf(ownEntries(resource.type, await admin.describeConfigs(resource)));
     const changes = unset(resource.name ? `${resource.type} ${resource.name}` : "all brokers", values, present);
-    if (changes) await admin.alterConfigs(resource, changes);
+    if (changes) await admin.alterConfigs(resource, changes, AS_RESTORE);
   });
   await forEachAbortable(settings.quotas, watcher, async ({ entity, quotas }) => {
     const [present] = await admin.describeClientQuotas(entity, { strict: true });

@@ -1,7 +1,8 @@
 import { atOnce, KafkaError, type Steps } from "@moldau/base";
 import { applyRecords, ConfigResourceType, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import type { PolicyCheck } from "@moldau/policies";
 import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from "@moldau/protocol";
-import { type ApiError, apiError, type Decision, noError, WrittenRecords } from "../decision";
+import { type ApiError, apiError, type Decision, noError, policyViolation, WrittenRecords } from "../decision";
 import { elrAfterMinIsrChange, MIN_ISR } from "../replicas/eligible-replicas";
 import { type ControlSettings, elrEnabled } from "./settings";
 import { tieringUnavailable } from "./tiering";
@@ -36,8 +37,9 @@ export function alterConfigsInSteps(
   settings: ConfigSettings,
   request: AlterConfigsRequest,
   refusalOf: ResourceAuthorizer = () => undefined,
+  policies?: PolicyCheck,
 ): Steps<Decision<AlteredResource[]>> {
-  return alter(image, settings, { ...request, refusalOf }, (resource) => {
+  return alter(image, settings, { ...request, refusalOf, policies }, (resource) => {
     const values = new Map<string, string>();
     for (const { name, value } of resource.configs) {
       if (values.has(name)) return duplicateKeys;
@@ -54,9 +56,10 @@ export function incrementalAlterConfigsInSteps(
   settings: ConfigSettings,
   request: IncrementalAlterConfigsRequest,
   refusalOf: ResourceAuthorizer = () => undefined,
+  policies?: PolicyCheck,
 ): Steps<Decision<AlteredResource[]>> {
   const { configRules: rules } = settings;
-  return alter(image, settings, { ...request, refusalOf }, (resource, current) => {
+  return alter(image, settings, { ...request, refusalOf, policies }, (resource, current) => {
     const values = new Map(current);
     const seen = new Set<string>();
     for (const { name, configOperation, value } of resource.configs) {
@@ -120,6 +123,7 @@ function* alter<C>(
     readonly resources: readonly Resource<C>[];
     readonly validateOnly: boolean;
     readonly refusalOf: ResourceAuthorizer;
+    readonly policies: PolicyCheck | undefined;
   },
   next: (resource: Resource<C>, current: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | ApiError,
 ): Steps<Decision<AlteredResource[]>> {
@@ -132,7 +136,7 @@ function* alter<C>(
   const reply: AlteredResource[] = [];
   for (const resource of request.resources) {
     yield;
-    reply.push(altered(resource));
+    reply.push(yield* altered(resource));
   }
   if (request.validateOnly) return { records: [], reply };
   const records = written.all;
@@ -142,7 +146,7 @@ function* alter<C>(
   }
   return { records, reply };
 
-  function altered(resource: Resource<C>): AlteredResource {
+  function* altered(resource: Resource<C>): Steps<AlteredResource> {
     const { resourceType, resourceName } = resource;
     const answer = (error: ApiError) => ({ resourceType, resourceName, ...error });
     if ((seen.get(`${resourceType}:${resourceName}`) ?? 0) > 1) {
@@ -160,6 +164,8 @@ function* alter<C>(
       settings.configRules.validate(resourceType, resourceName, values, current) ??
       (resourceType === ConfigResourceType.TOPIC ? tieringUnavailable(image, values) : undefined);
     if (invalid !== undefined) return answer(invalid);
+    const violation = request.policies && policyViolation(yield* violationOf(request.policies, image, resource, values));
+    if (violation !== undefined) return answer(violation);
     const changes: MetadataRecord[] = [];
     for (const name of current.keys()) {
       if (!values.has(name)) changes.push(record("ConfigRecord", { resourceType, resourceName, name, value: null }));
@@ -171,6 +177,18 @@ function* alter<C>(
     }
     return answer(written.add(changes) ?? noError);
   }
+}
+
+function* violationOf(
+  policies: PolicyCheck,
+  image: MetadataImage,
+  { resourceType, resourceName }: Resource<unknown>,
+  configs: ReadonlyMap<string, string>,
+): Steps<string | undefined> {
+  if (resourceType === ConfigResourceType.TOPIC)
+    return policies.ofChange(image.topicsByName.get(resourceName)!, { configs });
+  const isDefault = resourceType === ConfigResourceType.BROKER && resourceName === "";
+  return isDefault ? yield* policies.ofDefaults(configs) : undefined;
 }
 
 /** While there are ELRs, all brokers and the controller must use the same min.insync.replicas (KIP-966). */

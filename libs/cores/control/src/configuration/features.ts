@@ -11,6 +11,7 @@ import {
   TENANT_FEATURE,
   TIERING_FEATURE,
 } from "@moldau/metadata";
+import { policiesOf } from "@moldau/policies";
 import type { UpdateFeaturesRequest } from "@moldau/protocol";
 import { tenantsOf } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
@@ -119,6 +120,9 @@ export function* updateFeaturesInSteps(
     }
     if (level < current && feature === TENANT_FEATURE && tenantsOf(image).size > 0) {
       return refuse("It cannot be lowered until all tenants are deleted and forgotten.");
+    }
+    if (level < current && feature === TENANT_FEATURE && policiesOf(image).size > 0) {
+      return refuse("It cannot be lowered until all topic policies are deleted.");
     }
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };

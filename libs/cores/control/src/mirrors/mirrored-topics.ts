@@ -36,6 +36,7 @@ import {
   topicsOfMirror,
 } from "@moldau/metadata";
 import { incrementalAlterConfigs } from "../configuration/alter-configs";
+import { policyViolation } from "../decision";
 import { isActiveBroker } from "../replicas/leadership";
 import { withLeaderEpoch } from "../replicas/leader-epoch";
 import { PartitionLimits } from "../tenants/partition-limits";
@@ -189,8 +190,12 @@ function addTopic(context: MirrorContext, mirror: Mirror, { topic, replaces }: C
   const isCompacted = topic.configs["cleanup.policy"]?.includes("compact");
   const configs = { ...ownConfigs(image, topic.name, (key) => isTieringConfig(key) && !isCompacted), ...topic.configs };
   const isSameTopic = mirrored?.sourceTopicId === topic.sourceTopicId;
+  // The topic already exists here, so it may keep its violations.
+  const change = { partitions: topic.leaderEpochs.length, configs: new Map(Object.entries(configs)) };
+  const violation = policyViolation(context.policies?.ofChange(existing, change));
+  if (violation !== undefined) return violation;
   const created = newTopic(
-    { ...context, image: applyRecords(image, removal, image).image },
+    { ...context, image: applyRecords(image, removal, image).image, policies: undefined },
     mirror,
     { ...topic, configs },
     { ...state, formerIds: isSameTopic ? [...formerIdsOf(image, existing.id), existing.id] : undefined },
@@ -239,7 +244,7 @@ function withEpochAbove(each: MetadataRecord, leaderEpochs: readonly number[]): 
 }
 
 function followTopic(context: MirrorContext, topic: TopicImage, source: SourceTopic): MirrorOutcome {
-  const { image, settings, random } = context;
+  const { image, settings, random, policies } = context;
   const before = copiedConfigsOf(image, topic.id);
   const configs = Object.keys({ ...before, ...source.configs })
     .filter((name) => before[name] !== source.configs[name])
@@ -249,13 +254,15 @@ function followTopic(context: MirrorContext, topic: TopicImage, source: SourceTo
       return { name, value, configOperation: value === null ? DELETE : SET };
     });
   const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: topic.name, configs }];
-  const altered = incrementalAlterConfigs(image, settings, { resources, validateOnly: false });
+  const altered = incrementalAlterConfigs(image, settings, { resources, validateOnly: false }, undefined, policies);
   if (altered.reply[0]!.errorCode !== KafkaError.NONE) return altered.reply[0]!;
   const records = [...altered.records, ...copiedConfigsRecords(image, topic.id, source.configs)];
   const partitions = source.leaderEpochs.length - topic.partitions.length;
   if (partitions <= 0) return records;
   const overLimit = new PartitionLimits(image).exceeded(topic.name, partitions);
   if (overLimit !== undefined) return overLimit;
+  const violation = policyViolation(policies?.ofChange(topic, { partitions: source.leaderEpochs.length }));
+  if (violation !== undefined) return violation;
   const { replicas, removing } = topic.partitions[0]!;
   const placed = placeReplicas(image, { partitions, replicationFactor: replicas.length - removing.length }, random);
   if ("error" in placed) return placed.error;
@@ -308,7 +315,8 @@ function addSavedTopic(context: MirrorContext, mirror: Mirror, frozen: TopicImag
     leaderEpochs: frozen.partitions.map(({ leaderEpoch }) => leaderEpoch),
     configs: { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
   };
-  return newTopic(context, mirror, topic, { sourceTopicId: ZERO_UUID, savedFrom: frozen.id });
+  // No policy may prevent the rescue of records that a failback would otherwise remove.
+  return newTopic({ ...context, policies: undefined }, mirror, topic, { sourceTopicId: ZERO_UUID, savedFrom: frozen.id });
 }
 
 export function ownTopic({ image }: MirrorContext, mirror: Mirror, change: Change<"own-topic">): MirrorOutcome {

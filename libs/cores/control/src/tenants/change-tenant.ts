@@ -18,6 +18,7 @@ import {
   storedDocuments,
   TENANT_FEATURE,
 } from "@moldau/metadata";
+import { policiesOf } from "@moldau/policies";
 import {
   collidesWithPrefix,
   defaultPrefix,
@@ -167,6 +168,9 @@ function remove(image: MetadataImage, tenant: Tenant, { keepTopics }: Change<"de
       storedMember.record({ tenant: name, admin: false, isBlocked: true }, each),
     ),
     ...accountRemovals(image, tenant),
+    ...[...policiesOf(image).values()]
+      .filter((policy) => policy.tenant === name)
+      .map((policy) => storedDocuments.topicPolicies.policy.record(undefined, policy.name)),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { atOnce, KafkaError, type NodeId, type Random, type Steps } from "@moldau/base";
 import type { MetadataImage, MetadataRecord } from "@moldau/metadata";
+import type { PolicyCheck } from "@moldau/policies";
 import type { CreatePartitionsRequest, CreatePartitionsRequestCreatePartitionsTopic } from "@moldau/protocol";
 import { checkAssignment } from "./assignments";
 import { newPartition } from "./create-topics";
@@ -9,6 +10,7 @@ import {
   apiError,
   type Decision,
   noError,
+  policyViolation,
   quotaExceeded,
   RECORDS_PER_REQUEST_MAX,
 } from "../decision";
@@ -30,6 +32,7 @@ export function* createPartitionsInSteps(
   random: Random,
   admit: AdmitPartitions,
   mayUse: MayUseTopic = mayUseAnyTopic,
+  policies?: PolicyCheck,
 ): Steps<Decision<ExtendedTopic[]>> {
   const records: MetadataRecord[] = [];
   const mentions = new Map<string, number>();
@@ -57,6 +60,7 @@ export function* createPartitionsInSteps(
     const outcome = yield* addPartitions(image, topic, {
       random,
       admit,
+      policies,
       recordsMax: RECORDS_PER_REQUEST_MAX - records.length,
     });
     const error = Array.isArray(outcome) ? limits.exceeded(name, outcome.length) : outcome;
@@ -77,7 +81,7 @@ export function createPartitions(...request: Parameters<typeof createPartitionsI
 function* addPartitions(
   image: MetadataImage,
   request: CreatePartitionsRequestCreatePartitionsTopic,
-  { random, admit, recordsMax }: { random: Random; admit: AdmitPartitions; recordsMax: number },
+  { random, admit, policies, recordsMax }: { random: Random; admit: AdmitPartitions; policies: PolicyCheck | undefined; recordsMax: number },
 ): Steps<MetadataRecord[] | ApiError> {
   const { name, count, assignments } = request;
   const topic = image.topicsByName.get(name);
@@ -99,6 +103,8 @@ function* addPartitions(
     const message = `Excessively large number of partitions per request: ${additional} more, at most ${RECORDS_PER_REQUEST_MAX}.`;
     return apiError(KafkaError.POLICY_VIOLATION, message);
   }
+  const violation = policyViolation(policies?.ofChange(topic, { partitions: count }));
+  if (violation !== undefined) return violation;
   const first = topic.partitions[0];
   // During a reassignment, the replicas to be removed do not count. Kafka counts them, and so places too many replicas.
   const replicationFactor = first === undefined ? 1 : first.replicas.length - first.removing.length;

@@ -9,6 +9,7 @@ import {
   ZERO_UUID,
 } from "@moldau/base";
 import { ConfigResourceType, isBrokerFull, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import type { PolicyCheck } from "@moldau/policies";
 import type {
   CreateTopicsRequest,
   CreateTopicsRequestCreatableTopic,
@@ -21,6 +22,7 @@ import {
   apiError,
   type Decision,
   noError,
+  policyViolation,
   quotaExceeded,
   RECORDS_PER_REQUEST_MAX,
   WrittenRecords,
@@ -58,6 +60,8 @@ export interface CreateTopicsContext {
   readonly admit: AdmitPartitions;
   /** Default: everything is allowed. */
   readonly mayUse?: MayUseTopic;
+  /** Default: no policy applies. An undeleted topic is restored, so it is never checked. */
+  readonly policies?: PolicyCheck | undefined;
 }
 
 /** Creates topics. An invalid one does not affect the others. Source: CreateTopics 0–7, KIP-464, KIP-525. */
@@ -159,6 +163,9 @@ function* createTopic(
   const placed =
     request.assignments.length > 0 ? placedManually(image, request) : placedAutomatically(context, request);
   if ("error" in placed) return placed;
+  const shape = { partitions, replicationFactors: [placed.assignments[0]!.length], configs: configs.values };
+  const violation = context.policies && policyViolation(yield* context.policies.ofCreation(name, shape));
+  if (violation !== undefined) return { error: violation };
 
   const topicId = context.newUuid();
   const records: MetadataRecord[] = [record("TopicRecord", { name, topicId })];

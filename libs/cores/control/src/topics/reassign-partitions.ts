@@ -9,9 +9,10 @@ import {
   partitionKey,
   type TopicImage,
 } from "@moldau/metadata";
+import type { PolicyCheck } from "@moldau/policies";
 import type { AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest } from "@moldau/protocol";
 import { checkAssignment } from "./assignments";
-import { type ApiError, apiError, type Decision, noError, RECORDS_PER_REQUEST_MAX } from "../decision";
+import { type ApiError, apiError, type Decision, noError, policyViolation, RECORDS_PER_REQUEST_MAX } from "../decision";
 import { electionByConfig, onlyDirectory, unchangedPartition } from "../replicas/leadership";
 import { changePartition, isReassigning, type PartitionChange } from "../replicas/partition-change";
 import { type ControlSettings, uncleanElectionEnabled } from "../configuration/settings";
@@ -42,6 +43,7 @@ export function* alterPartitionReassignmentsInSteps(
   image: MetadataImage,
   settings: ReassignmentSettings,
   request: AlterPartitionReassignmentsRequest,
+  policies?: PolicyCheck,
 ): Steps<Decision<Reassignments>> {
   const records: MetadataRecord[] = [];
   const seen = new Set<string>();
@@ -82,6 +84,11 @@ export function* alterPartitionReassignmentsInSteps(
         ? cancelled(image, settings, topic, partition)
         : reassigned(image, partition, replicas, request.allowReplicationFactorChange);
     if ("errorCode" in requested) return answer(requested);
+    const factor = partition.replicas.length - partition.removing.length;
+    if (replicas !== null && replicas.length !== factor) {
+      const violation = policyViolation(policies?.ofChange(topic, { replicationFactors: [replicas.length] }, [factor]));
+      if (violation !== undefined) return answer(violation);
+    }
     const change = reassignmentRecord(image, settings, topic, { partition, ...requested });
     if (change !== undefined) records.push(change);
     // From now on, the move is the operator's: the balancer neither throttles nor cancels it.

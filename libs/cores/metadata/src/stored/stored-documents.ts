@@ -6,7 +6,7 @@
  * A change copies all values of its resource, so each topic, group, ACL and workload is a resource of its own.
  */
 import type { NodeId, Uuid } from "@moldau/base";
-import type { MirrorHandover, MirrorNote, MirrorReview, MirrorStop, Tenant, WorkloadRecord } from "@moldau/extensions";
+import type { MirrorHandover, MirrorNote, MirrorReview, MirrorStop, Tenant, TopicPolicy, WorkloadRecord } from "@moldau/extensions";
 import type { ConfigResource } from "../image";
 import { decimal, json, long, present, resource, type ResourcePolicy, short, text } from "./document";
 import type {
@@ -103,6 +103,8 @@ export const storedDocuments = {
   tenants: resource(MIRROR, "tenants", { tenant: short("*", json<Tenant>()) }),
   /** By principal: those that are assigned to a tenant. */
   tenantMembers: resource(MIRROR, "tenant-members", { member: short("*", json<TenantMember>()) }),
+  /** By name. */
+  topicPolicies: resource(MIRROR, "topic-policies", { policy: short("*", json<TopicPolicy>()) }),
 
   /** By `workloadKeyOf`. The controller also limits the sum of the records, for each owner and for the cluster. */
   workload: resource(WORKLOAD, "*", { record: long("record", json<WorkloadRecord>(), { bytesMax: 16 * MIB }) }),

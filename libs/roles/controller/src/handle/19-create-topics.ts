@@ -11,6 +11,7 @@ import { readCreateTopicsRequest, writeCreateTopicsResponse } from "@moldau/prot
 import { AclOperation, AclResourceType } from "@moldau/security";
 import { runInTurns } from "../turns";
 import { controllerApi, type ControllerContext, topicRights } from "./controller-api";
+import { RequestPolicies } from "./topic-policies";
 
 const strictSince = 6;
 const nothing: ReadonlyMap<string, string> = new Map();
@@ -23,8 +24,9 @@ export const createTopics = controllerApi({
     const quota = mutations.of(client, { version, strictSince });
     const { admit } = quota;
     const mayUse = topicRights(context, client, AclOperation.CREATE);
+    const policies = new RequestPolicies(context, client, request);
     const { reply, offset, image } = await context.queue.decide((image) =>
-      decideTopics({ image, settings, random, newUuid, admit, mayUse }, request),
+      decideTopics({ image, settings, random, newUuid, admit, mayUse, policies: policies.of(image) }, request),
     );
     const maySeeConfigs = (name: string) =>
       version < 5 ||
@@ -39,7 +41,7 @@ export const createTopics = controllerApi({
     };
     const described = function* () {
       const topics = [];
-      for (const { configs, ...topic } of reply) {
+      for (const { configs, ...topic } of policies.withWarnings(reply, ({ name }) => name)) {
         yield;
         topics.push(
           configs === null || maySeeConfigs(topic.name)

@@ -17,6 +17,7 @@ import {
 import { type Access, AclOperation, AclResourceType, CLUSTER_NAME, denialFor, type Requester } from "@moldau/security";
 import { ConfigResourceType } from "@moldau/metadata";
 import { controllerApi } from "./controller-api";
+import { RequestPolicies } from "./topic-policies";
 
 const refuse = (errorCode: AlteredResource["errorCode"], errorMessage: string) => ({
   responses: [{ resourceType: 0, resourceName: "", errorCode, errorMessage }],
@@ -34,13 +35,21 @@ function resourceAuthorizer(access: Access, client: Requester): ResourceAuthoriz
   };
 }
 
+/** The topic, or "" for the defaults of all brokers. */
+function subjectOf({ resourceType, resourceName }: AlteredResource): string | undefined {
+  const isDefault = resourceType === ConfigResourceType.BROKER && resourceName === "";
+  return isDefault || resourceType === ConfigResourceType.TOPIC ? resourceName : undefined;
+}
+
 export const alterConfigs = controllerApi({
   read: readAlterConfigsRequest,
   write: writeAlterConfigsResponse,
-  async answer(request, { queue, settings, access }, _version, client) {
+  async answer(request, context, _version, client) {
+    const { queue, settings, access } = context;
+    const policies = new RequestPolicies(context, client, request);
     const refusalOf = resourceAuthorizer(access, client);
-    const { reply, offset } = await queue.decide((image) => decideAll(image, settings, request, refusalOf));
-    return { response: { responses: reply }, offset };
+    const { reply, offset } = await queue.decide((image) => decideAll(image, settings, request, refusalOf, policies.of(image)));
+    return { response: { responses: policies.withWarnings(reply, subjectOf) }, offset };
   },
   refuse,
 });
@@ -48,10 +57,12 @@ export const alterConfigs = controllerApi({
 export const incrementalAlterConfigs = controllerApi({
   read: readIncrementalAlterConfigsRequest,
   write: writeIncrementalAlterConfigsResponse,
-  async answer(request, { queue, settings, access }, _version, client) {
+  async answer(request, context, _version, client) {
+    const { queue, settings, access } = context;
+    const policies = new RequestPolicies(context, client, request);
     const refusalOf = resourceAuthorizer(access, client);
-    const { reply, offset } = await queue.decide((image) => decideSome(image, settings, request, refusalOf));
-    return { response: { responses: reply }, offset };
+    const { reply, offset } = await queue.decide((image) => decideSome(image, settings, request, refusalOf, policies.of(image)));
+    return { response: { responses: policies.withWarnings(reply, subjectOf) }, offset };
   },
   refuse,
 });

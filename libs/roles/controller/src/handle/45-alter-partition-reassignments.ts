@@ -12,12 +12,14 @@ import {
 } from "@moldau/protocol";
 import { aclCheck, AclOperation } from "@moldau/security";
 import { controllerApi } from "./controller-api";
+import { RequestPolicies } from "./topic-policies";
 
 export const alterPartitionReassignments = controllerApi({
   read: readAlterPartitionReassignmentsRequest,
   write: writeAlterPartitionReassignmentsResponse,
   needs: AclOperation.ALTER,
-  async answer(request, { queue, settings, balancer, access }, _version, client) {
+  async answer(request, context, _version, client) {
+    const { queue, settings, balancer, access } = context;
     const active = balancer.active();
     const decommission = receiveCall("decommission", request.unknownTags, aclCheck(access, client));
     if (decommission?.error) return { response: decommission.error, offset: undefined };
@@ -28,8 +30,9 @@ export const alterPartitionReassignments = controllerApi({
         offset,
       };
     }
+    const policies = new RequestPolicies(context, client, request);
     const { reply, offset } = await queue.decide(function* (image) {
-      const decision = yield* decideReassignments(image, settings, request);
+      const decision = yield* decideReassignments(image, settings, request, policies.of(image));
       for (const { name, value } of decision.records) {
         yield;
         if (name !== "PartitionChangeRecord") continue;
@@ -38,7 +41,10 @@ export const alterPartitionReassignments = controllerApi({
       return decision;
     });
     const { allowReplicationFactorChange } = request;
-    return { response: { ...reply, allowReplicationFactorChange }, offset };
+    // A topic has no error code of its own here. Its warnings are those of the partitions that were accepted.
+    const topics = reply.responses.map((topic) => ({ ...topic, ...noError }));
+    const responses = policies.withWarnings(topics, ({ name }) => name);
+    return { response: { ...reply, responses, allowReplicationFactorChange }, offset };
   },
   refuse: (errorCode, errorMessage, request) => ({
     errorCode,

@@ -11,6 +11,7 @@ import {
   apis,
   type CreateAclsRequest,
   type CreateAclsResponse,
+  type CreatePartitionsRequest,
   type CreatePartitionsResponse,
   type CreateTopicsResponse,
   type DeleteAclsResponse,
@@ -83,7 +84,15 @@ export const describers: ReadonlyMap<number, Describe> = new Map<number, Describ
     ApiKey.DeleteTopics,
     ({ responses }: Draft<DeleteTopicsResponse>) => done(responses, ({ name, topicId }) => name ?? topicId!),
   ],
-  [ApiKey.CreatePartitions, ({ results }: Draft<CreatePartitionsResponse>) => done(results, ({ name }) => name!)],
+  [
+    ApiKey.CreatePartitions,
+    ({ results }: Draft<CreatePartitionsResponse>, { unknownTags }: CreatePartitionsRequest) => {
+      const change = receiveCall("policies", unknownTags, () => true)?.request;
+      if (change?.action === "set") return [`set the policy ${change.policy.name}`];
+      if (change?.action === "delete") return [`delete the policy ${change.name}`];
+      return done(results, ({ name }) => name!);
+    },
+  ],
   [ApiKey.AlterConfigs, altered],
   [ApiKey.IncrementalAlterConfigs, altered],
   [

@@ -4,6 +4,7 @@ import type { KafkaCall } from "@moldau/contracts";
 import type { ControlSettings, MayUseTopic, NewUuid } from "@moldau/control";
 import type { AuditLog } from "@moldau/host";
 import type { DelegationTokenImage, MetadataImage } from "@moldau/metadata";
+import type { PolicyRules } from "@moldau/policies";
 import type { QuotaClient } from "@moldau/quotas";
 import {
   type Access,
@@ -14,6 +15,7 @@ import {
   type Requester,
 } from "@moldau/security";
 import { type Draft, ProtocolError, Reader, Writer } from "@moldau/protocol";
+import type { Logger } from "@moldau/telemetry";
 import type { Balancer } from "../balancer/start-balancer";
 import type { DelegationTokens } from "../delegation-tokens";
 import type { ControllerQueue } from "../metadata/controller-queue";
@@ -30,6 +32,8 @@ export interface ControllerContext {
   readonly settings: ControlSettings;
   /** The static configuration of this process, which is part of effective configurations. */
   readonly config: Pick<Config, "given">;
+  readonly policyRules: PolicyRules;
+  readonly log: Pick<Logger, "warn">;
   readonly quorum: Pick<Quorum, "describe" | "controllers" | "convertStaticVoters">;
   readonly voterChanges: Pick<VoterChanges, "add" | "remove">;
   /** "" until the log contains it. */

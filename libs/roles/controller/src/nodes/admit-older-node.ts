@@ -10,6 +10,7 @@ import {
   STREAMS_FEATURE,
   TENANT_FEATURE,
 } from "@moldau/metadata";
+import { policiesOf } from "@moldau/policies";
 import { tenantsOf } from "@moldau/tenants";
 
 type Registering = Pick<RegisterNodeRequest, "nodeId" | "shareVersion">;
@@ -65,9 +66,10 @@ export function lacksTenants({ features }: MetadataImage, { tenantVersion = 0 }:
   return tenantVersion < (features.get(TENANT_FEATURE) ?? 0);
 }
 
-/** Admits such a node, and disables tenants, unless the cluster has one. Then the reply is why it is rejected. */
+/** Admits such a node, and disables tenants, unless the cluster has one or a topic policy. Then the reply is why it is rejected. */
 export function admitNodeWithoutTenants(image: MetadataImage, nodeId: number): Decision<string | undefined> {
-  if (tenantsOf(image).size > 0)
-    return { records: [], reply: `The cluster has tenants (${TENANT_FEATURE} 1), so node ${nodeId} must be upgraded.` };
+  const used = tenantsOf(image).size > 0 ? "tenants" : policiesOf(image).size > 0 && "topic policies";
+  if (used)
+    return { records: [], reply: `The cluster has ${used} (${TENANT_FEATURE} 1), so node ${nodeId} must be upgraded.` };
   return { records: [record("FeatureLevelRecord", { name: TENANT_FEATURE, featureLevel: 0 })], reply: undefined };
 }

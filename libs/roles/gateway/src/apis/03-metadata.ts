@@ -226,6 +226,7 @@ async function createOne(call: Call, gateway: Gateway, name: string): Promise<nu
       return KafkaError.LEADER_NOT_AVAILABLE;
     case KafkaError.INVALID_REPLICATION_FACTOR:
     case KafkaError.INVALID_TOPIC_EXCEPTION:
+    case KafkaError.POLICY_VIOLATION:
       return errorCode;
     default:
       return KafkaError.UNKNOWN_TOPIC_OR_PARTITION;

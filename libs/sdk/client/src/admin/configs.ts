@@ -4,6 +4,7 @@ import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
 import { registeredNodes } from "./describe-nodes";
+import { emitPolicyWarnings, policyTags } from "./policies";
 
 type Resource = Parameters<Admin["describeConfigs"]>[0];
 
@@ -64,7 +65,7 @@ export function alterConfigs(
   cluster: Cluster,
   resource: Resource,
   changes: Readonly<Record<string, string | null>>,
-  { validateOnly = false }: NonNullable<Parameters<Admin["alterConfigs"]>[2]> = {},
+  { validateOnly = false, ignorePolicies }: NonNullable<Parameters<Admin["alterConfigs"]>[2]> = {},
 ): Promise<void> {
   return callOwner(cluster, resource, async (ask) => {
     const configs = entriesOf(changes).map(([name, value]) => ({
@@ -72,12 +73,14 @@ export function alterConfigs(
       configOperation: value === null ? DELETE : SET,
       value,
     }));
-    const answer = await ask(calls.incrementalAlterConfigs, {
+    const answer = await ask(calls.incrementalAlterConfigs, (version) => ({
       resources: [{ ...wireResource(resource), configs }],
       validateOnly,
-    });
+      ...policyTags(cluster, { api: "incrementalAlterConfigs", version, ignorePolicies }),
+    }));
     const result = answer.responses[0];
     check(`change ${titleOf(resource)}`, result?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR, result?.errorMessage);
+    emitPolicyWarnings(cluster, resource.name, result);
   });
 }
 

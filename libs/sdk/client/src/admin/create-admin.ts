@@ -50,6 +50,7 @@ import {
   listTransactions,
 } from "./transactions";
 import { mirror } from "./mirrors";
+import { policies } from "./policies";
 import { createQueue, setQueuePaused } from "./queues";
 import { tenantAdmin } from "./tenants";
 import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopics, listTopics } from "./topics";
@@ -81,6 +82,7 @@ export function adminOf(cluster: Cluster): Admin {
     decommissionBroker: (brokerId, { action = "start" } = {}) => decommissionBroker(cluster, { brokerId, action }),
     mirror: (request) => mirror(cluster, request),
     ...tenantAdmin(cluster),
+    policies: (request) => policies(cluster, request),
     describeConfigs: (resource) => describeConfigs(cluster, resource),
     topicConfigValues: (topics, key) => topicConfigValues(cluster, topics, key),
     alterConfigs: (resource, changes, options) => alterConfigs(cluster, resource, changes, options),

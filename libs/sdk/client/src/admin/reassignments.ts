@@ -5,6 +5,7 @@ import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { groupBy } from "../group-by";
 import { onController } from "./on-controller";
+import { emitPolicyWarnings, policyTags } from "./policies";
 
 /**
  * One request for all partitions. Throws an error of the whole request; an error of one partition is in its result. Source:
@@ -17,6 +18,7 @@ export async function reassignPartitions(
   const answered = new Map<string, { errorCode: number; errorMessage: string | null }>();
   await onController(cluster, async (ask) => {
     const answer = await ask(calls.alterPartitionReassignments, {
+      ...policyTags(cluster, { api: "reassignments", version: 0 }),
       timeoutMs: cluster.timeoutMs,
       topics: [...groupBy(changes, ({ topic }) => topic)].map(([name, partitions]) => ({
         name,
@@ -27,7 +29,8 @@ export async function reassignPartitions(
       })),
     });
     check("reassign partitions", answer.errorCode, answer.errorMessage);
-    for (const { name, partitions } of answer.responses) {
+    for (const { name, partitions, unknownTags } of answer.responses) {
+      emitPolicyWarnings(cluster, name, { unknownTags });
       for (const { partitionIndex, ...error } of partitions) answered.set(`${name}-${partitionIndex}`, error);
     }
   });

@@ -5,6 +5,7 @@ import { calls } from "../calls";
 import { check, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { onController } from "./on-controller";
+import { emitPolicyWarnings, policyTags } from "./policies";
 
 export function listTopics(cluster: Cluster): ReturnType<Admin["listTopics"]> {
   return cluster.retry(async () => {
@@ -45,12 +46,8 @@ export function describeTopics(cluster: Cluster, names?: readonly string[]): Pro
 }
 
 export async function createTopic(cluster: Cluster, topic: Parameters<Admin["createTopic"]>[0]): Promise<void> {
-  const { name, assignments = [], configs = {} } = topic;
+  const { name, assignments = [], configs = {}, ignorePolicies } = topic;
   const assigned = assignments.length > 0;
-  const answer = (results: { name: string; errorCode: number; errorMessage: string | null }[]): void => {
-    const result = results.find((candidate) => candidate.name === name);
-    check(`create topic ${name}`, result?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR, result?.errorMessage);
-  };
   await onController(cluster, async (ask) => {
     const { topics } = await ask(calls.createTopics, (version) => ({
       topics: [
@@ -65,8 +62,11 @@ export async function createTopic(cluster: Cluster, topic: Parameters<Admin["cre
       ],
       timeoutMs: cluster.timeoutMs,
       validateOnly: topic.validateOnly ?? false,
+      ...policyTags(cluster, { api: "createTopics", version, ignorePolicies }),
     }));
-    answer(topics);
+    const result = topics.find((candidate) => candidate.name === name);
+    check(`create topic ${name}`, result?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR, result?.errorMessage);
+    emitPolicyWarnings(cluster, name, result);
   });
 }
 
@@ -109,14 +109,16 @@ export async function createPartitions(
   { assignments, validateOnly = false }: NonNullable<Parameters<Admin["createPartitions"]>[2]> = {},
 ): Promise<void> {
   await onController(cluster, async (ask) => {
-    const { results } = await ask(calls.createPartitions, {
+    const { results } = await ask(calls.createPartitions, (version) => ({
       topics: [
         { name: topic, count, assignments: assignments?.map((brokerIds) => ({ brokerIds: [...brokerIds] })) ?? null },
       ],
       timeoutMs: cluster.timeoutMs,
       validateOnly,
-    });
+      ...policyTags(cluster, { api: "createPartitions", version }),
+    }));
     const what = `more partitions for topic ${topic}`;
     check(what, results[0]?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR, results[0]?.errorMessage);
+    emitPolicyWarnings(cluster, topic, results[0]);
   });
 }

@@ -6,6 +6,8 @@ import type {
   MirrorRequest,
   MirrorResponse,
   PipelineDescription,
+  PolicyRequest,
+  PolicyResponse,
   RebalanceSummary,
   ReplicaComparison,
   ServiceReport,
@@ -204,6 +206,8 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin {
     assignments?: readonly (readonly number[])[];
     configs?: Readonly<Record<string, string>>;
     validateOnly?: boolean;
+    /** For restores: topic policies do not apply if the user has the Alter permission on the cluster. */
+    ignorePolicies?: boolean;
   }): Promise<void>;
   deleteTopic(name: string): Promise<void>;
   /** Deletes topics with one request, and returns one result for each. */
@@ -234,11 +238,11 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin {
    * describe, are omitted.
    */
   topicConfigValues(topics: readonly string[], key: string): Promise<Map<string, string>>;
-  /** A null value deletes the key. */
+  /** A null value deletes the key. `ignorePolicies` works as in `createTopic`. */
   alterConfigs(
     resource: ConfigResourceName,
     changes: Readonly<Record<string, string | null>>,
-    options?: { validateOnly?: boolean },
+    options?: { validateOnly?: boolean; ignorePolicies?: boolean },
   ): Promise<void>;
   /**
    * Lists the resources of these types (by default all types) that have, or could have, their own configuration
@@ -337,6 +341,11 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin {
    * Describe on the cluster, and everything else Alter. Apache Kafka and earlier releases give UNSUPPORTED_VERSION.
    */
   mirror(request: MirrorRequest): Promise<MirrorResponse>;
+  /**
+   * Describes or changes topic policies, or lists their violations, as `moldau policy` does. Reading needs the Describe
+   * permission on the cluster, and a change needs Alter. Rejects with UNSUPPORTED_VERSION if the cluster has no policies.
+   */
+  policies(request: PolicyRequest): Promise<PolicyResponse>;
   /** Removes the registration of a controller that has left the quorum. Needs Kafka 4.4. */
   unregisterController(controllerId: number): Promise<void>;
   /**

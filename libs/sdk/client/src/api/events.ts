@@ -22,6 +22,8 @@ export type ClientEvent =
    * may be redelivered.
    */
   | { type: "commit-failed"; error: Error }
+  /** A topic policy that only warns has found a violation in a change. `topic` is empty for a default of the cluster. */
+  | { type: "policy-warning"; topic: string; message: string }
   /** See the consumer option `onTruncated`. */
   | ({ type: "truncated" } & LogTruncation)
   /**

@@ -13,6 +13,7 @@ import { isRebalanceSummary, type RebalanceSummary } from "../rebalance-summary"
 import { isRegisteredNode, type RegisteredNode } from "../registered-node";
 import type { RecordLoss, ReplicaComparison } from "../replica-comparison";
 import type { TenantRequest, TenantResponse } from "../tenants";
+import type { PolicyRequest, PolicyResponse } from "../topic-policies";
 import { guardingGroupOf, type WorkloadChange, type WorkloadsDescription } from "../workloads";
 import { call, type CallPermission, MARKER, type NeededAcls } from "./call";
 import {
@@ -25,6 +26,7 @@ import {
 } from "./job-requests";
 import { readMirrorRequest } from "./mirror-requests";
 import { readTenantRequest } from "./tenant-requests";
+import { POLICY_BYTES_MAX, readPolicyRequest } from "./policy-requests";
 import { isServiceReport, isWorkloadChange, isWorkloadQuery, type WorkloadQuery } from "./workload-requests";
 
 const KIB = 1024;
@@ -77,6 +79,24 @@ export const extensionCalls = {
     tag: 77_064,
     encoding: "empty",
     permission: () => "carrier",
+    ...MARKER,
+  }),
+
+  /** Adds the messages of the policies that only warn to each result of the response. */
+  policyWarnings: call<true, string[]>({
+    carriers: ["CreateTopics", "CreatePartitions", "IncrementalAlterConfigs", "AlterPartitionReassignments"],
+    tag: 77_121,
+    encoding: "empty",
+    permission: () => "carrier",
+    readResponse: (value) => (Array.isArray(value) ? value.filter((each) => typeof each === "string") : undefined),
+    ...MARKER,
+  }),
+  /** For restores: topic policies do not apply. The permission is the one for deleting those policies. */
+  ignorePolicies: call<true, never>({
+    carriers: ["CreateTopics", "IncrementalAlterConfigs"],
+    tag: 77_122,
+    encoding: "empty",
+    permission: () => ({ anyOf: [{ operation: "ALTER", type: "CLUSTER", quiet: true }] }),
     ...MARKER,
   }),
 
@@ -184,6 +204,14 @@ export const extensionCalls = {
         : { problem: "A decommission needs a broker id from 0 to 2147483647, and the action start, check or cancel." };
     },
     permission: () => ALTER_CLUSTER,
+  }),
+  /** Describes or changes topic policies, or lists their violations. An error is the carrier's only result. */
+  policies: call<PolicyRequest, PolicyResponse>({
+    carriers: ["CreatePartitions"],
+    tag: 77_120,
+    bytesMax: POLICY_BYTES_MAX,
+    read: readPolicyRequest,
+    permission: ({ action }) => (action === "set" || action === "delete" ? ALTER_CLUSTER : DESCRIBE_CLUSTER),
   }),
   /** The carrier names one group. The handler also checks the carrier's ACL for the job's topic. */
   listJobs: call<JobQuery, JobList>({

@@ -1,0 +1,43 @@
+// Stores and removes topic policies.
+import { KafkaError } from "@moldau/base";
+import type { PolicyRequest, TopicPolicy } from "@moldau/extensions";
+import { type MetadataImage, storedDocuments, TENANT_FEATURE } from "@moldau/metadata";
+import { type CompileNamePattern, policiesOf, policyProblem } from "@moldau/policies";
+import { tenantNamed } from "@moldau/tenants";
+import { type ApiError, apiError, type Decision, noError } from "../decision";
+
+/** Every process keeps them in memory, and each new topic is compared with their scopes. */
+const POLICIES_MAX = 2_000;
+
+const { policy: stored } = storedDocuments.topicPolicies;
+
+export function changePolicy(
+  image: MetadataImage,
+  change: Extract<PolicyRequest, { action: "set" | "delete" }>,
+  compile: CompileNamePattern,
+): Decision<ApiError> {
+  const [name, policy] = change.action === "set" ? [change.policy.name, change.policy] : [change.name, undefined];
+  const existing = policiesOf(image).get(name);
+  const error = policy ? policyRejection(image, policy, compile) : existing ? undefined : unknownPolicy(name);
+  const isWritten = !error && !change.validateOnly && JSON.stringify(policy) !== JSON.stringify(existing);
+  return { records: isWritten ? [stored.record(policy, name)] : [], reply: error ?? noError };
+}
+
+export function unknownPolicy(name: string): ApiError {
+  return apiError(KafkaError.RESOURCE_NOT_FOUND, `There is no policy ${name}.`);
+}
+
+function policyRejection(image: MetadataImage, policy: TopicPolicy, compile: CompileNamePattern): ApiError | undefined {
+  if (!image.features.has(TENANT_FEATURE)) {
+    const message = `Policies need the feature ${TENANT_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`;
+    return apiError(KafkaError.UNSUPPORTED_VERSION, message);
+  }
+  const problem = policyProblem(policy, compile);
+  if (problem !== undefined) return apiError(KafkaError.INVALID_REQUEST, problem);
+  const policies = policiesOf(image);
+  if (policies.size >= POLICIES_MAX && !policies.has(policy.name))
+    return apiError(KafkaError.POLICY_VIOLATION, `A cluster has at most ${POLICIES_MAX} policies.`);
+  if (policy.tenant !== undefined && tenantNamed(image, policy.tenant) === undefined)
+    return apiError(KafkaError.RESOURCE_NOT_FOUND, `There is no tenant ${policy.tenant}.`);
+  return undefined;
+}

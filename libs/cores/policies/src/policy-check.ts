@@ -1,0 +1,154 @@
+import type { Steps } from "@moldau/base";
+import { describeTopic } from "@moldau/config-keys";
+import type { PolicyViolation, TopicPolicy } from "@moldau/extensions";
+import { ConfigResourceType, type MetadataImage, type TopicImage } from "@moldau/metadata";
+import { type BrokenRule, brokenRules, type EffectiveTopic, type TopicShape } from "./rules";
+import { policiesFor, policiesOf } from "./scope";
+
+type Values = ReadonlyMap<string, string>;
+
+export interface NamePattern {
+  /** The time of a match is at most proportional to this size times the length of the name. */
+  readonly size: number;
+  matches(name: string): boolean;
+}
+
+/** Returns why the pattern is invalid, as the end of a sentence. */
+export type CompileNamePattern = (source: string) => NamePattern | string;
+
+/** What policies need from the controller's process. */
+export interface PolicyRules {
+  readonly compile: CompileNamePattern;
+  /** The controller's own configuration, by broker key. */
+  readonly staticConfig: Values;
+}
+
+/**
+ * Limits the time for which the names of one request delay other changes of the metadata. Unit: characters of names times
+ * the sizes of their patterns.
+ */
+const PATTERN_WORK_MAX = 20_000_000;
+const RULES_NAMED_MAX = 5;
+const NO_VALUES: Values = new Map();
+
+const compiled = new WeakMap<TopicPolicy, NamePattern | string>();
+
+/** Checks the changes of one request against the policies of an image, and collects the warnings. */
+export class PolicyCheck {
+  /** The violations of policies that only warn, by the topic that has changed, or by "" for the cluster's defaults. */
+  readonly warnings = new Map<string, PolicyViolation[]>();
+  private patternWork = 0;
+  private readonly defaults = new Map<Values, Values>();
+
+  constructor(
+    private readonly image: MetadataImage,
+    private readonly rules: PolicyRules,
+    private readonly policies: readonly TopicPolicy[] = [...policiesOf(image).values()],
+  ) {}
+
+  /** Returns why a new topic is rejected. */
+  *ofCreation(name: string, shape: TopicShape): Steps<string | undefined> {
+    if (this.policies.length === 0) return undefined;
+    if (this.patternWork > PATTERN_WORK_MAX)
+      return "The request has too many topics for the name patterns of the policies. Create fewer topics at once.";
+    return this.judge(name, yield* this.allViolations(name, shape));
+  }
+
+  /**
+   * Returns why a change of a topic is rejected. A violation that does not become worse is accepted.
+   * @param factors the former replication factors, if the change concerns only some partitions
+   */
+  ofChange(topic: TopicImage, change: Partial<TopicShape>, factors?: readonly number[]): string | undefined {
+    if (this.policies.length === 0) return undefined;
+    const before = this.effective(this.shapeOf(topic, factors ?? factorsOf(topic)));
+    return this.judge(topic.name, this.worsened(topic.name, { before, after: { ...before, ...change } }));
+  }
+
+  /** Returns why new dynamic defaults of all brokers are rejected. They change each topic that lacks its own value. */
+  *ofDefaults(dynamicDefault: Values): Steps<string | undefined> {
+    if (this.policies.every(({ configs }) => configs === undefined)) return undefined;
+    const [former, defaults] = [this.defaultsOf(), this.defaultsOf(dynamicDefault)];
+    if ([...defaults].every(([key, value]) => former.get(key) === value)) return undefined;
+    const warnings: PolicyViolation[] = [];
+    for (const topic of this.image.topicsByName.values()) {
+      yield;
+      const before = this.effective(this.shapeOf(topic, []));
+      for (const each of this.worsened(topic.name, { before, after: { ...before, defaults } })) {
+        const message = `The new default applies to topic '${topic.name}'. ${each.message}`;
+        if (!each.warnOnly) return message;
+        if (warnings.length < RULES_NAMED_MAX) warnings.push({ ...each, message });
+      }
+    }
+    return this.judge("", warnings);
+  }
+
+  /** The violations of an existing topic. */
+  violationsOf(topic: TopicImage): Steps<PolicyViolation[]> {
+    return this.allViolations(topic.name, this.shapeOf(topic, factorsOf(topic)));
+  }
+
+  private *allViolations(topic: string, shape: TopicShape): Steps<PolicyViolation[]> {
+    const found: PolicyViolation[] = [];
+    for (const { policy, name } of policiesFor(this.image, this.policies, topic)) {
+      const broken = brokenRules(policy, this.effective(shape));
+      if (policy.namePattern !== undefined) {
+        yield;
+        if (!this.matches(policy, name)) broken.unshift({ rule: "name", text: `the name matches ${policy.namePattern}` });
+      }
+      for (const each of broken) found.push(violationOf(topic, policy, each));
+    }
+    return found;
+  }
+
+  private worsened(topic: string, { before, after }: Record<"before" | "after", EffectiveTopic>): PolicyViolation[] {
+    return policiesFor(this.image, this.policies, topic).flatMap(({ policy }) =>
+      brokenRules(policy, after, before).map((each) => violationOf(topic, policy, each)),
+    );
+  }
+
+  private judge(topic: string, violations: readonly PolicyViolation[]): string | undefined {
+    const rejecting = violations.filter(({ warnOnly }) => !warnOnly).slice(0, RULES_NAMED_MAX);
+    if (rejecting.length > 0) return rejecting.map(({ message }) => message).join(" ");
+    if (violations.length === 0) return undefined;
+    const byMessage = new Map([...(this.warnings.get(topic) ?? []), ...violations].map((each) => [each.message, each]));
+    this.warnings.set(topic, [...byMessage.values()].slice(0, RULES_NAMED_MAX));
+    return undefined;
+  }
+
+  private matches(policy: TopicPolicy, name: string): boolean {
+    let pattern = compiled.get(policy);
+    if (pattern === undefined) compiled.set(policy, (pattern = this.rules.compile(policy.namePattern!)));
+    // Only a release with other limits can have stored an invalid pattern.
+    if (typeof pattern === "string") return false;
+    this.patternWork += pattern.size * name.length;
+    return pattern.matches(name);
+  }
+
+  private shapeOf({ name, partitions }: TopicImage, replicationFactors: readonly number[]): TopicShape {
+    const configs = this.image.configs(ConfigResourceType.TOPIC, name);
+    return { partitions: partitions.length, replicationFactors, configs };
+  }
+
+  private effective(shape: TopicShape): EffectiveTopic {
+    return { defaults: this.defaultsOf(), ...shape };
+  }
+
+  private defaultsOf(dynamicDefault = this.image.configs(ConfigResourceType.BROKER, "")): Values {
+    let defaults = this.defaults.get(dynamicDefault);
+    if (defaults === undefined) {
+      const entries = describeTopic(NO_VALUES, { dynamic: NO_VALUES, dynamicDefault, static: this.rules.staticConfig });
+      defaults = new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+      this.defaults.set(dynamicDefault, defaults);
+    }
+    return defaults;
+  }
+}
+
+/** During a reassignment, the replicas that are being removed do not count. */
+function factorsOf({ partitions }: TopicImage): number[] {
+  return [...new Set(partitions.map(({ replicas, removing }) => replicas.length - removing.length))];
+}
+
+function violationOf(topic: string, { name, warnOnly = false }: TopicPolicy, { rule, text }: BrokenRule): PolicyViolation {
+  return { topic, policy: name, rule, message: `Policy '${name}' requires that ${text}.`, warnOnly };
+}

@@ -1,0 +1,30 @@
+// Which policies apply to a topic.
+import { isServiceTopic, type TopicPolicy } from "@moldau/extensions";
+import { isInternalTopic, matchesPattern, type MetadataImage, storedDocuments } from "@moldau/metadata";
+import { tenantOwning } from "@moldau/tenants";
+
+/** By name. The result is the same object until a policy changes. */
+export function policiesOf(image: Pick<MetadataImage, "configs">): ReadonlyMap<string, TopicPolicy> {
+  return storedDocuments.topicPolicies.policy.all(image);
+}
+
+export interface AppliedPolicy {
+  readonly policy: TopicPolicy;
+  /** What the policy's patterns are matched with: the name that the topic's users see, or the full name for a prefix. */
+  readonly name: string;
+}
+
+export function policiesFor(
+  image: Pick<MetadataImage, "configs">,
+  policies: readonly TopicPolicy[],
+  topic: string,
+): AppliedPolicy[] {
+  if (policies.length === 0) return [];
+  const tenant = tenantOwning(image, topic);
+  const ownName = topic.slice(tenant?.prefix.length ?? 0);
+  if (isInternalTopic(topic) || isServiceTopic(ownName)) return [];
+  return policies
+    .filter((policy) => (policy.tenant === undefined ? topic.startsWith(policy.prefix ?? "") : policy.tenant === tenant?.name))
+    .map((policy) => ({ policy, name: policy.prefix === undefined ? ownName : topic }))
+    .filter(({ policy, name }) => !policy.except?.some((pattern) => matchesPattern(pattern, name)));
+}

@@ -1,0 +1,42 @@
+import { KafkaError } from "@moldau/base";
+import type { PolicyRequest, PolicyResponse } from "@moldau/extensions";
+import { callTag, readResponseTag, type TaggedField } from "@moldau/protocol";
+import { calls } from "../calls";
+import { check, KafkaClientError } from "../client-error";
+import type { Cluster } from "../cluster";
+import { onController } from "./on-controller";
+
+/** The first version of each API that has tagged fields (KIP-482). */
+const TAGGED_SINCE = { createTopics: 5, createPartitions: 2, incrementalAlterConfigs: 1, reassignments: 0 };
+
+export function policies(cluster: Cluster, request: PolicyRequest): Promise<PolicyResponse> {
+  return onController(cluster, async (ask) => {
+    const { results, unknownTags } = await ask(calls.createPartitions, (version) => ({
+      topics: [],
+      timeoutMs: cluster.timeoutMs,
+      unknownTags: version >= TAGGED_SINCE.createPartitions ? [callTag("policies", request)] : [],
+    }));
+    for (const { errorCode, errorMessage } of results) check("topic policies", errorCode, errorMessage);
+    const result = readResponseTag("policies", unknownTags);
+    if (result) return result;
+    const message = "this cluster has no topic policies; they need Moldau 0.6 or later";
+    throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
+  });
+}
+
+/** The tags of a request that creates or changes topics. Warnings are requested only if they have a listener. */
+export function policyTags(
+  cluster: Cluster,
+  { api, version, ignorePolicies }: { api: keyof typeof TAGGED_SINCE; version: number; ignorePolicies?: boolean },
+): { unknownTags?: TaggedField[] } {
+  const unknownTags = [
+    ...(cluster.events.hasListener ? [callTag("policyWarnings", true)] : []),
+    ...(ignorePolicies ? [callTag("ignorePolicies", true)] : []),
+  ];
+  return unknownTags.length > 0 && version >= TAGGED_SINCE[api] ? { unknownTags } : {};
+}
+
+export function emitPolicyWarnings(cluster: Cluster, topic: string, result?: { unknownTags?: TaggedField[] }): void {
+  for (const message of readResponseTag("policyWarnings", result?.unknownTags) ?? [])
+    cluster.events.emit({ type: "policy-warning", topic, message });
+}
