@@ -7,7 +7,10 @@ import { type Admin, type ClientEvent, createAdmin, createProducer, type TopicPo
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 const launcher = join(__dirname, "../../cli/bin/moldau.cjs");
-const violation = (rule: RegExp) => ({ code: KafkaError.POLICY_VIOLATION, message: expect.stringMatching(rule) as string });
+const violation = (rule: RegExp) => ({
+  code: KafkaError.POLICY_VIOLATION,
+  message: expect.stringMatching(rule) as string,
+});
 
 let cluster: TestCluster;
 let admin: Admin, bob: Admin;
@@ -18,9 +21,13 @@ jest.setTimeout(90_000);
 beforeAll(async () => {
   const config = { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" };
   cluster = await startCluster({ brokers: 2, config, offsetsTopic: false, sasl: { users: { bob: "bob-secret" } } });
-  const onEvent = (event: ClientEvent) => event.type === "policy-warning" && warnings.push(`${event.topic}: ${event.message}`);
+  const onEvent = (event: ClientEvent) =>
+    event.type === "policy-warning" && warnings.push(`${event.topic}: ${event.message}`);
   admin = createAdmin({ ...cluster.client, onEvent });
-  bob = createAdmin({ ...cluster.client, sasl: { mechanism: "SCRAM-SHA-256", username: "bob", password: "bob-secret" } });
+  bob = createAdmin({
+    ...cluster.client,
+    sasl: { mechanism: "SCRAM-SHA-256", username: "bob", password: "bob-secret" },
+  });
   const topics = { resourceType: "topic", resourceName: "*", patternType: "literal" } as const;
   await admin.createAcls([{ ...topics, principal: "User:bob", host: "*", operation: "all", permission: "allow" }]);
   await admin.createTopic({ name: "old", partitions: 3, replicationFactor: 2, configs: { "retention.ms": "-1" } });
@@ -71,7 +78,9 @@ it("checks each way of creating or changing a topic", async () => {
   ]);
   await expect(admin.createQueue({ name: "jobs", partitions: 3 })).rejects.toMatchObject(violation(/at most 2/));
   await using producer = createProducer(cluster.client);
-  await expect(producer.send({ topic: "Auto", value: "a" })).rejects.toMatchObject({ code: KafkaError.POLICY_VIOLATION });
+  await expect(producer.send({ topic: "Auto", value: "a" })).rejects.toMatchObject({
+    code: KafkaError.POLICY_VIOLATION,
+  });
   await producer.send({ topic: "old", value: "a" });
   // This creates the internal topic, which has other names and more partitions than the policy allows.
   await admin.commitOffsets("readers", [{ topic: "old", partition: 0, offset: 1 }]);
@@ -100,7 +109,12 @@ it("warns the client of each kind of change", async () => {
   await admin.alterConfigs({ type: "topic", name: "w" }, { "segment.ms": "999" });
   const replicas = (await admin.describeTopics(["w"]))[0]!.partitions[0]!.replicas.slice(0, 1);
   await admin.reassignPartitions([{ topic: "w", partition: 0, replicas }]);
-  expect(warnings.map((each) => /^w: Policy 'advice' .* but it is (\d+)/.exec(each)?.[1])).toEqual(["2", "3", "999", "1"]);
+  expect(warnings.map((each) => /^w: Policy 'advice' .* but it is (\d+)/.exec(each)?.[1])).toEqual([
+    "2",
+    "3",
+    "999",
+    "1",
+  ]);
   expect(await moldau("topic create w2 -p 1 -r 1")).toEqual({
     status: 0,
     out: "created topic w2\n",

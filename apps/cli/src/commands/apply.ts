@@ -56,7 +56,10 @@ export function applyCommands(program: Command, session: Session): void {
     .action(async (flags: ApplyFlags) => (await import("@moldau/apply")).runDiff(session, flags));
   withServices(program.command("export"))
     .description("print the cluster's resources as a file for moldau apply")
-    .argument("[type...]", "topics, queues, groups, users, quotas, acls, schemas, sql or connectors (default: all)")
+    .argument(
+      "[type...]",
+      "tenants, policies, topics, queues, groups, users, quotas, acls, schemas, sql or connectors (default: all)",
+    )
     .option("--owner <name>", "only the resources of this owner")
     .addHelpText(
       "after",

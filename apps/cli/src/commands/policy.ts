@@ -25,7 +25,10 @@ export function policyCommands(program: Command, session: Session): void {
   const parent = program
     .command("policy")
     .description("rules for the names, sizes and configurations of topics")
-    .addHelpText("after", examples([["moldau policy set durable --replication-factor 3..", "at least three replicas"]]));
+    .addHelpText(
+      "after",
+      examples([["moldau policy set durable --replication-factor 3..", "at least three replicas"]]),
+    );
   parent
     .command("set")
     .description("create or replace a policy; a range is MIN..MAX, MIN.., ..MAX or one number")
@@ -49,7 +52,9 @@ export function policyCommands(program: Command, session: Session): void {
       ]),
     )
     .action(async (name: string, { config, dryRun, ...options }: SetOptions) => {
-      const rules = Object.entries(parseConfigs(config ?? [])).map(([key, text]) => [key, parsePolicyRule(text)] as const);
+      const rules = Object.entries(parseConfigs(config ?? [])).map(
+        ([key, text]) => [key, parsePolicyRule(text)] as const,
+      );
       const policy = { name, ...options, ...(config && { configs: Object.fromEntries(rules) }) };
       const { violations, omitted } = await call({ action: "set", policy, validateOnly: dryRun });
       const count = violations.length + omitted;
@@ -74,7 +79,10 @@ export function policyCommands(program: Command, session: Session): void {
     .command("violations")
     .description("list the topics that violate a rule; exits with status 1 if there are any")
     .argument("[policy]", "default: all policies")
-    .addHelpText("after", examples([["moldau policy violations durable", "the topics that are older than this policy"]]))
+    .addHelpText(
+      "after",
+      examples([["moldau policy violations durable", "the topics that are older than this policy"]]),
+    )
     .action(async (name: string | undefined) => {
       const { violations, omitted } = await call({ action: "violations", name });
       if (violations.length > 0) session.exitCode = 1;

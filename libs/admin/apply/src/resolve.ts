@@ -7,6 +7,7 @@ import { brokerCount } from "./cluster/brokers";
 import type { Connection } from "./cluster/connection";
 import { keysOfQueue, QUEUE_KEYS } from "./cluster/groups";
 import { type Declarations, withoutDuplicates } from "./files/declarations";
+import { policyOf } from "./planner/policy-fields";
 import { type Fields, keyOf, type Resource } from "./planner/resource";
 import { ApplyError, type Warn } from "./problems";
 
@@ -37,7 +38,14 @@ export async function resolveResources(
   if (options.dev) {
     const skipsAcls = all.some(({ type }) => type === "acl") && !(await hasAuthorizer(admin));
     if (skipsAcls) options.warn("ACLs are skipped, because the cluster has no authorizer");
+    const isOfTenant = ({ type, fields }: Resource) =>
+      type === "tenant" || type === "member" || (type === "policy" && fields.tenant !== undefined);
+    if (all.some(isOfTenant) && !(await hasAuthorizer(admin))) {
+      options.warn("tenants are skipped, because the cluster has no authorizer");
+      all = all.filter((each) => !isOfTenant(each));
+    }
     const brokers = await brokerCount(admin);
+    all = all.map((each) => (each.type === "policy" ? relaxedPolicy(each, brokers, options.warn) : each));
     const limited = (fields: Fields = {}) => limitReplicas(fields, brokers, options.warn);
     all = all
       .filter(({ type }) => !(skipsAcls && type === "acl"))
@@ -86,6 +94,14 @@ function withKeysOfQueues(resources: readonly Resource[]): Resource[] {
       sharedKeys: Object.entries(QUEUE_KEYS).flatMap(([field, key]) => (key in group.fields ? field : [])),
     };
   });
+}
+
+/** A policy that needs more brokers would reject the topics whose replicas have been limited. */
+function relaxedPolicy(resource: Resource, brokers: number, warn: Warn): Resource {
+  const { replicationFactor, configs } = policyOf(resource.name, resource.fields);
+  if (Math.max(replicationFactor?.min ?? 1, configs?.["min.insync.replicas"]?.min ?? 1) <= brokers) return resource;
+  warn(`the policy ${resource.name} only warns, because the cluster has ${countText(brokers, "broker")}`);
+  return { ...resource, fields: { ...resource.fields, warnOnly: "true" } };
 }
 
 function limitReplicas(fields: Fields, brokers: number, warn: Warn): Fields {

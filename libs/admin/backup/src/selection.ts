@@ -1,7 +1,8 @@
 import { BackupError } from "./backup-error";
 
 /**
- * The parts of a backup besides topics. `configs` covers cluster-wide broker, group and client metrics configurations.
+ * The parts of a backup besides topics. `configs` covers cluster-wide broker, group and client metrics configurations,
+ * and topic policies. Tenants are always included.
  */
 export type Part = "groups" | "configs" | "quotas" | "acls";
 

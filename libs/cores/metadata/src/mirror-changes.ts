@@ -8,6 +8,8 @@ import type {
   MirrorReview,
   MirrorSource,
   MirrorStop,
+  TenantChange,
+  TopicPolicy,
 } from "@moldau/extensions";
 import type { MirrorTask } from "./mirrors";
 import type { Mirror, MirrorAcl } from "./stored/schemas";
@@ -91,6 +93,9 @@ export type MirrorChange =
   | { readonly kind: "acls"; readonly added: readonly MirrorAcl[]; readonly removed: readonly Uuid[] }
   /** Existing ACLs count as this mirror's copies from now on. */
   | { readonly kind: "claim-acls"; readonly aclIds: readonly Uuid[]; readonly isLast: boolean }
+  /** These two are sent only if the feature for tenants is finalized. Without `policy`, the copy is deleted. */
+  | { readonly kind: "tenant"; readonly change: TenantChange }
+  | { readonly kind: "policy"; readonly name: string; readonly policy?: TopicPolicy }
   | { readonly kind: "reviewed"; readonly review: MirrorReview };
 
 /** A controller reports the revision of the changes that it knows. Release 0.4 has revision 0. */

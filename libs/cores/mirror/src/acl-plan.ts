@@ -53,13 +53,18 @@ function concernsTopics(acl: MirrorAcl, { options, mirroredTopics, localTopics }
   if (prefix === undefined) {
     return mirroredTopics.has(resourceName) || (selectsTopic(options, resourceName) && !localTopics.has(resourceName));
   }
+  if (selectsPrefix(options, prefix)) return true;
+  for (const name of mirroredTopics) if (name.startsWith(prefix)) return true;
+  return false;
+}
+
+/** Whether the mirror may select a topic whose name has the prefix. */
+export function selectsPrefix(options: MirrorOptions, prefix: string): boolean {
   const mayMatch = (pattern: string) =>
     pattern.includes("*")
       ? (pattern.startsWith("_") || !prefix.startsWith("_")) && overlaps(pattern, prefix, options.excludedTopics)
       : pattern.startsWith(prefix) && selectsTopic(options, pattern);
-  if ([...options.topics, ...(options.schemaTopic === null ? [] : [options.schemaTopic])].some(mayMatch)) return true;
-  for (const name of mirroredTopics) if (name.startsWith(prefix)) return true;
-  return false;
+  return [...options.topics, ...(options.schemaTopic === null ? [] : [options.schemaTopic])].some(mayMatch);
 }
 
 function concernsGroups(acl: MirrorAcl, options: MirrorOptions): boolean {

@@ -8,4 +8,5 @@ export * from "./placement";
 export * from "./promotion-checks";
 export * from "./selection";
 export * from "./source-watch";
+export * from "./tenant-plan";
 export * from "./topic-configs";

@@ -93,7 +93,8 @@ export class PolicyCheck {
       const broken = brokenRules(policy, this.effective(shape));
       if (policy.namePattern !== undefined) {
         yield;
-        if (!this.matches(policy, name)) broken.unshift({ rule: "name", text: `the name matches ${policy.namePattern}` });
+        if (!this.matches(policy, name))
+          broken.unshift({ rule: "name", text: `the name matches ${policy.namePattern}` });
       }
       for (const each of broken) found.push(violationOf(topic, policy, each));
     }
@@ -149,6 +150,10 @@ function factorsOf({ partitions }: TopicImage): number[] {
   return [...new Set(partitions.map(({ replicas, removing }) => replicas.length - removing.length))];
 }
 
-function violationOf(topic: string, { name, warnOnly = false }: TopicPolicy, { rule, text }: BrokenRule): PolicyViolation {
+function violationOf(
+  topic: string,
+  { name, warnOnly = false }: TopicPolicy,
+  { rule, text }: BrokenRule,
+): PolicyViolation {
   return { topic, policy: name, rule, message: `Policy '${name}' requires that ${text}.`, warnOnly };
 }

@@ -72,7 +72,10 @@ export function brokenRules(policy: TopicPolicy, after: EffectiveTopic, before?:
     const allowed = rule.values ? rule.values.map((each) => each || '""').join(" or ") : rangeText(rule);
     const isUnlimited = magnitudeOf(key, Number(value)) === Infinity;
     const shown = isUnlimited ? "-1 (unlimited)" : value || "empty";
-    broken.push({ rule: key, text: `${key} is ${allowed}, but it is ${shown}${after.configs.has(key) ? "" : " by default"}` });
+    broken.push({
+      rule: key,
+      text: `${key} is ${allowed}, but it is ${shown}${after.configs.has(key) ? "" : " by default"}`,
+    });
   }
   return broken;
 }

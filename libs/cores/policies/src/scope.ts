@@ -24,7 +24,9 @@ export function policiesFor(
   const ownName = topic.slice(tenant?.prefix.length ?? 0);
   if (isInternalTopic(topic) || isServiceTopic(ownName)) return [];
   return policies
-    .filter((policy) => (policy.tenant === undefined ? topic.startsWith(policy.prefix ?? "") : policy.tenant === tenant?.name))
+    .filter((policy) =>
+      policy.tenant === undefined ? topic.startsWith(policy.prefix ?? "") : policy.tenant === tenant?.name,
+    )
     .map((policy) => ({ policy, name: policy.prefix === undefined ? ownName : topic }))
     .filter(({ policy, name }) => !policy.except?.some((pattern) => matchesPattern(pattern, name)));
 }

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { ChangeMirrorReply, ChangeMirrorRequest } from "@moldau/contracts";
-import { changeMirror } from "@moldau/control";
+import { changeMirror, policiesForMirror } from "@moldau/control";
 import { MIRROR_CHANGES_REVISION, type MirrorChange } from "@moldau/metadata";
 import { PolicyCheck } from "@moldau/policies";
 import type { Logger } from "@moldau/telemetry";
@@ -27,8 +27,9 @@ export function mirrorChanges(
     try {
       let policies: PolicyCheck | undefined;
       const { reply, offset, image } = await queue.decide((image) => {
-        policies = new PolicyCheck(image, policyRules);
-        return changeMirror({ image, settings, random, newUuid, nowMs: clock.nowMs(), policies }, name, change);
+        policies = new PolicyCheck(image, policyRules, policiesForMirror(image, name));
+        const context = { image, settings, random, newUuid, policies, compileNamePattern: policyRules.compile };
+        return changeMirror({ ...context, nowMs: clock.nowMs() }, name, change);
       });
       if (offset !== undefined) logPolicyWarnings({ log }, [...policies!.warnings.values()].flat(), { mirror: name });
       // Only the kind is logged, because a change may have credentials.

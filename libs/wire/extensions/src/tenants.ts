@@ -49,6 +49,8 @@ export type TenantChange =
       readonly limits?: TenantLimitChanges | undefined;
       /** The consent that existing users whose names begin with the prefix become the tenant's. */
       readonly adoptUsers?: boolean | undefined;
+      /** For restores and mirrors: the tenant is created as a deleted one. */
+      readonly isDeleted?: boolean | undefined;
     }
   | { readonly action: "alter"; readonly name: string; readonly limits: TenantLimitChanges }
   | { readonly action: "delete"; readonly name: string; readonly keepTopics?: boolean | undefined }
@@ -59,6 +61,8 @@ export type TenantChange =
       readonly name: string;
       readonly principal: string;
       readonly admin?: boolean | undefined;
+      /** The principal cannot connect. The tenant may then be a deleted one. */
+      readonly isBlocked?: boolean | undefined;
     }
   /** Makes an assigned principal a user of the cluster. */
   | { readonly action: "release"; readonly name: string; readonly principal: string };

@@ -10,7 +10,7 @@ import { type Driver, ignoring, once, throwFirst } from "./driver";
 import { OWNERSHIP_TOPIC } from "./ownership-topic";
 
 /** Kafka cannot validate changes of users and ACLs, so the permission for them is checked instead. */
-const alterCheck = (admin: Admin) =>
+export const alterCheck = (admin: Admin) =>
   once(async () => {
     const { cluster } = await admin.authorizedOperations([]);
     if (!cluster.includes("alter")) throw new Error("this user lacks the permission alter on the cluster");

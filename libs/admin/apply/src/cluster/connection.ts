@@ -10,6 +10,7 @@ import { openJsonApi, type ServiceAddress } from "./json-api";
 import { OwnershipTopic } from "./ownership-topic";
 import { SchemaDriver } from "./schemas";
 import { SqlDriver } from "./sql";
+import { memberDriver, policyDriver, tenantDriver } from "./tenants";
 import { topicDriver } from "./topics";
 
 export const SERVICE_TITLES = { registry: "schema registry", sql: "SQL server", connect: "Connect worker" };
@@ -50,6 +51,9 @@ export class Connection implements Target {
     );
     this.ownerships = new OwnershipTopic(admin, client, warn);
     this.drivers = {
+      tenant: tenantDriver(admin),
+      member: memberDriver(admin),
+      policy: policyDriver(admin, warn),
       topic: topicDriver(admin),
       queue: queueDriver(admin, declared),
       group: groupDriver(admin),

@@ -1,4 +1,4 @@
-import { KafkaError, nearestName } from "@moldau/base";
+import { hasCode, KafkaError, nearestName } from "@moldau/base";
 import type { Admin, ConfigEntry, TopicDescription } from "@moldau/client";
 import { topicConfigDefinitions } from "@moldau/config";
 import { isInternalTopic } from "../files/expand";
@@ -6,6 +6,7 @@ import { withReplicaCount } from "../planner/replicas";
 import { type Change, fieldsFrom } from "../planner/resource";
 import { brokersForNewReplicas } from "./brokers";
 import { type Driver, ignoring, newValues, throwFirst } from "./driver";
+import { changesRules } from "./tenants";
 
 /** ConfigSource.DYNAMIC_TOPIC_CONFIG. */
 const TOPIC_SOURCE = 1;
@@ -93,8 +94,12 @@ export function topicDriver(admin: Admin): Driver {
       };
     },
 
-    async check(change) {
-      if (change.action !== "delete") return write(change, true).catch(withRemedy);
+    async check(change, plan) {
+      if (change.action !== "delete") {
+        return write(change, true).catch((error: Error) => {
+          if (!(hasCode(error, KafkaError.POLICY_VIOLATION) && changesRules(plan))) withRemedy(error);
+        });
+      }
       const { topics } = await admin.authorizedOperations([change.name]);
       if (!topics.get(change.name)?.includes("delete"))
         throw new Error("this user lacks the permission delete on the topic");

@@ -1,4 +1,11 @@
-import { CONNECT_WORKER, printPolicyWarnings, registryOptions, SCHEMA_REGISTRY, type Session, SQL_SERVER } from "@moldau/admin-kit";
+import {
+  CONNECT_WORKER,
+  printPolicyWarnings,
+  registryOptions,
+  SCHEMA_REGISTRY,
+  type Session,
+  SQL_SERVER,
+} from "@moldau/admin-kit";
 import type { Addresses, Service } from "../cluster/connection";
 import { type Warn, withoutRepeats } from "../problems";
 

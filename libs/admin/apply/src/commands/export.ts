@@ -1,10 +1,14 @@
 import { CliError, describeError, type Session, usageError } from "@moldau/admin-kit";
+import { hasCode, KafkaError } from "@moldau/base";
+import type { Admin } from "@moldau/client";
 import { stringify } from "yaml";
 import { forEachLimited } from "@moldau/timers";
 import { Connection, type Service, SERVICE_TITLES } from "../cluster/connection";
 import { REQUESTS_AT_ONCE } from "../cluster/driver";
 import { statusOf } from "../cluster/json-api";
+import { clusterTenants } from "../cluster/tenants";
 import { type Found, manifestsOf } from "../files/manifests";
+import { principalOf } from "../planner/extras";
 import { HIDDEN, keyOf, RESOURCE_TYPES, type ResourceType } from "../planner/resource";
 import { addressesOf, type ServiceFlags, warningsOf } from "./addresses";
 
@@ -17,15 +21,20 @@ const SERVICE_OF: Partial<Record<ResourceType, Service>> = { schema: "registry",
 /** `moldau export`. `words` name the types; without any, a service that is neither named nor running is left out. */
 export async function runExport(session: Session, words: readonly string[], flags: ExportFlags): Promise<void> {
   const named = words.map((word) => {
-    const type = RESOURCE_TYPES.find((each) => [each, `${each}s`].includes(word.toLowerCase().replace(/^kafka/, "")));
+    const type = RESOURCE_TYPES.find((each) =>
+      [each, `${each}s`.replace(/ys$/, "ies")].includes(word.toLowerCase().replace(/^kafka/, "")),
+    );
     if (type === undefined) throw usageError(`${word} is not a type of resource; use ${RESOURCE_TYPES.join(", ")}`);
     return type;
   });
-  const isWanted = (type: ResourceType) => named.length === 0 || named.includes(type);
+  // Without its tenant, an exported user would become a user of the cluster.
+  const hasTenants = named.some((type) => ["tenant", "member", "user", "acl"].includes(type));
+  const isWanted = (type: ResourceType) =>
+    named.length === 0 || named.includes(type) || (hasTenants && (type === "tenant" || type === "member"));
   const warn = warningsOf(session);
   const addresses = await addressesOf(session, flags);
   const connection = new Connection(addresses, warn);
-  const found: Found[] = [];
+  let found: Found[] = [];
   try {
     const ownerships = flags.owner === undefined ? undefined : await connection.ownerships.read();
     const read = async (type: ResourceType, all: readonly string[]) => {
@@ -45,6 +54,11 @@ export async function runExport(session: Session, words: readonly string[], flag
             found.map(({ name }) => name),
           );
       } catch (error) {
+        // A tenant's administrator may export everything else.
+        if (type === "policy" && named.length === 0 && hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) {
+          warn("the type policy is left out, because only the cluster's administrators may read it");
+          continue;
+        }
         const service = SERVICE_OF[type];
         const isAbsent =
           service && addresses.assumed.includes(service) && (!addresses.services[service] || statusOf(error) === 0);
@@ -57,6 +71,7 @@ export async function runExport(session: Session, words: readonly string[], flag
         );
       }
     }
+    if (isWanted("user") || isWanted("acl")) found = await withoutBlockedUsers(found, connection.admin);
   } finally {
     await connection.close();
   }
@@ -69,4 +84,16 @@ export async function runExport(session: Session, words: readonly string[], flag
   if (text.includes(HIDDEN))
     warn(`secrets of connectors are exported as ${HIDDEN}; replace them with references for another cluster`);
   await session.terminal.output.write(text);
+}
+
+/** No document declares a blocked member, so another cluster would take it for one of its own users. */
+async function withoutBlockedUsers(found: readonly Found[], admin: Admin): Promise<Found[]> {
+  const tenants = await clusterTenants(admin);
+  const blocked = new Set(
+    tenants.flatMap(({ users }) => users.flatMap((user) => (user.isBlocked ? user.principal : []))),
+  );
+  const prefixes = tenants.flatMap(({ prefix, isDeleted }) => (isDeleted ? `User:${prefix}` : []));
+  const isBlocked = (principal: string) =>
+    blocked.has(principal) || prefixes.some((each) => principal.startsWith(each));
+  return found.filter((each) => !((each.type === "user" || each.type === "acl") && isBlocked(principalOf(each))));
 }

@@ -1,8 +1,10 @@
 // The resources that a document of each kind declares.
+import { parsePolicyRule } from "@moldau/admin-kit";
 import { topicNameProblem } from "@moldau/base";
 import { isServiceTopic, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
 import type { Acl, QuotaEntity } from "@moldau/client";
-import { aclName, entityName } from "../planner/names";
+import { aclName, entityName, memberName } from "../planner/names";
+import { policyFields } from "../planner/policy-fields";
 import { type Fields, fieldsFrom, type Place, placeText, type Resource, STATE } from "../planner/resource";
 import { errorAt, type Warn } from "../problems";
 import type { Document } from "./documents";
@@ -26,6 +28,29 @@ interface Context {
 type Expanders = { [K in Kind]: (document: Document<Manifest<K>>, context: Context) => (Resource | Script)[] };
 
 const expanders: Expanders = {
+  KafkaTenant({ value: { metadata, spec }, at }) {
+    const { name } = metadata;
+    const { prefix = `${name}.`, limits, users = [], adoptUsers } = spec;
+    const members = users.map((user, index): Resource => ({
+      type: "member",
+      name: memberName({ tenant: name, principal: `User:${user.name}` }),
+      fields: fieldsFrom({ admin: user.admin ?? false }),
+      at: at("spec", "users", index),
+    }));
+    const fields = fieldsFrom({ prefix, ...limits });
+    return [{ type: "tenant", name, fields, initial: fieldsFrom({ adoptUsers }), at: at() }, ...members];
+  },
+
+  KafkaPolicy({ value: { metadata, spec }, at }) {
+    const rules = Object.entries(spec.config ?? {}).map(([key, { values, ...range }]) => {
+      if (values && Object.keys(range).length > 0)
+        throw errorAt(at("spec", "config", key), "a rule has either min and max, or values");
+      return [key, values ? parsePolicyRule(values.join()) : range] as const;
+    });
+    const fields = policyFields({ ...spec, replicationFactor: spec.replicas, configs: Object.fromEntries(rules) });
+    return [{ type: "policy", name: metadata.name, fields, at: at() }];
+  },
+
   KafkaTopic: (document) => [topicOf(document.value.spec.topicName ?? document.value.metadata.name, document)],
 
   KafkaQueue(document) {

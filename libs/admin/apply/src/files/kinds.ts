@@ -94,6 +94,17 @@ const topicShape = {
   config: optional(config, "Topic configuration keys."),
 };
 
+const limit = (description: string, minimum = 0) => optional(integer(minimum, Number.MAX_SAFE_INTEGER), description);
+const bounds = <T extends TSchema>(bound: T) => ({ min: optional(bound), max: optional(bound) });
+const countRange = strictObject(bounds(integer(1)), { minProperties: 1 });
+const configRule = strictObject(
+  {
+    ...bounds(Type.Number()),
+    values: optional(Type.Array(Type.Unsafe<Scalar>({ type: SCALARS }), { minItems: 1 }), "The allowed values."),
+  },
+  { minProperties: 1, expected: "a rule: min and max, or values" },
+);
+
 /** The rest of Kubernetes' ObjectMeta. Allowing any field would hide a `spec` that is indented too far. */
 const objectMeta = Object.fromEntries(
   [
@@ -130,6 +141,32 @@ function kind<Spec extends TProperties>(versions: readonly string[], spec: Spec)
 }
 
 export const KINDS = {
+  KafkaTenant: kind([MOLDAU_API], {
+    prefix: optional(text, "Default: the name and a dot. It cannot change."),
+    limits: optional(
+      strictObject({
+        partitions: limit("The partitions of all of its topics."),
+        connections: limit("The connections of all of its users."),
+        produceRate: limit("Bytes per second.", 1),
+        consumeRate: limit("Bytes per second.", 1),
+      }),
+    ),
+    users: optional(
+      Type.Array(strictObject({ name: text, admin: optional(flag, "Whether it administers the tenant.") })),
+      "Users whose names begin with the prefix belong to the tenant without being listed.",
+    ),
+    adoptUsers: optional(flag, "Confirms that existing users whose names begin with the prefix become the tenant's."),
+  }),
+  KafkaPolicy: kind([MOLDAU_API], {
+    prefix: optional(text, "Without prefix and tenant, the policy applies to all topics."),
+    tenant: optional(text),
+    except: optional(Type.Array(text), "Topics that it does not apply to, with * for any text."),
+    warnOnly: optional(flag),
+    namePattern: optional(text, "A regular expression (RE2) that the whole name must match."),
+    partitions: optional(countRange),
+    replicas: optional(countRange),
+    config: optional(stringMap(configRule), "Rules by topic key."),
+  }),
   KafkaTopic: kind([...STRIMZI_APIS, MOLDAU_API], {
     topicName: optional(text, "Default: metadata.name."),
     ...topicShape,
@@ -201,7 +238,10 @@ export const KINDS = {
   }),
 };
 
-export const RESOURCE_KINDS: readonly string[] = Object.keys(KINDS);
+/** The kinds that the operator has custom resources for. Tenants and policies govern the whole cluster, and are not among them. */
+export const RESOURCE_KINDS: readonly string[] = Object.keys(KINDS).filter(
+  (name) => name !== "KafkaTenant" && name !== "KafkaPolicy",
+);
 export type Kind = keyof typeof KINDS;
 export type Manifest<K extends Kind> = Static<(typeof KINDS)[K]>;
 

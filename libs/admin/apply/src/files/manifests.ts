@@ -1,7 +1,8 @@
 // The reverse of expand.ts: the documents that declare what a cluster has.
 import { QUEUE_KEYS, queuePresets } from "../cluster/groups";
 import type { SchemaField } from "../cluster/schemas";
-import { aclOf, credentialOf, DEFAULT_ENTITY, entityOf } from "../planner/names";
+import { aclOf, credentialOf, DEFAULT_ENTITY, entityOf, memberOf } from "../planner/names";
+import { policyOf } from "../planner/policy-fields";
 import { redacted } from "../planner/redact";
 import { type Fields, type Observed, type ResourceName, type ResourceType, STATE } from "../planner/resource";
 import { isThrottle } from "../planner/values";
@@ -35,6 +36,11 @@ export function manifestsOf(found: readonly Found[]): object[] {
       .map(({ name, fields }) => [name, fields]),
   );
   return [
+    ...tenantManifests(all("tenant"), all("member")),
+    ...all("policy").map(({ name, fields }) => {
+      const { name: _name, replicationFactor: replicas, configs: config, ...rest } = policyOf(name, fields);
+      return manifest("KafkaPolicy", name, { ...rest, replicas, config });
+    }),
     ...all("topic").map((topic) => topicManifest(topic, queues.get(topic.name))),
     ...all("group").flatMap(({ name, fields }) => {
       const isOfQueue = (key: string) =>
@@ -74,6 +80,20 @@ export function manifestsOf(found: readonly Found[]): object[] {
         }),
     ),
   ];
+}
+
+function tenantManifests(tenants: readonly Found[], members: readonly Found[]): object[] {
+  const users = new Map<string, object[]>();
+  for (const { name, fields } of members) {
+    const { tenant, principal } = memberOf(name);
+    const user = { name: principal.slice("User:".length), ...(fields.admin === "true" && { admin: true }) };
+    if (!users.get(tenant)?.push(user)) users.set(tenant, [user]);
+  }
+  return tenants.map(({ name, fields: { prefix, ...limits } }) => {
+    const entries = Object.entries(limits).map(([limit, value]) => [limit, Number(value)] as const);
+    const spec = { prefix, ...(entries.length > 0 && { limits: Object.fromEntries(entries) }) };
+    return manifest("KafkaTenant", name, { ...spec, users: users.get(name) });
+  });
 }
 
 function topicManifest({ name, fields: { partitions, replicas, ...own } }: Found, queue: Fields | undefined): object {

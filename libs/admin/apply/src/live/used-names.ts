@@ -28,6 +28,10 @@ export function namesUsedBy({ type, name, fields, needs = [] }: Omit<Resource, "
         ? [{ type: resourceType, name: resourceName }]
         : [{ type: "cluster", name: `an ACL for the type ${resourceType}` }];
     }
+    case "tenant":
+    case "member":
+    case "policy":
+      return [{ type: "cluster", name: `the ${type} ${name}` }];
     case "schema":
       return [name, ...needs].map((subject) => ({ type: "subject", name: subject }));
     case "topic":

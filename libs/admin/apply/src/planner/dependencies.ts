@@ -1,3 +1,4 @@
+import { memberOf } from "./names";
 import { type Change, keyOf, type ResourceName } from "./resource";
 import { topicsInUse } from "./risks";
 
@@ -22,6 +23,11 @@ export function dependsOn({ type, name, declared }: Change, failed: ResourceName
   // The failed resource may be the replacement of the one that would be deleted.
   if (declared === undefined) return true;
   switch (failed.type) {
+    case "tenant":
+    case "member":
+      // A user without its membership would be a user of the cluster.
+      if (type === "member") return failed.type === "tenant" && memberOf(name).tenant === failed.name;
+      return type === "user" || type === "acl" || (type === "policy" && declared.fields.tenant === failed.name);
     case "topic":
       // A query or connector could create the topic with default settings.
       return (

@@ -40,7 +40,7 @@ export function attachedTo(declared: readonly Resource[], candidates: readonly R
   );
 }
 
-function principalOf({ type, name }: ResourceName): string {
+export function principalOf({ type, name }: ResourceName): string {
   if (type === "acl") return aclOf(name).principal;
   return `User:${(type === "user" ? credentialOf(name) : entityOf(name)).user ?? ""}`;
 }

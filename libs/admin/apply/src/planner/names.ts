@@ -51,3 +51,13 @@ export function credentialOf(name: string): { user: string; mechanism: ScramMech
   const at = name.lastIndexOf(" (");
   return { user: name.slice(0, at), mechanism: name.slice(at + 2, -1) as ScramMechanism };
 }
+
+/** Such as `shop User:ada`. */
+export function memberName({ tenant, principal }: { tenant: string; principal: string }): string {
+  return [tenant, principal].map(quoted).join(" ");
+}
+
+export function memberOf(name: string): { tenant: string; principal: string } {
+  const [tenant = "", principal = ""] = wordsOf(name);
+  return { tenant, principal };
+}

@@ -2,6 +2,9 @@
 
 /** In dependency order. Queries start before connectors, so that they see the first record of a source. */
 export const RESOURCE_TYPES = [
+  "tenant",
+  "member",
+  "policy",
   "topic",
   "queue",
   "group",

@@ -5,6 +5,7 @@ const loss = (reason: string): Risk => ({ consent: "data-loss", reason });
 
 export function risksOfDeletion({ type }: ResourceName, { needs = [] }: Observed): Risk[] {
   if (type === "topic") return [loss("its records are deleted")];
+  if (type === "tenant") return [loss("the passwords, ACLs and quotas of its users are deleted")];
   return type === "sql" && needs.some((name) => !name.startsWith("TYPE "))
     ? [loss("the query's state and offsets are deleted")]
     : [];

@@ -6,14 +6,17 @@ import { type Checkpoint, filesOf, type Snapshot } from "./snapshot";
 
 const FORMAT = "moldau-backup";
 const VERSION = 1;
+/** An earlier release would restore the ACLs of the tenants' users without their memberships. */
+const VERSION_WITH_TENANTS = 2;
 export const CHECKPOINT_PATH = "unfinished.json";
 
 export function snapshotPath(number: number): string {
   return `snapshots/${String(number).padStart(6, "0")}.json`;
 }
 
-function documentOf(content: Checkpoint): Buffer {
-  const document = { format: FORMAT, version: VERSION, sha256: sha256(JSON.stringify(content)), content };
+function documentOf(content: Checkpoint & Pick<Snapshot, "tenants">): Buffer {
+  const version = content.tenants ? VERSION_WITH_TENANTS : VERSION;
+  const document = { format: FORMAT, version, sha256: sha256(JSON.stringify(content)), content };
   return Buffer.from(`${JSON.stringify(document)}\n`);
 }
 
@@ -60,8 +63,10 @@ async function readDocument<T extends Checkpoint>(
   }
   if (document?.format !== FORMAT) throw damaged("not of a backup");
   const { version, content } = document;
-  if (version !== VERSION) {
-    throw new BackupError(`${path} has format version ${version}, and this release reads ${VERSION}; use a newer one`);
+  if (version !== VERSION && version !== VERSION_WITH_TENANTS) {
+    throw new BackupError(
+      `${path} has format version ${version}, and this release reads up to ${VERSION_WITH_TENANTS}; use a newer one`,
+    );
   }
   if (!content || sha256(JSON.stringify(content)) !== document.sha256) throw damaged("wrong checksum");
   if (filesOf(content.topics).some((file) => !snapshotOfPath(file.path))) throw damaged("a path outside the backup");

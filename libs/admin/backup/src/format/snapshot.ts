@@ -1,6 +1,7 @@
 // The description of a cluster in a backup. These types are stored as JSON, so a change that older releases would
 // misread needs a new VERSION in documents.ts.
-import type { Acl, ConfigResourceName, QuotaEntity, WorkloadRecord } from "@moldau/client";
+import type { Acl, ConfigResourceName, QuotaEntity, TopicPolicy, WorkloadRecord } from "@moldau/client";
+import type { Tenant } from "@moldau/extensions";
 import { sum } from "../work";
 
 export interface RecordFile {
@@ -39,12 +40,21 @@ export interface SavedGroup {
   offsets: { topic: string; partition: number; offset: number; metadata: string }[];
 }
 
+export interface SavedTenant extends Tenant {
+  /** The assigned principals. Other users belong to the tenant by their names. */
+  members: { principal: string; admin: boolean; isBlocked?: boolean | undefined }[];
+}
+
 export interface Settings {
   configs: { resource: ConfigResourceName; values: Record<string, string> }[];
   quotas: { entity: QuotaEntity; quotas: Record<string, number> }[];
   acls: Acl[];
   /** Names only: a cluster does not hand out SCRAM credentials. */
   users: string[];
+  /** Absent if there are none. Deleted tenants are included, so that their users stay blocked. */
+  tenants?: SavedTenant[] | undefined;
+  /** Absent if there are none. */
+  policies?: TopicPolicy[] | undefined;
 }
 
 /** How far a backup has come. */

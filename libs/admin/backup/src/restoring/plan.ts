@@ -68,6 +68,8 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
     quotas: setting("quotas", snapshot.quotas),
     acls: setting("acls", snapshot.acls),
     users: setting("acls", snapshot.users),
+    tenants: isWhole ? snapshot.tenants : [],
+    policies: setting("configs", snapshot.policies ?? []),
   };
 }
 
@@ -111,10 +113,22 @@ export async function checkRestore(
   const missing = plan.topics.filter(({ name }) => !existing.has(name));
   await forEachAbortable(missing, watcher, ({ name, partitions, replicationFactor, configs }) =>
     admin
-      .createTopic({ name, partitions: partitions.length, replicationFactor, configs, validateOnly: true, ...AS_RESTORE })
+      .createTopic({
+        name,
+        partitions: partitions.length,
+        replicationFactor,
+        configs,
+        validateOnly: true,
+        ...AS_RESTORE,
+      })
       .catch(advise(KafkaError.INVALID_REPLICATION_FACTOR, "start more brokers, or pass --replication-factor"))
       .catch(advise(KafkaError.INVALID_CONFIG, "--config KEY=VALUE changes a key, --config KEY= drops it"))
-      .catch(advise(KafkaError.POLICY_VIOLATION, "topic policies exempt only the restores of users with Alter on the cluster")),
+      .catch(
+        advise(
+          KafkaError.POLICY_VIOLATION,
+          "topic policies exempt only the restores of users with Alter on the cluster",
+        ),
+      ),
   );
   await forEachAbortable(plan.configs, watcher, ({ resource, values }) =>
     admin

@@ -28,6 +28,7 @@ import { isExpiring, protectingConfigs } from "./retention";
 import { reviewSnapshot } from "./review-snapshot";
 import { translationOf } from "./streams-metadata";
 import { writeSettings } from "./write-settings";
+import { checkTenants, writeTenants } from "./write-tenants";
 import { writeWorkloads } from "./write-workloads";
 
 const NO_LIMIT = "9223372036854775807";
@@ -67,6 +68,7 @@ export async function restore(
   const reader = new PartitionReader(client);
   try {
     const { hasBegun, missing, liveTopics } = await checkRestore(admin, stored, plan, options);
+    const tenants = await checkTenants(admin, plan.tenants ?? [], options);
     const planned = { snapshot, plan, stored, liveTopics };
     await checkSchemaIds({ admin, reader }, planned, options);
     const { workloads, rebuilds, notes, appends, markers } = await reviewSnapshot(planned, options);
@@ -101,6 +103,7 @@ export async function restore(
         `${missing[0]!.name} was deleted after it was restored; delete the other topics and ${marker.topic}, and restore again`,
       );
     }
+    await writeTenants(admin, tenants, options);
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
     if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED, ...AS_RESTORE });
     if (!isVerified) {
@@ -114,7 +117,7 @@ export async function restore(
     await appendRecords({ admin, writer }, plan, appends);
     await writeWorkloads(admin, plan.workloads ?? [], options);
     await writeWorkloads(admin, connectors.damaged, options);
-    await writeSettings(admin, plan, options);
+    await writeSettings(admin, { ...plan, tenants: [...tenants] }, options);
     await configureTopics(admin, plan.topics, temporary, options);
     await admin.deleteTopic(marker.topic);
     return result;
@@ -126,7 +129,13 @@ export async function restore(
 async function temporaryConfigs(admin: Admin, name: string): Promise<Record<string, string>> {
   const configs: Record<string, string> = { ...WHILE_FILLED };
   for (const [key, value] of Object.entries(WHERE_ALLOWED)) {
-    const trial = admin.createTopic({ name, partitions: 1, configs: { [key]: value }, validateOnly: true, ...AS_RESTORE });
+    const trial = admin.createTopic({
+      name,
+      partitions: 1,
+      configs: { [key]: value },
+      validateOnly: true,
+      ...AS_RESTORE,
+    });
     await unless(
       trial.then(() => (configs[key] = value)),
       KafkaError.INVALID_CONFIG,

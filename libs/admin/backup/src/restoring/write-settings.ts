@@ -4,10 +4,11 @@ import { unless } from "../backup-error";
 import { AS_RESTORE, ownEntries, valuesOf } from "../configs";
 import type { Settings } from "../format/snapshot";
 import { forEachAbortable, type Watcher } from "../work";
+import { presentTenants, writePolicies } from "./write-tenants";
 
 const ACLS_PER_REQUEST = 1000;
 
-/** Adds configurations, quotas and ACLs. A value that is set in the cluster stays. */
+/** Adds configurations, quotas, the tenants' limits, topic policies and ACLs. A value that is set in the cluster stays. */
 export async function writeSettings(admin: Admin, settings: Settings, watcher: Watcher): Promise<void> {
   function unset<T extends string | number>(of: string, saved: Record<string, T>, present: Record<string, T> = {}) {
     for (const [key, value] of Object.entries(saved)) {
@@ -28,6 +29,14 @@ export async function writeSettings(admin: Admin, settings: Settings, watcher: W
     const changes = unset(JSON.stringify(entity), quotas, present?.quotas);
     if (changes) await admin.alterClientQuotas(entity, changes);
   });
+  const limited = (settings.tenants ?? []).filter(({ isDeleted }) => !isDeleted);
+  const tenants = limited.length > 0 ? await presentTenants(admin) : undefined;
+  await forEachAbortable(limited, watcher, async ({ name, limits }) => {
+    type Limits = Record<string, number>;
+    const changes = unset(`tenant ${name}`, limits as Limits, tenants?.get(name)?.limits as Limits | undefined);
+    if (changes) await admin.alterTenant(name, changes);
+  });
+  await writePolicies(admin, settings.policies ?? [], watcher);
   if (settings.users.length > 0) {
     const accounts = await unless(admin.describeUserScramCredentials(), KafkaError.UNSUPPORTED_VERSION);
     const present = new Set(accounts?.map(({ user }) => user));

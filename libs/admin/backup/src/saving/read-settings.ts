@@ -3,7 +3,7 @@ import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ConfigResourceName } from "@moldau/client";
 import { BackupError, some, unless } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
-import type { SavedGroup, Settings } from "../format/snapshot";
+import type { SavedGroup, SavedTenant, Settings } from "../format/snapshot";
 import type { Part, Selection } from "../selection";
 import { forEachAbortable, type Watcher } from "../work";
 
@@ -28,7 +28,7 @@ export async function readSettings(
   const listed = await part("groups", () => admin.listGroups());
   const idsOf = (isShare: boolean) =>
     listed.filter(({ type }) => (type.toLowerCase() === "share") === isShare).map(({ groupId }) => groupId);
-  return {
+  const settings = {
     configs: await part("configs", () => readConfigs(admin, options)),
     quotas: await part("quotas", () => admin.describeClientQuotas({})),
     acls: await part("acls", () => admin.describeAcls()),
@@ -36,6 +36,25 @@ export async function readSettings(
     groups: await part("groups", () => readGroups(admin, idsOf(false), options)),
     shareGroups: await part("groups", () => readShareGroups(admin, idsOf(true), options)),
   };
+  // Tenants are read after the ACLs, so that the user of each saved ACL has its membership.
+  return { ...settings, ...(await readTenancy(admin, options)) };
+}
+
+/** Without the Describe permission on the cluster, a backup has no ACLs either, so it may lack the tenants. */
+async function readTenancy(
+  admin: Admin,
+  options: Selection & Watcher,
+): Promise<Pick<Settings, "tenants" | "policies">> {
+  const mayLack = options.without?.includes("acls") ? [CLUSTER_AUTHORIZATION_FAILED] : [];
+  const found = await unless(admin.listTenants(), UNSUPPORTED_VERSION, ...mayLack);
+  // A tenant's user saves its tenant as a cluster of its own.
+  if (found === undefined || (found.length === 1 && (await admin.ownTenant()))) return {};
+  const tenants = found.map(({ name, prefix, limits, isDeleted, users }): SavedTenant => {
+    const members = users.flatMap(({ isAssigned, ...member }) => (isAssigned ? member : []));
+    return { name, prefix, limits, isDeleted, members };
+  });
+  const { policies = [] } = options.without?.includes("configs") ? {} : await admin.policies({ action: "describe" });
+  return { ...(tenants.length > 0 && { tenants }), ...(policies.length > 0 && { policies: [...policies] }) };
 }
 
 async function readConfigs(admin: Admin, watcher: Watcher): Promise<Settings["configs"]> {

@@ -47,7 +47,11 @@ const rules: readonly Rule[] = [
     reason: `${removed}; give delegation.token.secret.key`,
   },
   { keys: /^early\.start\.authorizer$/, reason: "listeners open once the ACLs are loaded" },
-  { keys: /^(create\.topic|alter\.config)\.policy\.class\.name$/, asks: any, reason: `${plugins}; declare the rules with moldau policy set` },
+  {
+    keys: /^(create\.topic|alter\.config)\.policy\.class\.name$/,
+    asks: any,
+    reason: `${plugins}; declare the rules with moldau policy set`,
+  },
   { keys: /^client\.quota\.callback\.class$/, asks: any, reason: plugins },
   { keys: /^kafka\.metrics\./, reason: metrics },
   ...Object.entries(pluginKeys).map(([key, own]) => ({

@@ -164,7 +164,8 @@ function* alter<C>(
       settings.configRules.validate(resourceType, resourceName, values, current) ??
       (resourceType === ConfigResourceType.TOPIC ? tieringUnavailable(image, values) : undefined);
     if (invalid !== undefined) return answer(invalid);
-    const violation = request.policies && policyViolation(yield* violationOf(request.policies, image, resource, values));
+    const violation =
+      request.policies && policyViolation(yield* violationOf(request.policies, image, resource, values));
     if (violation !== undefined) return answer(violation);
     const changes: MetadataRecord[] = [];
     for (const name of current.keys()) {

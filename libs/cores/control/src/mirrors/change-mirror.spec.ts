@@ -26,7 +26,8 @@ const create: MirrorChange = { kind: "create", source, sourceClusterId: "other",
 const topic = { name: "t", sourceTopicId: "S".repeat(22), replicationFactor: 3, leaderEpochs: [40], configs: {} };
 
 let world: World;
-const change = (what: MirrorChange) => world.decide(changeMirror({ ...world.context, nowMs: 1 }, "m", what));
+const change = (what: MirrorChange) =>
+  world.decide(changeMirror({ ...world.context, nowMs: 1, compileNamePattern: () => "is unused" }, "m", what));
 const mirror = () => mirrorsOf(world.image).get("m")!;
 const local = () => world.image.topicsByName.get("t")!;
 const ref = () => ({ topicId: local().id, partition: 0 });

@@ -5,6 +5,7 @@ import { createMirror, deleteMirror, updateMirror } from "./mirror-definition";
 import { type MirrorContext, type MirrorOutcome, outdated, rejected } from "./mirror-decision";
 import { changePhase, decline, drain, endReview, failOver, promote, returnToStandby, takeOver } from "./mirror-phases";
 import { changeAcls, changeGroups, claimAcls } from "./mirrored-groups-and-acls";
+import { copyPolicy, copyTenant } from "./mirrored-tenants";
 import { changePartitions, changeTopic, ownTopic } from "./mirrored-topics";
 
 /** Decides about one change of a mirror. A repeated change succeeds without records, or is rejected as outdated. */
@@ -51,6 +52,10 @@ function decide(context: MirrorContext, name: string, change: MirrorChange): Mir
       return whileFollowing(mirror, () => changeGroups(context, name, change.transitions));
     case "acls":
       return whileFollowing(mirror, () => changeAcls(context, name, change));
+    case "tenant":
+      return whileFollowing(mirror, () => copyTenant(context, name, change.change));
+    case "policy":
+      return whileFollowing(mirror, () => copyPolicy(context, name, change));
     case "raise-epochs":
     case "stop":
       return changePartitions(context, mirror, change);

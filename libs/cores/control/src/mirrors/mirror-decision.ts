@@ -1,6 +1,6 @@
 import { KafkaError, type KafkaErrorCode, type Random } from "@moldau/base";
 import type { MetadataImage, MetadataRecord } from "@moldau/metadata";
-import type { PolicyCheck } from "@moldau/policies";
+import type { CompileNamePattern, PolicyCheck } from "@moldau/policies";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
 import { type ApiError, apiError } from "../decision";
 
@@ -10,6 +10,7 @@ export interface MirrorContext {
   readonly random: Random;
   readonly newUuid: NewUuid;
   readonly nowMs: number;
+  readonly compileNamePattern: CompileNamePattern;
   readonly policies?: PolicyCheck | undefined;
 }
 

@@ -103,6 +103,7 @@ export function deleteMirror(context: MirrorContext, mirror: Mirror, command: Co
     ),
     ...[...groupsOfMirror(image, name).keys()].map((groupId) => mirroredGroupRecord({ name, groupId }, undefined)),
     ...aclsOfMirror(image, name).map((aclId) => mirroredAclRecord({ name, aclId }, undefined)),
+    ...storedDocuments.mirroredTenancy.removal(image, name),
     ...storedDocuments.mirrorNotes.removal(image, name),
     ...storedDocuments.mirrorSource.removal(image, name),
     mirrorRecord(name, undefined),

@@ -44,6 +44,7 @@ import { createTopics, newPartition } from "../topics/create-topics";
 import { retainDeletedTopics } from "../topics/deleted-topics";
 import { placeReplicas } from "../topics/placement";
 import { type MirrorContext, type MirrorOutcome, outdated, rejected } from "./mirror-decision";
+import { isOfCopiedTenant } from "./mirrored-tenants";
 
 type Change<K> = Extract<MirrorTopicChange, { kind: K }>;
 
@@ -148,7 +149,7 @@ export function changeTopic(
   const { topic, mirrored } = found;
   switch (change.kind) {
     case "follow-topic":
-      return followTopic(context, topic, change.topic);
+      return followTopic(context, mirror, topic, change.topic);
     case "add-saved-topic":
       return addSavedTopic(context, mirror, topic);
     case "seal-saved-topic":
@@ -219,7 +220,8 @@ function newTopic(
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   };
   const request = { topics: [wanted], timeoutMs: 0, validateOnly: false };
-  const { records, reply } = createTopics({ ...context, admit: () => true }, request);
+  const ignoresTenantLimits = origin.savedFrom !== undefined || isOfCopiedTenant(image, mirror, name);
+  const { records, reply } = createTopics({ ...context, admit: () => true, ignoresTenantLimits }, request);
   const { errorCode, errorMessage, topicId } = reply[0]!;
   if (errorCode !== KafkaError.NONE) return { errorCode, errorMessage };
   const { sourceClusterId } = mirror;
@@ -243,7 +245,7 @@ function withEpochAbove(each: MetadataRecord, leaderEpochs: readonly number[]): 
   return record("PartitionRecord", { ...each.value, leaderEpoch });
 }
 
-function followTopic(context: MirrorContext, topic: TopicImage, source: SourceTopic): MirrorOutcome {
+function followTopic(context: MirrorContext, mirror: Mirror, topic: TopicImage, source: SourceTopic): MirrorOutcome {
   const { image, settings, random, policies } = context;
   const before = copiedConfigsOf(image, topic.id);
   const configs = Object.keys({ ...before, ...source.configs })
@@ -260,7 +262,7 @@ function followTopic(context: MirrorContext, topic: TopicImage, source: SourceTo
   const partitions = source.leaderEpochs.length - topic.partitions.length;
   if (partitions <= 0) return records;
   const overLimit = new PartitionLimits(image).exceeded(topic.name, partitions);
-  if (overLimit !== undefined) return overLimit;
+  if (overLimit !== undefined && !isOfCopiedTenant(image, mirror, topic.name)) return overLimit;
   const violation = policyViolation(policies?.ofChange(topic, { partitions: source.leaderEpochs.length }));
   if (violation !== undefined) return violation;
   const { replicas, removing } = topic.partitions[0]!;
@@ -316,7 +318,10 @@ function addSavedTopic(context: MirrorContext, mirror: Mirror, frozen: TopicImag
     configs: { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" },
   };
   // No policy may prevent the rescue of records that a failback would otherwise remove.
-  return newTopic({ ...context, policies: undefined }, mirror, topic, { sourceTopicId: ZERO_UUID, savedFrom: frozen.id });
+  return newTopic({ ...context, policies: undefined }, mirror, topic, {
+    sourceTopicId: ZERO_UUID,
+    savedFrom: frozen.id,
+  });
 }
 
 export function ownTopic({ image }: MirrorContext, mirror: Mirror, change: Change<"own-topic">): MirrorOutcome {

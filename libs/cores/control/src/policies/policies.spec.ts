@@ -16,7 +16,10 @@ type Topic = Omit<Parameters<typeof createRequest>[0][number], "configs">;
 
 const { NONE, POLICY_VIOLATION } = KafkaError;
 const WEEK = 604_800_000;
-const compile: CompileNamePattern = (source) => ({ size: 1000, matches: (name) => new RegExp(`^(${source})$`).test(name) });
+const compile: CompileNamePattern = (source) => ({
+  size: 1000,
+  matches: (name) => new RegExp(`^(${source})$`).test(name),
+});
 
 let world: World;
 let check: PolicyCheck;
@@ -109,7 +112,15 @@ describe("a new topic", () => {
       ["all", "shop"],
       ["all"],
     ]);
-    const allowed = ["cart", "logs.v1", "shop.orders", "A-changelog", "__consumer_offsets", "_schemas", "shop._schemas"];
+    const allowed = [
+      "cart",
+      "logs.v1",
+      "shop.orders",
+      "A-changelog",
+      "__consumer_offsets",
+      "_schemas",
+      "shop._schemas",
+    ];
     expect(allowed.flatMap(rejecting)).toEqual([]);
     expect(world.image.topicsByName.size).toBe(allowed.length);
   });
@@ -181,7 +192,9 @@ describe("an existing topic", () => {
 it("checks the topics of a mirror", () => {
   world.apply([record("FeatureLevelRecord", { name: MIRROR_FEATURE, featureLevel: 1 })]);
   const change = (what: MirrorChange) =>
-    world.decide(changeMirror({ ...world.context, nowMs: 1, policies: policies() }, "m", what)).errorMessage;
+    world.decide(
+      changeMirror({ ...world.context, nowMs: 1, compileNamePattern: compile, policies: policies() }, "m", what),
+    ).errorMessage;
   const lists = { topics: ["*"], excludedTopics: [], groups: [], excludedGroups: [] };
   const options = { ...lists, copiesAcls: false, schemaTopic: null, bytesPerSecondMax: null };
   change({ kind: "create", source: { bootstrap: ["a:1"] }, sourceClusterId: "other", options, isFailback: false });

@@ -54,7 +54,8 @@ export function changeTenant(image: MetadataImage, change: TenantChange): Decisi
 
 function outcomeOf(image: MetadataImage, change: TenantChange): Outcome {
   if (change.action === "create") return create(image, change);
-  const takesDeleted = change.action === "forget" || change.action === "release";
+  const takesDeleted =
+    change.action === "forget" || change.action === "release" || (change.action === "assign" && change.isBlocked);
   const tenant = takesDeleted ? tenantsOf(image).get(change.name) : tenantNamed(image, change.name);
   if (tenant === undefined) return apiError(RESOURCE_NOT_FOUND, `The tenant ${change.name} does not exist.`);
   switch (change.action) {
@@ -86,7 +87,8 @@ function create(image: MetadataImage, change: Change<"create">): Outcome {
     nameConflict(image, { name, prefix }) ??
     userConflict(image, { ...change, prefix });
   if (conflict !== undefined) return apiError(INVALID_REQUEST, conflict);
-  return [storedTenant.record({ name, prefix, limits: limitsAfter({}, change.limits ?? {}) }, name)];
+  const limits = limitsAfter({}, change.limits ?? {});
+  return [storedTenant.record({ name, prefix, limits, ...(change.isDeleted && { isDeleted: true }) }, name)];
 }
 
 function whyUnavailable(image: MetadataImage): ApiError | undefined {
@@ -185,7 +187,11 @@ function forget(image: MetadataImage, tenant: Tenant): Outcome {
   ];
 }
 
-function assign(image: MetadataImage, tenant: Tenant, { principal, admin = false }: Change<"assign">): Outcome {
+function assign(
+  image: MetadataImage,
+  tenant: Tenant,
+  { principal, admin = false, isBlocked }: Change<"assign">,
+): Outcome {
   const rejected = (message: string) => apiError(INVALID_REQUEST, message);
   if (!principal.startsWith(USER_TYPE) || principal === USER_TYPE || principal === "User:*")
     return rejected(`${principal} is not the principal of one user, such as User:ada.`);
@@ -200,7 +206,7 @@ function assign(image: MetadataImage, tenant: Tenant, { principal, admin = false
     return rejected(`${principal} belongs to the tenant ${before.tenant}. A user has at most one tenant.`);
   if (!before && storedDocuments.tenantMembers.values(image).size >= MEMBERS_MAX)
     return apiError(POLICY_VIOLATION, `At most ${MEMBERS_MAX} principals can be assigned to tenants.`);
-  return [storedMember.record({ tenant: tenant.name, admin }, principal)];
+  return [storedMember.record({ tenant: tenant.name, admin, ...(isBlocked && { isBlocked }) }, principal)];
 }
 
 function release(image: MetadataImage, tenant: Tenant, principal: string): Outcome {

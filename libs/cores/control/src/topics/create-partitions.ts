@@ -81,7 +81,12 @@ export function createPartitions(...request: Parameters<typeof createPartitionsI
 function* addPartitions(
   image: MetadataImage,
   request: CreatePartitionsRequestCreatePartitionsTopic,
-  { random, admit, policies, recordsMax }: { random: Random; admit: AdmitPartitions; policies: PolicyCheck | undefined; recordsMax: number },
+  {
+    random,
+    admit,
+    policies,
+    recordsMax,
+  }: { random: Random; admit: AdmitPartitions; policies: PolicyCheck | undefined; recordsMax: number },
 ): Steps<MetadataRecord[] | ApiError> {
   const { name, count, assignments } = request;
   const topic = image.topicsByName.get(name);

@@ -62,6 +62,7 @@ export interface CreateTopicsContext {
   readonly mayUse?: MayUseTopic;
   /** Default: no policy applies. An undeleted topic is restored, so it is never checked. */
   readonly policies?: PolicyCheck | undefined;
+  readonly ignoresTenantLimits?: boolean;
 }
 
 /** Creates topics. An invalid one does not affect the others. Source: CreateTopics 0–7, KIP-464, KIP-525. */
@@ -79,7 +80,7 @@ export function* createTopicsInSteps(
 
   const collision = collisionFinder(context.image);
   const { mayUse = mayUseAnyTopic } = context;
-  const limits = new PartitionLimits(context.image);
+  const limits = context.ignoresTenantLimits ? undefined : new PartitionLimits(context.image);
   const written = new WrittenRecords();
   const reply: CreatedTopic[] = [];
   for (const [name, topic] of seen) {
@@ -101,10 +102,10 @@ export function* createTopicsInSteps(
       continue;
     }
     const { numPartitions } = outcome.topic;
-    const tooMuch = limits.exceeded(name, numPartitions) ?? written.add(outcome.records);
+    const tooMuch = limits?.exceeded(name, numPartitions) ?? written.add(outcome.records);
     if (tooMuch !== undefined) reply.push(refused(name, tooMuch));
     else {
-      limits.count(name, numPartitions);
+      limits?.count(name, numPartitions);
       // Like Kafka, no id with validateOnly, since there is no topic.
       reply.push({ ...outcome.topic, topicId: request.validateOnly ? ZERO_UUID : outcome.topic.topicId });
     }

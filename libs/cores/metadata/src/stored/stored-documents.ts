@@ -6,7 +6,15 @@
  * A change copies all values of its resource, so each topic, group, ACL and workload is a resource of its own.
  */
 import type { NodeId, Uuid } from "@moldau/base";
-import type { MirrorHandover, MirrorNote, MirrorReview, MirrorStop, Tenant, TopicPolicy, WorkloadRecord } from "@moldau/extensions";
+import type {
+  MirrorHandover,
+  MirrorNote,
+  MirrorReview,
+  MirrorStop,
+  Tenant,
+  TopicPolicy,
+  WorkloadRecord,
+} from "@moldau/extensions";
 import type { ConfigResource } from "../image";
 import { decimal, json, long, present, resource, type ResourcePolicy, short, text } from "./document";
 import type {
@@ -98,6 +106,12 @@ export const storedDocuments = {
   mirroredGroup: resource(MIRROR, "group:*", { state: short("*", json<MirroredGroup>()) }),
   /** By ACL id, and then by mirror. It is `true` for a long ACL, and for one that release 0.4 has copied. */
   mirroredAcl: resource(MIRROR, "acl:*", { copy: short("*", json<MirrorAcl | true>()) }),
+  /** By mirror, and then by name or principal: what the mirror has copied, and keeps equal to the source. */
+  mirroredTenancy: resource(MIRROR, "tenancy:*", {
+    tenant: short("tenant:*", present),
+    member: short("member:*", present),
+    policy: short("policy:*", present),
+  }),
 
   /** By name. Tenants share a resource, so that one comparison tells whether any has changed. */
   tenants: resource(MIRROR, "tenants", { tenant: short("*", json<Tenant>()) }),

@@ -48,7 +48,9 @@ export const alterConfigs = controllerApi({
     const { queue, settings, access } = context;
     const policies = new RequestPolicies(context, client, request);
     const refusalOf = resourceAuthorizer(access, client);
-    const { reply, offset } = await queue.decide((image) => decideAll(image, settings, request, refusalOf, policies.of(image)));
+    const { reply, offset } = await queue.decide((image) =>
+      decideAll(image, settings, request, refusalOf, policies.of(image)),
+    );
     return { response: { responses: policies.withWarnings(reply, subjectOf) }, offset };
   },
   refuse,
@@ -61,7 +63,9 @@ export const incrementalAlterConfigs = controllerApi({
     const { queue, settings, access } = context;
     const policies = new RequestPolicies(context, client, request);
     const refusalOf = resourceAuthorizer(access, client);
-    const { reply, offset } = await queue.decide((image) => decideSome(image, settings, request, refusalOf, policies.of(image)));
+    const { reply, offset } = await queue.decide((image) =>
+      decideSome(image, settings, request, refusalOf, policies.of(image)),
+    );
     return { response: { responses: policies.withWarnings(reply, subjectOf) }, offset };
   },
   refuse,

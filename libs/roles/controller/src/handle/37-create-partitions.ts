@@ -20,7 +20,9 @@ export const createPartitions = controllerApi({
         ? { result: call.error, offset: undefined }
         : await handlePolicyRequest(call.request, context, client);
       const response =
-        "errorCode" in result ? { results: [{ name: "", ...result }] } : { unknownTags: [responseTag("policies", result)] };
+        "errorCode" in result
+          ? { results: [{ name: "", ...result }] }
+          : { unknownTags: [responseTag("policies", result)] };
       return { response, offset };
     }
     const { queue, random, mutations } = context;

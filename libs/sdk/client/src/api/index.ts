@@ -27,7 +27,14 @@ export type * from "./streams-groups";
 export type * from "./tenant-admin";
 export type * from "./workloads";
 export type { OwnTenant, RebalanceSummary, TenantDescription, TenantLimitChanges } from "@moldau/extensions";
-export type { PolicyConfigRule, PolicyRange, PolicyRequest, PolicyResponse, PolicyViolation, TopicPolicy } from "@moldau/extensions";
+export type {
+  PolicyConfigRule,
+  PolicyRange,
+  PolicyRequest,
+  PolicyResponse,
+  PolicyViolation,
+  TopicPolicy,
+} from "@moldau/extensions";
 
 export interface CreateAdmin {
   (options: ClientOptions): Admin;

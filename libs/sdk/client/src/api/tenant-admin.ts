@@ -6,6 +6,8 @@ export interface CreateTenantOptions {
   limits?: TenantLimitChanges | undefined;
   /** Confirms that existing users whose names begin with the prefix become the tenant's. */
   adoptUsers?: boolean | undefined;
+  /** For restores: creates a deleted tenant, whose users are blocked. */
+  isDeleted?: boolean | undefined;
   validateOnly?: boolean | undefined;
 }
 
@@ -31,11 +33,14 @@ export interface TenantAdmin {
   deleteTenant(name: string, options?: { keepTopics?: boolean | undefined }): Promise<void>;
   /** Frees the name and the prefix of a deleted tenant. Its principals are no longer blocked. */
   forgetTenant(name: string): Promise<void>;
-  /** Adds a principal to a tenant, or changes whether it is an administrator. The user need not exist yet. */
+  /**
+   * Adds a principal to a tenant, or changes whether it is an administrator. The user need not exist yet. With
+   * `isBlocked`, it cannot connect until it is assigned again or released.
+   */
   assignTenantUser(
     name: string,
     principal: string,
-    options?: { admin?: boolean | undefined; validateOnly?: boolean | undefined },
+    options?: { admin?: boolean | undefined; isBlocked?: boolean | undefined; validateOnly?: boolean | undefined },
   ): Promise<void>;
   /** Makes an assigned principal a user of the cluster. It loses its tokens, and its ACLs within the tenant. */
   releaseTenantUser(name: string, principal: string): Promise<void>;

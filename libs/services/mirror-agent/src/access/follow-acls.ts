@@ -1,26 +1,32 @@
 import { KafkaError } from "@moldau/base";
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { type AclEntry, aclsOfMirror, copiedAclOf, type MirrorAcl, mirrorsOfAcl } from "@moldau/metadata";
-import { aclsNotIn, aclVerdict, planAcls } from "@moldau/mirror";
+import { aclsNotIn, aclVerdict, planAcls, withoutUnconfinedAcls } from "@moldau/mirror";
 import { AclPermission } from "@moldau/security";
 import { listed, mirrorNote } from "@moldau/problems";
 import { MirrorError } from "../mirror-error";
 import type { Session, Task } from "../session";
 import { mirrorsAt } from "../supervise/failback-plan";
+import { followTenants } from "./follow-tenants";
 import { readSourceAcls, scopeOf, textOf } from "./source-acls";
 
 /** Each change is one entry of the metadata log. */
 const ACLS_PER_CHANGE = 500;
 const NO_TOPICS: ReadonlySet<string> = new Set();
 
-/** Copies the source's ACLs, and deletes the copies of those that the source has deleted. */
-export function followAcls(session: Omit<Session, "signal">): Task {
+/** Copies the source's tenants, topic policies and ACLs, and deletes the copies of those that the source has deleted. */
+export function followAccess(session: Omit<Session, "signal">): Task {
   const { name, local, source } = session;
   return async () => {
     // This verifies the cluster id, so that the ACLs of another cluster at the same address are never copied.
     await source.refresh([]);
-    const { wanted, notes } = await readSourceAcls(local, source, session.mirror);
-    if (wanted === undefined) return notes;
+    const { mirror } = session;
+    const read = mirror.options.copiesAcls ? await readSourceAcls(local, source, mirror) : undefined;
+    // Tenants are read after the ACLs and stored before them, so that no permission arrives before its user's membership.
+    const { tenants, notes } = await followTenants(session);
+    notes.push(...(read?.notes ?? []));
+    if (read?.wanted === undefined || tenants === undefined) return notes;
+    const wanted = withoutUnconfinedAcls(local.image, read.wanted, tenants);
     await claimAcls(session).catch((error: unknown) => {
       // Until the controllers are upgraded, such ACLs are only reported.
       if (!(error instanceof MirrorError && error.code === KafkaError.UNSUPPORTED_VERSION)) throw error;

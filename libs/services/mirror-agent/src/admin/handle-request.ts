@@ -11,7 +11,7 @@ import { isFollowing, matchesPattern, type Mirror, mirroredTopicOf, mirrorsOf, t
 import { copiesServices } from "@moldau/mirror";
 import { within } from "@moldau/timers";
 import { listed } from "@moldau/problems";
-import { followAcls } from "../access/follow-acls";
+import { followAccess } from "../access/follow-acls";
 import { grantRemedy } from "../access/notes";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf, MirrorError } from "../mirror-error";
@@ -161,7 +161,7 @@ async function checkPatterns(local: LocalCluster, name: string, patterns: readon
 async function failOver(local: LocalCluster, mirror: Mirror, topics: string[] | undefined): Promise<void> {
   const { name, options } = mirror;
   if (isFollowing(mirror) && !mirror.isPaused && options.copiesAcls && local.context.access.isOn) {
-    const copying = withSourceOf(local, mirror, (source) => followAcls({ local, name, mirror, source })());
+    const copying = withSourceOf(local, mirror, (source) => followAccess({ local, name, mirror, source })());
     await within(
       LAST_ACLS_MS,
       copying.catch(() => undefined),

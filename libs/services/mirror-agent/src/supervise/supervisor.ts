@@ -2,7 +2,7 @@ import { isRetriable, KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { isFollowing, type Mirror, mirrorNotesOf, type MirrorTask } from "@moldau/metadata";
 import { mirrorNote } from "@moldau/problems";
-import { followAcls } from "../access/follow-acls";
+import { followAccess } from "../access/follow-acls";
 import { followGroups } from "../groups";
 import { followWorkloads } from "../groups/follow-workloads";
 import { GroupConfigs } from "../groups/group-configs";
@@ -56,7 +56,7 @@ export class Supervisor {
     this.#seen = session.mirror;
     this.#topics = new TopicFollower(session);
     this.#groupConfigs = new GroupConfigs(session);
-    this.#acls = async () => (session.mirror.options.copiesAcls ? followAcls(session)() : []);
+    this.#acls = followAccess(session);
     const history = new OffsetHistory();
     const [groups, schemas, lateWrites] = [
       followGroups(session, history),

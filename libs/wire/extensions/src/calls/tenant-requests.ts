@@ -3,7 +3,7 @@ import { TENANT_LIMITS, type TenantRequest } from "../tenants";
 import type { ReadRequest } from "./call";
 
 const ACTIONS: readonly unknown[] = ["describe", "own", "create", "alter", "delete", "forget", "assign", "release"];
-const FLAGS = ["validateOnly", "adoptUsers", "keepTopics", "admin"];
+const FLAGS = ["validateOnly", "adoptUsers", "keepTopics", "admin", "isDeleted", "isBlocked"];
 
 export function readTenantRequest(value: unknown): ReadRequest<TenantRequest> {
   const problem = problemOf((value ?? {}) as Record<string, unknown>);

@@ -1,0 +1,76 @@
+// Tenants and their members are restored before anything else, so that no user of a tenant ever is a user of the cluster.
+import { hasCode, KafkaError } from "@moldau/base";
+import type { Admin, TenantDescription, TopicPolicy } from "@moldau/client";
+import { BackupError, some } from "../backup-error";
+import type { SavedTenant } from "../format/snapshot";
+import type { Selection } from "../selection";
+import { forEachAbortable, type Watcher } from "../work";
+
+const { CLUSTER_AUTHORIZATION_FAILED, INVALID_REQUEST, RESOURCE_NOT_FOUND, SECURITY_DISABLED, UNSUPPORTED_VERSION } =
+  KafkaError;
+
+/**
+ * Returns the tenants to restore. If the cluster rejects them, only a restore without ACLs may go on without them.
+ * @throws BackupError
+ */
+export async function checkTenants(
+  admin: Admin,
+  tenants: readonly SavedTenant[],
+  options: Watcher & Pick<Selection, "without">,
+): Promise<readonly SavedTenant[]> {
+  if (tenants.length === 0) return tenants;
+  try {
+    const present = await presentTenants(admin);
+    await forEachAbortable(tenants, options, async ({ name, prefix, isDeleted }) => {
+      const found = present.get(name);
+      if (found === undefined)
+        await admin.createTenant(name, { prefix, isDeleted, adoptUsers: true, validateOnly: true });
+      else if (found.prefix !== prefix || !found.isDeleted !== !isDeleted)
+        throw new BackupError(`the cluster has a different tenant ${name}`);
+    });
+    return tenants;
+  } catch (error) {
+    const codes = [CLUSTER_AUTHORIZATION_FAILED, INVALID_REQUEST, SECURITY_DISABLED, UNSUPPORTED_VERSION];
+    if (!(error instanceof BackupError) && !hasCode(error, ...codes)) throw error;
+    const reason = `the backup's tenants cannot be restored: ${(error as Error).message.replace(/\.$/, "")}`;
+    if (!options.without?.includes("acls"))
+      throw new BackupError(`${reason}; --without acls restores their topics without their users`);
+    options.onWarning?.(`${reason}; their topics keep the full names`);
+    return [];
+  }
+}
+
+/** The tenants get their limits later, because a tenant may have more partitions than its limit allows. */
+export async function writeTenants(admin: Admin, tenants: readonly SavedTenant[], watcher: Watcher): Promise<void> {
+  if (tenants.length === 0) return;
+  const present = await presentTenants(admin);
+  await forEachAbortable(tenants, watcher, async ({ name, prefix, isDeleted, members }) => {
+    if (!present.has(name)) await admin.createTenant(name, { prefix, isDeleted, adoptUsers: true });
+    const assigned = new Set(present.get(name)?.users.flatMap((user) => (user.isAssigned ? user.principal : [])));
+    for (const { principal, ...role } of members)
+      if (!assigned.has(principal)) await admin.assignTenantUser(name, principal, role);
+  });
+}
+
+export async function presentTenants(admin: Admin): Promise<Map<string, TenantDescription>> {
+  return new Map((await admin.listTenants()).map((tenant) => [tenant.name, tenant]));
+}
+
+/** A policy that the cluster has stays. The records are restored by now, so a rejection is only a warning. */
+export async function writePolicies(admin: Admin, policies: readonly TopicPolicy[], watcher: Watcher): Promise<void> {
+  if (policies.length === 0) return;
+  const skipping = (skipped: readonly TopicPolicy[]) => (error: Error) => {
+    if (!hasCode(error, CLUSTER_AUTHORIZATION_FAILED, RESOURCE_NOT_FOUND, UNSUPPORTED_VERSION)) throw error;
+    watcher.onWarning?.(
+      `topic policies were not restored (${some(skipped.map(({ name }) => name))}): ${error.message}`,
+    );
+  };
+  const described = await admin.policies({ action: "describe" }).catch(skipping(policies));
+  if (!described) return;
+  const present = new Map(described.policies.map((policy) => [policy.name, JSON.stringify(policy)]));
+  for (const policy of policies) {
+    if (!present.has(policy.name)) await admin.policies({ action: "set", policy }).catch(skipping([policy]));
+    else if (present.get(policy.name) !== JSON.stringify(policy))
+      watcher.onWarning?.(`the policy ${policy.name} stays; the backup has a different one`);
+  }
+}

@@ -1,0 +1,41 @@
+// The tenants, members and topic policies that a mirror copies. Each is marked, so that the mirror changes only its own.
+import { KafkaError } from "@moldau/base";
+import type { TenantChange, TopicPolicy } from "@moldau/extensions";
+import { type MetadataImage, type Mirror, storedDocuments } from "@moldau/metadata";
+import { policiesOf } from "@moldau/policies";
+import { tenantOwning } from "@moldau/tenants";
+import { changePolicy } from "../policies/change-policy";
+import { changeTenant } from "../tenants/change-tenant";
+import type { MirrorContext, MirrorOutcome } from "./mirror-decision";
+
+const copies = storedDocuments.mirroredTenancy;
+
+export function copyTenant({ image }: MirrorContext, mirror: string, change: TenantChange): MirrorOutcome {
+  const { records, reply } = changeTenant(image, change);
+  if (reply.errorCode !== KafkaError.NONE) return reply;
+  if (change.action === "create") return [...records, copies.tenant.record(true, mirror, change.name)];
+  if (change.action !== "assign" && change.action !== "release") return [...records];
+  return [...records, copies.member.record(change.action === "assign" || undefined, mirror, change.principal)];
+}
+
+export function copyPolicy(
+  { image, compileNamePattern }: MirrorContext,
+  mirror: string,
+  { name, policy }: { name: string; policy?: TopicPolicy },
+): MirrorOutcome {
+  const mark = copies.policy.record(policy && true, mirror, name);
+  if (policy === undefined) return [storedDocuments.topicPolicies.policy.record(undefined, name), mark];
+  const { records, reply } = changePolicy(image, { action: "set", policy }, compileNamePattern);
+  return reply.errorCode === KafkaError.NONE ? [...records, mark] : reply;
+}
+
+/** The source has already enforced the policies that a mirror has copied, and may have topics that are older than they. */
+export function policiesForMirror(image: MetadataImage, mirror: string): TopicPolicy[] {
+  return [...policiesOf(image).values()].filter(({ name }) => !copies.policy.read(image, mirror, name));
+}
+
+/** The same holds for the limit on partitions of a tenant that the mirror follows. */
+export function isOfCopiedTenant(image: MetadataImage, mirror: Mirror, topic: string): boolean {
+  const tenant = tenantOwning(image, topic);
+  return tenant !== undefined && (mirror.isFailback || copies.tenant.read(image, mirror.name, tenant.name) === true);
+}

@@ -1,0 +1,62 @@
+import { hasCode, KafkaError } from "@moldau/base";
+import type { MirrorNote, TenantDescription } from "@moldau/extensions";
+import { type MirrorChange, TENANT_FEATURE } from "@moldau/metadata";
+import { planPolicies, planTenants } from "@moldau/mirror";
+import { listed, mirrorNote } from "@moldau/problems";
+import { tenantsOf } from "@moldau/tenants";
+import { MirrorError } from "../mirror-error";
+import type { Session } from "../session";
+
+const { CLUSTER_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION } = KafkaError;
+const NOTES_MAX = 20;
+
+/** Copies the source's tenants with their members, and its topic policies. `tenants` is undefined if they are unknown. */
+export async function followTenants(
+  session: Omit<Session, "signal">,
+): Promise<{ tenants: readonly TenantDescription[] | undefined; notes: MirrorNote[] }> {
+  const { name, local, source, mirror } = session;
+  let tenants: TenantDescription[];
+  try {
+    tenants = await source.admin.listTenants();
+  } catch (error) {
+    if (!hasCode(error, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED)) throw error;
+    return { tenants: hasCode(error, UNSUPPORTED_VERSION) ? [] : undefined, notes: [] };
+  }
+  // A mirror that authenticates as a tenant's user copies that tenant as a cluster of its own.
+  if (tenants.length === 1 && (await source.admin.ownTenant())) return { tenants: [], notes: [] };
+  const { policies } = await source.admin.policies({ action: "describe" });
+
+  /** The subjects of the changes that were not made, by reason. */
+  const failures = new Map<string, Set<string>>();
+  const fail = (subject: string, reason: string) =>
+    failures.set(reason, (failures.get(reason) ?? new Set()).add(subject));
+  async function store(subject: string, change: MirrorChange): Promise<void> {
+    // A controller of an earlier release does not know these changes.
+    if (!local.image.features.has(TENANT_FEATURE))
+      return void fail(subject, "Upgrade all nodes of this cluster, then run moldau cluster finalize.");
+    await local.change(name, change).catch((error: unknown) => {
+      const isTemporary = hasCode(error, KafkaError.INVALID_UPDATE_VERSION, KafkaError.REQUEST_TIMED_OUT);
+      if (!(error instanceof MirrorError) || isTemporary) throw error;
+      fail(subject, error.message);
+    });
+  }
+
+  const ofTenants = planTenants(local.image, mirror, tenants);
+  const rejected = new Set<string>();
+  for (const change of ofTenants.changes) {
+    // The members of a tenant that could not be created would only repeat its failure.
+    if (rejected.has(change.name)) continue;
+    await store(`tenant ${change.name}`, { kind: "tenant", change });
+    if (change.action === "create" && !tenantsOf(local.image).has(change.name)) rejected.add(change.name);
+  }
+  const ofPolicies = planPolicies(local.image, mirror, policies);
+  for (const change of ofPolicies.changes) await store(`policy ${change.name}`, { kind: "policy", ...change });
+  const conflict = "This cluster has a different one with that name. Remove it, or make it equal.";
+  for (const each of ofTenants.conflicts) fail(`tenant ${each}`, conflict);
+  for (const each of ofPolicies.conflicts) fail(`policy ${each}`, conflict);
+  const notes = [...failures].slice(0, NOTES_MAX).map(([error, subjects]): MirrorNote => {
+    const what = `The mirror has not copied ${listed([...subjects].sort())}`;
+    return { ...mirrorNote("mirror-task-failing", { what, error }), kind: "acl" };
+  });
+  return { tenants, notes };
+}
