@@ -15,6 +15,7 @@ interface KafkaField {
   tag?: number | string;
   taggedVersions?: string;
   ignorable?: boolean | string;
+  entityType?: string;
   fields?: KafkaField[];
 }
 
@@ -26,6 +27,9 @@ export interface KafkaMessage {
   fields: KafkaField[];
   commonStructs?: { name: string; fields: KafkaField[] }[];
 }
+
+const NAME_TYPES = new Set<string | undefined>(["topicName", "groupId", "transactionalId"]);
+const isApi = ({ kind }: Message): boolean => kind === "request" || kind === "response";
 
 const show = (range: VersionRange | undefined): string =>
   range === undefined
@@ -108,6 +112,9 @@ function compareFields(message: Message, kafka: KafkaMessage, { ours, theirs, bo
     compare(at, "tag", String(our.tag?.number ?? "none"), String(their.tag ?? "none"));
     compare(at, "tagged", clip(our.tag?.versions, bounds), clip(parse(their.taggedVersions), bounds));
     compare(at, "ignorable", String(our.ignorable), String(String(their.ignorable) === "true"));
+    // Kafka leaves some names unmarked, so only its marks are compared.
+    if (isApi(message) && NAME_TYPES.has(their.entityType))
+      compare(at, "entityType", String(our.entityType), their.entityType!);
     if (typeof our.type === "object") {
       const struct = our.type.struct;
       const inner = their.fields ?? kafka.commonStructs?.find((each) => each.name === struct)?.fields ?? [];

@@ -1,4 +1,5 @@
 /** Emits the files that cover all messages: the index, the table of APIs, the tables of record types and their shapes. */
+import { emitEntityFields } from "./emit-entity-fields";
 import { emitShapes } from "./emit-shapes";
 import type { Message, SchemaFile } from "../../../libs/wire/protocol/src/testing/schema";
 
@@ -19,9 +20,10 @@ export function emitIndex(files: readonly SchemaFile[]): Map<string, string> {
       "index.ts",
       HEAD +
         files.map((file) => `export * from "./${file.name}";\n`).join("") +
-        'export * from "./apis";\nexport * from "./record-shapes";\nexport * from "./record-tables";\n',
+        'export * from "./apis";\nexport * from "./entity-fields";\nexport * from "./record-shapes";\nexport * from "./record-tables";\n',
     ],
     ["apis.ts", emitApis(files)],
+    ["entity-fields.ts", HEAD + emitEntityFields(files)],
     ["record-shapes.ts", emitShapes(files)],
     ["record-tables.ts", emitRecordTables(files)],
   ]);

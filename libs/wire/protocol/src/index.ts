@@ -1,5 +1,6 @@
 export type { ApiDescriptor } from "./api-descriptor";
 export * from "./coordinator-record";
+export type { EntityField, EntityFields, EntityType } from "./entity-field";
 export * from "./extension-tags";
 export * from "./generated";
 export * from "./headers";

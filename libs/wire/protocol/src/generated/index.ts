@@ -86,5 +86,6 @@ export * from "./moldau-log";
 export * from "./share-log";
 export * from "./transaction-log";
 export * from "./apis";
+export * from "./entity-fields";
 export * from "./record-shapes";
 export * from "./record-tables";

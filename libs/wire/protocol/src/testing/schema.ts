@@ -1,6 +1,7 @@
 /** Parses the message table in libs/wire/protocol/schema/*.schema. libs/wire/protocol/README.md describes the notation. */
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { ENTITY_TYPES, type EntityType } from "../entity-field";
 
 /** Inclusive; `to` is Infinity for "and later". */
 export interface VersionRange {
@@ -40,6 +41,7 @@ export interface Field {
   orMax: boolean;
   /** Every 64-bit value is kept, as a `bigint` beyond 2^53. */
   exact: boolean;
+  entityType?: EntityType;
 }
 
 export interface Struct {
@@ -133,7 +135,10 @@ function parseField(text: string): Field {
     else if (key === "ignorable") field.ignorable = true;
     else if (key === "orMax") field.orMax = true;
     else if (key === "exact") field.exact = true;
-    else if (key === "tag") {
+    else if (key === "entityType") {
+      field.entityType = ENTITY_TYPES.find((each) => each === value);
+      if (field.entityType === undefined) throw new Error(`unknown entity type ${value}`);
+    } else if (key === "tag") {
       const [number, tagVersions] = value.split("@");
       field.tag = { number: Number(number), versions: parseVersions(tagVersions ?? "") };
     } else throw new Error(`unknown option ${key}`);
