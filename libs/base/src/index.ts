@@ -37,3 +37,4 @@ export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";
 export * from "./version";
 export * from "./words";
+export * from "./prefixed-pattern";

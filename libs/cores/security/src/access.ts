@@ -7,6 +7,8 @@ export interface Requester {
   readonly principal: string;
   /** The client's address as Java writes it: "10.0.0.1", "0:0:0:0:0:0:0:1". */
   readonly host: string;
+  /** The tenant to whose names a gateway has confined the request. Only then can a tenant's user have permissions on the cluster. */
+  readonly tenant?: string | undefined;
 }
 
 /** The requester of what a role does on its own behalf. No client has such a principal: all of theirs begin with "User:". */

@@ -15,7 +15,7 @@ export interface Denial {
 export interface AclRules {
   /** `super.users`: principals that may do everything. */
   readonly superUsers: ReadonlySet<string>;
-  /** `allow.everyone.if.no.acl.found`: what no ACL is about is open to everybody. */
+  /** `allow.everyone.if.no.acl.found`: what no ACL is about is open to everybody, except to the users of tenants. */
   readonly opensUncovered: boolean;
   /** The newest metadata. */
   image(): Pick<MetadataImage, "offset" | "acls">;
@@ -41,6 +41,8 @@ export class AclAccess implements Access {
   private acls: MetadataImage["acls"] | undefined;
   /** By principal and host, then by type of resource. */
   private readonly decisions = new Map<string, Map<string, Decisions[]>>();
+  /** The same by tenant, because a user who leaves a tenant no longer has the ACLs for all its users. */
+  private readonly decisionsInTenants = new Map<string, AclAccess["decisions"]>();
   private kept = 0;
 
   constructor(private readonly rules: AclRules) {
@@ -86,7 +88,7 @@ export class AclAccess implements Access {
 
   private decide(who: Requester, operation: AclOperation, type: AclResourceType, name: string): boolean {
     const verdict = this.index.decide(who, operation, type, name);
-    return verdict === "allowed" || (verdict === "uncovered" && this.rules.opensUncovered);
+    return verdict === "allowed" || (verdict === "uncovered" && this.rules.opensUncovered && who.tenant === undefined);
   }
 
   /** Takes over changed ACLs. */
@@ -99,9 +101,11 @@ export class AclAccess implements Access {
     this.forget();
   }
 
-  private decisionsOf({ principal, host }: Requester, type: AclResourceType): Decisions {
-    let byHost = this.decisions.get(principal);
-    if (byHost === undefined) this.decisions.set(principal, (byHost = new Map()));
+  private decisionsOf({ principal, host, tenant }: Requester, type: AclResourceType): Decisions {
+    let byPrincipal = tenant === undefined ? this.decisions : this.decisionsInTenants.get(tenant);
+    if (byPrincipal === undefined) this.decisionsInTenants.set(tenant!, (byPrincipal = new Map()));
+    let byHost = byPrincipal.get(principal);
+    if (byHost === undefined) byPrincipal.set(principal, (byHost = new Map()));
     const key = this.index.names(host) ? host : WILDCARD;
     let byType = byHost.get(key);
     if (byType === undefined) byHost.set(key, (byType = []));
@@ -117,6 +121,7 @@ export class AclAccess implements Access {
 
   private forget(): void {
     this.decisions.clear();
+    this.decisionsInTenants.clear();
     this.kept = 0;
   }
 }

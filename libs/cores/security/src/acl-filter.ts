@@ -59,10 +59,12 @@ function matchesPattern({ resourceType, resourceName: name, patternType }: AclFi
 /**
  * Why Kafka does not create an ACL, with INVALID_REQUEST; undefined if it does. It accepts operations that do not exist for the type of
  * resource. Source: AclControlManager.validateNewAcl, AclApis.
+ * @param ofTenants accepts the name of the cluster after a prefix, which is how the ACLs of a tenant refer to that tenant
  */
-export function aclProblem(acl: AclBinding): string | undefined {
+export function aclProblem(acl: AclBinding, { ofTenants } = { ofTenants: true }): string | undefined {
   const { resourceType, resourceName, patternType, operation, permissionType, principal, host } = acl;
-  if (resourceType === AclResourceType.CLUSTER && resourceName !== CLUSTER_NAME) {
+  const isCluster = ofTenants ? resourceName.endsWith(CLUSTER_NAME) : resourceName === CLUSTER_NAME;
+  if (resourceType === AclResourceType.CLUSTER && !isCluster) {
     return `The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`;
   }
   if (resourceName === "") return "Resource name should not be empty";

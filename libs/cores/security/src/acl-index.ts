@@ -9,6 +9,9 @@ export const WILDCARD = "*";
 /** In an ACL: anybody. */
 export const WILDCARD_PRINCIPAL = "User:*";
 
+/** In an ACL: any user of a tenant. */
+export const tenantPrincipal = (tenant: string): string => `Tenant:${tenant}`;
+
 /** `uncovered`: no ACL is about this resource, whoever it is for. */
 export type Verdict = "allowed" | "denied" | "uncovered";
 
@@ -117,11 +120,16 @@ export class AclIndex {
     });
   }
 
-  private *ofRequester({ principal }: Requester): Generator<NamePatterns<Map<string, AclEntry>>, void, undefined> {
+  private *ofRequester({
+    principal,
+    tenant,
+  }: Requester): Generator<NamePatterns<Map<string, AclEntry>>, void, undefined> {
     const own = this.byPrincipal.get(principal);
     if (own !== undefined) yield own;
     const ofAll = principal === WILDCARD_PRINCIPAL ? undefined : this.byPrincipal.get(WILDCARD_PRINCIPAL);
     if (ofAll !== undefined) yield ofAll;
+    const ofTenant = tenant === undefined ? undefined : this.byPrincipal.get(tenantPrincipal(tenant));
+    if (ofTenant !== undefined) yield ofTenant;
   }
 
   private add(acl: AclEntry): void {

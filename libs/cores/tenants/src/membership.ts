@@ -105,3 +105,8 @@ export function followTenantOf(principal: string): (image: Configs & { offset: n
     return membership;
   };
 }
+
+/** The name that a topic or group has for the tenant that owns it. Other names are unchanged. */
+export function localName(image: Configs, fullName: string): string {
+  return fullName.slice(tenantOwning(image, fullName)?.prefix.length ?? 0);
+}

@@ -8,7 +8,7 @@ import {
   nodesWithAuthorizer,
   storedAclPolicy,
 } from "@moldau/metadata";
-import { type Access, AclAccess, openAccess } from "@moldau/security";
+import { type Access, AclAccess, openAccess, TenantAccess } from "@moldau/security";
 import type { AuditLog, Logger } from "@moldau/telemetry";
 import { DenialLog } from "./denial-log";
 
@@ -33,9 +33,13 @@ export function aclSettingsOf(config: AccessParts["config"]): AclPolicy {
   };
 }
 
-/** Enforces the ACLs in `image` with the node's own policy, or else with the cluster's. */
-export function createAccess({ config, clock, telemetry, audit }: AccessParts, image: () => MetadataImage): Access {
-  const denials = new DenialLog(telemetry.log, clock, audit);
+/** Confines the users of tenants, and enforces the ACLs in `image` with the node's own policy, or else with the cluster's. */
+export function createAccess(parts: AccessParts, image: () => MetadataImage): Access {
+  const denials = new DenialLog(parts.telemetry.log, parts.clock, parts.audit);
+  return new TenantAccess(aclAccess(parts, image, denials), image, (denial) => denials.add(denial));
+}
+
+function aclAccess({ config, telemetry }: AccessParts, image: () => MetadataImage, denials: DenialLog): Access {
   const accessBy = ({ superUsers, opensUncovered }: AclPolicy) =>
     new AclAccess({
       superUsers: new Set(superUsers),

@@ -50,6 +50,7 @@ class Session {
     readonly id: number,
     readonly usesTopicIds: boolean,
     public lastUsedMs: number,
+    readonly tenant: string | undefined,
   ) {
     this.movedMs = lastUsedMs;
   }
@@ -183,16 +184,16 @@ export class FetchSessions {
     return count;
   }
 
-  /** Resolves a request to its partitions, or to an error code for the whole request. */
-  resolve(request: FetchSessionRequest, nowMs: number): FetchContext | { error: number } {
+  /** Resolves a request to its partitions, or to an error code for the whole request. A session exists only for its tenant. */
+  resolve(request: FetchSessionRequest, nowMs: number, tenant?: string): FetchContext | { error: number } {
     const { sessionId, sessionEpoch } = request;
     if (sessionEpoch === INITIAL_EPOCH || sessionEpoch === FINAL_EPOCH) {
-      if (sessionId !== 0) this.sessions.delete(sessionId);
+      if (sessionId !== 0 && this.sessions.get(sessionId)?.tenant === tenant) this.sessions.delete(sessionId);
       if (sessionEpoch === FINAL_EPOCH) return new FetchContext(request, undefined);
-      return this.create(request, nowMs);
+      return this.create(request, nowMs, tenant);
     }
     const session = this.sessions.get(sessionId);
-    if (!session) return { error: KafkaError.FETCH_SESSION_ID_NOT_FOUND };
+    if (!session || session.tenant !== tenant) return { error: KafkaError.FETCH_SESSION_ID_NOT_FOUND };
     if (session.nextEpoch !== sessionEpoch) return { error: KafkaError.INVALID_FETCH_SESSION_EPOCH };
     if (session.usesTopicIds !== request.usesTopicIds) return { error: KafkaError.FETCH_SESSION_TOPIC_ID_ERROR };
     session.nextEpoch = nextEpoch(sessionEpoch);
@@ -207,9 +208,9 @@ export class FetchSessions {
     return new FetchContext(request, session);
   }
 
-  private create(request: FetchSessionRequest, nowMs: number): FetchContext {
+  private create(request: FetchSessionRequest, nowMs: number, tenant: string | undefined): FetchContext {
     if (!this.makeRoom(nowMs)) return new FetchContext(request, undefined);
-    const session = new Session(this.newId(), request.usesTopicIds, nowMs);
+    const session = new Session(this.newId(), request.usesTopicIds, nowMs, tenant);
     for (const wanted of request.wanted) session.want(wanted);
     this.sessions.set(session.id, session);
     return new FetchContext(request, session, () => this.sessions.delete(session.id));

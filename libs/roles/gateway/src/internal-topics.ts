@@ -6,6 +6,7 @@ import { NODE_PRINCIPAL } from "@moldau/security";
 import { rateLimited } from "@moldau/telemetry";
 import type { Call } from "./requests/call";
 import type { Gateway } from "./gateway";
+import { confinementOf } from "./routing/forward";
 
 const createVersion = 7;
 const timeoutMs = 5_000;
@@ -85,6 +86,7 @@ async function createHere(
         clientId: wantedBy.clientId ?? "",
         principal: wantedBy.requester.principal,
         clientHost: wantedBy.requester.host,
+        confinement: confinementOf(wantedBy.requester),
         listener: "",
         body: writer.toBytes(),
         targetNodeId: -1,

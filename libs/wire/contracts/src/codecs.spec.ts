@@ -133,6 +133,7 @@ const kafkaCall = fc.record<KafkaCall>({
   body: bytes,
   targetNodeId: int32,
   byDelegationToken: fc.boolean(),
+  confinement: fc.option(fc.record({ tenant: text }), { nil: undefined }),
 });
 const kafkaAnswer = fc.record<KafkaAnswer>({
   body: bytes,

@@ -13,6 +13,7 @@ import {
   type RecordDraft,
 } from "@moldau/record-batch";
 import type { DeadLetter } from "@moldau/share-partition";
+import { localName, tenantOwning } from "@moldau/tenants";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { acceptsShareDeadLetters, appendDeadLetters } from "../schemas/dead-letters";
 import { type DurableRecords, sleep } from "./durable-records";
@@ -152,7 +153,7 @@ export class DeadLetterWriter {
   #topic(name: string) {
     const { observer, config } = this.host.context;
     const prefix = config.string("errors.deadletterqueue.topic.name.prefix");
-    if (!name.startsWith(prefix)) {
+    if (!localName(observer.image, name).startsWith(prefix)) {
       throw new Error(
         `the name of the dead-letter topic ${name} must begin with ${prefix} (errors.deadletterqueue.topic.name.prefix)`,
       );
@@ -219,11 +220,13 @@ export class DeadLetterWriter {
   /** `original` is undefined if the log no longer has the record. Source of the headers: ShareGroupDLQStateManager. */
   #draftOf({ offset, deliveryCount, isRejected, failure }: DeadLetter, original: RecordDraft | undefined): RecordDraft {
     const { key, hosted, config } = this.source;
+    // Gateways do not map the contents of records, so a tenant's dead letters get its own names here.
+    const prefix = tenantOwning(this.host.context.observer.image, key.groupId)?.prefix ?? "";
     const context = {
-      topic: hosted.topic,
+      topic: hosted.topic.startsWith(prefix) ? hosted.topic.slice(prefix.length) : hosted.topic,
       partition: key.partition,
       offset,
-      group: key.groupId,
+      group: key.groupId.slice(prefix.length),
       "delivery.count": deliveryCount,
       message: failure || (isRejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."),
       // Not in Kafka. In a topic that was recreated or restored from a backup, the offset belongs to another record.

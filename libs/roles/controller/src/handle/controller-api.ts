@@ -167,7 +167,7 @@ export function topicRights(
 }
 
 /** Quotas use the name of the principal without its type. */
-function clientOf({ principal, clientId, clientHost, byDelegationToken }: KafkaCall): Client {
+function clientOf({ principal, clientId, clientHost, byDelegationToken, confinement }: KafkaCall): Client {
   const user = principal.slice(principal.indexOf(":") + 1);
-  return { user, clientId, principal, host: clientHost, byDelegationToken };
+  return { user, clientId, principal, host: clientHost, byDelegationToken, tenant: confinement?.tenant };
 }

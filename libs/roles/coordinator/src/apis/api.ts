@@ -74,8 +74,8 @@ export function callerOf(call: KafkaCall): Caller {
 }
 
 /** Whose rights a request has. */
-export function requesterOf({ principal, clientHost }: KafkaCall): Requester {
-  return { principal, host: clientHost };
+export function requesterOf({ principal, clientHost, confinement }: KafkaCall): Requester {
+  return { principal, host: clientHost, tenant: confinement?.tenant };
 }
 
 /** Whether the client may do this with the group. */

@@ -1,3 +1,5 @@
+import { PATTERN_PREFIX } from "@moldau/base";
+
 /** Requests to the thread that matches expressions. */
 export type MatcherRequest =
   /** The cluster's topics changed. */
@@ -53,8 +55,11 @@ function compile(source) {
     return { refused: "it has " + source.length + " characters, more than " + sourceLengthMax };
   }
   try {
-    const pattern = RE2JS.compile(source);
-    const size = pattern.programSize();
+    // A tenant's pattern applies to the names after its prefix.
+    const [head = "", prefix = ""] = ${PATTERN_PREFIX.toString()}.exec(source) ?? [];
+    const compiled = RE2JS.compile(source.slice(head.length));
+    const pattern = { matches: (name) => name.startsWith(prefix) && compiled.matches(name.slice(prefix.length)) };
+    const size = compiled.programSize();
     if (size <= programSizeMax) return { pattern };
     return { refused: "it compiles to " + size + " instructions, more than " + programSizeMax };
   } catch (error) {

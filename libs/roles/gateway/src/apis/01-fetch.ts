@@ -79,7 +79,11 @@ function fetchWanted(
   wanted: readonly WantedPartition[],
 ): Promise<ResponseFrame> | ResponseFrame {
   const byId = givesTopicIds(call);
-  const session = gateway.sessions.resolve(sessionRequest(request, wanted, byId, gateway.image), call.startedMs);
+  const session = gateway.sessions.resolve(
+    sessionRequest(request, wanted, byId, gateway.image),
+    call.startedMs,
+    call.requester.tenant,
+  );
   if ("error" in session) return emptyAnswer(call, gateway.quotas.countFetch(call, 0), session.error, 0);
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });

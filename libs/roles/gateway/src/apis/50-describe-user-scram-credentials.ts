@@ -30,10 +30,7 @@ export async function describeUserScramCredentials(call: Call, gateway: Gateway)
 
 function credentialsOf({ scramCredentials }: MetadataImage, user: string, withIds: boolean) {
   const credentials = scramCredentials.get(user);
-  if (credentials === undefined) {
-    const errorMessage = `Attempt to describe a user credential that does not exist: ${user}`;
-    return { errorCode: KafkaError.RESOURCE_NOT_FOUND, errorMessage };
-  }
+  if (credentials === undefined) return noCredentials(user);
   // Each password gets a new salt, which is not secret: SCRAM sends it before the client is authenticated (RFC 5802).
   const credentialInfos = [...credentials].map(([mechanism, { iterations, salt }]) => ({
     mechanism,
@@ -41,6 +38,11 @@ function credentialsOf({ scramCredentials }: MetadataImage, user: string, withId
     credentialId: withIds ? Buffer.from(salt).toString("base64url") : "",
   }));
   return { credentialInfos };
+}
+
+export function noCredentials(user: string) {
+  const errorMessage = `Attempt to describe a user credential that does not exist: ${user}`;
+  return { errorCode: KafkaError.RESOURCE_NOT_FOUND, errorMessage };
 }
 
 function twice(user: string) {

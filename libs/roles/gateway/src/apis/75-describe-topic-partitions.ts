@@ -58,7 +58,7 @@ export async function describeTopicPartitions(call: Call, gateway: Gateway): Pro
   for (const name of names) {
     if (start && name < start.topicName) continue;
     if (turn.isOver()) await turn.next();
-    if (access.isOn && !mayDescribe(name)) {
+    if (!mayDescribe(name)) {
       if (!all) denied.push(name);
       continue;
     }

@@ -9,24 +9,28 @@ import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
+import type { TenantCall, TenantUser } from "../tenancy/tenant-call";
 import type { TopicWriter } from "../traces/inspection-budget";
 import { remedy } from "./request-budgets";
 
 /** One request of a client, from the decoded header until its response is queued. */
 export interface Call {
   readonly apiKey: number;
-  readonly version: number;
+  /** The version, the body and the requester are replaced for a tenant's user; see `TenantCall`. */
+  version: number;
   readonly correlationId: number;
   readonly clientId: string | null;
   /**
    * The request body, a view of the frame. If the handler calls `memory.frameIsFree`, it is valid until the response is
    * returned.
    */
-  readonly body: Uint8Array;
+  body: Uint8Array;
   /** Bounds what decoding the body may cost. */
   readonly budget: ReadBudget;
   /** The principal and host that the request is authorized as. */
-  readonly requester: Requester;
+  requester: Requester;
+  /** Set if a tenant's names are mapped when the request is decoded and the response is encoded. */
+  mapping?: Pick<TenantCall, "mapRequest" | "mapResponse"> | undefined;
   /** The client has logged in with a delegation token. */
   readonly byDelegationToken: boolean;
   /** The name of the principal without its type, for quotas. */
@@ -87,7 +91,7 @@ export class HopMark implements Hop {
 export type Hop = Pick<Span, "traceparent" | "end">;
 
 /** The part of a call that is needed to decode the request and encode the response. */
-export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget">;
+export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget" | "mapping">;
 
 /** The part of a connection that quotas and share sessions need. */
 export interface Channel {
@@ -131,6 +135,8 @@ export interface ClientInformation {
   traffic?: TrafficEntry;
   /** Set while the connection counts towards a tenant's limits. */
   tenantTraffic?: TenantTraffic | undefined;
+  /** The tenant of the requester in the metadata at `offset`; `user` is undefined if it has none. */
+  tenancy?: { readonly offset: number; readonly requester: Requester; readonly user: TenantUser | undefined };
 }
 
 /** The pieces of a response frame; null if the protocol has no response (acks=0). */
@@ -160,7 +166,9 @@ export class CloseConnection extends Error {
  */
 export function decode<T>(call: Request, read: (reader: Reader, version: number) => T): T {
   try {
-    return read(new Reader(call.body, 0, call.budget), call.version);
+    const request = read(new Reader(call.body, 0, call.budget), call.version);
+    call.mapping?.mapRequest(request as object);
+    return request;
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
     if (error instanceof BudgetError) {
@@ -187,6 +195,7 @@ export function encodeResponseWithFiles<T>(call: Request, write: Write<T>, messa
 function written<T>(call: Request, write: Write<T>, message: T): Writer {
   const writer = new Writer();
   writeResponseHeader(writer, call.apiKey, call.version, { correlationId: call.correlationId });
+  call.mapping?.mapResponse(message as object);
   write(writer, message, call.version);
   return writer;
 }

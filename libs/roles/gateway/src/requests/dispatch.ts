@@ -15,6 +15,7 @@ import { shareOf } from "../advertise";
 import type { Gateway } from "../gateway";
 import type { Identity } from "../connections/identity";
 import { countLoad } from "../pools/client-load";
+import { type TenantCall, tenantCallOf } from "../tenancy/tenant-call";
 import type { RequestMetrics } from "./request-metrics";
 import { controllerApis } from "./controller-apis";
 import { endFailed, endWithResponse, recordLate } from "./request-trace";
@@ -54,12 +55,15 @@ export function dispatch(
     const started = (call = opened.call);
     const { quotas, redirects } = gateway;
     quotas.follow(gateway.image);
-    const handled = redirects ? redirects.serve(call, gateway, served.handler) : served.handler(call, gateway);
+    const tenantCall = tenantCallOf(call, gateway, origin.forControllers === true);
+    const handled =
+      tenantCall?.begin() ??
+      (redirects ? redirects.serve(call, gateway, served.handler) : served.handler(call, gateway));
     if (quotas.enabled) call.workMs = gateway.clock.monotonicMs() - call.startedMs;
     return Promise.resolve(handled).then(
       (response) => {
         try {
-          return finish(started, served, response, gateway, metrics);
+          return finish(started, served, response, gateway, metrics, tenantCall);
         } catch (error) {
           return fail(started, error, origin, gateway, metrics);
         }
@@ -128,6 +132,7 @@ function openCall(
     body: frame.subarray(reader.offset),
     budget: gateway.budgets.of(header.apiKey),
     requester: identity.requester,
+    mapping: undefined,
     byDelegationToken: identity.byDelegationToken,
     user: identity.user,
     client: origin.client,
@@ -157,10 +162,12 @@ function finish(
   response: ResponseFrame,
   gateway: Gateway,
   metrics: RequestMetrics,
+  tenantCall: TenantCall | undefined,
 ): ResponseFrame {
   const { quotas, context } = gateway;
   if (gateway.policy.kind !== "self") countLoad(call, response);
   gateway.audit?.record(call, response);
+  if (tenantCall !== undefined) response = tenantCall.finish(response);
   if (quotas.enabled) {
     if (throttling === "exempt") quotas.countExemptWork(call);
     else if (throttling !== "own") response = quotas.countWork(call, response);

@@ -48,7 +48,12 @@ export function kafkaCall(call: Call, body: Uint8Array = call.body, version: num
     body,
     targetNodeId: call.targetNode ?? -1,
     byDelegationToken: call.byDelegationToken,
+    confinement: confinementOf(call.requester),
   };
+}
+
+export function confinementOf({ tenant }: Call["requester"]): KafkaCall["confinement"] {
+  return tenant === undefined ? undefined : { tenant };
 }
 
 export type Forwarded = { body: Uint8Array; error?: undefined } | { error: KafkaErrorCode };

@@ -1,4 +1,5 @@
 import { shareGroupConfigOf } from "@moldau/config";
+import { localName } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
 import { createTopicOnce } from "../internal-topics";
 
@@ -13,7 +14,7 @@ export function ensureDeadLetterTopic(gateway: Gateway, groupId: string): void {
   const name = shareGroupConfigOf(image, config, groupId).deadLetters?.topic;
   if (name === undefined || image.topicsByName.has(name)) return;
   if (!config.boolean("errors.deadletterqueue.auto.create.topics.enable")) return;
-  if (!name.startsWith(config.string("errors.deadletterqueue.topic.name.prefix"))) return;
+  if (!localName(image, name).startsWith(config.string("errors.deadletterqueue.topic.name.prefix"))) return;
   if (clock.monotonicMs() < (nextAttemptMs.get(gateway) ?? -Infinity)) return;
   nextAttemptMs.set(gateway, clock.monotonicMs() + RETRY_MS);
   const configs = [["errors.deadletterqueue.group.enable", "true"]] as const;

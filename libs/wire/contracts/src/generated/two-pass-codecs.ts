@@ -1,7 +1,7 @@
 // Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
 import type { TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
-import type { Frame, KafkaAnswer, KafkaCall, Parcel, SampledRecord, SampledRecords } from "./moldau/v1/common";
+import type { Confinement, Frame, KafkaAnswer, KafkaCall, Parcel, SampledRecord, SampledRecords } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
 import type { AcquiredRange, ReclaimedJob, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
@@ -918,7 +918,8 @@ function sizeKafkaCall(message: KafkaCall): number {
     stringFieldSize(message.listener) +
     bytesFieldSize(message.body) +
     numberFieldSize(message.targetNodeId) +
-    numberFieldSize(message.byDelegationToken ? 1 : 0);
+    numberFieldSize(message.byDelegationToken ? 1 : 0) +
+    (message.confinement === undefined ? 0 : delimitedSize(sizeConfinement(message.confinement)));
 }
 
 function writeKafkaCall(message: KafkaCall, target: Buffer, position: number): number {
@@ -931,6 +932,11 @@ function writeKafkaCall(message: KafkaCall, target: Buffer, position: number): n
   position = writeBytesField(target, position, 0x3a, message.body);
   position = writeNumberField(target, position, 0x40, message.targetNodeId);
   position = writeNumberField(target, position, 0x48, message.byDelegationToken ? 1 : 0);
+  if (message.confinement !== undefined) {
+    position = writeVarint(target, position, 0x52);
+    position = writeVarint(target, position, sizeConfinement(message.confinement));
+    position = writeConfinement(message.confinement, target, position);
+  }
   return position;
 }
 
@@ -945,6 +951,7 @@ function readKafkaCall(reader: WireReader): KafkaCall {
     body: NO_BYTES,
     targetNodeId: 0,
     byDelegationToken: false,
+    confinement: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.apiKey = reader.int32();
@@ -956,6 +963,31 @@ function readKafkaCall(reader: WireReader): KafkaCall {
     else if (tag === 0x3a) message.body = reader.view();
     else if (tag === 0x40) message.targetNodeId = reader.int32();
     else if (tag === 0x48) message.byDelegationToken = reader.bool();
+    else if (tag === 0x52) {
+      const outer = reader.enter();
+      message.confinement = readConfinement(reader);
+      reader.leave(outer);
+    }
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeConfinement(message: Confinement): number {
+  return stringFieldSize(message.tenant);
+}
+
+function writeConfinement(message: Confinement, target: Buffer, position: number): number {
+  position = writeStringField(target, position, 0x0a, message.tenant);
+  return position;
+}
+
+function readConfinement(reader: WireReader): Confinement {
+  const message: Confinement = {
+    tenant: "",
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x0a) message.tenant = reader.string();
     else reader.skip(tag);
   }
   return message;

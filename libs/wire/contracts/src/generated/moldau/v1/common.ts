@@ -41,6 +41,12 @@ export interface KafkaCall {
   targetNodeId: number;
   /** The client has logged in with a delegation token, which gives fewer rights than a password (KIP-48). */
   byDelegationToken: boolean;
+  /** Set if the gateway has confined the request to a tenant's names. Permissions on the cluster are then those on that tenant. */
+  confinement?: Confinement | undefined;
+}
+
+export interface Confinement {
+  tenant: string;
 }
 
 /** Response body without the response header. */
@@ -175,6 +181,7 @@ function createBaseKafkaCall(): KafkaCall {
     body: new Uint8Array(0),
     targetNodeId: 0,
     byDelegationToken: false,
+    confinement: undefined,
   };
 }
 
@@ -206,6 +213,9 @@ export const KafkaCall: MessageFns<KafkaCall> = {
     }
     if (message.byDelegationToken !== false) {
       writer.uint32(72).bool(message.byDelegationToken);
+    }
+    if (message.confinement !== undefined) {
+      Confinement.encode(message.confinement, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -293,6 +303,60 @@ export const KafkaCall: MessageFns<KafkaCall> = {
             }
 
             message.byDelegationToken = reader.bool();
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.confinement = Confinement.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseConfinement(): Confinement {
+  return { tenant: "" };
+}
+
+export const Confinement: MessageFns<Confinement> = {
+  encode(message: Confinement, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.tenant !== "") {
+      writer.uint32(10).string(message.tenant);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Confinement {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseConfinement();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.tenant = reader.string();
             continue;
           }
         }

@@ -1,0 +1,131 @@
+import { KafkaError } from "@moldau/base";
+import {
+  type Acl,
+  type Admin,
+  type ClientOptions,
+  createAdmin,
+  createConsumer,
+  createProducer,
+  createWorker,
+  RejectedJobError,
+} from "@moldau/client";
+import { until } from "@moldau/e2e-support";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+// What a tenant's administrator and applications do. tools/verify/tenants tries to cross the border with every API.
+
+let cluster: TestCluster;
+let [root, shop, bank]: Admin[] = [];
+const PASSWORD = "secret";
+
+function as(username: string): ClientOptions {
+  return { bootstrap: cluster.bootstrap, sasl: { mechanism: "SCRAM-SHA-256", username, password: PASSWORD } };
+}
+
+beforeAll(async () => {
+  cluster = await startCluster({
+    sasl: { users: { ada: PASSWORD, ben: PASSWORD, outsider: PASSWORD } },
+    config: {
+      "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "delegation.token.secret.key": "the secret of the tokens",
+    },
+  });
+  root = createAdmin(cluster.client);
+  for (const [tenant, user] of Object.entries({ shop: "ada", bank: "ben" })) {
+    await root.createTenant(tenant);
+    await root.assignTenantUser(tenant, `User:${user}`, { admin: true });
+  }
+  [shop, bank] = [createAdmin(as("ada")), createAdmin(as("ben"))];
+  for (const admin of [shop, bank]) await admin.createTopic({ name: "orders", partitions: 1 });
+});
+afterAll(async () => {
+  await Promise.all([root!.close(), shop!.close(), bank!.close()]);
+  await cluster.stop();
+});
+
+const topicsOf = async (admin: Admin) =>
+  (await admin.listTopics()).map(({ name }) => name).filter((name) => name.endsWith("orders"));
+const createUser = async (user: string) =>
+  (await shop!.alterUserScramCredentials([{ user, mechanism: "SCRAM-SHA-256", password: PASSWORD }]))[0]!.error?.code;
+const allow = (principal: string, resourceType: Acl["resourceType"], resourceName: string): Acl => ({
+  principal,
+  host: "*",
+  permission: "allow",
+  operation: "all",
+  resourceType,
+  resourceName,
+  patternType: "literal",
+});
+
+it("gives each tenant its own topics, and the cluster's administrator the full names", async () => {
+  expect([await topicsOf(shop!), await topicsOf(bank!)]).toEqual([["orders"], ["orders"]]);
+  expect((await topicsOf(root!)).sort()).toEqual(["bank.orders", "shop.orders"]);
+  await expect(shop!.createTopic({ name: "orders" })).rejects.toThrow("'orders' already exists");
+});
+
+it("keeps an ACL for everybody and everything inside the tenant", async () => {
+  expect([await createUser("shop.bob"), await createUser("outsider")]).toEqual([
+    undefined,
+    KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+  ]);
+  await using bob = createAdmin(as("shop.bob"));
+  await using outsider = createAdmin(as("outsider"));
+  expect(await topicsOf(bob)).toEqual([]);
+
+  const forAll = allow("User:*", "topic", "*");
+  const results = await shop!.createAcls([allow("User:outsider", "topic", "orders"), forAll]);
+  expect(results.map(({ error }) => error?.code)).toEqual([KafkaError.CLUSTER_AUTHORIZATION_FAILED, undefined]);
+  expect([await topicsOf(bob), await topicsOf(outsider)]).toEqual([["orders"], []]);
+  expect([await shop!.describeAcls(), await bank!.describeAcls()]).toEqual([[forAll], []]);
+  expect(await root!.describeAcls()).toEqual([{ ...allow("Tenant:shop", "topic", "shop."), patternType: "prefixed" }]);
+
+  await bank!.deleteAcls([{}]);
+  expect(await topicsOf(bob)).toEqual(["orders"]);
+  await shop!.deleteAcls([{ principal: "User:*", resourceName: "*" }]);
+  expect([await topicsOf(bob), await root!.describeAcls()]).toEqual([[], []]);
+});
+
+it("lets the administrator delegate its permissions on the tenant", async () => {
+  await createUser("shop.eve");
+  await shop!.createAcls([allow("User:shop.eve", "cluster", "kafka-cluster")]);
+  await using eve = createAdmin(as("shop.eve"));
+  await eve.createTopic({ name: "of-eve" });
+  expect(await eve.describeAcls()).toEqual([allow("User:shop.eve", "cluster", "kafka-cluster")]);
+  await expect(eve.createTenant("other")).rejects.toMatchObject({ code: KafkaError.CLUSTER_AUTHORIZATION_FAILED });
+  await shop!.deleteAcls([{}]);
+});
+
+it("keeps delegation tokens inside the tenant", async () => {
+  const denied = { code: KafkaError.DELEGATION_TOKEN_AUTHORIZATION_FAILED };
+  for (const options of [{ owner: "User:admin" }, { owner: "User:ben" }, { renewers: ["User:ben"] }])
+    await expect(shop!.createDelegationToken(options)).rejects.toMatchObject(denied);
+  await root!.createDelegationToken({ renewers: ["User:ada"] });
+  const { tokenId, hmac } = await shop!.createDelegationToken();
+  expect((await shop!.describeDelegationTokens()).map((token) => token.tokenId)).toEqual([tokenId]);
+  const sasl = { mechanism: "SCRAM-SHA-256", username: tokenId, password: hmac, delegationToken: true } as const;
+  await using byToken = createAdmin({ bootstrap: cluster.bootstrap, sasl });
+  expect(await topicsOf(byToken)).toEqual(["orders"]);
+});
+
+it("runs a queue with dead letters, its record and its health in the tenant's names", async () => {
+  const queue = await shop!.createQueue({ name: "emails" });
+  await using producer = createProducer(as("ada"));
+  await producer.send({ topic: "emails", value: "bad" });
+  const worker = createWorker({ ...as("ada"), ...queue, maxWaitMs: 50, onFailure() {} });
+  const running = worker.run(() => Promise.reject(new RejectedJobError("no address")));
+  await using consumer = createConsumer({ ...as("ada"), maxWaitMs: 50 });
+  await consumer.assign([{ topic: "dlq.emails", partition: 0, offset: "earliest" }]);
+  const letter = await until("a dead letter", async () => (await consumer.poll(50))[0]);
+  await worker.close();
+  await running;
+  const header = (name: string) =>
+    Buffer.from(letter.headers.find((each) => each.name === `__dlq.errors.${name}`)!.value!).toString();
+  expect([header("topic"), header("group")]).toEqual(["emails", "emails"]);
+
+  expect((await shop!.describeWorkloads())!.workloads).toMatchObject([{ name: "emails", outputs: ["dlq.emails"] }]);
+  expect((await root!.describeWorkloads())!.workloads).toMatchObject([{ name: "shop.emails" }]);
+  expect((await bank!.describeWorkloads())!.workloads).toEqual([]);
+  const pipeline = await shop!.describePipeline({ stages: true });
+  expect(pipeline!.stages).toContainEqual(expect.objectContaining({ id: "queue:emails", reads: ["emails"] }));
+  expect(JSON.stringify(pipeline)).not.toMatch(/shop\.|bank|check-denied/);
+});

@@ -1,0 +1,132 @@
+// The names in workload records, service reports and the pipeline.
+import {
+  type CallRequest,
+  type CallResponse,
+  guardingGroupOf,
+  type Incident,
+  type PipelineDescription,
+  type PipelineStage,
+  type ServiceReport,
+  type WorkloadDeclaration,
+  type WorkloadId,
+  type WorkloadRecord,
+} from "@moldau/extensions";
+import type { Scope } from "./api-rule";
+
+/** One direction of the mapping. Undefined omits a name. */
+type MapName = (name: string) => string | undefined;
+
+const toFull =
+  ({ names }: Scope) =>
+  (name: string) =>
+    names.full(name);
+const toLocal =
+  ({ names }: Scope): MapName =>
+  (name) =>
+    names.local(name);
+const all = (names: readonly string[], map: MapName) => names.flatMap((name) => map(name) ?? []);
+const changed = <T extends object>(value: T, changes: Partial<T>): T => Object.assign({}, value, changes);
+
+/** A query or connector keeps its name, which is unique within its service. */
+function mapId<Id extends WorkloadId>(id: Id, map: MapName): Id {
+  const group = map(guardingGroupOf(id))!;
+  return Object.assign({}, id, id.service === undefined ? { name: group } : { service: group });
+}
+
+function mapDeclaration<Declared extends WorkloadDeclaration>(declared: Declared, map: MapName): Declared {
+  return Object.assign({}, declared, {
+    groups: all(declared.groups, map),
+    inputs: all(declared.inputs, map),
+    outputs: all(declared.outputs, map),
+    stateTopics: all(declared.stateTopics, map),
+    contents: declared.contents?.filter((_, at) => map(declared.stateTopics[at] ?? "") !== undefined),
+  });
+}
+
+function mapIncident(incident: Incident, map: MapName): Incident {
+  return changed(incident, { topics: incident.topics && all(incident.topics, map) });
+}
+
+function mapRecord(record: WorkloadRecord, map: MapName): WorkloadRecord {
+  return changed(mapDeclaration(record, map), { incidents: record.incidents.map((each) => mapIncident(each, map)) });
+}
+
+export function fullWorkloadRequest(request: CallRequest<"workloads">, scope: Scope): CallRequest<"workloads"> {
+  if (request.action === "describe") return request;
+  const map = toFull(scope);
+  const change = changed(request, { workload: mapId(request.workload, map) });
+  switch (change.action) {
+    case "declare":
+      return changed(change, { declaration: mapDeclaration(change.declaration, map) });
+    case "open-incident":
+      return changed(change, { incident: mapIncident(change.incident, map) });
+    case "end":
+      return changed(change, { deletedTopics: all(change.deletedTopics, map) });
+    case "copy":
+      return changed(change, { record: changed(mapRecord(change.record, map), change.workload) });
+    case "stop":
+    case "resolve":
+    case "acknowledge":
+    case "retire":
+    case "remove":
+      return change;
+  }
+}
+
+export function localWorkloads(response: CallResponse<"workloads">, scope: Scope): CallResponse<"workloads"> {
+  if (response === true) return response;
+  const map = toLocal(scope);
+  const own = response.workloads.filter((record) => map(guardingGroupOf(record)) !== undefined);
+  return {
+    workloads: own.map((record) => mapId(mapRecord(record, map), map)),
+    affectedTopics: all(response.affectedTopics, map),
+  };
+}
+
+export function fullServiceReport(report: ServiceReport, scope: Scope): ServiceReport {
+  const map = toFull(scope);
+  return changed(report, {
+    groupId: map(report.groupId),
+    groups: report.groups?.map(map),
+    internalTopics: report.internalTopics.map(map),
+    workloads: report.workloads.map((workload) =>
+      Object.assign({}, workload, {
+        groupId: workload.groupId && map(workload.groupId),
+        groups: workload.groups?.map(map),
+        reads: workload.reads.map(map),
+        writes: workload.writes.map(map),
+        stateTopics: workload.stateTopics?.map(map),
+      }),
+    ),
+  });
+}
+
+/** These stages are named after a topic or group. */
+const NAMED_STAGES: readonly PipelineStage["kind"][] = ["topic", "streams", "queue", "group"];
+
+/** The pipeline was filtered without the permissions on the cluster, so it has only the tenant's stages and their findings. */
+export function localPipeline(pipeline: PipelineDescription, scope: Scope): PipelineDescription {
+  const map = toLocal(scope);
+  const text = (message: string) => scope.names.localMessage(message);
+  const findings = scope.describesCluster()
+    ? pipeline.findings.filter(({ id }) => id !== "check-denied")
+    : pipeline.findings;
+  return {
+    findings: findings.map((each) => changed(each, { subject: text(each.subject), message: text(each.message) })),
+    counts: {},
+    hiddenPartitions: "in-sync",
+    stages: pipeline.stages.map((stage) =>
+      changed(stage, {
+        id: text(stage.id),
+        name: NAMED_STAGES.includes(stage.kind) ? text(stage.name) : stage.name,
+        detail: text(stage.detail),
+        problem: stage.problem && text(stage.problem),
+        reads: all(stage.reads, map),
+        writes: all(stage.writes, map),
+        internalTopics: all(stage.internalTopics, map),
+        internalGroups: all(stage.internalGroups, map),
+      }),
+    ),
+    omitsClients: pipeline.omitsClients,
+  };
+}

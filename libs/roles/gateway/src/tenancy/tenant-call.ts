@@ -1,0 +1,181 @@
+// One request of a tenant's user. Handlers and the other roles see only full names.
+import type { MetadataImage } from "@moldau/metadata";
+import {
+  apis,
+  chunksOf,
+  type EntityFields,
+  entityFields,
+  Reader,
+  readResponseHeader,
+  type TaggedField,
+  Writer,
+} from "@moldau/protocol";
+import { AclOperation, AclResourceType, CLUSTER_NAME, type Requester } from "@moldau/security";
+import { type Membership, tenantOf } from "@moldau/tenants";
+import type { Gateway } from "../gateway";
+import { type Call, CloseConnection, decode, encodeResponse, type ResponseFrame } from "../requests/call";
+import { NameMapping } from "./name-mapping";
+import type { Adapter, ApiRule, Scope } from "./rules/api-rule";
+import { apiRules } from "./rules/api-rules";
+import { callsOf, mapCalls } from "./rules/call-rules";
+import { TenantNames } from "./tenant-names";
+
+let table: Map<number, EntityFields> | undefined;
+
+/** By API key. The table is built for the first tenant. */
+export function markedFields(): Map<number, EntityFields> {
+  return (table ??= entityFields());
+}
+
+/** What the requests of one connection share. */
+export class TenantUser {
+  readonly names: TenantNames;
+  /** The requester whose permissions on the cluster are those in the tenant. */
+  readonly confined: Requester;
+
+  constructor(
+    readonly membership: Membership,
+    readonly requester: Requester,
+  ) {
+    this.names = new TenantNames(membership.prefix);
+    this.confined = { principal: requester.principal, host: requester.host, tenant: membership.name };
+  }
+}
+
+/**
+ * Confines a call to the tenant of its user. Most requests are decoded, mapped and encoded again before the handler runs, and their
+ * responses afterwards, so a handler needs to know nothing of tenants. Those with records are mapped in `decode` and `encodeResponse`.
+ */
+export class TenantCall implements Scope {
+  readonly #rule: ApiRule;
+  readonly #fields: EntityFields;
+  readonly #mapping: NameMapping;
+  readonly #clientVersion: number;
+  #adapted: ((response: object) => void)[] | undefined;
+  #ownResponse: object | undefined;
+
+  /** @throws CloseConnection if the API has no rule */
+  constructor(
+    private readonly call: Call,
+    private readonly gateway: Gateway,
+    private readonly user: TenantUser,
+  ) {
+    const rule = apiRules.get(call.apiKey);
+    if (rule === undefined)
+      throw new CloseConnection(`API key ${call.apiKey} is not served for tenants`, "unsupported");
+    this.#rule = rule;
+    this.#fields = markedFields().get(call.apiKey)!;
+    this.#mapping = new NameMapping(user.names, gateway, rule);
+    this.#clientVersion = call.version;
+  }
+
+  get tenant(): string {
+    return this.user.membership.name;
+  }
+
+  get names(): TenantNames {
+    return this.user.names;
+  }
+
+  get image(): MetadataImage {
+    return this.gateway.image;
+  }
+
+  isMember(principal: string): boolean {
+    const membership = tenantOf(this.image, principal);
+    return membership?.name === this.tenant && !membership.isBlocked;
+  }
+
+  describesCluster(): boolean {
+    const { access } = this.gateway;
+    return access.allows(this.user.confined, AclOperation.DESCRIBE, AclResourceType.CLUSTER, CLUSTER_NAME, {
+      quiet: true,
+    });
+  }
+
+  withholdCluster(): void {
+    this.call.requester = this.user.requester;
+  }
+
+  respond(response: object): void {
+    this.#ownResponse = response;
+  }
+
+  /** Gives the call its full names. Returns a response if the handler must not run. */
+  begin(): ResponseFrame | undefined {
+    const { call } = this;
+    const rule = this.#rule;
+    if (!rule.isRejected) call.requester = this.user.confined;
+    if (rule.isInPlace) return void (call.mapping = this);
+    const api = apis.get(call.apiKey)!;
+    if (this.#fields.request.length === 0 && rule.adapt === undefined && !isCarrier(api.name)) return undefined;
+    const request = decode(call, api.readRequest) as { unknownTags?: TaggedField[] };
+    const adapted = (rule.adapt as Adapter<object, object> | undefined)?.(request, this);
+    if (adapted !== undefined) this.#adapted = [adapted];
+    if (request.unknownTags !== undefined)
+      (this.#adapted ??= []).push(mapCalls(api.name, request, this, this.#mapping));
+    if (this.#ownResponse !== undefined) return encodeResponse(call, api.writeResponse, this.#ownResponse);
+    this.mapRequest(request);
+    const writer = new Writer();
+    call.version = Math.max(call.version, rule.versionMin ?? 0);
+    api.writeRequest(writer, request, call.version);
+    call.body = writer.toBytes();
+    return undefined;
+  }
+
+  /** Gives the handler's response the tenant's names. */
+  finish(frame: ResponseFrame): ResponseFrame {
+    if (this.#rule.isInPlace || frame === null || this.#ownResponse !== undefined) return frame;
+    if (this.#fields.response.length === 0 && this.#adapted === undefined) return frame;
+    const { call } = this;
+    const api = apis.get(call.apiKey)!;
+    const reader = new Reader(Buffer.concat(chunksOf(frame)));
+    readResponseHeader(reader, call.apiKey, call.version);
+    const response = api.readResponse(reader, call.version) as object;
+    this.mapResponse(response);
+    for (const adapt of this.#adapted ?? []) adapt(response);
+    call.version = this.#clientVersion;
+    return encodeResponse(call, api.writeResponse, response);
+  }
+
+  mapRequest(request: object): void {
+    this.#mapping.toFull(request, this.#fields.request, this.call.version);
+  }
+
+  mapResponse(response: object): void {
+    this.#mapping.toLocal(response, this.#fields.response, this.call.version);
+  }
+}
+
+const carriers = new Map<string, boolean>();
+
+function isCarrier(api: string): boolean {
+  if (!carriers.has(api)) carriers.set(api, callsOf(api).length > 0);
+  return carriers.get(api)!;
+}
+
+/**
+ * Undefined for a user of the cluster, which costs one comparison while the metadata are unchanged.
+ * @throws CloseConnection if the user may not send requests here
+ */
+export function tenantCallOf(call: Call, gateway: Gateway, forControllers: boolean): TenantCall | undefined {
+  const { client, requester } = call;
+  const { image } = gateway;
+  let known = client.tenancy;
+  if (known?.offset !== image.offset || known.requester !== requester) {
+    const membership = tenantOf(image, requester.principal);
+    known = client.tenancy = {
+      offset: image.offset,
+      requester,
+      user: membership && new TenantUser(membership, requester),
+    };
+  }
+  const { user } = known;
+  if (user === undefined) return undefined;
+  const { name, isBlocked } = user.membership;
+  if (isBlocked)
+    throw new CloseConnection(`${requester.principal} no longer has access to the tenant ${name}`, "login");
+  if (forControllers)
+    throw new CloseConnection(`the users of the tenant ${name} cannot use a listener of controllers`, "login");
+  return new TenantCall(call, gateway, user);
+}
