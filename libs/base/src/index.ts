@@ -38,3 +38,4 @@ export { formatProperties, parseProperties, type PropertiesEntry } from "./prope
 export * from "./version";
 export * from "./words";
 export * from "./prefixed-pattern";
+export { GENERATED_NODE_IDS, withNodeNames } from "./node-names";

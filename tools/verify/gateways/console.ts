@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
 import { createAdmin, createProducer } from "@moldau/client";
 import { freePort } from "../../support/cluster";
 import type { Tester } from "../console-test/browser";
@@ -35,6 +36,7 @@ export async function checkConsole(site: Site, tester: Tester): Promise<void> {
       await logIn("admin", "pipeline");
       await tester.sees(`${INSTANCES} producers`);
       assert.equal(await page.locator("[data-stage^='producer:']").count(), 2);
+      await tester.press("Fit");
       assert.equal(await page.evaluate(OVERFLOW), 0);
       await tester.look("pipeline fitted");
       for (let i = 0; i < 2; i++) await tester.press("Zoom in");
@@ -53,6 +55,17 @@ export async function checkConsole(site: Site, tester: Tester): Promise<void> {
       await row.getByRole("link").click();
       await tester.sees(/kB\/s/i, page.locator(".chart"));
       await tester.look("gateway");
+    });
+    await tester.check("gateways are shown by host name, and scripts still get their ids", async () => {
+      const name = `${hostname()}:${gateway.port}`;
+      await tester.open(at, "nodes");
+      await tester.sees(name, tester.rows.getByRole("link"));
+      for (const text of [await page.locator("main").innerText(), await site.moldau("cluster health")]) {
+        assert(text.includes(name), text);
+        assert.doesNotMatch(text, /\d{10}/);
+      }
+      assert.match(await site.moldau("cluster info"), new RegExp(`^ *\\d{10} .* gateway +up +${name}$`, "m"));
+      assert.match(await site.moldau("cluster health --output json"), /"gateway": \[\s*\d{10},/);
     });
     await tester.check("traces show only the names that the user may describe", async () => {
       await admin.alterUserScramCredentials([{ user: "intern", mechanism: "SCRAM-SHA-512", password: PASSWORD }]);

@@ -3,6 +3,7 @@ import { findChromium, Tester } from "../console-test/browser";
 import { type Collector, startCollector } from "./collector";
 import { installClients, LIBRARIES } from "./application";
 import { checkConsole } from "./console";
+import { checkDoctor } from "./doctor";
 import { checkEmptyPool, checkScaling, SCENARIOS } from "./scaling";
 import { type Node, Site } from "./site";
 import { checkDeliveryByNewLeader, checkTraces } from "./traces";
@@ -11,6 +12,7 @@ const USAGE = `npm run verify -- gateways [--brief] [--only=PATTERN,…] [--shot
 
   --only=traces        whole traces with OpenTelemetry's instrumentations
   --only=scaling       2, 6 and 1 gateways with 100 clients; or one of ${SCENARIOS.join(", ")}
+  --only=doctor        the warning about the imbalance of moldau up --gateways 2, and its remedy
   --only=console       the console's pages; --shots saves screenshots in both themes`;
 
 const { values } = argumentsOf(USAGE, { shots: { type: "string" } });
@@ -44,6 +46,8 @@ describeUnless(missingClients)("scaling", () => {
   for (const scenario of isBrief ? SCENARIOS.slice(0, 1) : SCENARIOS)
     check(scenario, () => checkScaling(site, scenario));
 });
+
+describe("doctor", () => check("uneven gateways", checkDoctor));
 
 describeUnless(chromium === undefined && "chromium is not on PATH")("console", () => {
   const site = new Site();

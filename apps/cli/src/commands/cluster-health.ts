@@ -1,4 +1,4 @@
-import { usesFormerDefault } from "@moldau/base";
+import { usesFormerDefault, withNodeNames } from "@moldau/base";
 import { type HealthFinding, SERVICE_KINDS, type ServiceKind } from "@moldau/extensions";
 import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
 import { type Command, Option } from "commander";
@@ -128,12 +128,13 @@ function textOf(health: Health): string {
     ];
     return notes.length === 0 ? String(id) : `${id} (${notes.join(", ")})`;
   });
+  const listed = (ids: readonly number[]) => withNodeNames(ids.join(", "), health.nodeNames ?? []);
   return fields([
     ["Status", health.status],
-    ["Nodes", health.nodes.join(", ") || "none"],
+    ["Nodes", listed(health.nodes) || "none"],
     ...["broker", "coordinator", "gateway"].flatMap((role) => {
       const ids = health.roles[role];
-      return ids === undefined ? [] : [[`  ${role}s`, ids.join(", ")] as const];
+      return ids === undefined ? [] : [[`  ${role}s`, listed(ids)] as const];
     }),
     ["Controller", health.controllerId < 0 ? "none" : health.controllerId],
     ...(health.quorum ? ([["Quorum", `leader ${health.quorum.leaderId}, voters ${voters?.join(", ")}`]] as const) : []),

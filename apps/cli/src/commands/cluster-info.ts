@@ -51,14 +51,17 @@ async function run(session: Session): Promise<void> {
           ? ([["Features", info.features.map(({ name, level }) => `${name}=${level}`).join(", ")]] as const)
           : []),
       ]);
+      // Scripts read the columns by their positions, so the names come last.
+      const hasNames = info.nodes.some(({ name }) => name !== undefined);
       const nodes = await table(
-        ["NODE", "ADDRESS", "RACK", "ROLES", "STATE"],
+        ["NODE", "ADDRESS", "RACK", "ROLES", "STATE", ...(hasNames ? ["HOST"] : [])],
         info.nodes.map((node) => [
           node.nodeId,
           node.port < 0 ? undefined : formatAddress(node.host, node.port),
           node.rack ?? undefined,
           node.roles.join(","),
           node.state,
+          ...(hasNames ? [node.name] : []),
         ]),
       );
       return `${head}\n\n${nodes}`;

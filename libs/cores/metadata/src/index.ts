@@ -50,6 +50,7 @@ export {
   SELF_MARKER,
 } from "./markers";
 export * from "./gateway-pools";
+export { nodeNamesOf } from "./node-names";
 export * from "./workload-changes";
 export * from "./workloads";
 export * from "./name-patterns";

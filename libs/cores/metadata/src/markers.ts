@@ -8,7 +8,7 @@ export const BROKERS_ONLY_MARKER = "brokers-only";
 /** Of a gateway that can derive addresses from racks and port offsets. */
 export const PLACEMENT_MARKER = "racks-and-offsets";
 
-/** Of a gateway or coordinator that the cluster forgets when it has ended. */
+/** Of a gateway or coordinator that the cluster forgets when it has ended. Its host is the name of the node's machine. */
 export const EPHEMERAL_MARKER = "ephemeral";
 
 /** Of a gateway with `moldau.advertise=self`, which has no addresses for other nodes. */

@@ -69,6 +69,8 @@ export interface ProcessReport {
 
 export interface KnownNode {
   nodeId: number;
+  /** The host name of a standalone gateway or an ephemeral coordinator. */
+  name?: string | undefined;
   roles: string[];
   rack: string | null;
   state: "up" | "stopping" | "fenced";

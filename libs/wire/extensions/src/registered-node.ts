@@ -10,6 +10,8 @@ export interface RegisteredNode {
   readonly rack: string | null;
   /** The host of the node's listener for the other roles. */
   readonly machine?: string | undefined;
+  /** The host name of a standalone gateway or an ephemeral coordinator, made unique in the cluster. */
+  readonly name?: string | undefined;
 }
 
 export function isRegisteredNode(value: unknown): value is RegisteredNode {

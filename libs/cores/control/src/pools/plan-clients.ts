@@ -30,17 +30,27 @@ export interface LoadedGateway extends GatewayLoad {
 interface Pool {
   readonly gateways: readonly LoadedGateway[];
   readonly plan: ClientPlan;
-  rackOf(brokerId: NodeId): string | null;
+  readonly rackOf: (brokerId: NodeId) => string | null;
+  /** Whether to even out one of the sets that `peersIn` returns. */
+  readonly isUneven: (peers: readonly LoadedGateway[]) => boolean;
 }
 
-/** As fractions of the mean load: the deviation that causes a plan, and the least that a plan must move. */
-const TOLERANCE = 0.12;
+/** The least that a plan must move, as a fraction of the mean load. */
 const GAIN_MIN = 0.04;
 /** Every move costs a client a reconnection, which a few clients with little traffic are spared. */
 const WORTHWHILE = { connections: 32, excess: 100 };
 const CROWD_CONNECTIONS_MIN = 4;
 /** Bounds the size of a plan in the metadata. */
 const PINS_MAX = 4_000;
+
+/** The sets of gateways among which clients can move. */
+export function peersIn({ gateways, rackOf }: Pick<Pool, "gateways" | "rackOf">): (readonly LoadedGateway[])[] {
+  const racks = new Set(gateways.flatMap(({ routes }) => routes.map(({ brokerId }) => rackOf(brokerId))));
+  return [
+    ...Array.from(racks, (rack) => closestGateways(gateways, rack)),
+    ...gateways.filter(({ shared }) => shared > 0).map((gateway) => behindSameAddress(gateways, gateway)),
+  ];
+}
 
 /** Undefined if the pool is even, or cannot be improved. */
 export function planClients(pool: Pool): Omit<ClientPlan, "round"> | undefined {
@@ -58,11 +68,11 @@ export function planClients(pool: Pool): Omit<ClientPlan, "round"> | undefined {
     splitCrowd(current, ({ share }) => crowds.includes(share)) ??
     pinRoutes(current) ??
     splitCrowd(current, ({ connections }) => connections >= CROWD_CONNECTIONS_MIN) ??
-    shedBehindLoadBalancers(gateways);
+    shedBehindLoadBalancers(pool);
   return change && { pins, crowds, sheds: {}, ...change };
 }
 
-function pinRoutes({ gateways, plan, rackOf }: Pool): Pick<ClientPlan, "pins"> | undefined {
+function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan, "pins"> | undefined {
   const planned = gateways.map((gateway) => ({ ...gateway }));
   const movable = planned
     .flatMap((from) =>
@@ -86,7 +96,7 @@ function pinRoutes({ gateways, plan, rackOf }: Pool): Pick<ClientPlan, "pins"> |
 
 /** A plan has only one target, because the clients of a crowd cannot be told apart when they request their new addresses. */
 function splitCrowd(
-  { gateways, plan, rackOf }: Pool,
+  { gateways, plan, rackOf, isUneven }: Pool,
   isSplittable: (route: RouteLoad) => boolean,
 ): Pick<ClientPlan, "crowds" | "sheds" | "crowdMove"> | undefined {
   const routes = new Map(
@@ -120,10 +130,10 @@ function splitCrowd(
   );
 }
 
-/** Only the gateways of one rack are compared, since a load balancer may keep clients in their zone. */
-function shedBehindLoadBalancers(gateways: readonly LoadedGateway[]): Pick<ClientPlan, "sheds"> | undefined {
-  const sheds = gateways.flatMap(({ nodeId, rack, sharedAddress, shared, total, connections }): [NodeId, number][] => {
-    const peers = gateways.filter((other) => other.sharedAddress === sharedAddress && other.rack === rack);
+function shedBehindLoadBalancers({ gateways, isUneven }: Pool): Pick<ClientPlan, "sheds"> | undefined {
+  const sheds = gateways.flatMap((gateway): [NodeId, number][] => {
+    const { nodeId, shared, total, connections } = gateway;
+    const peers = behindSameAddress(gateways, gateway);
     const excess = total - meanOf(peers);
     return shared > 0 && isUneven(peers) && excess >= total / connections
       ? [[nodeId, Math.min(1, excess / shared)]]
@@ -132,9 +142,12 @@ function shedBehindLoadBalancers(gateways: readonly LoadedGateway[]): Pick<Clien
   return sheds.length === 0 ? undefined : { sheds: Object.fromEntries(sheds) };
 }
 
-function isUneven(gateways: readonly GatewayLoad[]): boolean {
-  const mean = meanOf(gateways);
-  return gateways.some(({ total }) => Math.abs(total - mean) > TOLERANCE * mean);
+/** Only the gateways of one rack are compared, since a load balancer may keep clients in their zone. */
+function behindSameAddress(
+  gateways: readonly LoadedGateway[],
+  { sharedAddress, rack }: LoadedGateway,
+): LoadedGateway[] {
+  return gateways.filter((other) => other.sharedAddress === sharedAddress && other.rack === rack);
 }
 
 function lightestOf<G extends GatewayLoad>(gateways: readonly G[]): G {

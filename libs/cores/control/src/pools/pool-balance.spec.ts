@@ -20,7 +20,8 @@ function gateway(nodeId: number, routes: RouteLoad[], rest: Partial<LoadedGatewa
 
 const clients = (length: number, load = () => 1) =>
   Array.from({ length }, (_, share) => ({ share, brokerId: 1, load: load(), connections: 1 }));
-const planFor = (...gateways: LoadedGateway[]) => planClients({ gateways, plan: NO_CLIENT_PLAN, rackOf: () => "a" });
+const planFor = (...gateways: LoadedGateway[]) =>
+  planClients({ gateways, plan: NO_CLIENT_PLAN, rackOf: () => "a", isUneven: () => true });
 
 it("evens out 100 unequal clients of one broker with one plan", () => {
   for (let seed = 1; seed <= 200; seed++) {
@@ -93,4 +94,67 @@ it("warns once instead of moving clients, until every gateway has enabled balanc
     );
   expect(actionsWith(true)).toEqual([{ kind: "warn", gatewayIds: [1] }]);
   expect(actionsWith(false)[0]?.kind).toBe("move");
+});
+
+/** Runs a pool for an hour. `loadOf` is a gateway's load as a multiple of the usual one. Returns the seconds of the plans. */
+function plansOf(length: number, loadOf: (nodeId: number, seconds: number) => number): number[] {
+  const image = imageWith(...Array.from({ length }, () => ({ markers: [poolMarker("")] })));
+  const balance = new PoolBalance("");
+  const plans: number[] = [];
+  for (let nowMs = 0; nowMs < 3_600_000; nowMs += LOAD_REPORT_INTERVAL_MS) {
+    for (let nodeId = 0; nodeId < length; nodeId++) {
+      const load = loadOf(nodeId, nowMs / 1_000);
+      const routes = clients(20, () => load).map((route) => ({ ...route, share: route.share + 20 * nodeId }));
+      if (balance.report(image, nodeId, gateway(nodeId, routes), nowMs)) plans.push(nowMs / 1_000);
+    }
+  }
+  return plans;
+}
+
+it("does not move clients for an imbalance of 7 %, although single reports deviate by up to a quarter more", () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const random = new SeededRandom(seed);
+    expect(plansOf(5, (nodeId) => [1.07, 1, 1, 1, 0.93][nodeId]! + (random.next() - 0.5) / 2)).toEqual([]);
+  }
+});
+
+it.each<[string, (nodeId: number, seconds: number) => number]>([
+  ["a steady imbalance of 15 %", (nodeId) => (nodeId === 0 ? 1.15 : 0.85)],
+  ["a burst of half a minute", (nodeId, seconds) => (nodeId === 0 && seconds > 600 && seconds < 630 ? 9 : 1)],
+  ["bursts that alternate", (nodeId, seconds) => (seconds > 300 && Math.floor(seconds / 45) % 2 === nodeId ? 3 : 1)],
+])("does not move clients for %s", (_what, loadOf) => expect(plansOf(2, loadOf)).toEqual([]));
+
+it("moves clients once a large imbalance has lasted, and sooner after a change of the gateways", () => {
+  const from = (startSeconds: number) =>
+    plansOf(2, (nodeId, seconds) => (nodeId === 0 && seconds >= startSeconds ? 2 : 1))[0]! - startSeconds;
+  expect(from(0)).toBeLessThan(30);
+  expect(from(600)).toBeGreaterThan(60);
+  expect(from(600)).toBeLessThan(120);
+});
+
+it("finishes a correction below the threshold that began it", () => {
+  const deviationAt = (seconds: number) => (seconds < 25 ? 0.4 : seconds < 40 ? 0.15 : 0.1);
+  expect(plansOf(2, (nodeId, seconds) => 1 + (nodeId === 0 ? 1 : -1) * deviationAt(seconds))).toEqual([21, 30, 39]);
+});
+
+it.each([
+  ["is set to true", [gateway(0, clients(40)), gateway(1, [])]],
+  ["is set to false, which ends the reports", []],
+])("reports an uncorrected imbalance until the key %s", (_what, later) => {
+  const image = imageWith({ markers: [poolMarker("")] }, { markers: [poolMarker("")] });
+  const balance = new PoolBalance("");
+  let nowMs = 0;
+  const after = (rounds: number, loads: LoadedGateway[], keepsClients: boolean) => {
+    for (let i = 0; i < rounds; i++, nowMs += LOAD_REPORT_INTERVAL_MS)
+      for (const load of loads) balance.report(image, load.nodeId, { keepsClients, ...load }, nowMs);
+    return balance.uncorrected(nowMs);
+  };
+  const uneven = [gateway(0, clients(40)), gateway(1, clients(16))];
+  expect(after(5, uneven, true)).toBeUndefined();
+  expect(after(5, uneven, true)).toEqual({
+    pool: "",
+    busiest: { nodeId: 0, load: 40 },
+    lightest: { nodeId: 1, load: 16 },
+  });
+  expect(after(3, later, false)).toBeUndefined();
 });

@@ -7,12 +7,14 @@ import {
   routeKey,
   runningGateways,
 } from "@moldau/metadata";
-import { type GatewayLoad, planClients, type RouteLoad } from "./plan-clients";
+import { Imbalances } from "./imbalances";
+import { type GatewayLoad, type LoadedGateway, peersIn, planClients, type RouteLoad } from "./plan-clients";
 
 /** Reports count once the moved clients have reconnected. */
 const SETTLE_MS = 2 * LOAD_REPORT_INTERVAL_MS;
-/** A plan needs so many reports of each gateway. In the minute after a change or a plan, an imbalance is expected. */
-const REPORTS = { usual: 10, afterChange: 2, afterChangeMs: 60_000 };
+/** A window has so many reports of each gateway. It is short after a change or a plan, when an imbalance is expected. */
+const REPORTS = { usual: 10, afterChange: 2, afterChangeMs: 120_000 };
+const SILENT_MS = 3 * LOAD_REPORT_INTERVAL_MS;
 /** Plans follow each other quickly after a change of the gateways. Later they are rare, so that bursts do not keep clients moving. */
 const PLANS = { afterChange: 12, intervalMs: 300_000 };
 
@@ -24,9 +26,20 @@ interface Report extends GatewayLoad {
 /** A warning replaces the plans while these gateways keep their clients. It is given once. */
 type Action = { kind: "move"; plan: ClientPlan } | { kind: "warn"; gatewayIds: NodeId[] };
 
-/** The active controller's view of one pool: it averages the gateways' reports, and decides when to plan. */
+/** An imbalance that a plan would correct: the loads of the busiest gateway, and of its least busy peer. */
+interface Uncorrected {
+  readonly pool: string;
+  readonly busiest: { nodeId: NodeId; load: number };
+  readonly lightest: { nodeId: NodeId; load: number };
+}
+
+/** The active controller's view of one pool: it averages the gateways' reports over windows, and decides when to plan. */
 export class PoolBalance {
   readonly #sums = new Map<NodeId, LoadSum>();
+  /** The gateways that keep their clients, with the times of their last reports. */
+  readonly #keeping = new Map<NodeId, number>();
+  #imbalances = new Imbalances();
+  #uncorrected: Uncorrected | undefined;
   #members = "";
   #settledMs = 0;
   /** A token bucket as one time: the next plan is allowed from then on, and each one adds an interval. */
@@ -41,26 +54,46 @@ export class PoolBalance {
     const members = running.map(({ epoch }) => epoch).join();
     if (members !== this.#members) {
       [this.#members, this.#allowedMs, this.#settledMs] = [members, -Infinity, nowMs + SETTLE_MS];
+      [this.#imbalances, this.#uncorrected] = [new Imbalances(), undefined];
       this.#sums.clear();
+      this.#keeping.clear();
     }
+    if (load.keepsClients) this.#keeping.set(nodeId, nowMs);
+    else this.#keeping.delete(nodeId);
     if (nowMs < this.#settledMs) return undefined;
     this.#sums.set(nodeId, (this.#sums.get(nodeId) ?? new LoadSum()).add(load));
     const sums = running.map((node) => this.#sums.get(node.nodeId));
     const reportsMin = nowMs < this.#settledMs + REPORTS.afterChangeMs ? REPORTS.afterChange : REPORTS.usual;
-    if (nowMs < this.#allowedMs || sums.some((sum) => (sum?.reports ?? 0) < reportsMin)) return undefined;
-    const plan = planClients({
-      gateways: running.map(({ nodeId, rack }, i) => ({ nodeId, rack, ...sums[i]!.mean() })),
-      plan: clientPlanOf(image, this.pool),
-      rackOf: (brokerId) => image.brokers.get(brokerId)?.rack ?? null,
-    });
+    if (sums.some((sum) => (sum?.reports ?? 0) < reportsMin)) return undefined;
     this.#sums.clear();
+    const gateways = running.map(({ nodeId, rack }, i) => ({ nodeId, rack, ...sums[i]!.mean() }));
+    return this.#endWindow(image, gateways, nowMs);
+  }
+
+  /** The imbalance that only `moldau.gateway.balance.enable` prevents from being corrected. */
+  uncorrected(nowMs: number): Uncorrected | undefined {
+    // A gateway stops reporting once the key is set to false, which accepts the imbalance.
+    const areReporting = [...this.#keeping.values()].every((atMs) => nowMs - atMs < SILENT_MS);
+    return this.#keeping.size > 0 && areReporting ? this.#uncorrected : undefined;
+  }
+
+  #endWindow(image: MetadataImage, gateways: readonly LoadedGateway[], nowMs: number): Action | undefined {
+    const rackOf = (brokerId: NodeId) => image.brokers.get(brokerId)?.rack ?? null;
+    const isUneven = (peers: readonly LoadedGateway[]) => this.#imbalances.isLasting(peers);
+    const groups = peersIn({ gateways, rackOf });
+    this.#imbalances.observe(groups);
+    this.#uncorrected = undefined;
+    const plan = planClients({ gateways, rackOf, isUneven, plan: clientPlanOf(image, this.pool) });
     if (plan === undefined) return undefined;
-    const gatewayIds = running.filter((_, i) => sums[i]!.last.keepsClients).map((node) => node.nodeId);
-    if (gatewayIds.length > 0) {
+    if (this.#keeping.size > 0) {
+      const ranked = groups.find(isUneven)!.map(({ nodeId, total }) => ({ nodeId, load: total }));
+      ranked.sort((a, b) => b.load - a.load);
+      this.#uncorrected = { pool: this.pool, busiest: ranked[0]!, lightest: ranked.at(-1)! };
       if (this.#hasWarned) return undefined;
       this.#hasWarned = true;
-      return { kind: "warn", gatewayIds };
+      return { kind: "warn", gatewayIds: [...this.#keeping.keys()] };
     }
+    if (nowMs < this.#allowedMs) return undefined;
     this.#settledMs = nowMs + SETTLE_MS;
     this.#allowedMs = Math.max(this.#allowedMs, nowMs - (PLANS.afterChange - 1) * PLANS.intervalMs) + PLANS.intervalMs;
     return { kind: "move", plan: { round: image.offset, ...plan } };

@@ -8,6 +8,8 @@ export interface ClusterFigures {
   nodes: number[];
   /** The running nodes by role. */
   roles: Record<string, number[]>;
+  /** The host names of the running standalone gateways and ephemeral coordinators. Absent if there are none. */
+  nodeNames?: { nodeId: number; name: string }[];
   /** The active controller; -1 if there is none. */
   controllerId: number;
   quorum: { leaderId: number; voters: { id: number; behind: number; silentMs: number }[] } | null;
@@ -62,10 +64,12 @@ export function figuresOf(facts: HealthFacts): ClusterFigures {
       silentMs: nowMs >= 0 && heardMs >= 0 ? Math.max(0, nowMs - heardMs) : 0,
     })),
   };
+  const nodeNames = running.flatMap(({ nodeId, name }) => (name === undefined ? [] : { nodeId, name }));
   const stored = partitionStorageOf(facts.logDirs ?? []);
   return {
     nodes: running.map(({ nodeId }) => nodeId),
     roles,
+    ...(nodeNames.length > 0 && { nodeNames }),
     controllerId: facts.controllerId,
     quorum: quorum ?? null,
     topics: facts.topics.length,

@@ -41,7 +41,7 @@ export interface StuckDeadLetters {
 }
 
 export interface HealthFacts {
-  nodes: readonly { nodeId: number; roles: readonly string[]; state: string }[];
+  nodes: readonly { nodeId: number; name?: string | undefined; roles: readonly string[]; state: string }[];
   controllerId: number;
   quorum:
     | {

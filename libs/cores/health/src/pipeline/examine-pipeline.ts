@@ -1,5 +1,5 @@
 // Combines the facts of all processes with the metadata into the stages of the pipeline and the findings about it.
-import { countText } from "@moldau/base";
+import { countText, withNodeNames } from "@moldau/base";
 import {
   GROUP_CHECKS,
   type HealthCheckName,
@@ -20,6 +20,7 @@ import {
   isGroupHeld,
   isReadOnly,
   leavesPoolEmpty,
+  nodeNamesOf,
   type MetadataImage,
   mirroredTopicOf,
   mirrorsOf,
@@ -109,13 +110,18 @@ export function examinePipeline(facts: GatheredFacts, image: MetadataImage, upti
     replication: sumOf([...image.topicsByName.values()], ({ partitions }) => partitions.length),
   };
   for (const { check } of owners) if (check) counts[check] = (counts[check] ?? 0) + 1;
+  const names = nodeNamesOf(image);
+  const nodes = Array.from(names, ([nodeId, name]) => ({ nodeId, name }));
+  // A process knows only its id. The subject remains the id, for scripts.
+  const named = (found: HealthFinding) => ({ ...found, message: withNodeNames(found.message, nodes) });
   const findings = [
-    ...facts.findings,
+    ...facts.findings.map(named),
+    ...facts.unevenPools.map((pool) => unevenFinding(pool, names)),
     ...certificates.flatMap(certificateFindings),
     ...nodeFindings(image),
     ...lossFindings(image),
     ...restoreFindings(image.topicsByName.keys()),
-    ...facts.missing.flatMap(missingFindings),
+    ...facts.missing.flatMap(missingFindings).map(named),
   ];
   for (const { finding: found } of services)
     if (found?.check === "connect" && found.level === "unsupported")
@@ -217,6 +223,14 @@ function* nodeFindings({ brokers, topicsByName }: MetadataImage): Generator<Heal
   }
   if (nodes.some(({ roles, fenced }) => !fenced && roles.includes("coordinator"))) return;
   yield* findingsFor(GROUP_CHECKS, "groups-unexamined", {});
+}
+
+function unevenFinding(
+  { pool, busiest, lightest }: GatheredFacts["unevenPools"][number],
+  names: ReadonlyMap<number, string>,
+): HealthFinding {
+  const shown = ({ nodeId, load }: typeof busiest) => ({ name: names.get(nodeId) ?? String(nodeId), load });
+  return finding("gateways-uneven", { subject: pool, busiest: shown(busiest), lightest: shown(lightest) });
 }
 
 function missingFindings({ nodeId, roles, reason }: GatheredFacts["missing"][number]): HealthFinding[] {

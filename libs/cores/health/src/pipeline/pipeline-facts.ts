@@ -46,6 +46,11 @@ export interface ServiceSighting {
   knownMs: number;
 }
 
+/** A lasting imbalance among gateways that may not move their clients. Loads are in requests per second. */
+interface UnevenPool extends Record<"busiest" | "lightest", { nodeId: NodeId; load: number }> {
+  pool: string;
+}
+
 export interface PipelineFacts {
   findings: HealthFinding[];
   flows: ClientFlow[];
@@ -62,6 +67,7 @@ export interface PipelineFacts {
   /** One entry for each certificate that was checked. */
   certificateDays: number[];
   settings: SettingDigest[];
+  unevenPools: UnevenPool[];
 }
 
 export interface GatheredFacts extends PipelineFacts {
@@ -83,5 +89,6 @@ export function mergeFacts(parts: readonly Partial<PipelineFacts>[]): PipelineFa
     lostJobs: all("lostJobs"),
     certificateDays: all("certificateDays"),
     settings: all("settings"),
+    unevenPools: all("unevenPools"),
   };
 }

@@ -3,7 +3,14 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Clock, formatAddress, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
 import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
-import { clusterAclPolicy, isMarker, type MetadataImage, type NodeRegistration, poolOf } from "@moldau/metadata";
+import {
+  clusterAclPolicy,
+  isMarker,
+  type MetadataImage,
+  nodeNamesOf,
+  type NodeRegistration,
+  poolOf,
+} from "@moldau/metadata";
 import { type MetadataObserver, type RunningMetadataObserver, startMetadataObserver } from "@moldau/metadata-observer";
 import { noContext, type Peers } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
@@ -104,12 +111,14 @@ export class ClusterView {
   async nodes(): Promise<KnownNode[]> {
     const observer = await this.observer();
     const ids = new Set([...(observer?.image.brokers.keys() ?? []), ...this.controllerIds]);
+    const names = observer && nodeNamesOf(observer.image);
     return [...ids]
       .sort((a, b) => a - b)
       .map((nodeId) => {
         const node = observer?.image.brokers.get(nodeId);
         return {
           nodeId,
+          name: names?.get(nodeId),
           roles: [...new Set([...(this.controllerIds.includes(nodeId) ? ["controller"] : []), ...(node?.roles ?? [])])],
           rack: node?.rack ?? null,
           state: node?.fenced ? "fenced" : node?.inControlledShutdown ? "stopping" : "up",

@@ -1,9 +1,7 @@
 import { randomInt } from "node:crypto";
+import { GENERATED_NODE_IDS } from "@moldau/base";
 import { type LoadedConfig, withSettings } from "@moldau/config";
 import { UsageError } from "../process/process-life";
-
-/** Far above the ids that people choose. With 100 such nodes, one start in ten million draws an id that is taken, and is rejected. */
-const IDS = { min: 1_000_000_000, end: 2_000_000_000 };
 
 /** Gives a random id to a gateway or coordinator that has none, so that one file can start any number of them. @throws UsageError */
 export function withNodeId(config: LoadedConfig, roles: readonly string[]): LoadedConfig {
@@ -17,8 +15,9 @@ export function withNodeId(config: LoadedConfig, roles: readonly string[]): Load
     throw new UsageError(`node.id is not set: give each ${stateful} of a cluster a unique id`);
   if (config.isSet("moldau.node.ephemeral") && !config.boolean("moldau.node.ephemeral"))
     throw new UsageError("node.id is not set, which moldau.node.ephemeral=false requires");
+  // With 100 such nodes, one start in ten million draws an id that is taken, and is rejected.
   const settings = new Map([
-    ["node.id", String(randomInt(IDS.min, IDS.end))],
+    ["node.id", String(randomInt(GENERATED_NODE_IDS.min, GENERATED_NODE_IDS.end))],
     ["moldau.node.ephemeral", "true"],
   ]);
   if (roles.includes("gateway") && !config.isSet("moldau.advertise")) settings.set("moldau.advertise", "ports");

@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import { backoffMs, formatAddress, KafkaError, kafkaErrorName, timerMs, type Uuid } from "@moldau/base";
 import { type Config, protocolsOf, splitList } from "@moldau/config";
 import type { Demotions, Endpoint, RegisterNodeRequest } from "@moldau/contracts";
@@ -164,7 +165,9 @@ function markersOf(
   if (portOffset > 0) names.push(portOffsetMarker(portOffset));
   const aclPolicy = configuredAclPolicy(config);
   if (aclPolicy !== undefined) names.push(...aclPolicyMarkers(aclPolicy));
-  return first === undefined ? [] : names.map((name) => ({ ...first, name }));
+  if (first === undefined) return [];
+  // The listeners may have only an IP address, or the name of a load balancer.
+  return names.map((name) => ({ ...first, name, host: name === EPHEMERAL_MARKER ? hostname() : first.host }));
 }
 
 class Registration implements NodeRegistration {

@@ -16,10 +16,13 @@ interface Parts {
 
 /** Receives the load of standalone gateways, and stores the plans that even it out. */
 export function clientBalancing(
-  { clock, telemetry }: Pick<RoleContext, "clock" | "telemetry">,
+  { clock, telemetry, facts }: Pick<RoleContext, "clock" | "telemetry" | "facts">,
   { metadata, queue, quorum }: Parts,
 ): Service<typeof ControllerDefinition>["reportClientLoad"] {
   const pools = new Map<string, PoolBalance>();
+  facts?.provide(() => ({
+    unevenPools: [...pools.values()].flatMap((pool) => pool.uncorrected(clock.monotonicMs()) ?? []),
+  }));
   quorum.onLeadership(() => pools.clear());
   metadata.onChange(({ nodes, after }) => {
     if (nodes.size > 0)

@@ -5,6 +5,7 @@
  */
 import { KafkaError } from "@moldau/base";
 import type { CallName, CallRequest, RegisteredNode } from "@moldau/extensions";
+import { nodeNamesOf } from "@moldau/metadata";
 import {
   type DescribeClusterResponse,
   type Draft,
@@ -101,9 +102,11 @@ async function describePipeline(
 }
 
 function registeredNodes({ listener }: Call, { image }: Gateway): RegisteredNode[] {
+  const names = nodeNamesOf(image);
   return [...image.brokers.values()].map(({ nodeId, roles, fenced, rack, endpoints }) => {
     const { host = "", port = -1 } = endpoints.get(listener) ?? endpoints.get("RPC") ?? {};
-    return { nodeId, roles, state: fenced ? "down" : "up", host, port, rack, machine: endpoints.get("RPC")?.host };
+    const machine = endpoints.get("RPC")?.host;
+    return { nodeId, roles, state: fenced ? "down" : "up", host, port, rack, machine, name: names.get(nodeId) };
   });
 }
 

@@ -159,6 +159,8 @@ export interface ClusterNode {
   rack: string | null;
   /** The host at which other nodes reach this one. Nodes with the same value fail together. Apache Kafka does not report it. */
   machine?: string | undefined;
+  /** The host name of a standalone gateway or an ephemeral coordinator. A port or the id is added if nodes share a host. */
+  name?: string | undefined;
 }
 
 export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin {

@@ -1,8 +1,10 @@
 import type { NodeRow, ServiceRow } from "@moldau/console-api";
-import { Badge, Heading, Link, Meter, type Tone } from "../parts/basics";
+import { Badge, Heading, Meter, type Tone } from "../parts/basics";
 import { LoadCharts } from "../parts/load-charts";
 import { List, type ListProps, Table } from "../parts/table";
 import { useRead } from "../state/hooks";
+import { href } from "../state/route";
+import { visible } from "../text/layout";
 import { byteRate, bytes, count, seconds, UNKNOWN } from "../text/units";
 import { Configs } from "./configs";
 import { nameOf } from "./pipeline/stage-text";
@@ -26,7 +28,14 @@ export const nodeList: ListProps<"nodes"> = {
   empty: "No node has registered yet.",
   keyOf: ({ nodeId }) => nodeId,
   columns: [
-    { title: "Node", cell: ({ nodeId }) => <Link to={["nodes", nodeId]} /> },
+    {
+      title: "Node",
+      cell: ({ nodeId, name }) => (
+        <a href={href(["nodes", nodeId])} title={`Node ${nodeId}`}>
+          {visible(name ?? String(nodeId))}
+        </a>
+      ),
+    },
     { title: "State", cell: ({ state }) => <Badge tone={tones[state]}>{state}</Badge> },
     {
       title: "Roles",
@@ -100,6 +109,11 @@ function Services() {
   );
 }
 
+function noteOf(node: NodeRow): string {
+  const listeners = node.listeners.map(({ name, address }) => `${name}://${address}`);
+  return [rolesOf(node), ...(node.name === undefined ? [] : [`node ${node.nodeId}`]), ...listeners].join(" · ");
+}
+
 export function NodePage({ id }: { id: string }) {
   const { data } = useRead("nodes", { q: id, size: 100 });
   const node = data?.rows.find(({ nodeId }) => String(nodeId) === id);
@@ -107,11 +121,7 @@ export function NodePage({ id }: { id: string }) {
     return <Heading above="Nodes" title={`Node ${id}`} note="The cluster has no such node." />;
   return (
     <>
-      <Heading
-        above="Nodes"
-        title={`Node ${id}`}
-        note={node && [rolesOf(node), ...node.listeners.map(({ name, address }) => `${name}://${address}`)].join(" · ")}
-      >
+      <Heading above="Nodes" title={node?.name ?? `Node ${id}`} note={node && noteOf(node)}>
         {node && <Badge tone={tones[node.state]}>{node.state}</Badge>}
       </Heading>
       <LoadCharts node={Number(id)} />

@@ -34,8 +34,8 @@ export const clusterReads: Readers<"load" | "object-store" | "nodes"> = {
   "object-store": async (_, ctx) => (await ctx.clusterReports()).objectStore(),
 
   nodes: async (input, ctx) =>
-    pageOf(input, await nodeRows(await ctx.clusterReports()), ({ nodeId, roles, rack, pool, state }) =>
-      [nodeId, ...roles, rack, pool, state].join(" "),
+    pageOf(input, await nodeRows(await ctx.clusterReports()), ({ nodeId, name, roles, rack, pool, state }) =>
+      [nodeId, name, ...roles, rack, pool, state].join(" "),
     ),
 };
 
