@@ -22,6 +22,7 @@ import { createBulk } from "./data/bulk";
 import { openShop } from "./data/shop";
 import { type Cluster, stopPrograms, temporaryFolder, up } from "./programs";
 import { record } from "./recording";
+import { tour } from "./tour";
 
 const PARTS = [
   "pages",
@@ -44,6 +45,7 @@ const help = `Tests the console in Chromium, against moldau up.
   npm run verify -- console --brief            100,000 records, 100 topics, and the basics of SQL and Connect
   npm run verify -- console --only pages       or several, with commas: ${PARTS.join(", ")}
   npm run verify -- console --shots DIR        also screenshots: light, dark and narrow
+  npm run verify -- console --tour DIR         only screenshots of every page with a realistic cluster; needs PostgreSQL
   npm run verify -- console --warm 300         first so many seconds of traffic, for the charts
   npm run verify -- console --record           only the pictures for the README
   npm run verify -- console --serve            only a cluster with data, until Ctrl-C`;
@@ -54,6 +56,7 @@ const { values } = argumentsOf(help, {
   topics: text,
   records: text,
   shots: text,
+  tour: text,
   warm: text,
   record: flag,
   serve: flag,
@@ -124,6 +127,7 @@ describeUnless(lacksBrowser && "no chromium on PATH (Debian: apt-get install chr
     beforeAll(async () => (tester = await Tester.launch(chromium!, values.shots)));
     afterAll(() => tester.close());
   }
+  if (values.tour !== undefined) return test("the tour", () => tour(tester, values.tour!));
   describe("with a shop's data", withShop);
   if (values.serve) return;
   const pipeline = { topics: Math.max(200, size.topics), records: values.record === true };

@@ -22,6 +22,23 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
   const healthy = /4 nodes are up, and all [\d,]+ partitions are in sync/;
   await visit("overview", "", healthy);
   await visit("pipeline of the shop", "pipeline", "checkout");
+  await tester.check("the pipeline runs from left to right, and can focus on a topic", async () => {
+    const boxOf = async (id: string) => (await page.locator(`[data-stage="${id}"]`).boundingBox())!;
+    const chain = await Promise.all(["producer:checkout", "topic:orders", "group:billing"].map(boxOf));
+    for (const [i, { x }] of chain.slice(1).entries()) assert(x > chain[i]!.x + chain[i]!.width);
+    assert(parseInt(await page.locator(".zoom output").innerText()) >= 80, "the text is too small to read");
+    await page.locator("[data-stage='group:billing']").hover();
+    await page.locator("[data-faint] > [data-stage='topic:shipments']").waitFor();
+    assert.equal(await page.locator("[data-faint] > [data-stage='producer:checkout']").count(), 0);
+    await page.getByRole("link", { name: /upstream and downstream of shipments$/ }).click();
+    await page.locator("[data-stage='topic:shipments'][aria-current]").waitFor();
+    await page.locator("[data-stage='topic:orders']").waitFor({ state: "detached" });
+    assert.deepEqual((await page.locator("[data-stage] strong").allInnerTexts()).sort(), [
+      "checkout",
+      "shipments",
+      "tracking",
+    ]);
+  });
   await visit("topics", "topics", `1–25 of ${(size.topics + 6).toLocaleString("en")}`);
   await visit("topics filtered", "topics?q=00042", "store-00042.sales");
   await visit("large topic", `topics/${LARGE_TOPIC}`, `50 of ${size.records.toLocaleString("en")} records`);

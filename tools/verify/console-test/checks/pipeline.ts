@@ -88,7 +88,7 @@ export async function checkPipeline(
   await tester.check("a topic narrows the picture", async () => {
     await tester.open(cluster, "pipeline");
     await box("topic:dlq.payments").click();
-    await tester.dialog.getByText("Show only what lies before and after").click();
+    await tester.dialog.getByText("Focus on what is upstream and downstream").click();
     await shows(STAGES.slice(0, -2));
   });
 

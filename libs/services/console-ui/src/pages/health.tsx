@@ -2,7 +2,7 @@ import type { Health, HealthCheck } from "@moldau/console-api";
 import { Await, type Tone } from "../parts/basics";
 import { useRead } from "../state/hooks";
 import { visible } from "../text/layout";
-import { count } from "../text/units";
+import { count, plural } from "../text/units";
 
 const LINES_MAX = 6;
 
@@ -23,30 +23,54 @@ const tones: Record<Health["status"] | HealthCheck["status"], Tone | "neutral"> 
   unused: "neutral",
 };
 
-export function HealthBanner() {
+/** `isBrief` leaves room for what follows: it omits the passed checks, and the further problems open on a click. */
+export function HealthBanner({ isBrief = false }: { isBrief?: boolean }) {
   const health = useRead("health", {});
   // An old verdict would mislead.
-  return <Await loaded={health}>{(found) => health.error === undefined && <Verdict {...found} />}</Await>;
+  return (
+    <Await loaded={health}>{(found) => health.error === undefined && <Verdict {...found} isBrief={isBrief} />}</Await>
+  );
 }
 
-function Verdict({ status, sentence, others, checks }: Health) {
+function Verdict({ status, sentence, others, checks, isBrief }: Health & { isBrief: boolean }) {
+  const shown = checks.filter((check) => check.status !== "unused" && !(isBrief && check.status === "ok"));
   return (
     <section class={`health ${tones[status]}`} role="status">
       <p>
         <strong>{verdicts[status]}</strong> {visible(sentence)}
       </p>
-      {others.slice(0, LINES_MAX).map((problem) => (
-        <small>{visible(problem)}</small>
-      ))}
-      {others.length > LINES_MAX && (
-        <small>
-          and {count(others.length - LINES_MAX)} more, which <code>moldau cluster health</code> lists
-        </small>
+      {isBrief && others.length > 0 ? (
+        <details>
+          <summary>{plural(others.length, "more problem")}</summary>
+          <Problems lines={others} />
+        </details>
+      ) : (
+        <Problems lines={others} />
       )}
-      <ul class="checks" aria-label="Checks">
-        {checks.map((check) => check.status !== "unused" && <Check key={check.name} {...check} />)}
-      </ul>
+      {shown.length > 0 && (
+        <ul class="checks" aria-label="Checks">
+          {shown.map((check) => (
+            <Check key={check.name} {...check} />
+          ))}
+        </ul>
+      )}
     </section>
+  );
+}
+
+function Problems({ lines }: { lines: readonly string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <ul class="problems">
+      {lines.slice(0, LINES_MAX).map((line) => (
+        <li>{visible(line)}</li>
+      ))}
+      {lines.length > LINES_MAX && (
+        <li>
+          <code>moldau cluster health</code> lists {count(lines.length - LINES_MAX)} more
+        </li>
+      )}
+    </ul>
   );
 }
 

@@ -1,91 +1,103 @@
-// Arranges a directed graph in columns from left to right. Each connected part gets its own rows.
+// Arranges a directed graph from left to right. dagre lays out each connected part, and the parts fill the available width.
+import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel } from "@dagrejs/dagre";
 
 export type Edge = readonly [from: string, to: string];
 
-/** A row can be fractional. */
-export interface Cell {
-  column: number;
-  row: number;
+/** All lengths are in pixels. */
+export interface Size {
+  width: number;
+  height: number;
 }
 
-export interface GraphLayout {
-  cells: Map<string, Cell>;
-  /** For each edge, its cell in every column that it crosses. An edge that closes a cycle has only its two ends. */
-  routes: Cell[][];
-  columnCount: number;
-  rowCount: number;
+export interface Point {
+  x: number;
+  y: number;
 }
 
-interface Vertex extends Cell {
-  inputs: Vertex[];
-  outputs: Vertex[];
+/** A connected part of a graph. Its points are relative to its top left corner. */
+export interface Part extends Size {
+  /** The top left corner of each box. */
+  boxes: Map<string, Point>;
+  /** For each edge, the corners of its two boxes, and between them those of the empty boxes through which it passes. */
+  routes: { edge: Edge; corners: Point[] }[];
 }
 
-/** `ids` may add vertices without edges, and decides the order of the parts. */
-export function layOut(edges: readonly Edge[], ids: readonly string[] = []): GraphLayout {
-  const newVertex = (column = 0): Vertex => ({ column, row: 0, inputs: [], outputs: [] });
-  const cells = new Map([...new Set([...ids, ...edges.flat()])].map((id) => [id, newVertex()]));
-  const ends = edges.map(([from, to]) => [cells.get(from)!, cells.get(to)!] as const);
-  assignColumns([...cells.values()], ends);
-  const routes = ends.map(([from, to]) => {
-    // An edge reserves a cell in each column between its ends, so that it does not pass behind a box.
-    const between = Array.from({ length: Math.max(0, to.column - from.column - 1) }, (_, i) =>
-      newVertex(from.column + i + 1),
-    );
-    const route = [from, ...between, to];
-    if (to.column < from.column) return route;
-    route.slice(1).forEach((vertex, i) => {
-      vertex.inputs.push(route[i]!);
-      route[i]!.outputs.push(vertex);
-    });
-    return route;
+const GAP = { column: 40, row: 14, edge: 8, part: 32 };
+
+/** `ids` may add boxes without edges, and decides the order of the parts. */
+export function layOut(edges: readonly Edge[], ids: readonly string[], box: Size): Part[] {
+  const neighbors = new Map([...ids, ...edges.flat()].map((id): [string, string[]] => [id, []]));
+  for (const [from, to] of edges) {
+    neighbors.get(from)!.push(to);
+    neighbors.get(to)!.push(from);
+  }
+  const placed = new Set<string>();
+  return [...neighbors.keys()].flatMap((first) => {
+    if (placed.has(first)) return [];
+    const members = new Set([first]);
+    for (const id of members) for (const next of neighbors.get(id)!) members.add(next);
+    for (const id of members) placed.add(id);
+    // The order of `ids` changes with the states of the stages, which must not move the boxes of a part.
+    const own = edges.filter(([from]) => members.has(from)).sort((a, b) => a.join().localeCompare(b.join()));
+    return layOutPart(own, [...members].sort(), box);
   });
-  const placed = new Set<Vertex>();
-  let rowCount = 0;
-  for (const vertex of cells.values()) {
-    if (placed.has(vertex)) continue;
-    const part = new Set([vertex]);
-    for (const each of part) for (const next of [...each.inputs, ...each.outputs]) part.add(next);
-    for (const each of part) placed.add(each);
-    rowCount = assignRows([...part], rowCount);
-  }
-  return { cells, routes, rowCount, columnCount: Math.max(0, ...[...placed].map(({ column }) => column + 1)) };
 }
 
-/** A vertex is to the right of its inputs. An input without inputs of its own is next to its first output. */
-function assignColumns(vertices: readonly Vertex[], edges: readonly (readonly [Vertex, Vertex])[]): void {
-  const inputsOf = (vertex: Vertex) => edges.filter(([, to]) => to === vertex).map(([from]) => from);
-  const states = new Map<Vertex, "visiting" | "done">();
-  const visit = (vertex: Vertex): void => {
-    states.set(vertex, "visiting");
-    for (const input of inputsOf(vertex)) {
-      if (!states.has(input)) visit(input);
-      if (states.get(input) === "done") vertex.column = Math.max(vertex.column, input.column + 1);
-    }
-    states.set(vertex, "done");
+function layOutPart(edges: readonly Edge[], ids: readonly string[], box: Size): Part {
+  // dagre uses its ids as the keys of objects, so it gets no text that a user has chosen.
+  const keys = new Map(ids.map((id, i) => [id, `n${i}`]));
+  const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>();
+  graph.setGraph({ rankdir: "LR", ranksep: GAP.column, nodesep: GAP.row, edgesep: GAP.edge });
+  for (const key of keys.values()) graph.setNode(key, { ...box });
+  for (const [from, to] of edges) graph.setEdge(keys.get(from)!, keys.get(to)!, {});
+  layout(graph, { useDynamic: false });
+  const cornerOf = ({ x, y }: Partial<Point>): Point => ({ x: x! - box.width / 2, y: y! - box.height / 2 });
+  const boxes = new Map(ids.map((id) => [id, cornerOf(graph.node(keys.get(id)!))]));
+  const routes = edges.map((edge) => {
+    const [from, to] = edge;
+    // Between its ends, dagre's points alternate between the gaps and the columns.
+    const inner = graph.edge(keys.get(from)!, keys.get(to)!).points!.slice(1, -1);
+    return { edge, corners: [boxes.get(from)!, ...inner.filter((_, i) => i % 2 === 1).map(cornerOf), boxes.get(to)!] };
+  });
+  // dagre's own height omits the edges that pass above or below all boxes.
+  const passes = routes.flatMap(({ corners }) => corners.slice(1, -1));
+  const extents = [
+    ...[...boxes.values()].flatMap(({ y }) => [y, y + box.height]),
+    ...passes.map(({ y }) => y + box.height / 2),
+  ];
+  const top = extents.reduce((a, b) => Math.min(a, b));
+  for (const corner of [...boxes.values(), ...passes]) corner.y -= top;
+  return { boxes, routes, width: graph.graph().width!, height: extents.reduce((a, b) => Math.max(a, b)) - top };
+}
+
+/** Puts each part in turn as high, and then as far left, as it fits. A part that is too wide widens the picture. */
+export function pack(parts: readonly Part[], widthMax: number): Size & { corners: Point[] } {
+  const limit = Math.max(widthMax, ...parts.map(({ width }) => width));
+  const placed: (Point & Size)[] = [];
+  for (const { width, height } of parts) {
+    const corners = placed.flatMap((each) => {
+      const [right, below] = [each.x + each.width + GAP.part, each.y + each.height + GAP.part];
+      return [
+        { x: right, y: each.y },
+        { x: each.x, y: below },
+        { x: 0, y: below },
+      ];
+    });
+    const isFree = ({ x, y }: Point) =>
+      x + width <= limit &&
+      placed.every(
+        (each) =>
+          x >= each.x + each.width + GAP.part ||
+          y >= each.y + each.height + GAP.part ||
+          each.x >= x + width + GAP.part ||
+          each.y >= y + height + GAP.part,
+      );
+    const corner = [{ x: 0, y: 0 }, ...corners].sort((a, b) => a.y - b.y || a.x - b.x).find(isFree)!;
+    placed.push({ ...corner, width, height });
+  }
+  return {
+    corners: placed,
+    width: Math.max(0, ...placed.map(({ x, width }) => x + width)),
+    height: Math.max(0, ...placed.map(({ y, height }) => y + height)),
   };
-  for (const vertex of vertices) if (!states.has(vertex)) visit(vertex);
-  for (const vertex of vertices.filter((each) => inputsOf(each).length === 0)) {
-    const next = edges.filter(([from]) => from === vertex).map(([, to]) => to.column);
-    if (next.length > 0) vertex.column = Math.min(...next) - 1;
-  }
-}
-
-/** Puts each vertex level with its inputs, or as little below them as possible. Returns the first free row. */
-function assignRows(part: readonly Vertex[], firstRow: number): number {
-  const columns = [...new Set(part.map(({ column }) => column))].sort((a, b) => a - b);
-  for (const column of columns) {
-    const vertices = part.filter((vertex) => vertex.column === column);
-    for (const vertex of vertices) {
-      const { inputs } = vertex;
-      vertex.row =
-        inputs.length === 0 ? Number.MAX_VALUE : inputs.reduce((sum, { row }) => sum + row, 0) / inputs.length;
-    }
-    let free = firstRow;
-    for (const vertex of vertices.sort((a, b) => a.row - b.row)) {
-      vertex.row = vertex.inputs.length === 0 ? free : Math.max(free, vertex.row);
-      free = vertex.row + 1;
-    }
-  }
-  return Math.max(...part.map(({ row }) => row + 1));
 }

@@ -1,50 +1,57 @@
 import type { RefObject } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useEvent } from "../state/hooks";
+import type { Size } from "./graph-layout";
 
-/** In pixels: the frame's padding, what follows it on the page, and its least height in a low window. */
-const PADDING = 24;
-const BELOW = 72;
-const HEIGHT_MIN = 360;
-/** A tall picture scrolls before its boxes become smaller than this. */
-const TALL_ZOOM_MIN = 0.4;
+/** In pixels: the frame's padding on two sides with a scroll bar, what follows it on the page, and its least height. */
+const BORDERS = 56;
+const BELOW = 88;
+const HEIGHT_MIN = 480;
+/** A picture scrolls before its text becomes smaller than this. */
+export const ZOOM_READABLE = 0.8;
+const ZOOM_MIN = 0.4;
 const ZOOM_MAX = 2;
 /** The wheel's distance in pixels that doubles the zoom. */
 const WHEEL_DOUBLING = 300;
 
 interface Zoom {
   zoom: number;
-  /** Of the frame, in pixels. */
-  maxHeight: number;
   zoomBy(factor: number): void;
   fit(): void;
   /** For the frame: Ctrl with the wheel, which a pinch on a touchpad also sends, zooms, and dragging scrolls. */
   handlers: { onWheel(event: WheelEvent): void; onMouseMove(event: MouseEvent): void };
 }
 
-/** A picture fits the window until the user zooms. */
-export function useZoom(frame: RefObject<HTMLElement | null>, size: { width: number; height: number }): Zoom {
-  const [width, setWidth] = useState(Infinity);
-  const [maxHeight, setMaxHeight] = useState(HEIGHT_MIN);
-  const [chosen, setChosen] = useState<number | undefined>(undefined);
-  const afterZoom = useRef<(() => void) | undefined>(undefined);
-  const measureWidth = () => setWidth(frame.current!.clientWidth);
-  const measureHeight = () => {
-    const { top } = frame.current!.getBoundingClientRect();
-    setMaxHeight(Math.max(HEIGHT_MIN, Math.round(innerHeight - top - scrollY - BELOW)));
+/** The space for a picture, and the height of the frame around it. */
+type Room = Size & { frameHeight: number };
+type Frame = RefObject<HTMLElement | null>;
+
+/** The frame ends with the window. In a low window, it takes the window's height, and the page scrolls. */
+export function useRoom(frame: Frame): Room {
+  const [width, setWidth] = useState(innerWidth);
+  const [frameHeight, setFrameHeight] = useState(innerHeight);
+  const measure = () => {
+    const rest = Math.round(innerHeight - frame.current!.getBoundingClientRect().top - scrollY - BELOW);
+    setWidth(frame.current!.offsetWidth);
+    setFrameHeight(rest < HEIGHT_MIN ? Math.max(rest, innerHeight - BELOW) : rest);
   };
   // After every render, since the parts above the frame change their height.
+  useLayoutEffect(measure);
+  useEvent(window, "resize", measure);
+  return { width: width - BORDERS, height: frameHeight - BORDERS, frameHeight };
+}
+
+/** A picture takes the room's width as long as its text stays readable, and scrolls beyond that. `fit` shows all of it. */
+export function useZoom(frame: Frame, { size, room }: { size: Size; room: Size }): Zoom {
+  const [chosen, setChosen] = useState<number | "fit" | undefined>(undefined);
+  const afterZoom = useRef<(() => void) | undefined>(undefined);
   useLayoutEffect(() => {
-    measureHeight();
     afterZoom.current?.();
     afterZoom.current = undefined;
   });
-  useLayoutEffect(measureWidth, []);
-  useEvent(window, "resize", measureWidth);
-  useEvent(window, "resize", measureHeight);
-  const inner = (length: number) => length - 2 * PADDING - 2;
-  const [byWidth, byHeight] = [inner(width) / size.width, inner(maxHeight) / size.height];
-  const zoom = chosen ?? Math.min(1, byWidth, Math.max(TALL_ZOOM_MIN, byHeight));
+  const byWidth = Math.min(1, room.width / size.width);
+  const whole = Math.min(byWidth, room.height / size.height);
+  const zoom = chosen === "fit" ? whole : (chosen ?? Math.max(ZOOM_READABLE, byWidth));
 
   /** The point under the pointer, or else the center, stays in place. */
   function zoomBy(factor: number, pointer?: MouseEvent): void {
@@ -52,7 +59,7 @@ export function useZoom(frame: RefObject<HTMLElement | null>, size: { width: num
     const pictureOf = () => element.firstElementChild!.getBoundingClientRect();
     const [outer, before] = [element.getBoundingClientRect(), pictureOf()];
     const { x, y } = pointer ?? { x: outer.x + outer.width / 2, y: outer.y + outer.height / 2 };
-    const next = Math.min(ZOOM_MAX, Math.max(Math.min(TALL_ZOOM_MIN, byWidth, byHeight), zoom * factor));
+    const next = Math.min(ZOOM_MAX, Math.max(Math.min(ZOOM_MIN, whole), zoom * factor));
     if (next === zoom) return;
     afterZoom.current = () => {
       const after = pictureOf();
@@ -71,5 +78,5 @@ export function useZoom(frame: RefObject<HTMLElement | null>, size: { width: num
       if (buttons === 1) frame.current!.scrollBy(-movementX, -movementY);
     },
   };
-  return { zoom, maxHeight, zoomBy, fit: () => setChosen(undefined), handlers };
+  return { zoom, zoomBy, fit: () => setChosen("fit"), handlers };
 }

@@ -1,40 +1,58 @@
 import type { ComponentChildren } from "preact";
-import { useRef } from "preact/hooks";
-import { type Cell, type Edge, layOut } from "./graph-layout";
-import { useZoom } from "./graph-zoom";
+import { useMemo, useRef, useState } from "preact/hooks";
+import { type Edge, layOut, pack, type Point, type Size } from "./graph-layout";
+import { useRoom, useZoom, ZOOM_READABLE } from "./graph-zoom";
 
-/** In pixels. */
-interface Box {
-  width: number;
-  height: number;
-}
-
-const GAP = { x: 32, y: 26 };
 const ZOOM_STEP = 1.4;
+/** In pixels: how far below the middle of its boxes an edge from right to left runs, so that it covers no other. */
+const RETURN_OFFSET = 12;
+
+/** What places a box, and marks what is upstream and downstream of it while it is pointed at. */
+interface BoxProps {
+  style: Record<string, string>;
+  "data-faint": true | undefined;
+  onMouseEnter(): void;
+  onMouseLeave(): void;
+}
 
 interface GraphProps {
   label: string;
-  box: Box;
+  box: Size;
   edges: readonly Edge[];
   /** The ids of boxes that may have no edges. */
   ids?: readonly string[];
   /** The CSS class of an edge. */
   lookOf?: (edge: Edge) => string | undefined;
-  /** Renders the boxes, each with the style for its id. */
-  children: (styleOf: (id: string) => Record<string, string>) => ComponentChildren;
+  /** Renders the boxes, each with the properties for its id. */
+  children: (propsOf: (id: string) => BoxProps) => ComponentChildren;
 }
 
 /** Boxes and arrows from left to right. */
-export function Graph({ label, box, edges, ids, lookOf, children }: GraphProps) {
-  const { cells, routes, columnCount, rowCount } = layOut(edges, ids);
-  const { xOf, yOf } = gridOf(box);
-  const size = { width: xOf(columnCount) - GAP.x, height: yOf(rowCount) - GAP.y };
+export function Graph({ label, box, edges, ids = [], lookOf, children }: GraphProps) {
+  const parts = useMemo(() => layOut(edges, ids, box), [JSON.stringify([edges, ids])]);
   const frame = useRef<HTMLDivElement>(null);
-  const { zoom, maxHeight, zoomBy, fit, handlers } = useZoom(frame, size);
-  const styleOf = (id: string) => {
-    const { column, row } = cells.get(id)!;
-    return inPixels({ ...box, left: xOf(column), top: yOf(row) });
-  };
+  const room = useRoom(frame);
+  const { corners, ...size } = useMemo(() => {
+    const full = pack(parts, room.width);
+    // Smaller boxes are worth it if they let more parts stand side by side.
+    const reduced = pack(parts, room.width / ZOOM_READABLE);
+    return full.height > room.height && reduced.height < full.height ? reduced : full;
+  }, [parts, room.width, room.height]);
+  const { zoom, zoomBy, fit, handlers } = useZoom(frame, { size, room });
+  const [pointed, setPointed] = useState<string | undefined>(undefined);
+  const places = new Map(
+    parts.flatMap(({ boxes }, i) => Array.from(boxes, ([id, corner]) => [id, moved(corner, corners[i]!)] as const)),
+  );
+  const sides =
+    pointed !== undefined && places.has(pointed) ? [reach(edges, pointed, 0), reach(edges, pointed, 1)] : [];
+  const isFaint = (...ends: readonly string[]) =>
+    (sides.length > 0 && !sides.some((side) => ends.every((id) => side.has(id)))) || undefined;
+  const propsOf = (id: string): BoxProps => ({
+    style: inPixels({ ...box, left: places.get(id)!.x, top: places.get(id)!.y }),
+    "data-faint": isFaint(id),
+    onMouseEnter: () => setPointed(id),
+    onMouseLeave: () => setPointed(undefined),
+  });
   return (
     <>
       <div class="zoom" role="group" aria-label="Zoom">
@@ -54,42 +72,55 @@ export function Graph({ label, box, edges, ids, lookOf, children }: GraphProps) 
         class="graph scroll"
         role="group"
         aria-label={label}
-        style={inPixels({ maxHeight })}
+        style={inPixels({ maxHeight: room.frameHeight })}
         {...handlers}
       >
         <div style={{ ...inPixels(size), zoom: String(zoom) }}>
           <svg {...size} aria-hidden>
-            {routes.map((route, i) => (
-              <path d={pathOf(route, box)} class={lookOf?.(edges[i]!)} />
-            ))}
+            {parts.flatMap(({ routes }, i) =>
+              routes.map((route) => (
+                <path
+                  d={pathOf(
+                    route.corners.map((corner) => moved(corner, corners[i]!)),
+                    box,
+                  )}
+                  class={lookOf?.(route.edge)}
+                  data-faint={isFaint(...route.edge)}
+                />
+              )),
+            )}
           </svg>
-          {children(styleOf)}
+          {children(propsOf)}
         </div>
       </div>
     </>
   );
 }
 
-function gridOf({ width, height }: Box) {
-  return { xOf: (column: number) => column * (width + GAP.x), yOf: (row: number) => row * (height + GAP.y) };
+/** Follows the edges from their end with this index: downstream from 0, and upstream from 1. */
+function reach(edges: readonly Edge[], start: string, end: 0 | 1): Set<string> {
+  const found = new Set([start]);
+  for (const id of found) for (const edge of edges) if (edge[end] === id) found.add(edge[1 - end]!);
+  return found;
+}
+
+function moved({ x, y }: Point, by: Point): Point {
+  return { x: x + by.x, y: y + by.y };
 }
 
 function inPixels(lengths: Record<string, number>): Record<string, string> {
   return Object.fromEntries(Object.entries(lengths).map(([name, length]) => [name, `${length}px`]));
 }
 
-/** From the right side of the first box to an arrowhead at the left side of the last. */
-function pathOf(route: readonly Cell[], box: Box): string {
-  const { xOf, yOf } = gridOf(box);
-  const middleOf = ({ row }: Cell) => yOf(row) + box.height / 2;
-  const segments = route.slice(1).map((to, i) => {
-    const from = route[i]!;
-    const [x0, y0, x1, y1] = [xOf(from.column) + box.width, middleOf(from), xOf(to.column) - 2, middleOf(to)];
-    const start = i === 0 ? `M${x0} ${y0}` : `H${x0}`;
-    const bend = GAP.x / 2;
-    if (to.column > from.column) return `${start}C${x0 + bend} ${y0} ${x1 - bend - 6} ${y1} ${x1 - 6} ${y1}H${x1}`;
-    // An edge that closes a cycle returns below the boxes.
-    return `${start}h10V${Math.max(y0, y1) + (box.height + GAP.y) / 2}H${x1 - 12}V${y1}H${x1}`;
+/** From the side of the first box to an arrowhead at the last. Only an edge that closes a cycle runs to the left. */
+function pathOf(corners: readonly Point[], { width, height }: Size): string {
+  const sign = corners.at(-1)!.x > corners[0]!.x ? 1 : -1;
+  const [exit, entry, level] = sign > 0 ? [width, -2, height / 2] : [0, width + 2, height / 2 + RETURN_OFFSET];
+  const segments = corners.slice(1).map((to, i) => {
+    const from = corners[i]!;
+    const [x0, y0, x1, y1] = [from.x + exit, from.y + level, to.x + entry, to.y + level];
+    const [tip, bend] = [x1 - 6 * sign, (x0 + x1 - 6 * sign) / 2];
+    return `${i === 0 ? `M${x0} ${y0}` : `H${x0}`}C${bend} ${y0} ${bend} ${y1} ${tip} ${y1}H${x1}`;
   });
-  return `${segments.join("")}m-5 -4l5 4l-5 4`;
+  return `${segments.join("")}m${-5 * sign} -4l${5 * sign} 4l${-5 * sign} 4`;
 }

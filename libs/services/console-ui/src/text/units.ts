@@ -4,6 +4,7 @@ export const UNKNOWN = "–";
 
 const whole = new Intl.NumberFormat("en");
 const threeDigits = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
+const twoDigits = new Intl.NumberFormat("en", { maximumSignificantDigits: 2 });
 const short = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
 function known(format: (value: number) => string): (value: number | null | undefined) => string {
@@ -11,7 +12,7 @@ function known(format: (value: number) => string): (value: number | null | undef
 }
 
 export const count = known((value) => whole.format(value));
-export const perSecond = known((value) => `${short.format(value)}/s`);
+export const perSecond = known((value) => `${(value < 10 ? twoDigits : short).format(value)}/s`);
 export const percent = known((share) => `${Math.round(100 * share)} %`);
 
 export const bytes = known((value) => {

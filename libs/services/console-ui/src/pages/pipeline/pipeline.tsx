@@ -14,7 +14,9 @@ import { nameOf, rateOf, STATE_TONES } from "./stage-text";
 type Stage = Pipeline["stages"][number];
 
 /** In pixels. */
-const BOX = { width: 152, height: 84 };
+const BOX = { width: 160, height: 76 };
+/** A name wraps after its first dots and underscores, rather than inside a word. */
+const BREAKS_MAX = 4;
 
 export function PipelinePage() {
   const { topic, q: typed = "", stage: openedId } = useRoute().query;
@@ -27,7 +29,7 @@ export function PipelinePage() {
         title="Pipeline"
         note="Rates are in records per second. Lag is the age of the oldest unprocessed record."
       />
-      <HealthBanner />
+      <HealthBanner isBrief />
       <section class="card pipeline">
         <div class="toolbar">
           <input
@@ -40,14 +42,18 @@ export function PipelinePage() {
           />
           {topic && (
             <span>
-              Before and after <strong>{visible(topic)}</strong> · <a href={href(["pipeline"])}>Show all</a>
+              Upstream and downstream of <strong>{visible(topic)}</strong> · <a href={href(["pipeline"])}>Show all</a>
             </span>
           )}
         </div>
         <Await loaded={{ ...loaded, isBusy: loaded.isBusy || q !== typed }}>
           {(pipeline) => (
             <>
-              {pipeline.total > 0 ? <Picture stages={pipeline.stages} /> : <p class="empty">{emptyText(topic || q)}</p>}
+              {pipeline.total > 0 ? (
+                <Picture key={topic} stages={pipeline.stages} focus={topic} />
+              ) : (
+                <p class="empty">{emptyText(topic || q)}</p>
+              )}
               <Omissions {...pipeline} />
             </>
           )}
@@ -64,15 +70,15 @@ function emptyText(wanted: string): string {
     : `No stage that you may see matches “${visible(wanted)}”.`;
 }
 
-function Picture({ stages }: { stages: readonly Stage[] }) {
+function Picture({ stages, focus }: { stages: readonly Stage[]; focus: string | undefined }) {
   const byId = new Map(stages.map((stage) => [stage.id, stage]));
   const edges = stages.flatMap(({ id, reads, writes }) => [
     ...reads.map((name): Edge => [`topic:${name}`, id]),
     ...writes.map((name): Edge => [id, `topic:${name}`]),
   ]);
-  // A zoomed pipeline scrolls sideways, which must not hide a new problem.
+  // A long pipeline scrolls sideways, which must hide neither the focused topic nor a new problem.
   useEffect(() => {
-    const box = document.querySelector(".stage.bad");
+    const box = document.querySelector(".stage[aria-current]") ?? document.querySelector(".stage.bad");
     const frame = box?.closest(".graph");
     if (!box || !frame) return;
     const beyond = box.getBoundingClientRect().right - frame.getBoundingClientRect().right;
@@ -83,12 +89,31 @@ function Picture({ stages }: { stages: readonly Stage[] }) {
     STATE_TONES[byId.get(edge[1])!.state] ?? (edge.every((id) => byId.get(id)!.rate) ? "accent" : undefined);
   return (
     <Graph label="How records flow" box={BOX} edges={edges} ids={[...byId.keys()]} lookOf={lookOf}>
-      {(styleOf) => stages.map((stage) => <StageBox key={stage.id} stage={stage} style={styleOf(stage.id)} />)}
+      {(propsOf) =>
+        stages.map((stage) => {
+          const isFocused = stage.kind === "topic" && stage.name === focus;
+          return (
+            <div key={stage.id} class="box" {...propsOf(stage.id)}>
+              <StageBox stage={stage} isFocused={isFocused} />
+              {stage.kind === "topic" && stage.state === "ok" && !isFocused && <FocusLink topic={stage.name} />}
+            </div>
+          );
+        })
+      }
     </Graph>
   );
 }
 
-function StageBox({ stage, style }: { stage: Stage; style: Record<string, string> }) {
+function FocusLink({ topic }: { topic: string }) {
+  const label = `Focus on what is upstream and downstream of ${topic}`;
+  return (
+    <a class="focus" href={href(["pipeline"], { topic })} title={label} aria-label={label}>
+      Focus
+    </a>
+  );
+}
+
+function StageBox({ stage, isFocused }: { stage: Stage; isFocused: boolean }) {
   const { id, kind, state, problem, rate, lagSeconds, errors, omitted, instances } = stage;
   const figures = [
     rate !== null && rateOf(stage),
@@ -100,7 +125,7 @@ function StageBox({ stage, style }: { stage: Stage; style: Record<string, string
     <a
       class={`stage ${tone}`}
       href={hrefWith({ stage: id })}
-      style={style}
+      aria-current={isFocused || undefined}
       title={problem ?? nameOf(stage)}
       data-stage={id}
       data-state={state}
@@ -113,7 +138,11 @@ function StageBox({ stage, style }: { stage: Stage; style: Record<string, string
           Boolean(errors) && <Badge tone="warn">{plural(errors!, "error")}</Badge>
         )}
       </span>
-      <strong>{nameOf(stage)}</strong>
+      <strong>
+        {nameOf(stage)
+          .split(/(?<=[._])/)
+          .flatMap((word, i) => (i > 0 && i < BREAKS_MAX ? [<wbr />, word] : word))}
+      </strong>
       <small>{figures.filter(Boolean).join(" · ") || visible(stage.detail)}</small>
     </a>
   );

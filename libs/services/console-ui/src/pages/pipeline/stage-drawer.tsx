@@ -21,7 +21,7 @@ export function StageDrawer({ stage }: { stage: PipelineStage }) {
         }}
       />
       {problem && <p class={`notice ${STATE_TONES[state] ?? ""}`}>{visible(problem)}.</p>}
-      {kind === "topic" && <a href={around(name)}>Show only what lies before and after this topic ›</a>}
+      {kind === "topic" && <a href={around(name)}>Focus on what is upstream and downstream ›</a>}
       {page && <a href={page}>Open {titleOf(stage)} ›</a>}
       <Names title="Reads" names={stage.reads} hrefOf={around} />
       <Names title="Writes" names={stage.writes} hrefOf={around} />

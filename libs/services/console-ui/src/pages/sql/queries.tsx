@@ -62,14 +62,14 @@ function QueryGraph({ queries }: { queries: readonly QueryRow[] }) {
   const uses = queries.flatMap(({ reads, writes }) => [...reads, writes]);
   return (
     <Graph label="How topics and queries connect" box={BOX} edges={edges}>
-      {(styleOf) => (
+      {(propsOf) => (
         <>
           {[...new Set(uses.map(({ name }) => name))].map((name) => (
             <a
               key={`topic ${name}`}
               class="topic"
               href={href(["topics", name])}
-              style={styleOf(`topic ${name}`)}
+              {...propsOf(`topic ${name}`)}
               title={name}
             >
               <strong>{name}</strong>
@@ -81,7 +81,7 @@ function QueryGraph({ queries }: { queries: readonly QueryRow[] }) {
               key={`query ${id}`}
               class={`query ${state === "RUNNING" ? "accent" : state === "ERROR" ? "bad" : ""}`}
               href={hrefWith({ query: id })}
-              style={styleOf(`query ${id}`)}
+              {...propsOf(`query ${id}`)}
               title={id}
             >
               <strong>{visible(id)}</strong>

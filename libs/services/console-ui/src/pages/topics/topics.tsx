@@ -118,7 +118,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
           <div class="buttons">
             <Trouble {...data} />
             <a href={href(["traces"], { topic })}>Traces</a>
-            <a href={href(["pipeline"], { topic })}>Before and after</a>
+            <a href={href(["pipeline"], { topic })}>Upstream and downstream</a>
             <TopicChanges topic={data} />
             <button
               class={whyNoProduce === undefined ? "primary" : undefined}
