@@ -1,4 +1,4 @@
-import type { Group, Lag, MemberRow, OffsetRow, Rebalance, Subtopology } from "@moldau/console-api";
+import type { Group, GroupRow, Lag, MemberRow, OffsetRow, Rebalance, Subtopology } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Link, Tabs } from "../parts/basics";
 import { type Column, InternalSwitch, List, type ListProps, Table } from "../parts/table";
 import { useRead } from "../state/hooks";
@@ -24,6 +24,12 @@ function State({ of }: { of: string }) {
 function behindBy({ lag, lagSeconds }: Lag) {
   if (lag === 0) return <span class="muted">caught up</span>;
   return <span class={(lagSeconds ?? 0) >= NOTABLE_LAG_SECONDS ? "late" : undefined}>{seconds(lagSeconds)}</span>;
+}
+
+/** The long names of a query's internal topics would hide those that the reader knows. */
+function topicsOf({ id, topics }: GroupRow): string {
+  const known = topics.filter((name) => !(name.startsWith(`${id}-`) && name.endsWith("-repartition")));
+  return known.slice(0, 3).join(", ") + (known.length > 3 ? ", …" : "");
 }
 
 export const groupList: ListProps<"groups"> = {
@@ -54,7 +60,7 @@ export const groupList: ListProps<"groups"> = {
     {
       title: "Topics",
       look: "long minor",
-      cell: ({ topics }) => topics.slice(0, 3).join(", ") + (topics.length > 3 ? ", …" : ""),
+      cell: topicsOf,
     },
     { title: "Members", look: "number minor", cell: ({ members }) => count(members) },
     { title: "Lag", look: "number minor", cell: ({ lag }) => count(lag) },

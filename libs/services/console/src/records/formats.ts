@@ -86,6 +86,18 @@ export function show(
   return { ...decoded, format: isJson ? "json" : "text", text, bytes, isCut: bytes > lengthMax };
 }
 
+const ENVELOPE = { start: '{"schema":{', payload: '},"payload":' };
+
+/** Connect's JSON converter begins each record with the same long schema, which would fill a row of a list. */
+export function withoutConnectSchema(data: Uint8Array | null): Uint8Array | null {
+  const buffer = data && bufferOf(data);
+  if (buffer?.toString("latin1", 0, ENVELOPE.start.length) !== ENVELOPE.start) return data;
+  const at = buffer.indexOf(ENVELOPE.payload);
+  const payload = buffer.subarray(at + ENVELOPE.payload.length, -1);
+  // Other JSON may begin in the same way, and have further fields.
+  return at >= 0 && parses(payload.toString()) ? payload : data;
+}
+
 export function parses(text: string): boolean {
   try {
     JSON.parse(text);

@@ -5,7 +5,7 @@ import type { RegistryClient } from "@moldau/serdes";
 import { HttpError } from "@moldau/services-kit";
 import { satisfies } from "./filter";
 import { parseFilter } from "./filter-syntax";
-import { type DecodedRecord, Decoder, searchedText, show } from "./formats";
+import { type DecodedRecord, Decoder, searchedText, show, withoutConnectSchema } from "./formats";
 
 const TEXT_LENGTH_MAX = 1_000;
 /** Characters of a key or value in a row. */
@@ -53,8 +53,8 @@ export function rowOf(
     partition,
     offset,
     timestampMs,
-    key: show(key, { lengthMax: ROW_LENGTH_MAX, decoded: decoded.key }),
-    value: show(value, { lengthMax: ROW_LENGTH_MAX, decoded: decoded.value }),
+    key: show(withoutConnectSchema(key), { lengthMax: ROW_LENGTH_MAX, decoded: decoded.key }),
+    value: show(withoutConnectSchema(value), { lengthMax: ROW_LENGTH_MAX, decoded: decoded.value }),
     isDeadLetter: deadLetterOrigin({ headers }) !== undefined,
   };
 }

@@ -118,7 +118,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
           <div class="buttons">
             <Trouble {...data} />
             <a href={href(["traces"], { topic })}>Traces</a>
-            <a href={href(["pipeline"], { topic })}>Upstream and downstream</a>
+            <a href={href(["pipeline"], { topic })}>Pipeline</a>
             <TopicChanges topic={data} />
             <button
               class={whyNoProduce === undefined ? "primary" : undefined}
