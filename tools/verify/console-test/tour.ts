@@ -58,7 +58,7 @@ export async function tour(tester: Tester, folder: string): Promise<void> {
       await tester.check(name, () => shoot(tester, cluster, { path, file: join(folder, name) }));
   } finally {
     await tester.leave();
-    await Promise.all([closeCompany(), shop.close()]);
+    await Promise.all([closeCompany(), shop.pause().then(shop.close)]);
   }
 }
 

@@ -85,6 +85,10 @@ export async function checkConsole(site: Site, tester: Tester): Promise<void> {
         await office.send({ topic, value: "tea", headers: { traceparent: `00-${id}-00f067aa0ba902b7-01` } });
       const command = `trace --id ${id} --json --admin ${site.gateway.adminUrl}`;
       assert.match(await site.moldau(command), /payroll.*salaries/s);
+      const drawn = await site.moldau(command.replace(" --json", ""));
+      await tester.open(at, `traces/${id}`);
+      await tester.sees(`gateway ${hostname()}:${site.gateway.port}`);
+      assert(drawn.includes(`gateway ${hostname()}:${site.gateway.port}`), drawn);
       await tester.press("Log out");
       await tester.sees("Log in as a user");
       const response = page.waitForResponse((each) => each.ok() && each.url().includes(`id=${id}`));

@@ -1,3 +1,4 @@
+import { GENERATED_NODE_IDS, withNodeNames } from "@moldau/base";
 import { labelOf, passesThrough, type Span, type Trace, type TraceFilter, tracesOf, workMs } from "@moldau/inspect";
 import type { Command } from "commander";
 import { collect, examples, type Session, table, usageError, wholeNumber } from "@moldau/admin-kit";
@@ -100,12 +101,20 @@ async function run(session: Session, topic: string | undefined, options: Options
       if (found.length === 0) return nothingFound({ ...options, topic });
       const width = (terminal.output.stream as { columns?: number } | undefined)?.columns ?? WIDTH;
       const color = terminal.output.isTerminal && !terminal.env.NO_COLOR;
-      const pictures = drawn.map((each) => waterfall(each, { width, color }));
+      const nodes = await namedNodes(session, drawn);
+      const named = (text: string) => withNodeNames(text, nodes);
+      const pictures = drawn.map((each) => waterfall(each, { width, color, named }));
       return [...(options.write || options.id ? [] : [await summary(found)]), ...pictures].join("\n\n");
     },
   };
   if (options.json) await terminal.output.write(`${JSON.stringify(view.data, null, 2)}\n`);
   else await session.print(view);
+}
+
+/** Spans come from admin ports, so a trace is still drawn, with ids, if the bootstrap servers cannot be reached. */
+async function namedNodes(session: Session, traces: readonly Trace[]) {
+  if (!traces.some(({ parts }) => parts.some(({ node }) => node >= GENERATED_NODE_IDS.min))) return [];
+  return session.withAdmin(async (admin) => (await admin.describeNodes()).nodes).catch(() => []);
 }
 
 function nothingFound({ id, last, topic, query, connector }: Options): string {

@@ -4,6 +4,8 @@ export interface Drawing {
   /** Characters in a line. */
   width: number;
   color: boolean;
+  /** Replaces the generated ids of nodes in a text. */
+  named?: (text: string) => string;
 }
 
 /** Left ends of a bar are on whole characters; right ends are on eighths. */
@@ -15,11 +17,11 @@ const DIM = "\u001b[2m";
 const PLAIN = "\u001b[0m";
 
 /** A trace as bars over time, one line for each part, below the process that recorded it. */
-export function waterfall(trace: Trace, { width, color }: Drawing): string {
+export function waterfall(trace: Trace, { width, color, named = String }: Drawing): string {
   const { parts, slowest, startMs, durationMs } = trace;
   const paint = (style: string, text: string) => (color ? `${style}${text}${PLAIN}` : text);
-  const labels = parts.map((part) => `${"  ".repeat(part.depth)}${labelOf(part)}`);
-  const places = parts.map(placeOf);
+  const labels = parts.map((part) => `${"  ".repeat(part.depth)}${named(labelOf(part))}`);
+  const places = parts.map((part) => named(placeOf(part)));
   const times = parts.map((part) => ms(part.durationMs));
   const [placeWidth, labelWidth, timeWidth] = [places, labels, times].map((texts) =>
     Math.max(...texts.map(({ length }) => length)),

@@ -43,7 +43,7 @@ const brokerColumns: Column<BalancerBrokerRow>[] = [
       </>
     ),
   },
-  { title: "Disk", look: "minor", cell: ({ diskUsage }) => <Meter share={diskUsage} /> },
+  { title: "Disk used", look: "minor", cell: ({ diskUsage }) => <Meter share={diskUsage} /> },
   { title: "Replicas", look: "number", cell: ({ replicas }) => count(replicas) },
   { title: "Leaders", look: "number minor", cell: ({ leaders }) => count(leaders) },
   { title: "Size", look: "number minor", cell: (row) => bytes(row.bytes) },

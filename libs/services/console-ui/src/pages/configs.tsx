@@ -14,7 +14,10 @@ export function ConfigurationPage() {
   const brokers = useRead("nodes", { q: "broker", size: 100 }, { refreshes: false });
   return (
     <>
-      <Heading title="Configuration" note="Of the brokers. Topics and groups have theirs on their own pages.">
+      <Heading
+        title="Configuration"
+        note="The brokers' settings. Each topic and group has a Configuration tab on its page."
+      >
         <Change
           isMain
           label="Set for all brokers"

@@ -1,4 +1,5 @@
 import type { NodeRow, ServiceRow } from "@moldau/console-api";
+import { GENERATED_NODE_IDS } from "@moldau/base";
 import { Badge, Heading, Meter, type Tone } from "../parts/basics";
 import { LoadCharts } from "../parts/load-charts";
 import { List, type ListProps, Table } from "../parts/table";
@@ -9,6 +10,9 @@ import { byteRate, bytes, count, seconds, UNKNOWN } from "../text/units";
 import { Configs } from "./configs";
 import { nameOf } from "./pipeline/stage-text";
 
+/** The threshold of the health check. */
+const FREE_SHARE_MIN = 0.15;
+
 const tones: Record<NodeRow["state"], Tone> = { up: "good", stopping: "warn", silent: "warn", fenced: "bad" };
 const serviceTones: Record<ServiceRow["state"], Tone> = { up: "good", stopped: "warn", silent: "bad", failed: "bad" };
 
@@ -16,10 +20,25 @@ function rolesOf({ roles, isActiveController }: NodeRow): string {
   return roles.map((role) => (role === "controller" && isActiveController ? "active controller" : role)).join(", ");
 }
 
+/** A percentage would differ from the balancer's, which omits the blocks that the file system reserves. */
 function Disk({ process }: NodeRow) {
   if (!process?.disk) return <>{UNKNOWN}</>;
   const { freeBytes, sizeBytes } = process.disk;
-  return <Meter share={1 - freeBytes / sizeBytes} title={`${bytes(freeBytes)} of ${bytes(sizeBytes)} free`} />;
+  return (
+    <span title={`of ${bytes(sizeBytes)}`}>
+      {freeBytes < FREE_SHARE_MIN * sizeBytes ? <Badge tone="warn">{bytes(freeBytes)}</Badge> : bytes(freeBytes)}
+    </span>
+  );
+}
+
+/** An id that the operator has chosen stays visible, because logs and traces use it. */
+function NodeLink({ nodeId, name }: NodeRow) {
+  return (
+    <>
+      <a href={href(["nodes", nodeId])}>{visible(name ?? String(nodeId))}</a>
+      {name !== undefined && nodeId < GENERATED_NODE_IDS.min && <span class="muted"> ({nodeId})</span>}
+    </>
+  );
 }
 
 export const nodeList: ListProps<"nodes"> = {
@@ -28,14 +47,7 @@ export const nodeList: ListProps<"nodes"> = {
   empty: "No node has registered yet.",
   keyOf: ({ nodeId }) => nodeId,
   columns: [
-    {
-      title: "Node",
-      cell: ({ nodeId, name }) => (
-        <a href={href(["nodes", nodeId])} title={`Node ${nodeId}`}>
-          {visible(name ?? String(nodeId))}
-        </a>
-      ),
-    },
+    { title: "Node", cell: (node) => <NodeLink {...node} /> },
     { title: "State", cell: ({ state }) => <Badge tone={tones[state]}>{state}</Badge> },
     {
       title: "Roles",
@@ -46,9 +58,9 @@ export const nodeList: ListProps<"nodes"> = {
         </>
       ),
     },
-    { title: "Address", look: "minor mono", cell: ({ listeners }) => listeners[0]?.address ?? UNKNOWN },
+    { title: "Address for clients", look: "minor mono", cell: ({ listeners }) => listeners[0]?.address ?? UNKNOWN },
     { title: "Event loop", cell: ({ process }) => <Meter share={process?.busy} /> },
-    { title: "Disk", look: "minor", cell: (node) => <Disk {...node} /> },
+    { title: "Disk free", look: "number minor", cell: (node) => <Disk {...node} /> },
     { title: "Memory", look: "number minor", cell: ({ process }) => bytes(process?.memoryBytes) },
     { title: "Up for", look: "number minor", cell: ({ process }) => seconds(process?.uptimeSeconds) },
     { title: "Version", look: "number minor", cell: ({ process }) => process?.version ?? UNKNOWN },

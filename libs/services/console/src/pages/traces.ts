@@ -1,3 +1,4 @@
+import { withNodeNames } from "@moldau/base";
 import type { TraceRow } from "@moldau/console-api";
 import { HttpError, validateInput, visibleSpans } from "@moldau/services-kit";
 import {
@@ -29,10 +30,10 @@ const traceInput = Type.Object({ id: text });
 export const traceReads: Readers<"traces" | "trace"> = {
   async traces(input, ctx) {
     const { sample, ...filter } = validateInput(tracesInput, input);
-    const { spans, problems } = await readSpans(ctx, { sampleMs: sample === "true" ? SAMPLE_MS : 0 });
+    const { spans, problems, named } = await readSpans(ctx, { sampleMs: sample === "true" ? SAMPLE_MS : 0 });
     const rows = tracesOf(spans)
       .filter((trace) => passesThrough(trace, filter))
-      .map(rowOf)
+      .map((trace) => rowOf(trace, named))
       .sort((a, b) => b.workMs - a.workMs);
     const page = pageOf(input, rows, ({ request, subject, topics, queries, connectors, clientId, id, error }) =>
       [request, subject, ...topics, ...queries, ...connectors, clientId, id, error].join(" "),
@@ -42,14 +43,14 @@ export const traceReads: Readers<"traces" | "trace"> = {
 
   async trace(input, ctx) {
     const { id } = validateInput(traceInput, input);
-    const { spans, problems } = await readSpans(ctx, { traceId: id });
+    const { spans, problems, named } = await readSpans(ctx, { traceId: id });
     const [trace] = tracesOf(spans);
     if (trace === undefined) throw new HttpError(404, [GONE, ...problems].join("; "));
     if (trace.parts.length > PARTS_MAX)
       problems.push(`only ${PARTS_MAX} of ${trace.parts.length} steps are shown; moldau trace --id ${id} shows all`);
     const parts = trace.parts.slice(0, PARTS_MAX).map((part) => ({
-      label: labelOf(part),
-      place: placeOf(part),
+      label: named(labelOf(part)),
+      place: named(placeOf(part)),
       depth: part.depth,
       atMs: part.startMs - trace.startMs,
       durationMs: part.durationMs,
@@ -58,7 +59,7 @@ export const traceReads: Readers<"traces" | "trace"> = {
       error: part.error ?? null,
       attributes: part.attributes,
     }));
-    return { ...rowOf(trace), durationMs: trace.durationMs, parts, problems };
+    return { ...rowOf(trace, named), durationMs: trace.durationMs, parts, problems };
   },
 };
 
@@ -77,10 +78,12 @@ async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?:
   );
   const found = await Promise.all([reports.spans(query), ...ofServices]);
   const spans = found.filter((each) => Array.isArray(each)).flat();
-  return { spans: (await ctx.isSecured()) ? await visibleSpans(spans, ctx.admin) : spans, problems };
+  const nodes = "nodes" in reports ? await reports.nodes() : [];
+  const named = (text: string) => withNodeNames(text, nodes);
+  return { named, spans: (await ctx.isSecured()) ? await visibleSpans(spans, ctx.admin) : spans, problems };
 }
 
-function rowOf(trace: Trace): TraceRow {
+function rowOf(trace: Trace, named: (text: string) => string): TraceRow {
   const { traceId, parts, startMs, slowest } = trace;
   const subjects = parts.map(
     ({ attributes }) => attributes["messaging.destination.name"] ?? attributes["messaging.consumer.group.name"],
@@ -96,7 +99,7 @@ function rowOf(trace: Trace): TraceRow {
     startMs,
     // A fetch may wait at several brokers at once.
     workMs: Math.max(0, workMs(trace)),
-    slowest: isWait(slowest) ? labelOf(slowest) : `${labelOf(slowest)}, ${placeOf(slowest)}`,
+    slowest: named(isWait(slowest) ? labelOf(slowest) : `${labelOf(slowest)}, ${placeOf(slowest)}`),
     error: parts.find(({ error }) => error !== undefined)?.error ?? null,
   };
 }
