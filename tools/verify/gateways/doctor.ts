@@ -41,11 +41,13 @@ export async function checkDoctor(): Promise<string> {
       await moldau(/run moldau (.*)$/.exec(message)![1]!);
     });
     await cluster.program.printed(/moving clients to the gateways with less load/);
+    isRunning = false;
+    await sending;
     return warning;
   } finally {
     isRunning = false;
-    await sending
-      ?.finally(() => Promise.all([admin, ...producers].map((client) => client.close())))
-      .finally(() => cluster.stop());
+    await Promise.allSettled([sending]);
+    await Promise.all([admin, ...producers].map((client) => client.close()));
+    await cluster.stop();
   }
 }

@@ -56,7 +56,7 @@ function layOutPart(edges: readonly Edge[], ids: readonly string[], box: Size): 
   const routes = edges.map((edge) => {
     const [from, to] = edge;
     // Between its ends, dagre's points alternate between the gaps and the columns.
-    const inner = graph.edge(keys.get(from)!, keys.get(to)!).points!.slice(1, -1);
+    const inner: Point[] = graph.edge(keys.get(from)!, keys.get(to)!).points!.slice(1, -1);
     return { edge, corners: [boxes.get(from)!, ...inner.filter((_, i) => i % 2 === 1).map(cornerOf), boxes.get(to)!] };
   });
   // dagre's own height omits the edges that pass above or below all boxes.

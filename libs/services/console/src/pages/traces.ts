@@ -15,6 +15,7 @@ import {
 } from "@moldau/inspect";
 import { Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
+import { ClusterReports } from "../cluster-reports";
 import { flag, text } from "../input";
 import { pageOf, type Readers } from "./page";
 
@@ -78,7 +79,7 @@ async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?:
   );
   const found = await Promise.all([reports.spans(query), ...ofServices]);
   const spans = found.filter((each) => Array.isArray(each)).flat();
-  const nodes = "nodes" in reports ? await reports.nodes() : [];
+  const nodes = reports instanceof ClusterReports ? await reports.nodes() : [];
   const named = (text: string) => withNodeNames(text, nodes);
   return { named, spans: (await ctx.isSecured()) ? await visibleSpans(spans, ctx.admin) : spans, problems };
 }
