@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { createAdmin, createProducer } from "@moldau/client";
-import { remedied, simulateDelay } from "@moldau/e2e-support";
+import { remedied, simulateDelay, until } from "@moldau/e2e-support";
 import type { Diagnosis } from "@moldau/problems";
 import { launcher, Program, startLocalCluster } from "../../support/cluster";
 
@@ -40,7 +42,8 @@ export async function checkDoctor(): Promise<string> {
       assert.match(await moldau("cluster health"), /^Status:? +healthy$/m);
       await moldau(/run moldau (.*)$/.exec(message)![1]!);
     });
-    await cluster.program.printed(/moving clients to the gateways with less load/);
+    const log = join(cluster.data, "log/controller-201.log");
+    await until("the controller moves clients", () => readFileSync(log, "utf8").includes("moving clients"));
     isRunning = false;
     await sending;
     return warning;
