@@ -1,8 +1,15 @@
+import { RecentUsage } from "./recent-usage";
+
 const RECORDS_PER_TRACE = 4_000;
 const RECORDS_AT_ONCE_MAX = 400_000;
 
-/** A token bucket for following the sampling decisions of callers, which would otherwise decide how much CPU time tracing takes. */
+/**
+ * A token bucket for following the sampling decisions of callers, which would otherwise decide how much CPU time tracing takes.
+ * The less a caller has recently taken, the more it may overdraw the bucket. The heaviest caller may not, and so waits until the debt
+ * is repaid: the rate holds, and light callers lose nothing to it.
+ */
 export class ParentBudget {
+  readonly #usage = new RecentUsage();
   #traces: number;
   #spentRecords = 0;
   #refilledMs = -Infinity;
@@ -21,6 +28,7 @@ export class ParentBudget {
     if (nowMs <= this.#refilledMs) return;
     const earned = ((nowMs - this.#refilledMs) / 1_000) * this.tracesPerSecond;
     this.#refilledMs = nowMs;
+    this.#usage.advance(nowMs);
     this.#traces = Math.min(this.tracesPerSecond * this.burstSeconds, this.#traces + earned);
     this.#spentRecords = Math.max(0, this.#spentRecords - earned * RECORDS_PER_TRACE);
   }
@@ -29,8 +37,11 @@ export class ParentBudget {
     return this.#traces >= 1;
   }
 
-  takeTrace(): boolean {
-    if (!this.hasTrace) return false;
+  /** `caller`: its principal or service, its host, its client id or program, and its topic or path. */
+  takeTrace(caller?: readonly string[]): boolean {
+    const overdraft = caller ? (1 - this.#usage.shareOf(caller)) * this.tracesPerSecond * this.burstSeconds : 0;
+    if (this.#traces + overdraft < 1) return false;
+    if (caller) this.#usage.add(caller);
     this.#traces--;
     return true;
   }

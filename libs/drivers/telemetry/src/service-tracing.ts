@@ -25,7 +25,7 @@ export class ServiceTracing {
 
   constructor(
     readonly process: Tracing,
-    service: string,
+    private readonly service: string,
   ) {
     this.#sink = serviceSink(service, (span) => this.add(span));
   }
@@ -34,11 +34,15 @@ export class ServiceTracing {
     return this.process.services?.isWatched ?? false;
   }
 
-  /** A caller's decision counts within a rate limit, so that callers do not decide what tracing costs. */
-  reasonToSample(parent: string): SamplingReason | undefined {
+  /**
+   * A caller's decision counts within a rate limit, so that callers do not decide what tracing costs.
+   * @param namesOf returns the caller's host, program and path, by which the limit is shared
+   */
+  reasonToSample(parent: string, namesOf: () => string[] = () => []): SamplingReason | undefined {
     const { process } = this;
     const caller = process.isParentBased ? parseTraceparent(parent) : undefined;
-    if (caller?.sampled && take(process.parentBudget ?? this.#localParents)) return "parent";
+    if (caller?.sampled && take(process.parentBudget ?? this.#localParents, [this.service, ...namesOf()]))
+      return "parent";
     if (caller === undefined && Math.random() < (process.services?.ratio ?? 0)) return "ratio";
     return this.isWatched && take(this.#watched) ? "watch" : undefined;
   }
@@ -59,7 +63,7 @@ export class ServiceTracing {
   }
 }
 
-function take(budget: ParentBudget): boolean {
+function take(budget: ParentBudget, caller?: readonly string[]): boolean {
   budget.refill(performance.now());
-  return budget.takeTrace();
+  return budget.takeTrace(caller);
 }

@@ -27,7 +27,7 @@ export function traceRequest(
   const parent = parseTraceparent(given) && given;
   const options = { kind: "server", startMs: performance.now() } as const;
   const recorder = UNTRACED.has(route) ? undefined : tracing;
-  const reason = recorder?.reasonToSample(given);
+  const reason = recorder?.reasonToSample(given, () => namesOf(request));
   const span = reason && recorder!.open(`${method} ${route}`, given, options);
   if (span) request.headers.traceparent = span.traceparent;
   return {
@@ -43,4 +43,8 @@ export function traceRequest(
       ended.end(status >= 500 ? `HTTP ${status}` : undefined);
     },
   };
+}
+
+function namesOf({ socket, headers, url = "" }: IncomingMessage): string[] {
+  return [socket.remoteAddress ?? "", headers["user-agent"] ?? "", url.split("?")[0]!];
 }

@@ -30,3 +30,8 @@ it("inspects all batches of a light producer while a heavy one exhausts the budg
   expect(light).toBe(9_000);
   expect(heavy! + light!).toBeCloseTo(100_000, -3);
 });
+
+it("does so too if the heavy service has many connections", () => {
+  const connections = Array.from({ length: 30 }, () => ({ cost: 9, tracesFromMs: 0 }));
+  expect(spentOn(...connections, { cost: 1, tracesFromMs: 0 }).at(-1)).toBe(1_000);
+});

@@ -4,8 +4,11 @@
 // Costs are in µs of CPU time.
 
 const BUDGET = { perMs: 100, max: 50_000 };
-/** The lower half of the budget is reserved for probes, and for writers that have cost less than this in the current second. */
-const LIGHT_PER_SECOND = 10_000;
+/**
+ * A tracing writer must leave a reserve that grows with the logarithm of its recent cost. Lighter writers are thus served first, also
+ * if a heavy service has many connections. A writer that takes the whole budget leaves three quarters of it.
+ */
+const RESERVE = { factor: 4_700, costUnit: 50 };
 const TRACING_MS = 300_000;
 /** What a writer may spend on probes. The rates leave a wide margin, because a rare probe runs on cold caches. */
 const CREDIT = { first: 2_000, perBatch: 0.04, perByte: 0.000_000_6 };
@@ -17,7 +20,8 @@ const UNCOMPRESSED_SPARE = { perMs: 2, max: 2_000 };
 export class TopicWriter {
   credit: number = CREDIT.first;
   second = 0;
-  spentInSecond = 0;
+  /** Halved every second. */
+  recentCost = 0;
   /** Whether its current batch is compressed. */
   compresses = true;
   #contextMs = -Infinity;
@@ -53,13 +57,14 @@ export class InspectionBudget {
       return this.#left > BUDGET.max / 4 && (writer.credit > 0 || spare > 0);
     }
     const second = Math.floor(nowMs / 1_000);
-    if (second !== writer.second) [writer.second, writer.spentInSecond] = [second, 0];
-    return this.#left > (writer.spentInSecond < LIGHT_PER_SECOND ? 0 : BUDGET.max / 2);
+    if (second > writer.second)
+      [writer.second, writer.recentCost] = [second, writer.recentCost / 2 ** (second - writer.second)];
+    return this.#left > RESERVE.factor * Math.log1p(writer.recentCost / RESERVE.costUnit);
   }
 
   spend(writer: TopicWriter, cost: number): void {
     this.#left -= cost;
-    if (writer.isTracing(this.#nowMs)) writer.spentInSecond += cost;
+    if (writer.isTracing(this.#nowMs)) writer.recentCost += cost;
     else if (writer.credit > 0) writer.credit -= cost;
     else if (writer.compresses) this.#spare -= cost;
     else this.#uncompressedSpare -= cost;

@@ -17,7 +17,13 @@ const TOPIC_LENGTH_MAX = 249;
 /** The sampled records of a request, by their batch. */
 type SampledBatches = ReadonlyMap<Uint8Array, SampledRecord[]>;
 
-type InspectedBatch = readonly [batch: Uint8Array, found: Inspection];
+/** A trace beyond the limit has no span. */
+interface AdmittedTrace {
+  readonly span: Span | undefined;
+  records: number;
+}
+
+type InspectedBatch = readonly [batch: Uint8Array, found: Inspection, topic: string];
 
 /**
  * Follows the sampling decisions of producers, like OpenTelemetry's parent-based sampler. A span has one parent, so a request is
@@ -62,7 +68,7 @@ export class ProducerTraces {
         const found = this.#budget.admits(writer, batch.length, nowMs) ? inspectBatch(batch) : undefined;
         if (found?.hasContext) {
           writer.noteContext(nowMs);
-          (inspected ??= []).push([batch, found]);
+          (inspected ??= []).push([batch, found, name || topicId]);
         }
         if (found) this.#budget.spend(writer, found.costUs);
         if (!found?.isComplete) (writer.isTracing(nowMs) ? this.#skipped.traced : this.#skipped.untraced).value++;
@@ -74,13 +80,19 @@ export class ProducerTraces {
   /** Selects the records within the limits, and opens the spans of their traces. */
   #admit(call: Call, inspected: readonly InspectedBatch[]): SampledBatches {
     const batches = new Map<Uint8Array, SampledRecord[]>();
-    const traces = new Map<string, { span: Span | undefined; records: number }>();
-    for (const [batch, { sampled }] of inspected) {
+    const traces = new Map<string, AdmittedTrace>();
+    for (const [batch, { sampled }, topic] of inspected) {
+      const caller = [call.requester.principal, call.requester.host, call.clientId ?? "", topic];
+      let isLimited = false;
       const records: SampledRecord[] = [];
       for (const { offset, traceparent } of sampled) {
         if (traces.size === 0) call.span?.moveBelow(traceparent);
         else call.span?.link(traceparent);
-        const trace = traces.get(traceIdOf(traceparent)) ?? { span: this.#spanIn(call, traceparent), records: 0 };
+        const trace: AdmittedTrace = traces.get(traceIdOf(traceparent)) ?? {
+          span: isLimited ? undefined : this.#spanIn(call, traceparent, caller),
+          records: 0,
+        };
+        isLimited ||= !traces.has(traceIdOf(traceparent)) && trace.span === undefined;
         traces.set(traceIdOf(traceparent), trace);
         const { span } = trace;
         if (span === undefined || ++trace.records > RECORDS_OF_TRACE_MAX) this.#skipped.records.value++;
@@ -93,12 +105,12 @@ export class ProducerTraces {
   }
 
   /** The request's span in the trace of a record; undefined beyond the limit. */
-  #spanIn(call: Call, parent: string): Span | undefined {
+  #spanIn(call: Call, parent: string, caller: readonly string[]): Span | undefined {
     const { tracing } = this.context.telemetry;
     const { span: request, startedMs: startMs } = call;
     if (request && traceIdOf(request.traceparent) === traceIdOf(parent)) return request;
     tracing.parentBudget?.refill(startMs);
-    if (tracing.parentBudget?.takeTrace() !== true) return undefined;
+    if (tracing.parentBudget?.takeTrace(caller) !== true) return undefined;
     const attributes = {
       "messaging.system": "kafka",
       "moldau.node.id": this.context.nodeId,
