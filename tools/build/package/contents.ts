@@ -101,10 +101,12 @@ export const bundled: readonly Bundled[] = [
     modules: [
       "@opentelemetry/api",
       "@opentelemetry/otlp-exporter-base/node-http",
+      "@opentelemetry/otlp-grpc-exporter-base",
       "@opentelemetry/otlp-transformer",
       "@opentelemetry/resources",
       "@opentelemetry/sdk-trace-node",
     ],
+    external: ["@grpc/grpc-js"],
   },
   { modules: ["@sinclair/typebox", "@sinclair/typebox/value"] },
   { modules: ["ajv"] },

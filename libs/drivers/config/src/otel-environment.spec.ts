@@ -12,6 +12,8 @@ it.each([
   [{ OTEL_EXPORTER_OTLP_ENDPOINT: "collector:4317" }, "", ["OTEL_EXPORTER_OTLP_ENDPOINT"]],
   [{ OTEL_EXPORTER_OTLP_ENDPOINT: "http://c:port" }, "", ["OTEL_EXPORTER_OTLP_ENDPOINT"]],
   [{ OTEL_EXPORTER_OTLP_ENDPOINT: "" }, "", []],
+  [{ OTEL_EXPORTER_OTLP_ENDPOINT: "c:4317", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" }, "https://c:4317", []],
+  [{ OTEL_TRACES_EXPORTER: "otlp", OTEL_EXPORTER_OTLP_PROTOCOL: "grpc" }, "http://localhost:4317", []],
   [{ OTEL_TRACES_EXPORTER: "otlp" }, "http://localhost:4318", []],
 ])("%j gives the endpoint %j, and never prevents a start", (env, endpoint, reported) => {
   const config = loadConfig({ env, strict: true });

@@ -12,7 +12,7 @@ const ENDPOINT = "OTEL_EXPORTER_OTLP_ENDPOINT";
 const EXPORTER = "OTEL_TRACES_EXPORTER";
 const SAMPLER = "OTEL_TRACES_SAMPLER";
 const SAMPLER_ARG = "OTEL_TRACES_SAMPLER_ARG";
-const DEFAULT_ENDPOINT = "http://localhost:4318";
+const DEFAULT_ENDPOINTS = { http: "http://localhost:4318", grpc: "http://localhost:4317" };
 
 export function otelFallbacks(
   env: Readonly<Record<string, string | undefined>>,
@@ -25,22 +25,25 @@ export function otelFallbacks(
   };
   const ignore = (name: string, reason: string) => found.notes.push(`${name} is ignored: ${reason}`);
 
-  const endpoint = read(ENDPOINT);
+  const protocol = read("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") || read("OTEL_EXPORTER_OTLP_PROTOCOL");
+  const usesGrpc = protocol.toLowerCase() === "grpc";
+  const defaultEndpoint = DEFAULT_ENDPOINTS[usesGrpc ? "grpc" : "http"];
+  const insecure = read("OTEL_EXPORTER_OTLP_TRACES_INSECURE") || read("OTEL_EXPORTER_OTLP_INSECURE");
+  // A gRPC endpoint may be HOST:PORT.
+  const scheme = insecure.toLowerCase() === "true" ? "http://" : "https://";
+  const endpoint = (usesGrpc && /^[^/]+:\d+$/.test(read(ENDPOINT)) ? scheme : "") + read(ENDPOINT);
   if (/^https?:\/\/[^\s/]/i.test(endpoint) && URL.canParse(endpoint)) {
     supply(
       "moldau.otlp.endpoint",
-      endpoint.replace(/^https?/i, (scheme) => scheme.toLowerCase()),
+      endpoint.replace(/^https?/i, (name) => name.toLowerCase()),
       ENDPOINT,
     );
   } else if (endpoint !== "") {
     if (!isSet("moldau.otlp.endpoint")) {
-      ignore(
-        ENDPOINT,
-        `it must be the URL of an OTLP/HTTP receiver, such as ${DEFAULT_ENDPOINT}; gRPC is not supported`,
-      );
+      ignore(ENDPOINT, `it must be the URL of an OTLP receiver, such as ${defaultEndpoint}`);
     }
   } else if (/\botlp\b/i.test(read(EXPORTER)) && read("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT") === "") {
-    supply("moldau.otlp.endpoint", DEFAULT_ENDPOINT, EXPORTER);
+    supply("moldau.otlp.endpoint", defaultEndpoint, EXPORTER);
   }
 
   const sampler = read(SAMPLER).toLowerCase();

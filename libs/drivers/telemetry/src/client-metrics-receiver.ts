@@ -3,13 +3,15 @@ import { within } from "@moldau/timers";
 import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type { Logger } from "pino";
 import { Delivery } from "./collector";
+import { openGrpcTransport } from "./otlp-grpc-transport";
 import { exportMetricsRequest } from "./otlp-metrics";
 import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
 import type { ClientMetricsReceiver, Metrics } from "./telemetry";
 
 export interface ClientMetricsReceiverOptions {
-  /** URL for metrics at an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318/v1/metrics. */
+  /** URL for metrics at an OTLP receiver, e.g. http://127.0.0.1:4318/v1/metrics. */
   url: string;
+  usesGrpc?: boolean;
   metrics: Metrics;
   log: Logger;
   /** Replaces OpenTelemetry's transport in tests. */
@@ -28,14 +30,14 @@ const CONCURRENCY = 4;
 const SHUTDOWN_MS = 1_000;
 
 /**
- * Sends clients' own metrics (KIP-714) to an OTLP receiver over HTTP, each report unchanged, with the gateway's information about
+ * Sends clients' own metrics (KIP-714) to an OTLP receiver, each report unchanged, with the gateway's information about
  * the client as resource attributes. A slow or unreachable collector costs reports, not memory.
  */
 export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions): RunningClientMetricsReceiver {
   const { url, log, metrics } = options;
   const counter = ["moldau_client_metrics_reports_total", "Metrics reports of clients, by outcome"] as const;
   const delivery = new Delivery({ what: "clients' metrics", url, log, metrics, counter });
-  const transport = options.transport ?? openTransport(url);
+  const transport = options.transport ?? openTransport(options);
   const post = (body: Uint8Array) => transport.whenAllowed()?.then(() => transport.send(body)) ?? transport.send(body);
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
@@ -76,10 +78,10 @@ export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions
 }
 
 /** Reports arrive as protobuf, and are passed on as such. */
-function openTransport(url: string): OtlpTransport<Uint8Array> {
+function openTransport({ url, usesGrpc }: ClientMetricsReceiverOptions): OtlpTransport<Uint8Array> {
   const load = createRequire(__filename);
   const { ProtobufMetricsSerializer } = load("@opentelemetry/otlp-transformer") as typeof Transformer;
-  return openOtlpTransport({
+  return (usesGrpc ? openGrpcTransport : openOtlpTransport)<Uint8Array>({
     signal: "metrics",
     url,
     contentType: "application/x-protobuf",

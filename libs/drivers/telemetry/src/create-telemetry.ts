@@ -57,10 +57,10 @@ export function createTelemetry(options: TelemetryOptions): OwnedTelemetry {
   const metricsUrl = variables.exportUrl("metrics", otlpEndpoint);
   if (url !== "" || metricsUrl !== "") logSdkMessages(log, variables);
   if (url !== "") variables.reportUnsupported();
-  // There is no choice of protocols for metrics, but the wish for another one is reported.
-  if (metricsUrl !== "") variables.protocol("metrics", ["http/protobuf"]);
+  const usesGrpc = metricsUrl !== "" && variables.protocol("metrics", metricsUrl) === "grpc";
   const tracing = startTracing({ service, nodeId, instance, url, log, metrics, variables, ...traceSettingsOf(config) });
-  const clientMetrics = metricsUrl === "" ? undefined : startClientMetricsReceiver({ url: metricsUrl, metrics, log });
+  const clientMetrics =
+    metricsUrl === "" ? undefined : startClientMetricsReceiver({ url: metricsUrl, usesGrpc, metrics, log });
   return {
     log,
     reopenLog,

@@ -38,10 +38,24 @@ it.each([
   expect(variablesOf({}).variables.exportUrl("metrics", endpoint)).toBe(url);
 });
 
+it.each([
+  [{}, "http://c:4317", "http://c:4317/", "grpc"],
+  [{}, "https://c", "https://c/", "grpc"],
+  [{ OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: "t:4317" }, "", "https://t:4317", "grpc"],
+  [{ OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: "t:1", OTEL_EXPORTER_OTLP_INSECURE: "true" }, "", "http://t:1", "grpc"],
+  [{ OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: "http/protobuf" }, "http://c:1", "http://c:1/v1/traces", "http/protobuf"],
+  [{}, COLLECTOR, TRACES, "http/json"],
+  [{}, "https://c/otlp", "https://c/otlp/v1/traces", "http/json"],
+])("with gRPC, %j and the endpoint %j, exports to %s with %s", (env, endpoint, url, protocol) => {
+  const { variables, ignored } = variablesOf({ OTEL_EXPORTER_OTLP_PROTOCOL: "grpc", ...env });
+  expect([variables.exportUrl("traces", endpoint), variables.protocol("traces", url)]).toEqual([url, protocol]);
+  expect(ignored).toEqual(protocol === "http/json" ? ["OTEL_EXPORTER_OTLP_PROTOCOL"] : []);
+});
+
 it("reports values that are invalid or not supported, and uses the defaults", () => {
   const env = { OTEL_EXPORTER_OTLP_PROTOCOL: "grpc", OTEL_BSP_MAX_EXPORT_BATCH_SIZE: "0", OTEL_PROPAGATORS: "b3" };
   const { variables, ignored } = variablesOf(env);
-  expect(variables.protocol("traces", ["http/json", "http/protobuf"])).toBe("http/json");
+  expect(variables.protocol("traces", TRACES)).toBe("http/json");
   expect(variables.integer("OTEL_BSP_MAX_EXPORT_BATCH_SIZE", 1)).toBeUndefined();
   variables.reportUnsupported();
   expect(ignored).toEqual(Object.keys(env));

@@ -7,6 +7,9 @@
 /** A signal in the sense of OpenTelemetry, as its variables and paths name it. */
 export type Signal = "traces" | "metrics";
 
+const PROTOCOLS = ["http/json", "http/protobuf", "grpc"] as const;
+const HTTP_PORT = "4318";
+
 export class OtelVariables {
   readonly #reported = new Set<string>();
 
@@ -47,17 +50,19 @@ export class OtelVariables {
   }
 
   /**
-   * Where a signal is exported to: OTEL_EXPORTER_OTLP_TRACES_ENDPOINT (or …_METRICS_…) unchanged, or else a path below `endpoint`. Empty
-   * if there is no collector, or if the variables turn the export off.
+   * Where a signal is exported to: OTEL_EXPORTER_OTLP_TRACES_ENDPOINT (or …_METRICS_…) unchanged, or else `endpoint`, with the
+   * signal's path unless gRPC is used. Empty if there is no collector, or if the variables turn the export off.
    */
   exportUrl(signal: Signal, endpoint: string): string {
     if (this.choice("OTEL_SDK_DISABLED", ["true", "false"]) === "true" || !this.#usesOtlp(signal)) return "";
     const name = `OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_ENDPOINT`;
-    const own = this.text(name);
+    const given = this.text(name);
+    const own = given && this.#withScheme(signal, given);
     if (own !== undefined && /^https?:\/\//i.test(own) && URL.canParse(own)) return own;
-    if (own !== undefined) this.ignore(name, "it must be the URL of an OTLP/HTTP receiver, with http:// or https://");
+    if (own !== undefined) this.ignore(name, "it must be the URL of an OTLP receiver, with http:// or https://");
     if (endpoint === "") return "";
-    const url = new URL(endpoint);
+    const url = new URL(this.#withScheme(signal, endpoint));
+    if (this.protocol(signal, url.href) === "grpc") return url.href;
     url.pathname = `${url.pathname.replace(/\/+$/, "").replace(/\/v1\/(traces|metrics)$/, "")}/v1/${signal}`;
     return url.href;
   }
@@ -71,11 +76,30 @@ export class OtelVariables {
     return true;
   }
 
-  /** The first of `supported` unless the variables choose another one. */
-  protocol<Protocol extends string>(signal: Signal, supported: readonly [Protocol, ...Protocol[]]): Protocol {
-    const own = this.choice(`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_PROTOCOL`, supported);
-    const common = own ?? this.choice("OTEL_EXPORTER_OTLP_PROTOCOL", ["http/json", "http/protobuf"]);
-    return supported.find((each) => each === common) ?? supported[0];
+  /**
+   * The default is JSON, but clients' metrics arrive as protobuf and are passed on as such. Platforms set `grpc` for all their programs,
+   * so it does not apply to a URL that evidently names an OTLP/HTTP receiver.
+   */
+  protocol(signal: Signal, url: string): (typeof PROTOCOLS)[number] {
+    const [name, chosen] = this.#chosenProtocol(signal);
+    const { port, pathname } = new URL(url);
+    if (chosen === "grpc" && port !== HTTP_PORT && pathname === "/") return chosen;
+    if (chosen === "grpc") this.ignore(name, `an endpoint with a path or with port ${HTTP_PORT} receives OTLP/HTTP`);
+    return signal === "metrics" || chosen === "http/protobuf" ? "http/protobuf" : "http/json";
+  }
+
+  #chosenProtocol(signal: Signal) {
+    const [name, common] = [`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_PROTOCOL`, "OTEL_EXPORTER_OTLP_PROTOCOL"];
+    const own = this.choice(name, signal === "metrics" ? PROTOCOLS.slice(1) : PROTOCOLS);
+    return own === undefined ? ([common, this.choice(common, PROTOCOLS)] as const) : ([name, own] as const);
+  }
+
+  /** A gRPC endpoint may be HOST:PORT. It then uses TLS, unless OTEL_EXPORTER_OTLP_INSECURE is true. */
+  #withScheme(signal: Signal, endpoint: string): string {
+    if (!/^[^/]+:\d+$/.test(endpoint) || this.#chosenProtocol(signal)[1] !== "grpc") return endpoint;
+    const insecure =
+      this.text(`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_INSECURE`) ?? this.text("OTEL_EXPORTER_OTLP_INSECURE");
+    return `${insecure?.toLowerCase() === "true" ? "http" : "https"}://${endpoint}`;
   }
 
   /** Reports the standard variables that ask for something that the servers do not have. */

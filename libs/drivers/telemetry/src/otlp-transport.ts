@@ -100,7 +100,7 @@ function withStatus(error: (Error & { code?: unknown }) | undefined, status: num
   return lacksStatus ? Object.assign(error, { code: status }) : error;
 }
 
-function partialSuccessOf(response: unknown): PartialSuccess {
+export function partialSuccessOf(response: unknown): PartialSuccess {
   const { partialSuccess } = (response ?? {}) as { partialSuccess?: Record<string, unknown> | null };
   const { rejectedSpans, rejectedDataPoints, errorMessage } = partialSuccess ?? {};
   return {

@@ -7,6 +7,7 @@ import type { Logger } from "pino";
 import { Delivery } from "./collector";
 import { ExportedSpan, spanLimitsOf } from "./exported-span";
 import { OtelVariables } from "./otel-variables";
+import { openGrpcTransport } from "./otlp-grpc-transport";
 import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
 import type { FinishedSpan, Metrics } from "./telemetry";
 
@@ -14,7 +15,7 @@ export interface SpanExportOptions {
   service: string;
   nodeId: number;
   instance?: string | undefined;
-  /** URL for traces at an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318/v1/traces. */
+  /** URL for traces at an OTLP receiver, e.g. http://127.0.0.1:4318/v1/traces. */
   url: string;
   /** Logs when traces do not arrive. */
   log: Logger;
@@ -86,14 +87,15 @@ function detectResource(
   return resources.defaultResource().merge(resources.resourceFromAttributes(own)).merge(detected);
 }
 
-/** JSON, which earlier releases have sent by default, unless the variables ask for protobuf, which costs less. */
+/** JSON, which earlier releases have sent by default, unless the variables ask for protobuf or gRPC, which cost less. */
 function openTransport(url: string, variables: OtelVariables): OtlpTransport<Sdk.ReadableSpan[]> {
   const { JsonTraceSerializer, ProtobufTraceSerializer } = load(
     "@opentelemetry/otlp-transformer",
   ) as typeof Transformer;
-  const isJson = variables.protocol("traces", ["http/json", "http/protobuf"]) === "http/json";
+  const protocol = variables.protocol("traces", url);
+  const isJson = protocol === "http/json";
   const serializer = isJson ? JsonTraceSerializer : ProtobufTraceSerializer;
-  return openOtlpTransport({
+  return (protocol === "grpc" ? openGrpcTransport : openOtlpTransport)<Sdk.ReadableSpan[]>({
     signal: "traces",
     url,
     contentType: isJson ? "application/json" : "application/x-protobuf",

@@ -13,7 +13,7 @@ export interface TracingOptions extends TraceSettings {
   service: string;
   nodeId: number;
   instance?: string | undefined;
-  /** URL for traces at an OTLP/HTTP receiver, e.g. http://127.0.0.1:4318/v1/traces; empty for none. */
+  /** URL for traces at an OTLP receiver, e.g. http://127.0.0.1:4318/v1/traces; empty for none. */
   url: string;
   /** Logs when traces do not arrive. */
   log: Logger;

@@ -99,7 +99,7 @@ export const runtimeKeys = {
   },
   "moldau.otlp.endpoint": {
     type: "string",
-    documentation: "The OTLP/HTTP collector for the traces of records. The default is `OTEL_EXPORTER_OTLP_ENDPOINT`.",
+    documentation: "The OTLP collector for the traces of records. The default is `OTEL_EXPORTER_OTLP_ENDPOINT`.",
     check: (url) => (url === "" || /^https?:\/\//i.test(url) ? undefined : "The value must be an HTTP or HTTPS URL."),
   },
   "moldau.trace.sample.ratio": {

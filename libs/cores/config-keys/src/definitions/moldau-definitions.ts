@@ -174,7 +174,7 @@ export const moldauRows = {
     type: "string",
     default: "",
     documentation:
-      "OTLP/HTTP collector for traces and clients' metrics; empty for none. OTEL_EXPORTER_OTLP_ENDPOINT is used if it is not set.",
+      "OTLP collector for traces and clients' metrics; empty for none. OTEL_EXPORTER_OTLP_ENDPOINT is used if it is not set.",
     check: url,
   },
   "moldau.trace.sample.ratio": {
