@@ -1,6 +1,6 @@
 import type { GroupLag, QueueSummary, StreamsGroupLag } from "@moldau/inspect";
 import type { Command } from "commander";
-import { examples, plural, type Session, showSeconds, showTime, wholeNumber } from "@moldau/admin-kit";
+import { examples, plural, printable, type Session, showSeconds, showTime, wholeNumber } from "@moldau/admin-kit";
 import { describeGroup } from "../groups/describe-group";
 import { queueWords } from "../groups/queue-text";
 
@@ -79,7 +79,7 @@ function linesOf(
     .filter(({ startedAtMs, tookMs }) => tookMs !== null && startedAtMs + tookMs >= known && before !== undefined)
     .map(({ generation, tookMs, reason }) => {
       const took = showSeconds((tookMs ?? 0) / 1000);
-      return `${showTime(atMs)}  rebalanced to generation ${generation} in ${took}: ${reason}\n`;
+      return `${showTime(atMs)}  rebalanced to generation ${generation} in ${took}: ${printable(reason)}\n`;
     });
   const words = [
     showTime(atMs),

@@ -1,9 +1,9 @@
-import { CliError, examples, fields, plural, printable, type Session, usageError } from "@moldau/admin-kit";
+import { CliError, examples, fields, plural, type Session, usageError, table } from "@moldau/admin-kit";
 import type { MirrorPreview, NewMirror } from "@moldau/extensions";
 import { type Command, Option } from "commander";
 import { type MirrorFlags, optionsOf, sourceOf, withMirrorOptions } from "../mirrors/mirror-options";
 import { describeMirror, requestMirror, withMirrorAdmin } from "../mirrors/requests";
-import { namesText, nextStep, notesText, paragraphs, safeTable } from "../mirrors/words";
+import { namesText, nextStep, notesText, paragraphs } from "../mirrors/words";
 import { bytes } from "../terminal/progress";
 
 interface CreateFlags extends MirrorFlags {
@@ -77,12 +77,12 @@ async function previewText(bootstrap: string[], preview: MirrorPreview): Promise
   ]);
   return paragraphs(
     fields([
-      ["Source", printable(`${bootstrap.join()} (cluster ${sourceClusterId})`)],
+      ["Source", `${bootstrap.join()} (cluster ${sourceClusterId})`],
       ["Topics", topics.length === 0 ? 0 : `${topics.length} (${totals.join(", ")})`],
       ["Groups", groups.length === 0 ? 0 : `${groups.length} (${namesText(groups)})`],
       ["ACLs", acls],
     ]),
-    rows.length > 0 && (await safeTable(["TOPIC", "PARTITIONS", "RECORDS", "SIZE"], rows)),
+    rows.length > 0 && (await table(["TOPIC", "PARTITIONS", "RECORDS", "SIZE"], rows)),
     notesText(notes),
   );
 }

@@ -108,7 +108,9 @@ async function run(session: Session, topic: string | undefined, options: Options
     },
   };
   if (options.json) await terminal.output.write(`${JSON.stringify(view.data, null, 2)}\n`);
-  else await session.print(view);
+  else if (found.length === 0 || session.settings().output !== "table") await session.print(view);
+  // The drawing has escaped its names, and its colors must stay.
+  else await terminal.output.write(Buffer.from(`${await view.text()}\n`));
 }
 
 /** Spans come from admin ports, so a trace is still drawn, with ids, if the bootstrap servers cannot be reached. */

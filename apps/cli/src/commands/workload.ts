@@ -115,7 +115,7 @@ function titleOf({ kind, name }: WorkloadRecord): string {
 
 function textOf(record: WorkloadRecord): string {
   const block = (values: Record<string, string | string[] | undefined>) =>
-    fields(Object.entries(values).map(([label, value]) => [label, printable([value ?? []].flat().join(", ")) || "-"]));
+    fields(Object.entries(values).map(([label, value]) => [label, [value ?? []].flat().join(", ") || "-"]));
   const summary = block({
     Workload: titleOf(record),
     Service: record.service,

@@ -1,7 +1,7 @@
 // What a failover has left at the source, by partition.
-import { plural } from "@moldau/admin-kit";
+import { plural, table } from "@moldau/admin-kit";
 import type { MirrorHandover, MirroredTopicStatus } from "@moldau/extensions";
-import { namesText, paragraphs, safeTable, secondsCell } from "./words";
+import { namesText, paragraphs, secondsCell } from "./words";
 
 export async function handoverText(topics: readonly MirroredTopicStatus[]): Promise<string> {
   const all = topics.flatMap(({ name, partitions }) =>
@@ -20,7 +20,7 @@ export async function handoverText(topics: readonly MirroredTopicStatus[]): Prom
   const aborted = all.filter((each) => abortedText(each) !== undefined).length;
   const stopped = all.flatMap(({ name, partition, stop }) => (stop ? `${name}-${partition} (${stop.kind})` : []));
   return paragraphs(
-    await safeTable(["TOPIC", "PARTITION", "COPIED TO", "KNOWN MISSING", "LAG", "ABORTED TRANSACTIONS"], rows),
+    await table(["TOPIC", "PARTITION", "COPIED TO", "KNOWN MISSING", "LAG", "ABORTED TRANSACTIONS"], rows),
     [
       `Known to be missing: ${stopped.length > 0 ? "at least " : ""}${plural(missing, "record")}. Whatever the source accepted after the last fetch is missing too.`,
       stopped.length > 0 &&

@@ -1,4 +1,4 @@
-import { fields, plural, printable, showSeconds, showTime } from "@moldau/admin-kit";
+import { fields, plural, printable, showSeconds, showTime, table } from "@moldau/admin-kit";
 import type { MirroredGroupState, MirrorPhase, MirrorStatus } from "@moldau/extensions";
 import {
   type CopiedShares,
@@ -11,17 +11,7 @@ import {
 } from "@moldau/inspect";
 import { bytes } from "../terminal/progress";
 import { rateLimitText } from "../byte-rates";
-import {
-  lagText,
-  namesText,
-  nextStep,
-  notesText,
-  paragraphs,
-  phaseText,
-  reviewText,
-  safeTable,
-  secondsCell,
-} from "./words";
+import { lagText, namesText, nextStep, notesText, paragraphs, phaseText, reviewText, secondsCell } from "./words";
 
 export interface MirrorReport {
   mirror: MirrorStatus;
@@ -47,7 +37,7 @@ const GROUP_STATES: Record<MirroredGroupState, string> = {
 const percent = (share: number): string => `${Math.floor(100 * share)} %`;
 
 export function listText(mirrors: readonly MirrorStatus[]): Promise<string> {
-  return safeTable(
+  return table(
     ["MIRROR", "SOURCE", "PHASE", "TOPICS", "LAG", "LAG RECORDS", "STOPPED"],
     mirrors.map((mirror) => [
       mirror.name,
@@ -68,7 +58,7 @@ export async function statusText(report: MirrorReport, { partitions }: { partiti
     return ids.length === 0 ? [] : [[label, namesText(ids)] as const];
   });
   return paragraphs(
-    fields(summaryOf(report).map(([label, value]) => [label, printable(value)])),
+    fields(summaryOf(report)),
     mirror.topics.length > 0 && (await (partitions ? partitionsText(mirror) : topicsText(report))),
     groups.length > 0 && fields(groups),
     [...failureLines(mirror), notesText(mirror.notes)].filter(Boolean).join("\n"),
@@ -130,7 +120,7 @@ function summaryOf(report: MirrorReport): [label: string, value: string][] {
 
 function topicsText({ mirror, shares }: MirrorReport): Promise<string> {
   const hasShares = shares.topics.size > 0;
-  return safeTable(
+  return table(
     ["TOPIC", "STATE", "PARTITIONS", "LAG", "LAG RECORDS", ...(hasShares ? ["COPIED"] : [])],
     mirror.topics.map((topic) => {
       const stopped = isMirrored(topic) ? topic.partitions.filter(({ stop }) => stop).length : 0;
@@ -149,7 +139,7 @@ function topicsText({ mirror, shares }: MirrorReport): Promise<string> {
 
 /** A partition that this cluster has taken over shows the figures of that moment. */
 function partitionsText({ topics }: MirrorStatus): Promise<string> {
-  return safeTable(
+  return table(
     ["TOPIC", "PARTITION", "STATE", "COPIED TO", "SOURCE END", "LAG"],
     topics.flatMap((topic) =>
       topic.partitions.map((each) => {

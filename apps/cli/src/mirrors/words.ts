@@ -1,17 +1,10 @@
 // Words that several mirror commands print. A source chooses names and messages, so all text passes through `printable`.
-import { type Cell, plural, printable, showSeconds, table } from "@moldau/admin-kit";
+import { type Cell, plural, printable, showSeconds } from "@moldau/admin-kit";
 import type { MirrorNote, MirrorStatus } from "@moldau/extensions";
 import { hasEnded, isBehind, stoppedPartitionsOf } from "@moldau/inspect";
 
 const NAMES_MAX = 10;
 const LEVELS: readonly MirrorNote["level"][] = ["problem", "warning", "info"];
-
-export function safeTable(head: readonly string[], rows: readonly (readonly Cell[])[]): Promise<string> {
-  return table(
-    head,
-    rows.map((row) => row.map((cell) => (typeof cell === "string" ? printable(cell) : cell))),
-  );
-}
 
 /** Paragraphs, without the empty ones. */
 export function paragraphs(...parts: readonly (string | false)[]): string {

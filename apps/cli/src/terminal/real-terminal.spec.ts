@@ -36,3 +36,15 @@ it("saved files can be read by their owner only, also where there was one that o
   expect(await terminal.listFiles(join(folder, "none"))).toEqual([]);
   rmSync(folder, { recursive: true });
 });
+
+it.each([
+  [true, "a\\u001b[2J\\u009b\\rb\tc\r\n"],
+  [false, "a\u001b[2J\u009b\rb\tc\r\n"],
+])("with isTTY=%s, writes text as %j, and bytes unchanged", async (isTTY, expected) => {
+  const stream = Object.assign(new PassThrough({ encoding: "utf8" }), { isTTY });
+  const output = outputOf(stream as unknown as NodeJS.WriteStream);
+  const text = "a\u001b[2J\u009b\rb\tc\r\n";
+  await output.write(text);
+  await output.write(Buffer.from(text));
+  expect(stream.read()).toBe(expected + text);
+});

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promise
 import { connect } from "node:net";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Input, type Output, type Terminal, unreachable } from "@moldau/admin-kit";
+import { type Input, type Output, printableLines, type Terminal, unreachable } from "@moldau/admin-kit";
 import { promptSecret } from "./prompt-secret";
 import { decodeText } from "./decode-text";
 
@@ -62,6 +62,7 @@ function standardInput(): Input {
 
 export function outputOf(stream: NodeJS.WriteStream): Output {
   const gone = new AbortController();
+  const isForPeople = stream.isTTY === true || stream === process.stderr;
   /** One for all writes that wait for a slow reader: there may be thousands. */
   let room: Promise<void> | undefined;
   // EPIPE (as with `| head`) ends output silently; a full disk or a closed descriptor is reported.
@@ -77,7 +78,8 @@ export function outputOf(stream: NodeJS.WriteStream): Output {
     gone: gone.signal,
     stream,
     async write(chunk) {
-      if (gone.signal.aborted || stream.write(chunk)) return;
+      const safe = isForPeople && typeof chunk === "string" ? printableLines(chunk) : chunk;
+      if (gone.signal.aborted || stream.write(safe)) return;
       await (room ??= new Promise<void>((resolve) => {
         const done = (): void => {
           room = undefined;

@@ -1,3 +1,4 @@
+import { printable } from "@moldau/admin-kit";
 import { labelOf, placeOf, type Trace } from "@moldau/inspect";
 
 export interface Drawing {
@@ -20,8 +21,8 @@ const PLAIN = "\u001b[0m";
 export function waterfall(trace: Trace, { width, color, named = String }: Drawing): string {
   const { parts, slowest, startMs, durationMs } = trace;
   const paint = (style: string, text: string) => (color ? `${style}${text}${PLAIN}` : text);
-  const labels = parts.map((part) => `${"  ".repeat(part.depth)}${named(labelOf(part))}`);
-  const places = parts.map((part) => named(placeOf(part)));
+  const labels = parts.map((part) => `${"  ".repeat(part.depth)}${printable(named(labelOf(part)))}`);
+  const places = parts.map((part) => printable(named(placeOf(part))));
   const times = parts.map((part) => ms(part.durationMs));
   const [placeWidth, labelWidth, timeWidth] = [places, labels, times].map((texts) =>
     Math.max(...texts.map(({ length }) => length)),
@@ -32,7 +33,7 @@ export function waterfall(trace: Trace, { width, color, named = String }: Drawin
     const isSlowest = part === slowest;
     const bar = barOf((part.startMs - startMs) / durationMs, part.durationMs / durationMs, barWidth);
     const place = places[i] === places[i - 1] ? "" : places[i]!;
-    const error = part.error === undefined ? "" : `  ${part.error}`;
+    const error = part.error === undefined ? "" : `  ${printable(part.error)}`;
     const style = part.error !== undefined || isSlowest ? RED : "";
     return [
       paint(DIM, place.padEnd(placeWidth)),

@@ -113,7 +113,15 @@ function terminal(listener: LossListener): DestinationStream {
     translateTime: "SYS:HH:MM:ss.l",
     ignore: "pid,service,instance",
   });
-  return { write: (line) => void writer.write(pretty(line)) };
+  return { write: (line) => void writer.write(pretty(withoutControls(line))) };
+}
+
+/** pino-pretty prints a message's control characters as they are, and a message may contain a name that a client has chosen. */
+function withoutControls(json: string): string {
+  return json.replace(/\\(?:u00[01][\da-f]|.)|[\x7f-\x9f]/g, (found) => {
+    if (found.length === 1) return `\\\\u00${found.charCodeAt(0).toString(16)}`;
+    return /^\\[ubfr]/.test(found) && found !== "\\u" ? `\\${found}` : found;
+  });
 }
 
 /** Counts the lines that an output loses, and logs when that begins and ends. */

@@ -1,4 +1,7 @@
 // Renders results: as a table for people, as JSON or YAML for programs, from the same data.
+// Clients choose names such as group ids, so the text for people is escaped here, and commands need not do it.
+import { printable, printableLines } from "./text-table";
+
 export const outputFormats = ["table", "json", "yaml"] as const;
 export type OutputFormat = (typeof outputFormats)[number];
 
@@ -18,7 +21,7 @@ export async function render(format: OutputFormat, view: View): Promise<string> 
       return stringify(view.data, { aliasDuplicateObjects: false });
     }
     case "table": {
-      const text = await view.text();
+      const text = printableLines(await view.text());
       return text === "" || text.endsWith("\n") ? text : `${text}\n`;
     }
   }
@@ -42,7 +45,7 @@ export async function table(head: readonly string[], rows: readonly (readonly Ce
       ...{ left: "", "left-mid": "", mid: "", "mid-mid": "", right: "", "right-mid": "", middle: "  " },
     },
   });
-  lines.push(...rows.map((row) => row.map((cell) => (cell === undefined ? "-" : String(cell)))));
+  lines.push(...rows.map((row) => row.map((cell) => (cell === undefined ? "-" : printable(String(cell))))));
   return lines
     .toString()
     .split("\n")
@@ -53,7 +56,7 @@ export async function table(head: readonly string[], rows: readonly (readonly Ce
 /** `label: value` lines with aligned values. */
 export function fields(pairs: readonly (readonly [label: string, value: Cell])[]): string {
   const width = Math.max(...pairs.map(([label]) => label.length)) + 1;
-  return pairs.map(([label, value]) => `${`${label}:`.padEnd(width)} ${value ?? "-"}`).join("\n");
+  return pairs.map(([label, value]) => `${`${label}:`.padEnd(width)} ${printable(String(value ?? "-"))}`).join("\n");
 }
 
 export function plural(count: number, noun: string): string {

@@ -31,7 +31,10 @@ export interface Output {
   readonly gone: AbortSignal;
   /** For a progress bar; undefined if this is not a terminal. */
   readonly stream: NodeJS.WritableStream | undefined;
-  /** Resolves when more can be written, so that a slow reader slows the command down. Never rejects; see `gone`. */
+  /**
+   * Resolves when more can be written, so that a slow reader slows the command down. Never rejects; see `gone`.
+   * In a terminal and on standard error, the control characters of a string are escaped. Records and colored text are passed as bytes.
+   */
   write(chunk: string | Uint8Array): Promise<void>;
 }
 

@@ -5,6 +5,11 @@ export function printable(text: string): string {
   );
 }
 
+/** Like `printable`, for text whose line breaks and tabs are its own layout. */
+export function printableLines(text: string): string {
+  return text.replace(/(?![\t\n]|\r\n)\p{Cc}/gu, printable);
+}
+
 /** A longer cell is printed in full, and moves the rest of its own line only. */
 const WIDTH_MAX = 60;
 

@@ -47,6 +47,6 @@ export class LiveTable {
     const lines = [...[table.head, ...rows].map((row) => table.line(row)), status];
     const back = this.drawnLines > 0 ? `\x1b[${this.drawnLines}F\x1b[J` : "";
     this.drawnLines = lines.length;
-    void this.output.write(`${back}${WRAP_OFF}${lines.join("\n")}\n${WRAP_ON}`);
+    void this.output.write(Buffer.from(`${back}${WRAP_OFF}${lines.join("\n")}\n${WRAP_ON}`));
   }
 }
