@@ -175,3 +175,61 @@ it("limits a workload's record to its owner's ACLs, and lets only an administrat
     "malformed",
   );
 });
+
+describe("the Read permission on another team's group", () => {
+  const incident = { key: "row", message: "ada=91000", repair: "Correct it.", atMs: 1 };
+  const nothing = { groups: [], inputs: [], outputs: [], stateTopics: [] };
+  let bob: Admin;
+  const seen = async () => JSON.stringify(await bob.describeWorkloads());
+  beforeAll(async () => {
+    await grant({ ...right("bob", "read", "group", "hr-"), patternType: "prefixed" });
+    bob = createAdmin({
+      bootstrap: [`127.0.0.1:${port}`],
+      sasl: { mechanism: "PLAIN", username: "bob", password: "b" },
+    });
+  });
+  afterAll(() => bob.close());
+
+  it.each([
+    ["hr-declared", { ...nothing, inputs: ["hr-in"], outputs: ["hr-out"] }],
+    ["hr-undeclared", undefined],
+  ])(
+    "neither changes the record %s nor shows its incidents, and retiring frees the name",
+    async (name, declaration) => {
+      const workload = { kind: "streams", name } as const;
+      if (declaration) await admin.changeWorkload({ action: "declare", workload, declaration });
+      await admin.changeWorkload({ action: "open-incident", workload, incident });
+      const declare = { action: "declare", declaration: nothing } as const;
+      const others = [{ action: "stop" }, { action: "resolve" }, { action: "acknowledge" }] as const;
+      for (const change of [declare, { action: "open-incident", incident } as const, ...others])
+        await expect(bob.changeWorkload({ workload, ...change })).rejects.toThrow("belongs to another principal");
+      expect(await seen()).toContain(name);
+      expect(await seen()).not.toContain("91000");
+      await admin.changeWorkload({ action: "retire", workload });
+      await bob.changeWorkload({ workload, ...declare });
+      expect(await seen()).not.toContain("91000");
+    },
+  );
+
+  it("neither reports for its service nor adds a connector to it", async () => {
+    const report = { kind: "connect", groupId: "hr-connect", instance: "a", clientId: "", isLeader: true } as const;
+    await admin.reportService({ ...report, internalTopics: ["hr-configs"], workloads: [] });
+    await expect(bob.reportService({ ...report, internalTopics: [], workloads: [] })).rejects.toThrow(
+      "another principal",
+    );
+    const workload = { kind: "connector", name: "export", service: "hr-connect" } as const;
+    await expect(bob.changeWorkload({ action: "open-incident", workload, incident })).rejects.toThrow(
+      "another principal",
+    );
+  });
+
+  it("suffices with the workload's permissions, which do not reveal what a former topic held", async () => {
+    const workload = { kind: "streams", name: "hr-shared" } as const;
+    await grant(right("bob", "read", "topic", "hr-public"));
+    await admin.changeWorkload({ action: "declare", workload, declaration: { ...nothing, inputs: ["hr-secret"] } });
+    await admin.changeWorkload({ action: "open-incident", workload, incident });
+    await admin.changeWorkload({ action: "declare", workload, declaration: { ...nothing, inputs: ["hr-public"] } });
+    await bob.changeWorkload({ action: "declare", workload, declaration: nothing });
+    expect(await seen()).not.toMatch(/91000|hr-secret/);
+  });
+});

@@ -4,6 +4,7 @@ import {
   FURTHER_INCIDENTS,
   type Incident,
   openIncidentsOf,
+  quotedTopicsOf,
   WORKLOAD_LIMITS,
   type WorkloadChange,
   type WorkloadDeclaration,
@@ -68,7 +69,11 @@ function apply(
     case "declare": {
       const target = change.target ?? record.target;
       if (change.ifAbsent && record.groups.length > 0 && !record.isCopy) return { ...record, target };
-      return { ...id, ...declarationOf(change.declaration), owner, target, changedMs, incidents };
+      // The incidents of a retired workload are not those of the next user of its name.
+      const isTakenOver = record.target === "retired" && record.owner !== owner;
+      const kept = isTakenOver ? openIncidentsOf(record) : incidents;
+      const next = { ...id, ...declarationOf(change.declaration), owner, target, changedMs, incidents: kept };
+      return kept.length === 0 ? next : withFormerTopics(next, record);
     }
     case "stop":
       return before?.target === "running" ? { ...before, target: "stopped" } : before;
@@ -87,6 +92,13 @@ function apply(
     case "copy":
       return before && !before.isCopy ? before : copyOver(before, { ...change.record, ...id });
   }
+}
+
+/** A declaration with fewer topics must not lower the permissions that the text of an incident needs. */
+function withFormerTopics(record: WorkloadRecord, before: WorkloadRecord): WorkloadRecord {
+  const declared = new Set(quotedTopicsOf(record));
+  const former = [...new Set(quotedTopicsOf(before).reverse())].filter((name) => !declared.has(name));
+  return former.length === 0 ? record : { ...record, formerTopics: former.slice(0, WORKLOAD_LIMITS.listLength) };
 }
 
 /** What an administrator has decided about the earlier copy stays in effect. */

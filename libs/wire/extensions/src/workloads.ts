@@ -76,6 +76,8 @@ export interface WorkloadRecord extends WorkloadId, WorkloadDeclaration {
   target: WorkloadTarget;
   changedMs: number;
   incidents: Incident[];
+  /** Topics that it no longer declares, and that its incidents may quote. */
+  formerTopics?: string[] | undefined;
   /** It was restored or mirrored, and has not declared itself in this cluster. */
   isCopy?: boolean | undefined;
   /** The workload was deleted, or only its results were restored. The record remains for its open incidents. */
@@ -83,7 +85,11 @@ export interface WorkloadRecord extends WorkloadId, WorkloadDeclaration {
 }
 
 /** Every change can be repeated. */
-export type WorkloadChange = { workload: WorkloadId } & (
+export type WorkloadChange = {
+  workload: WorkloadId;
+  /** Set by the gateway: the owner of the record for which it has authorized the change. Empty if there was none. */
+  checkedOwner?: string | undefined;
+} & (
   | {
       action: "declare";
       declaration: WorkloadDeclaration;
@@ -134,6 +140,11 @@ export function guardingGroupOf({ name, service }: WorkloadId): string {
 
 export function openIncidentsOf({ incidents }: Pick<WorkloadRecord, "incidents">): Incident[] {
   return incidents.filter(({ isAcknowledged }) => !isAcknowledged);
+}
+
+/** The topics whose records the incidents of a workload may quote. A service has only state topics. */
+export function quotedTopicsOf({ inputs, outputs, stateTopics, formerTopics = [] }: WorkloadRecord): string[] {
+  return [...inputs, ...outputs, ...(inputs.length + outputs.length === 0 ? stateTopics : []), ...formerTopics];
 }
 
 /** The topics that the open incidents of a workload affect directly. */

@@ -60,6 +60,12 @@ export function changeWorkloads(
     return excess <= 0;
   }
 
+  for (const { workload, checkedOwner } of changes) {
+    const owner = records.get(workloadKeyOf(workload))?.owner ?? author.principal;
+    if (checkedOwner === undefined || owner === checkedOwner || owner === author.principal) continue;
+    const message = "The workload's record has just changed its owner. Repeat the request.";
+    return { records: [], reply: apiError(KafkaError.REQUEST_TIMED_OUT, message) };
+  }
   for (const change of changes) {
     apply(change);
     const { action, workload: service } = change;

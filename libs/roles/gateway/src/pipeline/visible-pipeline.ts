@@ -32,7 +32,7 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
     else if (describesCluster) findings.push(anonymousProblem(found, stage.view));
   }
   for (const record of pipeline.troubled) {
-    const visible = visibleWorkload(record, permissions.may);
+    const visible = visibleWorkload(record, { principal: caller.requester.principal, may: permissions.may });
     if (visible) findings.push(...workloadFindings(visible, image));
     else if (describesCluster) findings.push(...workloadFindings(record, image).map(anonymousFinding));
   }

@@ -1,13 +1,14 @@
 import {
   damagedTopicsOf,
   guardingGroupOf,
+  quotedTopicsOf,
   withDerivedTopics,
   type WorkloadRecord,
   type WorkloadsDescription,
 } from "@moldau/extensions";
 import { AclOperation, CLUSTER_NAME } from "@moldau/security";
 import { CLUSTER, GROUP, TOPIC } from "../requests/authorization";
-import type { May } from "./permitted";
+import type { Author } from "./ownership";
 
 const { DESCRIBE, READ, ALTER } = AclOperation;
 const WITHHELD = {
@@ -17,31 +18,36 @@ const WITHHELD = {
 
 export function visibleWorkloads(
   records: readonly WorkloadRecord[],
-  may: May,
+  caller: Author,
   { withIncidents }: { withIncidents?: boolean },
 ): WorkloadsDescription {
   const listed = withIncidents ? records.filter(({ incidents }) => incidents.length > 0) : records;
   const affected = withDerivedTopics(records.flatMap(damagedTopicsOf), records);
   return {
-    workloads: listed.flatMap((record) => visibleWorkload(record, may) ?? []),
-    affectedTopics: affected.filter((name) => may(DESCRIBE, TOPIC, name)),
+    workloads: listed.flatMap((record) => visibleWorkload(record, caller) ?? []),
+    affectedTopics: affected.filter((name) => caller.may(DESCRIBE, TOPIC, name)),
   };
 }
 
 /** The part of a record that the caller's ACLs allow. An incident may quote a record of the workload's topics. */
-export function visibleWorkload(record: WorkloadRecord, may: May): WorkloadRecord | undefined {
+export function visibleWorkload(record: WorkloadRecord, { principal, may }: Author): WorkloadRecord | undefined {
   if (may(ALTER, CLUSTER, CLUSTER_NAME)) return record;
   const group = guardingGroupOf(record);
   if (!may(DESCRIBE, GROUP, group)) return undefined;
   const { inputs, outputs, stateTopics } = record;
   const describes = (name: string) => may(DESCRIBE, TOPIC, name);
+  const quoted = quotedTopicsOf(record);
+  // Without any topic, no permission would be needed.
   const seesDetails =
-    [...inputs, ...outputs].every((name) => may(READ, TOPIC, name)) && (!record.isPartial || may(READ, GROUP, group));
+    (quoted.length > 0 || record.owner === principal) &&
+    quoted.every((name) => may(READ, TOPIC, name)) &&
+    (!record.isPartial || may(READ, GROUP, group));
   return Object.assign({}, record, {
     groups: record.groups.filter((name) => may(DESCRIBE, GROUP, name)),
     inputs: inputs.filter(describes),
     outputs: outputs.filter(describes),
     stateTopics: stateTopics.filter(describes),
+    formerTopics: record.formerTopics?.filter(describes),
     contents: record.contents?.filter((_, i) => describes(stateTopics[i] ?? "")),
     isPartial: record.isPartial || ![...inputs, ...outputs, ...stateTopics].every(describes) || undefined,
     incidents: record.incidents.map((each) =>

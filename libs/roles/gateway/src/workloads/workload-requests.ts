@@ -1,23 +1,35 @@
 // The requests that read and change workload records. Each function returns the fields of a DescribeCluster response.
 import { KafkaError } from "@moldau/base";
-import { ADMINISTRATOR_ACTIONS, type CallRequest, type ServiceReport, type WorkloadChange } from "@moldau/extensions";
+import {
+  ADMINISTRATOR_ACTIONS,
+  type CallRequest,
+  type ServiceReport,
+  type WorkloadChange,
+  type WorkloadId,
+} from "@moldau/extensions";
 import { auditedNames, storeWorkloadChanges } from "@moldau/host";
 import { ConfigResourceType, isDeletedQueue, workloadAfter, workloadOf, workloadsOf } from "@moldau/metadata";
 import { responseTag } from "@moldau/protocol";
 import { changesOfReport } from "@moldau/health";
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
+import { authorizedChange, denialOf } from "./ownership";
 import { type May, permissionsOf, permittedDeclaration, permittedIncident, permittedReport } from "./permitted";
 import { visibleWorkloads } from "./visible-workloads";
 
-const { NONE, POLICY_VIOLATION } = KafkaError;
+const { NONE, POLICY_VIOLATION, TOPIC_AUTHORIZATION_FAILED } = KafkaError;
 const AUDITED: ReadonlySet<WorkloadChange["action"]> = new Set([...ADMINISTRATOR_ACTIONS, "acknowledge", "resolve"]);
 
 export async function handleServiceReport({ requester }: Call, gateway: Gateway, request: ServiceReport) {
-  const report = permittedReport(request, permissionsOf(requester, gateway.access));
+  const author = { principal: requester.principal, may: permissionsOf(requester, gateway.access) };
+  const report = permittedReport(request, author.may);
+  const service = { kind: report.kind, name: report.groupId };
+  if (!authorizedChange({ action: "stop", workload: service }, author, gateway.image)) return denied(service);
   if (!gateway.pipeline.services.receive(report, gateway.clock.monotonicMs()))
     return { errorCode: POLICY_VIOLATION, errorMessage: "The gateway has no room for more service reports." };
-  const changes = changesOfReport(report, gateway.image).filter((each) => report.isStopped || hasEffect(each, gateway));
+  const changes = changesOfReport(report, gateway.image)
+    .filter((each) => report.isStopped || hasEffect(each, gateway))
+    .flatMap((each) => authorizedChange(each, author, gateway.image) ?? []);
   // The next report repeats what could not be stored.
   const { errorCode, errorMessage } = await storeWorkloadChanges(gateway.context, requester.principal, changes);
   if (errorCode === POLICY_VIOLATION) gateway.pipeline.noteUnstored(errorMessage);
@@ -25,15 +37,16 @@ export async function handleServiceReport({ requester }: Call, gateway: Gateway,
 }
 
 export async function handleWorkloadRequest(call: Call, gateway: Gateway, request: CallRequest<"workloads">) {
+  const { principal, host } = call.requester;
   const may = permissionsOf(call.requester, gateway.access);
   if (request.action === "describe") {
     const records = workloadsOf(gateway.image).filter((record) => !isDeletedQueue(gateway.image, record));
-    return { unknownTags: [responseTag("workloads", visibleWorkloads(records, may, request))] };
+    return { unknownTags: [responseTag("workloads", visibleWorkloads(records, { principal, may }, request))] };
   }
-  const change = permittedChange(request, may, gateway);
+  const change = authorizedChange(permittedChange(request, may, gateway), { principal, may }, gateway.image);
+  if (change === undefined) return denied(request.workload);
   // This gateway's metadata may be stale, so it only skips the change that running workloads keep repeating.
   const isRedundant = change.action === "declare" && change.ifAbsent && !hasEffect(change, gateway);
-  const { principal, host } = call.requester;
   const outcome = await storeWorkloadChanges(gateway.context, principal, isRedundant ? [] : [change]);
   if (outcome.errorCode === POLICY_VIOLATION) gateway.pipeline.noteUnstored(outcome.errorMessage);
   if (outcome.errorCode !== NONE) return outcome;
@@ -43,6 +56,10 @@ export async function handleWorkloadRequest(call: Call, gateway: Gateway, reques
     gateway.context.audit?.write({ event: "change", principal, host, clientId, api: "Workload", ...names });
   }
   return { unknownTags: [responseTag("workloads", true)] };
+}
+
+function denied(workload: WorkloadId) {
+  return { errorCode: TOPIC_AUTHORIZATION_FAILED, errorMessage: denialOf(workload) };
 }
 
 function permittedChange(change: WorkloadChange, may: May, { image }: Gateway): WorkloadChange {

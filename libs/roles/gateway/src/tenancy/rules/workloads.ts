@@ -48,7 +48,10 @@ function mapIncident(incident: Incident, map: MapName): Incident {
 }
 
 function mapRecord(record: WorkloadRecord, map: MapName): WorkloadRecord {
-  return changed(mapDeclaration(record, map), { incidents: record.incidents.map((each) => mapIncident(each, map)) });
+  return changed(mapDeclaration(record, map), {
+    incidents: record.incidents.map((each) => mapIncident(each, map)),
+    formerTopics: record.formerTopics && all(record.formerTopics, map),
+  });
 }
 
 export function fullWorkloadRequest(request: CallRequest<"workloads">, scope: Scope): CallRequest<"workloads"> {
