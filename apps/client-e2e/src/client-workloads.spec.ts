@@ -120,3 +120,14 @@ itInMoldau("counts one unread record as lag, but not the markers after the last 
   expect(await readGroupLag(admin, "finished", Date.now())).toMatchObject({ lag: 0, lagSeconds: 0 });
   expect(await readGroupLag(admin, "behind", Date.now())).toMatchObject({ lag: 3 });
 });
+
+itInMoldau("knows the age of a backlog that predates the coordinator's samples", async () => {
+  await admin.createTopic({ name: "old", partitions: 1 });
+  await using producer = createProducer(cluster.client);
+  await producer.send({ topic: "old", value: "x", timestampMs: Date.now() - 3_600_000 });
+  await admin.commitOffsets("late", [{ topic: "old", partition: 0, offset: 0 }]);
+  await eventually(async () => {
+    const { stages } = (await admin.describePipeline({ stages: true }))!;
+    expect(stages.find(({ name }) => name === "late")?.lagSeconds).toBeGreaterThanOrEqual(3_600);
+  });
+});

@@ -23,6 +23,7 @@ export * from "./java-regex/re2-syntax";
 export * from "./kafka-error";
 export * from "./md5";
 export * from "./murmur2";
+export * from "./offset-history";
 export * from "./packed-rows";
 export * from "./nearest-name";
 export * from "./on-abort";

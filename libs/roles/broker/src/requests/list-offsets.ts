@@ -7,6 +7,7 @@ import type { ReaderKind } from "@moldau/partition";
 import { type PartitionLog, StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
 import { RemoteOffsets } from "../tiering/remote-offsets";
+import { noteEnd, writtenAtMs } from "./write-times";
 
 /** Kafka's special timestamps. */
 const LATEST = -1;
@@ -18,7 +19,7 @@ const EARLIEST_PENDING_UPLOAD = -6;
 
 const MARKER_BYTES_MAX = 256;
 
-type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel"> & { timeoutMs?: number };
+type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel" | "notesEnds"> & { timeoutMs?: number };
 
 /** Offsets by timestamp or special timestamp (KIP-79). If there is none, the answer is offset -1 without an error. */
 export function createListOffsets(core: BrokerCore): (request: OffsetsRequest) => Promise<OffsetsReply> {
@@ -73,6 +74,11 @@ async function listOne(core: BrokerCore, request: Lookup, asked: OffsetsPartitio
     }
     if (timestamp === LATEST) {
       if (latest.error !== KafkaError.NONE) return answer(latest.error);
+      if (asked.writtenOffset !== undefined) {
+        const offset = asked.writtenOffset;
+        return answer(KafkaError.NONE, { offset, timestamp: await writtenAtMs(hosted, offset, latest.offset) });
+      }
+      if (request.notesEnds) noteEnd(hosted, core.clock.nowMs(), latest.offset);
       if (asked.markersMax) {
         const floor = Math.max(replica.logStartOffset, latest.offset - asked.markersMax);
         return answer(KafkaError.NONE, { offset: await offsetBeforeMarkers(log, { floor, end: latest.offset }) });

@@ -35,10 +35,7 @@ export function registerLagMetrics(metrics: Metrics, tracker: LagTracker, contex
     LABELS,
     () => each((_, lag) => lag?.records),
   );
-  metrics.gauge(
-    "kafka_consumergroup_lag_seconds",
-    "Age of the oldest uncommitted record. It may be underestimated if the record predates this coordinator's start.",
-    LABELS,
-    () => each((_, lag) => lag?.seconds),
+  metrics.gauge("kafka_consumergroup_lag_seconds", "Age of the oldest uncommitted record.", LABELS, () =>
+    each((_, lag) => lag?.seconds),
   );
 }

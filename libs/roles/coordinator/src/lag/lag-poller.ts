@@ -23,6 +23,8 @@ interface LedPartition extends TrackedPartition {
   /** A group has no committed offset for it. */
   needsStart: boolean;
   readonly committed: number[];
+  /** Requests the time of this offset. */
+  readonly writtenOffset?: number;
 }
 
 const LEADERS_AT_ONCE = 8;
@@ -30,6 +32,8 @@ const LEADERS_AT_ONCE = 8;
 const PARTITIONS_PER_REQUEST = 2_000;
 /** Offsets that are processed in one turn of the event loop; a shard may have tens of thousands. */
 const OFFSETS_PER_TURN = 5_000;
+/** The leader may read a batch for each. */
+const TIMES_PER_REQUEST = 100;
 const ASK_TIMEOUT_MS = 5_000;
 const LATEST = -1;
 const EARLIEST = -2;
@@ -61,6 +65,8 @@ export class LagPoller {
         const some = partitions.slice(from, from + PARTITIONS_PER_REQUEST);
         const uncommitted = some.filter(({ needsStart }) => needsStart);
         await this.ask(leader, uncommitted, EARLIEST);
+        // The times come first, because the lag is reported as soon as the end is known.
+        await this.askTimes(leader, some);
         await this.ask(leader, some, LATEST);
         const nearEnd = some.filter((each) => this.tracker.needsMarkers(each, each.committed));
         await this.ask(leader, nearEnd, LATEST, MARKERS_MAX);
@@ -115,13 +121,22 @@ export class LagPoller {
     return byLeader;
   }
 
+  private async askTimes(leader: NodeId, partitions: readonly LedPartition[]): Promise<void> {
+    const undated = partitions.flatMap((each) =>
+      this.tracker.undated(each, each.committed, each.needsStart).map((writtenOffset) => ({ writtenOffset, ...each })),
+    );
+    for (let from = 0; from < undated.length; from += TIMES_PER_REQUEST)
+      if (!(await this.ask(leader, undated.slice(from, from + TIMES_PER_REQUEST), LATEST))) return;
+  }
+
+  /** Resolves to whether the leader has responded. */
   private async ask(
     leader: NodeId,
     partitions: readonly LedPartition[],
     timestamp: number,
     markersMax?: number,
-  ): Promise<void> {
-    if (leader < 0 || partitions.length === 0) return;
+  ): Promise<boolean> {
+    if (leader < 0 || partitions.length === 0) return false;
     const { peers, nodeId, nowMs, log } = this.context;
     const { signal } = this.stopping;
     try {
@@ -130,26 +145,33 @@ export class LagPoller {
           replicaId: -1,
           isolationLevel: 0,
           timeoutMs: ASK_TIMEOUT_MS,
-          partitions: partitions.map(({ topicId, partition, leaderEpoch }) => ({
+          notesEnds: true,
+          partitions: partitions.map(({ topicId, partition, leaderEpoch, writtenOffset }) => ({
             topicId,
             partition,
             currentLeaderEpoch: leaderEpoch,
             timestamp,
             markersMax,
+            writtenOffset,
           })),
         },
         { traceparent: "", deadlineMs: ASK_TIMEOUT_MS, callerNodeId: nodeId, signal },
       );
       const now = nowMs();
-      for (const { topicId, partition, errorCode, offset } of reply.partitions) {
+      for (const { topicId, partition, errorCode, offset, timestamp: writtenMs } of reply.partitions) {
         if (errorCode !== KafkaError.NONE || offset < 0) continue;
-        if (timestamp === EARLIEST) this.tracker.started({ topicId, partition }, offset);
+        if (partitions[0]!.writtenOffset !== undefined) {
+          // Brokers of earlier releases return the end offset, without a time.
+          if (writtenMs >= 0) this.tracker.written({ topicId, partition }, offset, writtenMs);
+        } else if (timestamp === EARLIEST) this.tracker.started({ topicId, partition }, offset);
         else if (markersMax) this.tracker.endsWithMarkers({ topicId, partition }, offset);
         else this.tracker.ended({ topicId, partition }, now, offset);
       }
+      return true;
     } catch (error) {
       // The next round asks it again.
       if (!signal.aborted) log.debug({ err: error, leader }, "failed to fetch end offsets from a leader");
+      return false;
     }
   }
 }

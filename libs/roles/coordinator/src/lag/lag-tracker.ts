@@ -1,4 +1,4 @@
-import { OffsetHistory } from "./offset-history";
+import { OffsetHistory } from "@moldau/base";
 
 /** A partition by topic id, because a topic that is deleted and created again is another one. */
 export interface TrackedPartition {
@@ -9,7 +9,7 @@ export interface TrackedPartition {
 export interface Lag {
   /** Records between the committed offset and the end. */
   readonly records: number;
-  /** Minimum age of the oldest of them, see `OffsetHistory.writtenAtMs`. 0 if there are none. */
+  /** Age of the oldest of them. 0 if there are none. */
   readonly seconds: number;
 }
 
@@ -23,6 +23,27 @@ export class LagTracker {
   private readonly starts = new Map<string, number>();
   /** The last run of transaction markers that has ended a log, and the end offset at which the log was last examined. */
   private readonly markers = new Map<string, { from: number; to: number; examinedEnd: number }>();
+  /** By offset: when the records were written that groups read next, if they predate the history. */
+  private readonly earlier = new Map<string, Map<number, number>>();
+
+  /** Returns the positions of groups whose time only the leader knows, and forgets the times of those that they have left. */
+  undated(partition: TrackedPartition, committed: readonly number[], hasUncommitted: boolean): number[] {
+    const key = keyOf(partition);
+    const historyStart = this.histories.get(key)?.startOffset ?? Infinity;
+    const start = hasUncommitted ? this.starts.get(key) : undefined;
+    const positions = [...new Set([...committed, start ?? Infinity])].filter((offset) => offset < historyStart);
+    const times = this.earlier.get(key);
+    if (times === undefined) return positions;
+    // A time remains in use until that of a later position is known.
+    const used = new Set(positions.map((offset) => nearestOffset(times, offset)));
+    for (const offset of times.keys()) if (!used.has(offset)) times.delete(offset);
+    return positions.filter((offset) => !times.has(offset));
+  }
+
+  written(partition: TrackedPartition, offset: number, timeMs: number): void {
+    const key = keyOf(partition);
+    this.earlier.set(key, (this.earlier.get(key) ?? new Map<number, number>()).set(offset, timeMs));
+  }
 
   started(partition: TrackedPartition, logStartOffset: number): void {
     this.starts.set(keyOf(partition), logStartOffset);
@@ -57,7 +78,7 @@ export class LagTracker {
   keepOnly(partitions: Iterable<TrackedPartition>): void {
     const kept = new Set<string>();
     for (const partition of partitions) kept.add(keyOf(partition));
-    for (const map of [this.histories, this.starts, this.markers])
+    for (const map of [this.histories, this.starts, this.markers, this.earlier])
       for (const key of map.keys()) if (!kept.has(key)) map.delete(key);
   }
 
@@ -70,13 +91,21 @@ export class LagTracker {
     const run = this.markers.get(keyOf(partition));
     if (run && from >= run.from && from < run.to) from = run.to;
     const records = Math.max(end - from, 0);
-    const since = records === 0 ? undefined : history.writtenAtMs(from);
+    const times = from < history.startOffset! ? this.earlier.get(keyOf(partition)) : undefined;
+    const since = records === 0 ? undefined : (times?.get(nearestOffset(times, from)) ?? history.writtenAtMs(from));
     return { records, seconds: since === undefined ? 0 : Math.max(nowMs - since, 0) / 1_000 };
   }
 
   get size(): number {
     return this.histories.size;
   }
+}
+
+/** The highest dated offset up to `offset`; -1 if there is none. */
+function nearestOffset(times: ReadonlyMap<number, number>, offset: number): number {
+  let nearest = -1;
+  for (const each of times.keys()) if (each <= offset && each > nearest) nearest = each;
+  return nearest;
 }
 
 function keyOf({ topicId, partition }: TrackedPartition): string {

@@ -13,7 +13,9 @@ describe("the lag of groups", () => {
     await commit(one, "audit", 100);
     const asked = cluster.offsetsAsked.length;
     await until(() => cluster.offsetsAsked.length > asked + 1);
-    const latest = cluster.offsetsAsked.findLast(({ partitions }) => !partitions[0]!.markersMax)!;
+    const latest = cluster.offsetsAsked.findLast(
+      ({ partitions }) => !partitions[0]!.markersMax && !partitions[0]!.writtenOffset,
+    )!;
     expect(latest.partitions).toEqual([{ topicId: ORDERS_ID, partition: 0, currentLeaderEpoch: 0, timestamp: -1 }]);
 
     const text = await cluster.telemetry.metrics.render();

@@ -1,6 +1,6 @@
+import { OffsetHistory } from "@moldau/base";
 import fc from "fast-check";
 import { LagTracker } from "./lag-tracker";
-import { OffsetHistory } from "./offset-history";
 
 describe("OffsetHistory", () => {
   it("interpolates between samples when a record was written", () => {
@@ -83,4 +83,18 @@ describe("LagTracker", () => {
     expect(tracker.size).toBe(1);
     expect(tracker.lagOf(partition, 100, 1_000)).toBeDefined();
   });
+});
+
+it("dates the records before its first sample by the leader's times, and keeps only those in use", () => {
+  const [tracker, partition] = [new LagTracker(), { topicId: "t", partition: 0 }];
+  expect(tracker.undated(partition, [10, 10, 100], false)).toEqual([10, 100]);
+  tracker.written(partition, 10, 1_000);
+  tracker.ended(partition, 60_000, 100);
+  expect(tracker.undated(partition, [10, 100], false)).toEqual([]);
+  expect(tracker.undated(partition, [50], false)).toEqual([50]);
+  expect(tracker.lagOf(partition, 50, 61_000)?.seconds).toBe(60);
+  tracker.written(partition, 50, 31_000);
+  expect(tracker.lagOf(partition, 50, 61_000)?.seconds).toBe(30);
+  tracker.undated(partition, [50], false);
+  expect(tracker.undated(partition, [10], false)).toEqual([10]);
 });

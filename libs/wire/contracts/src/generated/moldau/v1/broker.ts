@@ -222,6 +222,8 @@ export interface OffsetsRequest {
   isolationLevel: number;
   partitions: OffsetsPartition[];
   timeoutMs: number;
+  /** The leader remembers when it has returned each latest offset, for `written_offset`. */
+  notesEnds?: boolean | undefined;
 }
 
 export interface OffsetsPartition {
@@ -234,7 +236,11 @@ export interface OffsetsPartition {
    */
   timestamp: number;
   /** With -1: the offset before the control batches that end the log, if there are at most this many. */
-  markersMax?: number | undefined;
+  markersMax?:
+    | number
+    | undefined;
+  /** With -1: returns this offset, and as its timestamp the time at which it was written. -1 if that is unknown. */
+  writtenOffset?: number | undefined;
 }
 
 export interface OffsetsReply {
@@ -2451,7 +2457,7 @@ export const AbortedTransaction: MessageFns<AbortedTransaction> = {
 };
 
 function createBaseOffsetsRequest(): OffsetsRequest {
-  return { replicaId: 0, isolationLevel: 0, partitions: [], timeoutMs: 0 };
+  return { replicaId: 0, isolationLevel: 0, partitions: [], timeoutMs: 0, notesEnds: undefined };
 }
 
 export const OffsetsRequest: MessageFns<OffsetsRequest> = {
@@ -2467,6 +2473,9 @@ export const OffsetsRequest: MessageFns<OffsetsRequest> = {
     }
     if (message.timeoutMs !== 0) {
       writer.uint32(32).int32(message.timeoutMs);
+    }
+    if (message.notesEnds !== undefined) {
+      writer.uint32(648).bool(message.notesEnds);
     }
     return writer;
   },
@@ -2516,6 +2525,14 @@ export const OffsetsRequest: MessageFns<OffsetsRequest> = {
             message.timeoutMs = reader.int32();
             continue;
           }
+          case 81: {
+            if (tag !== 648) {
+              break;
+            }
+
+            message.notesEnds = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2530,7 +2547,14 @@ export const OffsetsRequest: MessageFns<OffsetsRequest> = {
 };
 
 function createBaseOffsetsPartition(): OffsetsPartition {
-  return { topicId: "", partition: 0, currentLeaderEpoch: 0, timestamp: 0, markersMax: undefined };
+  return {
+    topicId: "",
+    partition: 0,
+    currentLeaderEpoch: 0,
+    timestamp: 0,
+    markersMax: undefined,
+    writtenOffset: undefined,
+  };
 }
 
 export const OffsetsPartition: MessageFns<OffsetsPartition> = {
@@ -2549,6 +2573,9 @@ export const OffsetsPartition: MessageFns<OffsetsPartition> = {
     }
     if (message.markersMax !== undefined) {
       writer.uint32(560).int32(message.markersMax);
+    }
+    if (message.writtenOffset !== undefined) {
+      writer.uint32(648).int64(message.writtenOffset);
     }
     return writer;
   },
@@ -2604,6 +2631,14 @@ export const OffsetsPartition: MessageFns<OffsetsPartition> = {
             }
 
             message.markersMax = reader.int32();
+            continue;
+          }
+          case 81: {
+            if (tag !== 648) {
+              break;
+            }
+
+            message.writtenOffset = longToNumber(reader.int64());
             continue;
           }
         }

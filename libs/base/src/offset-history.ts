@@ -18,6 +18,11 @@ export class OffsetHistory {
     return this.samples[this.samples.length - 1]?.endOffset;
   }
 
+  /** The history does not know when the records below this offset were written. */
+  get startOffset(): number | undefined {
+    return this.samples[0]?.endOffset;
+  }
+
   get length(): number {
     return this.samples.length;
   }
