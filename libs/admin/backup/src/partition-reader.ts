@@ -45,6 +45,7 @@ export class PartitionReader {
         ...this.client,
         isolation: "read_committed",
         offsetReset: "none",
+        isInspection: true,
         onTruncated(truncation) {
           throw new LogTruncationError(truncation);
         },

@@ -5,6 +5,7 @@ import { CLI, type Span } from "./span";
 export const BETWEEN = "waiting";
 
 const TOPIC = "messaging.destination.name";
+const GROUP = "messaging.consumer.group.name";
 const WRITES = new Set(["kafka.Produce", "produce", "dead letter"]);
 /** Shorter gaps are within the error of the clocks. */
 const GAP_MS_MIN = 1;
@@ -39,7 +40,9 @@ export function withWaits(recorded: readonly Span[]): Span[] {
     const name = `${isWrite(span) ? "on the way to" : "wait in"} ${topics.size === 1 ? [...topics][0] : "a topic"}`;
     const { traceId, parentSpanId } = span;
     const place = { traceId, parentSpanId, spanId: `${span.spanId}-wait`, service: BETWEEN, nodeId: -1 };
-    return [{ name, kind: "internal", startMs, durationMs, attributes: {}, ...place }];
+    const group = span.name === "deliver" ? span.attributes[GROUP] : undefined;
+    const attributes: Span["attributes"] = group === undefined ? {} : { [GROUP]: group };
+    return [{ name, kind: "internal", startMs, durationMs, attributes, ...place }];
   });
   return [...spans, ...waits];
 }

@@ -138,13 +138,14 @@ export function isWait({ service }: Part): boolean {
 }
 
 /** What a part did, and which node it waited for. */
-export function labelOf({ name, attributes }: Part): string {
+export function labelOf({ name, service, attributes }: Part): string {
   const owner = attributes[SUBJECTS.query] ?? attributes[SUBJECTS.connector];
   if (owner !== undefined) return `${name} (${owner})`;
   const topic = attributes[SUBJECTS.topic];
   if (topic !== undefined && name === "dead letter") return `${name} to ${topic}`;
   const group = attributes["messaging.consumer.group.name"];
   if (group !== undefined && name === "deliver") return `${name} to ${group}`;
+  if (group !== undefined && service === BETWEEN) return `${name} for ${group}`;
   if ("http.route" in attributes)
     return name.replace("/v3/clusters/:cluster_id/", "/v3/…/").replace(":topic_name", (all) => String(topic ?? all));
   const peer = attributes["moldau.peer.node.id"];

@@ -24,8 +24,8 @@ export interface GroupType<G extends Group = Group> {
   readonly states: readonly G["state"][];
   groupsIn(state: GroupState): TimelineMap<string, G>;
   protocolTypeOf(group: G): string;
-  /** The partitions that members hold, for the lag. An assignment that cannot be decoded is undefined. */
-  assignmentsOf(state: GroupState, group: G): (Assignment | undefined)[];
+  /** The partitions that the members hold, or one member. An assignment that cannot be decoded is undefined. */
+  assignmentsOf(state: GroupState, group: G, memberId?: string): (Assignment | undefined)[];
 
   /** Whether DeleteGroups may delete the group. */
   isEmpty(group: G): boolean;
@@ -68,4 +68,12 @@ export interface Committer {
 export interface FetchingMember {
   readonly memberId: string | null;
   readonly memberEpoch: number;
+}
+
+/** All members of a group, or the one with this id. */
+export function selectMembers<M>(
+  { members }: { readonly members: { values(): Iterable<M>; get(id: string): M | undefined } },
+  memberId: string | undefined,
+): M[] {
+  return memberId === undefined ? [...members.values()] : [members.get(memberId)].filter((each) => each !== undefined);
 }

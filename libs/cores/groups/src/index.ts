@@ -46,4 +46,4 @@ export { shortenText, StatusCode } from "./streams/status";
 export { streamsGroupStates } from "./streams/streams-group";
 export type { StreamsSettings } from "./streams/streams-settings";
 export { type InternalTopic, topicsOfTopology } from "./streams/topology";
-export { groupsOfClient } from "./groups-of-client";
+export { membersOfClient } from "./groups-of-client";

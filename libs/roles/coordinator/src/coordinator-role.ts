@@ -9,11 +9,12 @@ import {
   stopTimes,
   startProducerIds,
 } from "@moldau/host";
-import { type GroupEvent, groupsOfClient } from "@moldau/groups";
+import type { GroupEvent } from "@moldau/groups";
 import { shardMoves } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { type Cell, startChildSpan } from "@moldau/telemetry";
 import type { ApiContext } from "./apis/api";
+import { createFindGroups } from "./find-groups";
 import { ClusterTopics } from "./groups/cluster-topics";
 import { Matcher } from "./expressions/matcher";
 import { forgetDeletedTopics } from "./groups/forget-topics";
@@ -69,11 +70,7 @@ function startCoordinator(context: RoleContext): RunningRole {
   };
   services.offer(CoordinatorDefinition, {
     prepareShards,
-    findGroups({ clientId, clientHost, topic }) {
-      const client = { clientId, clientHost: `/${clientHost}` };
-      const groupIds = [...shards.states()].flatMap((state) => [...groupsOfClient(state, client, topic)]);
-      return Promise.resolve({ groupIds });
-    },
+    findGroups: createFindGroups(() => shards.states(), context.clock),
     ...coordinatorService(context, apiContext(context, parts), () => serves),
   });
   const registration = startNodeRegistration(context, "coordinator");

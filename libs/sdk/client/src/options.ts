@@ -122,6 +122,7 @@ const rules: Readonly<Record<string, Rule>> = {
   heartbeatIntervalMs: limit("milliseconds"),
   maxWaitMs: limit("milliseconds"),
   fetchBytesMax: limit("bytes", 1),
+  isInspection: flag,
   decompressedBytesMax: number(1, "bytes"),
   onEvent: callback,
   onAssigned: callback,

@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import { readAssignment } from "../consumer/classic-protocol";
 import { onDowngraded } from "../consumer/migrate";
 import type { CommittedOffset } from "../group-record";
-import type { GroupType } from "../group-type";
+import { type GroupType, selectMembers } from "../group-type";
 import { sessionKey } from "../timer-key";
 import type { ClassicGroup } from "./classic-group";
 import { keepSession, onSessionTimer } from "./heartbeat";
@@ -15,9 +15,9 @@ export const classicGroupType: GroupType<ClassicGroup> = {
   states: ["Empty", "PreparingRebalance", "CompletingRebalance", "Stable"],
   groupsIn: (state) => state.groups,
   protocolTypeOf: (group) => group.protocolType,
-  assignmentsOf: ({ cluster }, group) =>
+  assignmentsOf: ({ cluster }, group, memberId) =>
     group.isConsumerType
-      ? [...group.members.values()].map(({ assignment }) => readAssignment(assignment, cluster))
+      ? selectMembers(group, memberId).map(({ assignment }) => readAssignment(assignment, cluster))
       : [],
 
   isEmpty: (group) => group.state === "Empty",

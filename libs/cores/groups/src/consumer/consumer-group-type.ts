@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import type { GroupType } from "../group-type";
+import { type GroupType, selectMembers } from "../group-type";
 import type { ConsumerGroup } from "./consumer-group";
 import { checkConsumerCommit, checkConsumerFetch } from "./consumer-offsets";
 import { onConsumerTimer } from "./consumer-timers";
@@ -11,8 +11,8 @@ export const consumerGroupType: GroupType<ConsumerGroup> = {
   states: ["Empty", "Assigning", "Reconciling", "Stable"],
   groupsIn: (state) => state.consumerGroups,
   protocolTypeOf: () => "consumer",
-  assignmentsOf: (_state, group) =>
-    [...group.members.values()].flatMap((member) => [member.assigned, member.pendingRevocation]),
+  assignmentsOf: (_state, group, memberId) =>
+    selectMembers(group, memberId).flatMap((member) => [member.assigned, member.pendingRevocation]),
 
   isEmpty: (group) => group.members.size === 0,
   mayExpire: (group) => group.members.size === 0,

@@ -1,5 +1,5 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import type { Committer, GroupType } from "../group-type";
+import { type Committer, type GroupType, selectMembers } from "../group-type";
 import { inputPartitionsIn } from "./endpoints";
 import { onStreamsLoaded, onStreamsTimer } from "./membership";
 import { type StreamsGroup, streamsGroupStates } from "./streams-group";
@@ -17,9 +17,9 @@ export const streamsGroupType: GroupType<StreamsGroup> = {
   groupsIn: (state) => state.streamsGroups,
   protocolTypeOf: () => "streams",
 
-  assignmentsOf({ cluster }, group) {
+  assignmentsOf({ cluster }, group, memberId) {
     const partitionsOf = inputPartitionsIn(group, cluster);
-    return [...group.members.values()].map(({ current }) => {
+    return selectMembers(group, memberId).map(({ current }) => {
       const inputs = partitionsOf([...current.assigned.active, ...current.pendingRevocation.active]);
       return new Map(inputs.map(({ topic, partitions }) => [cluster.topic(topic)!.id, partitions]));
     });

@@ -85,6 +85,7 @@ function fetchWanted(
     call.requester.tenant,
   );
   if ("error" in session) return emptyAnswer(call, gateway.quotas.countFetch(call, 0), session.error, 0);
+  gateway.deliveries.groups.noteFetch(call, session);
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });
   const asked = { call, request, session, consumer };
@@ -140,7 +141,7 @@ function respond(
     return emptyAnswer(call, throttleTimeMs, KafkaError.NONE, session.emptyAnswer());
   }
   countFetched(call, gateway, reads);
-  const response = new FetchResponseBuilder(call, gateway, session, request.isolationLevel === readCommitted);
+  const response = new FetchResponseBuilder(call, gateway, session, request);
   if (reads.length > TURN_PARTS) return respondInTurns(response, gateway, reads, recordBytes);
   for (const { wanted, result } of reads) response.add(wanted, result!);
   return response.build(recordBytes);
@@ -245,7 +246,7 @@ class FetchResponseBuilder {
     private readonly call: Call,
     private readonly gateway: Gateway,
     private readonly session: FetchContext,
-    private readonly isReadCommitted: boolean,
+    private readonly request: FetchRequest,
   ) {}
 
   add(wanted: WantedPartition, result: LocalReadResult): void {
@@ -255,9 +256,12 @@ class FetchResponseBuilder {
     const hint = version >= leaderHintVersion && namesNewLeader(result);
     if (hint) (this.#hinted ??= []).push(result.currentLeaderId);
     this.gateway.sentFromFiles.value += result.recordsInFile?.length ?? 0;
-    if (result.sampled !== undefined)
-      this.gateway.deliveries.add(this.call, { topic: wanted.topicName, partition: wanted.partition }, result.sampled);
-    this.#topicOf(wanted).partitions.push(partitionData(result, hint, version, this.isReadCommitted));
+    if (result.sampled !== undefined) {
+      const source = { topic: wanted.topicName, partition: wanted.partition, reader: this.request };
+      this.gateway.deliveries.add(this.call, source, result.sampled);
+    }
+    const isReadCommitted = this.request.isolationLevel === readCommitted;
+    this.#topicOf(wanted).partitions.push(partitionData(result, hint, version, isReadCommitted));
   }
 
   build(recordBytes: number): Piece[] {

@@ -181,7 +181,7 @@ function respond(
   const topics = responseTopics(call, gateway, items, ({ topicId, partition, result }, currentLeader) => {
     if (result.sampled !== undefined) {
       const topic = gateway.image.topicsById.get(topicId)?.name ?? "";
-      gateway.deliveries.add(call, { topic, partition, groupId: session.id.groupId }, result.sampled);
+      gateway.deliveries.add(call, { topic, partition, reader: session.id.groupId }, result.sampled);
     }
     for (const { length } of result.records) recordBytes += length;
     return {

@@ -10,6 +10,7 @@ import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
 import type { TenantCall, TenantUser } from "../tenancy/tenant-call";
+import type { Fetcher } from "../traces/client-groups";
 import type { TopicWriter } from "../traces/inspection-budget";
 import { remedy } from "./request-budgets";
 
@@ -30,7 +31,7 @@ export interface Call {
   /** The principal and host that the request is authorized as. */
   requester: Requester;
   /** Set if a tenant's names are mapped when the request is decoded and the response is encoded. */
-  mapping?: Pick<TenantCall, "mapRequest" | "mapResponse"> | undefined;
+  mapping?: Pick<TenantCall, "mapRequest" | "mapResponse" | "names"> | undefined;
   /** The client has logged in with a delegation token. */
   readonly byDelegationToken: boolean;
   /** The name of the principal without its type, for quotas. */
@@ -129,6 +130,8 @@ export interface ClientInformation {
   sampler?: BatchSampler;
   /** By topic, for the search for trace contexts. */
   writers?: Map<string, TopicWriter>;
+  /** Set by its first Fetch request, to identify the group of its deliveries. */
+  fetcher?: Fetcher;
   /** See `Subscriptions.noteReads`. */
   smallReads?: number;
   /** Set by its first Produce or Fetch request. */

@@ -1,39 +1,124 @@
-import { BoundedMap } from "@moldau/base";
+// Kafka's Fetch request does not name its group, and several programs on one host often have their library's default client id.
+// A connection therefore counts as a member's only if all of this holds for a partition that it receives:
+// - One group has members with its client id and host, and one of them is assigned the partition.
+// - It does not read below the group's committed offset.
+// - No other connection with that client id and host fetches the partition, at this gateway or at another one.
+import { BoundedMap, timerMs } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { hasRole, isActive } from "@moldau/metadata";
-import type { Call, ClientInformation } from "../requests/call";
+import type { Call } from "../requests/call";
 
 const RESPONSE_MS = 2_000;
-/** A connection keeps its group, so only an unclear result is requested again. */
-const RETRY_MS = 10_000;
+/** Identified connections are reported to the coordinators again too, so that other gateways learn of them. */
+const REPEAT_MS = 5_000;
+/** A member that has just been assigned the partition begins to fetch within this time. */
+const SETTLE_MS = 500;
+/** A connection that has not been identified may have delivered during a rebalance. */
+const RETRY_MS = 1_000;
 const TOPICS_MAX = 1_000;
 
-interface Lookup {
-  readonly groups: Promise<string[]>;
-  validUntilMs: number;
+interface Partition {
+  readonly topicName: string;
+  readonly partition: number;
 }
 
-/** A Fetch request does not name its group, so the coordinators are searched for a member with the consumer's client id and host. */
+export interface Fetched {
+  partitions(): readonly Partition[];
+}
+
+interface Member {
+  readonly groupId: string;
+  readonly memberId: string;
+}
+
+interface TopicReading {
+  /** The partitions of which the connection has received sampled records. */
+  readonly delivered: Set<number>;
+  member?: Member | undefined;
+  lookup?: Promise<unknown>;
+  nextLookupMs: number;
+}
+
+/** A connection that has sent a Fetch request. */
+export interface Fetcher {
+  /** The open connections to the same node with the same client id and host, including this one. */
+  readonly namesakes: Set<Fetcher>;
+  lastFetch: Fetched;
+  topics?: Map<string, TopicReading>;
+}
+
+interface Delivery {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+type Request = Pick<Call, "client" | "clientId" | "requester" | "signal" | "startedMs" | "targetNode">;
+
 export class ClientGroups {
-  readonly #lookups = new WeakMap<ClientInformation, Map<string, Lookup>>();
+  readonly #byName = new Map<string, Set<Fetcher>>();
 
   constructor(private readonly context: Pick<RoleContext, "nodeId" | "observer" | "peers">) {}
 
-  /** Several groups result if their members cannot be told apart. Never rejects. */
-  of(call: Call, topic: string): Promise<string[]> {
-    let byTopic = this.#lookups.get(call.client);
-    if (byTopic === undefined) this.#lookups.set(call.client, (byTopic = new BoundedMap(TOPICS_MAX)));
-    const known = byTopic.get(topic);
-    if (known !== undefined && call.startedMs < known.validUntilMs) return known.groups;
-    const lookup = { groups: this.#find(call, topic), validUntilMs: call.startedMs + RETRY_MS };
-    byTopic.set(topic, lookup);
-    void lookup.groups.then(({ length }) => length === 1 && (lookup.validUntilMs = Infinity));
-    return lookup.groups;
+  /** Call it for every Fetch request. After a connection's first one, it only stores a reference. */
+  noteFetch(call: Request, fetched: Fetched): void {
+    const { fetcher } = call.client;
+    if (fetcher === undefined) this.#add(call, fetched);
+    else fetcher.lastFetch = fetched;
   }
 
-  async #find({ clientId, requester }: Call, topic: string): Promise<string[]> {
+  /** Undefined if the connection is not known to be a member's. Never rejects. */
+  async of(call: Request, delivery: Delivery): Promise<string | undefined> {
+    const { fetcher } = call.client;
+    if (fetcher === undefined) return undefined;
+    const topics = (fetcher.topics ??= new BoundedMap(TOPICS_MAX));
+    const reading = topics.get(delivery.topic) ?? { delivered: new Set(), nextLookupMs: -Infinity };
+    topics.set(delivery.topic, reading);
+    reading.delivered.add(delivery.partition);
+    if (call.startedMs >= reading.nextLookupMs) {
+      reading.nextLookupMs = Infinity;
+      reading.lookup = this.#identify(call, reading, delivery).then(() => {
+        reading.nextLookupMs = call.startedMs + (reading.member ? REPEAT_MS : RETRY_MS);
+      });
+    }
+    if (reading.member === undefined) await reading.lookup;
+    return reading.member?.groupId;
+  }
+
+  #add({ client, clientId, requester, signal, targetNode }: Request, lastFetch: Fetched): void {
+    if (signal.aborted) return;
+    const name = `${targetNode} ${requester.host} ${clientId ?? ""}`;
+    const namesakes = this.#byName.get(name) ?? new Set();
+    const fetcher = (client.fetcher = { namesakes, lastFetch });
+    this.#byName.set(name, namesakes.add(fetcher));
+    const remove = () => void (namesakes.delete(fetcher) && namesakes.size === 0 && this.#byName.delete(name));
+    signal.addEventListener("abort", remove, { once: true });
+  }
+
+  async #identify(call: Request, reading: TopicReading, delivery: Delivery): Promise<void> {
+    const fetcher = call.client.fetcher!;
+    const { topic, partition, offset } = delivery;
+    const partitions = partitionsOf(fetcher, topic);
+    const others = new Set(reading.member ? [] : fetcher.namesakes);
+    // This request precedes the response to the consumer, and therefore its commit of these records.
+    const holder = await this.#holderOf(call, delivery, partitions);
+    if (reading.member || !holder || holder.isFetchedElsewhere || offset < holder.committedOffset) return;
+    await new Promise((resolve) => setTimeout(resolve, timerMs(SETTLE_MS)).unref());
+    if ((await this.#holderOf(call, delivery, partitions))?.isFetchedElsewhere) return;
+    for (const other of fetcher.namesakes) others.add(other);
+    others.delete(fetcher);
+    for (const other of others) {
+      const theirs = other.topics?.get(topic);
+      // A member that has paused the partition no longer fetches it.
+      if (theirs?.delivered.has(partition) && (theirs.member ?? holder).memberId === holder.memberId) return;
+      if (partitionsOf(other, topic).includes(partition)) return;
+    }
+    reading.member = holder;
+  }
+
+  async #holderOf({ clientId, requester }: Request, { topic, partition }: Delivery, partitions: number[]) {
     const { nodeId, observer, peers } = this.context;
-    const request = { clientId: clientId ?? "", clientHost: requester.host, topic };
+    const request = { clientId: clientId ?? "", clientHost: requester.host, topic, partitions };
     const call = { traceparent: "", deadlineMs: RESPONSE_MS, callerNodeId: nodeId };
     const coordinators = [...observer.image.brokers.values()].filter(
       (node) => isActive(node) && hasRole(node, "coordinator"),
@@ -42,10 +127,16 @@ export class ClientGroups {
       const replies = await Promise.all(
         coordinators.map((node) => peers.coordinator(node.nodeId).findGroups(request, call)),
       );
-      return [...new Set(replies.flatMap(({ groupIds }) => groupIds))].sort();
+      const [groupId, ...further] = new Set(replies.flatMap(({ groupIds }) => groupIds));
+      const held = replies.flatMap((reply) => reply.held).find((each) => each.partition === partition);
+      return held && groupId !== undefined && further.length === 0 ? { groupId, ...held } : undefined;
     } catch {
       // A coordinator is unavailable, or runs an earlier release. The responses of the others could name the wrong group.
-      return [];
+      return undefined;
     }
   }
+}
+
+function partitionsOf({ lastFetch }: Fetcher, topic: string): number[] {
+  return lastFetch.partitions().flatMap(({ topicName, partition }) => (topicName === topic ? partition : []));
 }

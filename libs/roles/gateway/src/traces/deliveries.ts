@@ -1,21 +1,24 @@
 import { timerMs } from "@moldau/base";
 import type { SampledRecord, SampledRecords } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
+import { type FetchRequest, receiveCall } from "@moldau/protocol";
+import { AclOperation } from "@moldau/security";
 import type { Attributes, Cell } from "@moldau/telemetry";
+import { GROUP } from "../requests/authorization";
 import type { Call } from "../requests/call";
 import { ClientGroups } from "./client-groups";
+import { FairQueue } from "./fair-queue";
 import { skippedCell } from "./skipped";
 
 /** A consumer that catches up gets thousands of sampled records at once, which would overflow the exporter's queue. */
 const PACE = { stepMs: 100, deliveries: 100 };
 const WAITING_MAX = 20_000;
-const CANDIDATES_MAX = 10;
 
 interface Source {
   readonly topic: string;
   readonly partition: number;
-  /** Only a ShareFetch names it. */
-  readonly groupId?: string;
+  /** The group of a ShareFetch request, or the Fetch request. */
+  readonly reader: string | Pick<FetchRequest, "replicaId" | "replicaState" | "unknownTags">;
 }
 
 /** What the sampled records of one partition in one response have in common. Times are monotonic. */
@@ -30,31 +33,34 @@ interface Response {
 
 /** Adds a record's wait in its topic, and its delivery, to its trace. The broker has said which records are sampled. */
 export class Deliveries {
-  readonly #groups: ClientGroups;
+  readonly groups: ClientGroups;
   readonly #skipped: Cell;
-  readonly #queue: [SampledRecord, Response][] = [];
-  /** Includes the deliveries whose response or group is still awaited. */
-  #waiting = 0;
+  /** A delivery has its place while its response or group is still awaited. */
+  readonly #queue = new FairQueue<[SampledRecord, Response]>(WAITING_MAX);
   #leftInStep = PACE.deliveries;
   #step: NodeJS.Timeout | undefined;
 
-  constructor(private readonly context: Pick<RoleContext, "nodeId" | "clock" | "telemetry" | "observer" | "peers">) {
-    this.#groups = new ClientGroups(context);
+  constructor(
+    private readonly context: Pick<RoleContext, "nodeId" | "clock" | "telemetry" | "observer" | "peers" | "access">,
+  ) {
+    this.groups = new ClientGroups(context);
     this.#skipped = skippedCell(context.telemetry.metrics, "delivery");
   }
 
   /** The spans end when the operating system has accepted the response. */
-  add(call: Call, { topic, partition, groupId }: Source, sampled: SampledRecords): void {
+  add(call: Call, source: Source, sampled: SampledRecords): void {
     const { nodeId, clock, telemetry } = this.context;
+    const { topic, partition } = source;
     if (call.signal.aborted || (call.span === undefined && !telemetry.tracing.isParentBased)) return;
-    const records = sampled.records.slice(0, WAITING_MAX - this.#waiting);
+    if (isInspection(source)) return;
+    const flow = `${topic} ${call.clientId}`;
+    const records = sampled.records.slice(0, this.#queue.reserve(flow, sampled.records.length));
     this.#skipped.value += sampled.records.length - records.length;
-    this.#waiting += records.length;
+    if (records.length === 0) return;
     for (const { traceparent } of records) call.span?.link(traceparent);
     const startMs = clock.monotonicMs();
     const sent = new Promise<number>((resolve) => call.memory.lend(() => resolve(clock.monotonicMs())));
-    const found = groupId === undefined ? this.#groups.of(call, topic) : Promise.resolve([groupId]);
-    void Promise.all([sent, found]).then(([endMs, groups]) => {
+    void Promise.all([sent, this.#groupOf(call, source, records[0]!.offset)]).then(([endMs, groupId]) => {
       const attributes: Attributes = {
         "messaging.system": "kafka",
         "moldau.node.id": nodeId,
@@ -62,19 +68,27 @@ export class Deliveries {
         "messaging.destination.name": topic,
         "messaging.destination.partition.id": String(partition),
       };
-      if (groups.length === 1) attributes["messaging.consumer.group.name"] = groups[0]!;
-      if (groups.length > 1) attributes["moldau.possible_groups"] = JSON.stringify(groups.slice(0, CANDIDATES_MAX));
+      if (groupId) attributes["messaging.consumer.group.name"] = groupId;
       const response = { topic, attributes, startMs, endMs, link: call.span?.traceparent };
-      for (const record of records) this.#queue.push([record, response]);
+      for (const record of records) this.#queue.push(flow, [record, response]);
       this.#drain();
     });
   }
 
+  async #groupOf(call: Call, { topic, partition, reader }: Source, offset: number): Promise<string | undefined> {
+    if (typeof reader === "string") return reader;
+    const stated = receiveCall("consumerGroup", reader.unknownTags)?.request;
+    if (stated === undefined) return this.groups.of(call, { topic, partition, offset });
+    if (stated === "") return undefined;
+    const groupId = (call.mapping?.names.prefix ?? "") + stated;
+    const { access } = this.context;
+    return access.allows(call.requester, AclOperation.READ, GROUP, groupId, { quiet: true }) ? groupId : undefined;
+  }
+
   #drain(): void {
-    const due = this.#queue.splice(0, this.#leftInStep);
+    const due = this.#queue.take(this.#leftInStep);
     if (due.length === 0) return;
     this.#leftInStep -= due.length;
-    this.#waiting -= due.length;
     for (const [record, response] of due) this.#record(record, response);
     this.#step ??= setTimeout(() => {
       this.#step = undefined;
@@ -94,4 +108,11 @@ export class Deliveries {
     if (link !== undefined) delivery.link(link);
     delivery.end(undefined, endMs);
   }
+}
+
+/** Tools that compare replicas send a replica id. */
+function isInspection({ reader }: Source): boolean {
+  if (typeof reader === "string") return false;
+  const { replicaId, replicaState, unknownTags } = reader;
+  return replicaId !== -1 || replicaState.replicaId !== -1 || receiveCall("inspection", unknownTags) !== undefined;
 }

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import type { FetchResponse } from "@moldau/protocol";
+import { callTag, type FetchResponse } from "@moldau/protocol";
 import type { Admin, IncomingRecord } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
@@ -52,7 +52,7 @@ function* each(fetched: FetchedRecords): Generator<IncomingRecord> {
   for (let record = fetched.read(); record !== undefined; record = fetched.read()) yield record;
 }
 
-/** A fetch without a session, which does not wait for records. */
+/** A fetch without a session, which does not wait for records. Traces do not show it as a delivery. */
 export async function fetchOnce(
   cluster: Cluster,
   nodeId: number,
@@ -69,6 +69,7 @@ export async function fetchOnce(
       maxBytes: ANSWER_BYTES,
       isolationLevel,
       sessionEpoch: NO_SESSION_EPOCH,
+      unknownTags: [callTag("inspection", true)],
       topics: [...groupBy(positions, ({ topic }) => topic)].map(([topic, list]) => ({
         topic,
         topicId: cluster.topic(topic)?.topicId,

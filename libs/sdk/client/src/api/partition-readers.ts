@@ -9,13 +9,20 @@ export interface PartitionReadersOptions
     ClientOptions,
     Pick<
       ConsumerOptions,
-      "rack" | "isolation" | "maxWaitMs" | "fetchBytesMax" | "decompressedBytesMax" | "onTruncated"
+      | "groupId"
+      | "isInspection"
+      | "rack"
+      | "isolation"
+      | "maxWaitMs"
+      | "fetchBytesMax"
+      | "decompressedBytesMax"
+      | "onTruncated"
     > {
   /** Called when a reader may have new records, a new end offset or an error. */
   onReadable(): void;
 }
 
-/** Readers that share their connections, fetch requests and buffer. They belong to no group. */
+/** Readers that share their connections, fetch requests and buffer. They join no group; `groupId` only names one in traces. */
 export interface PartitionReaders {
   /**
    * Starts to fetch a partition, which has one reader at a time. With `topicId`, another topic of that name is not read.

@@ -98,7 +98,8 @@ class PollingConsumer implements Consumer {
       offsetReset: options.offsetReset ?? "latest",
       isolationLevel: readCommitted ? 1 : 0,
     };
-    this.fetcher = new Fetcher(this.cluster, fetcherOptionsOf(options), {
+    const fetcherOptions = Object.assign(fetcherOptionsOf(options), { groupId: options.groupId ?? "" });
+    this.fetcher = new Fetcher(this.cluster, fetcherOptions, {
       onNews: () => this.wake(),
       onError: (error) => this.report(error),
       onOutOfRange: (partition) => {

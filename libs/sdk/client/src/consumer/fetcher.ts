@@ -3,7 +3,7 @@
 // records that were fetched (KIP-320).
 import { KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
 import { CompressionError } from "@moldau/compression";
-import type { FetchResponse, FetchResponsePartitionData } from "@moldau/protocol";
+import { callTag, type FetchResponse, type FetchResponsePartitionData, type TaggedField } from "@moldau/protocol";
 import type { ConsumerOptions, FetchHooks, IncomingRecord, LogTruncation } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
@@ -21,7 +21,7 @@ import { describeTruncation } from "./truncation";
 /** The part of `Cluster` that the fetcher needs. */
 export type FetchCluster = Pick<Cluster, "signal" | "events" | "topic" | "followHint" | "metadata" | "call">;
 
-export interface FetcherOptions extends FetchHooks, Pick<ConsumerOptions, "onTruncated"> {
+export interface FetcherOptions extends FetchHooks, Pick<ConsumerOptions, "onTruncated" | "isInspection"> {
   maxWaitMs: number;
   /** Limit of one answer, and of all buffered records: above it no more is fetched. */
   fetchBytesMax: number;
@@ -30,6 +30,8 @@ export interface FetcherOptions extends FetchHooks, Pick<ConsumerOptions, "onTru
   decompressedBytesMax?: number;
   /** Empty: the leaders are read. */
   rack?: string;
+  /** Empty if there is none, and undefined if it is unknown. */
+  groupId?: string;
 }
 
 const MAX_WAIT_MS = 500;
@@ -43,8 +45,16 @@ export function fetcherOptionsOf(options: ConsumerOptions): FetcherOptions {
     readCommitted: options.isolation === "read_committed",
     decompressedBytesMax,
     rack,
+    groupId: options.groupId,
+    isInspection: options.isInspection,
     onTruncated: options.onTruncated?.bind(options),
   };
+}
+
+/** Kafka's Fetch request does not identify its reader, which the traces of the records should name. */
+function tagsOf({ groupId, isInspection }: FetcherOptions): TaggedField[] {
+  if (isInspection) return [callTag("inspection", true)];
+  return groupId === undefined ? [] : [callTag("consumerGroup", groupId)];
 }
 
 /** Shorter wait at the broker while partitions are left out because their buffer is full. */
@@ -70,6 +80,7 @@ export class Fetcher {
   private readonly roundRobin = new RoundRobin((partition, cause) => unreadable(partition, partition.position, cause));
   /** Counts the responses of partitions that had records. */
   private served = 0;
+  private tags: TaggedField[] | undefined;
 
   constructor(
     private readonly cluster: FetchCluster,
@@ -226,6 +237,7 @@ export class Fetcher {
         isolationLevel: readCommitted ? 1 : 0,
         rackId: this.options.rack,
         sessionEpoch: NO_SESSION_EPOCH,
+        unknownTags: (this.tags ??= tagsOf(this.options)),
         topics: [...groupBy(inTurn, ({ topic }) => topic)].map(([topic, list]) => ({
           topic,
           topicId: this.cluster.topic(topic)?.topicId,

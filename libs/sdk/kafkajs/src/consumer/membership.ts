@@ -114,6 +114,7 @@ export class Membership implements GenerationHost {
     const { minBytes = 1, maxWaitTimeInMs = MAX_WAIT_MS } = config;
     return parts.readers(
       {
+        groupId: config.groupId,
         rack: config.rackId,
         isolation: config.readUncommitted ? "read_uncommitted" : "read_committed",
         maxWaitMs: minBytes > 1 ? maxWaitTimeInMs : Math.min(maxWaitTimeInMs, IDLE_WAIT_MS_MAX),

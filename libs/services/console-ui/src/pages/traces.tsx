@@ -19,9 +19,9 @@ const columns: Column<TraceRow>[] = [
       </>
     ),
   },
-  { title: "Client", look: "long minor", cell: ({ clientId }) => clientId || UNKNOWN },
+  { title: "Client", look: "long minor", cell: ({ clientId }) => visible(clientId) || UNKNOWN },
   { title: "Passes through", look: "long", cell: (row) => <Subjects {...row} /> },
-  { title: "Slowest part", look: "minor", cell: ({ slowest }) => slowest },
+  { title: "Slowest part", look: "minor", cell: ({ slowest }) => visible(slowest) },
   { title: "Began", look: "minor muted", cell: ({ startMs }) => time(startMs).slice(0, 19) },
   { title: "Took", look: "number", cell: ({ workMs }) => millis(workMs) },
 ];
@@ -101,7 +101,13 @@ export function TracePage({ id }: { id: string }) {
       <Await loaded={loaded}>
         {(trace) => (
           <>
-            <Facts of={{ Took: millis(trace.durationMs), "Slowest part": trace.slowest, Began: time(trace.startMs) }} />
+            <Facts
+              of={{
+                Took: millis(trace.durationMs),
+                "Slowest part": visible(trace.slowest),
+                Began: time(trace.startMs),
+              }}
+            />
             {trace.error && <p class="notice bad">{trace.error}</p>}
             <Problems {...trace} />
             {trace.subject && (
@@ -124,7 +130,7 @@ function Waterfall({ parts, durationMs: wholeMs }: Trace) {
       {parts.map(({ label, place, depth, atMs, durationMs, isSlowest, isWait, error, attributes }) => (
         <details class={isWait ? "wait" : undefined}>
           <summary>
-            <span style={{ paddingLeft: `${0.8 * depth}em` }}>{label}</span>
+            <span style={{ paddingLeft: `${0.8 * depth}em` }}>{visible(label)}</span>
             <span class="muted minor">{place}</span>
             <span>
               <i

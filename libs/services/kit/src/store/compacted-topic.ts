@@ -171,7 +171,7 @@ export class CompactedTopic {
 
   private newConsumer(): Consumer {
     const { client, isolation } = this.options;
-    return createConsumer({ ...client, offsetReset: "none", isolation });
+    return createConsumer({ ...client, offsetReset: "none", isolation, isInspection: true });
   }
 
   private assign(): Promise<void> {

@@ -105,9 +105,12 @@ export class Engine {
     const { client, rack, bufferBytesMax: fetchBytesMax } = settings;
     const onReadable = (): void => this.alarm.wake();
     const readerOptions = { ...client, rack, fetchBytesMax, maxWaitMs: FETCH_WAIT_MS, onReadable };
-    const createReaders = () =>
+    // Traces show a delivery only for the input of tasks.
+    const createReaders = (groupId?: string) =>
       createPartitionReaders({
         ...readerOptions,
+        groupId,
+        isInspection: groupId === undefined,
         isolation: "read_committed",
         onTruncated(truncation) {
           throw new LogTruncationError(truncation);
@@ -129,7 +132,7 @@ export class Engine {
       mayWrite: () => this.membership.mayWrite,
       warn: this.warn,
     });
-    this.sources = new SharedReader(createReaders);
+    this.sources = new SharedReader(() => createReaders(settings.groupId));
     this.changelogs = new SharedReader(createReaders);
     const { output, sources, changelogs, alarm, warn } = this;
     const { signal } = this.stopping;

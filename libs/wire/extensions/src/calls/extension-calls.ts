@@ -55,6 +55,23 @@ export const extensionCalls = {
     read: (value) => (typeof value === "string" ? { request: value } : undefined),
     permission: () => "carrier",
   }),
+  /** The consumer's group, for the traces of the fetched records. It is empty if the consumer has none. */
+  consumerGroup: call<string, never>({
+    carriers: ["Fetch"],
+    tag: 77_081,
+    encoding: "text",
+    bytesMax: 32 * KIB,
+    read: (value) => (typeof value === "string" ? { request: value } : undefined),
+    permission: () => "carrier",
+  }),
+  /** A tool only examines the fetched records, so their traces show no delivery. */
+  inspection: call<true, never>({
+    carriers: ["Fetch"],
+    tag: 77_082,
+    encoding: "empty",
+    permission: () => "carrier",
+    ...MARKER,
+  }),
   /** Adds the latest rebalances to each group of the response. */
   rebalances: call<true, readonly RebalanceSummary[]>({
     carriers: ["DescribeGroups", "ConsumerGroupDescribe"],

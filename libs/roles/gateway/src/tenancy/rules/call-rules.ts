@@ -33,6 +33,9 @@ const ofJob = {
 /** How each extension call works for a tenant's user. A call without a rule is rejected. */
 export const callRules: { [Name in CallName]?: CallRule<Name> } = {
   trace: "unchanged",
+  // A Fetch request is mapped in place, and the delivery of a sampled record adds the prefix to this group.
+  consumerGroup: "unchanged",
+  inspection: "unchanged",
   rebalances: "unchanged",
   formerTopicIds: "unchanged",
   missingTopics: "ignored",

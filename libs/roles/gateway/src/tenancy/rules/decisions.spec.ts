@@ -16,9 +16,12 @@ it("has a rule for each extension call", () => {
   expect(Object.keys(callRules).sort()).toEqual(Object.keys(extensionCalls).sort());
 });
 
-it("has no call on an API that is mapped in place, where calls are not examined", () => {
+it("has only unchanged calls on an API that is mapped in place, where calls are not examined", () => {
   const inPlace = [...apiRules].filter(([, rule]) => rule.isInPlace);
-  expect(inPlace.flatMap(([key]) => callsOf(apis.get(key)!.name))).toEqual([]);
+  expect(inPlace.flatMap(([key]) => callsOf(apis.get(key)!.name).map((name) => [name, callRules[name]]))).toEqual([
+    ["consumerGroup", "unchanged"],
+    ["inspection", "unchanged"],
+  ]);
 });
 
 /** Texts, ids and bytes that do not refer to a topic, a group or a transaction in any API. */

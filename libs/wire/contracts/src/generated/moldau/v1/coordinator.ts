@@ -43,10 +43,23 @@ export interface FindGroupsRequest {
   clientId: string;
   clientHost: string;
   topic: string;
+  /** The partitions of the topic that the client fetches at the calling gateway. */
+  partitions: number[];
+}
+
+/** A requested partition that is assigned to a member with the client's id and host. */
+export interface HeldPartition {
+  partition: number;
+  memberId: string;
+  /** -1 if the member's group has none. */
+  committedOffset: number;
+  /** A client with this id and host also fetches the partition at another gateway. */
+  isFetchedElsewhere: boolean;
 }
 
 export interface FindGroupsReply {
   groupIds: string[];
+  held: HeldPartition[];
 }
 
 export interface PrepareShardsRequest {
@@ -312,7 +325,7 @@ export const KnownTransaction: MessageFns<KnownTransaction> = {
 };
 
 function createBaseFindGroupsRequest(): FindGroupsRequest {
-  return { clientId: "", clientHost: "", topic: "" };
+  return { clientId: "", clientHost: "", topic: "", partitions: [] };
 }
 
 export const FindGroupsRequest: MessageFns<FindGroupsRequest> = {
@@ -325,6 +338,13 @@ export const FindGroupsRequest: MessageFns<FindGroupsRequest> = {
     }
     if (message.topic !== "") {
       writer.uint32(26).string(message.topic);
+    }
+    if (message.partitions.length !== 0) {
+      writer.uint32(34).fork();
+      for (const v of message.partitions) {
+        writer.int32(v);
+      }
+      writer.join();
     }
     return writer;
   },
@@ -366,6 +386,103 @@ export const FindGroupsRequest: MessageFns<FindGroupsRequest> = {
             message.topic = reader.string();
             continue;
           }
+          case 4: {
+            if (tag === 32) {
+              message.partitions.push(reader.int32());
+
+              continue;
+            }
+
+            if (tag === 34) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.partitions.push(reader.int32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseHeldPartition(): HeldPartition {
+  return { partition: 0, memberId: "", committedOffset: 0, isFetchedElsewhere: false };
+}
+
+export const HeldPartition: MessageFns<HeldPartition> = {
+  encode(message: HeldPartition, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.partition !== 0) {
+      writer.uint32(8).int32(message.partition);
+    }
+    if (message.memberId !== "") {
+      writer.uint32(18).string(message.memberId);
+    }
+    if (message.committedOffset !== 0) {
+      writer.uint32(24).int64(message.committedOffset);
+    }
+    if (message.isFetchedElsewhere !== false) {
+      writer.uint32(32).bool(message.isFetchedElsewhere);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): HeldPartition {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseHeldPartition();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.partition = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.memberId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.committedOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.isFetchedElsewhere = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -380,13 +497,16 @@ export const FindGroupsRequest: MessageFns<FindGroupsRequest> = {
 };
 
 function createBaseFindGroupsReply(): FindGroupsReply {
-  return { groupIds: [] };
+  return { groupIds: [], held: [] };
 }
 
 export const FindGroupsReply: MessageFns<FindGroupsReply> = {
   encode(message: FindGroupsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.groupIds) {
       writer.uint32(10).string(v!);
+    }
+    for (const v of message.held) {
+      HeldPartition.encode(v!, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -410,6 +530,14 @@ export const FindGroupsReply: MessageFns<FindGroupsReply> = {
             }
 
             message.groupIds.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.held.push(HeldPartition.decode(reader, reader.uint32()));
             continue;
           }
         }

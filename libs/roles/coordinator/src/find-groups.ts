@@ -1,0 +1,43 @@
+// Tells a gateway which members could be the client that fetches from it. The gateway decides whether that identifies the group.
+import { BoundedMap, type Clock } from "@moldau/base";
+import type { FindGroupsReply, FindGroupsRequest } from "@moldau/contracts";
+import { type GroupState, membersOfClient } from "@moldau/groups";
+
+/** Longer than the interval at which a gateway repeats its request while it delivers sampled records. */
+const FETCHING_MS = 6_000;
+const PARTITIONS_MAX = 20_000;
+
+export function createFindGroups(
+  states: () => Iterable<GroupState>,
+  clock: Pick<Clock, "monotonicMs">,
+): (request: FindGroupsRequest, call: { callerNodeId: number }) => Promise<FindGroupsReply> {
+  /** By member and partition: the gateway that has asked last, and when another one has. */
+  const askers = new BoundedMap<string, { gatewayId: number; atMs: number; otherMs: number }>(PARTITIONS_MAX);
+
+  function isFetchedElsewhere(key: string, gatewayId: number): boolean {
+    const [last, atMs] = [askers.get(key), clock.monotonicMs()];
+    const otherMs = last === undefined ? -Infinity : last.gatewayId === gatewayId ? last.otherMs : last.atMs;
+    askers.set(key, { gatewayId, atMs, otherMs });
+    return atMs - otherMs < FETCHING_MS;
+  }
+
+  return ({ clientId, clientHost, topic, partitions }, { callerNodeId }) => {
+    const [client, fetched] = [{ clientId, clientHost: `/${clientHost}` }, new Set(partitions)];
+    const reply: FindGroupsReply = { groupIds: [], held: [] };
+    for (const state of states()) {
+      for (const { groupId, memberId, partitions: held } of membersOfClient(state, client, topic)) {
+        if (reply.groupIds.at(-1) !== groupId) reply.groupIds.push(groupId);
+        for (const partition of held.filter((each) => fetched.has(each))) {
+          reply.held.push({
+            partition,
+            memberId,
+            committedOffset: state.offset(groupId, topic, partition)?.offset ?? -1,
+            // A member id ends with its random part, and may begin with a long client id.
+            isFetchedElsewhere: isFetchedElsewhere(`${memberId.slice(-64)} ${topic} ${partition}`, callerNodeId),
+          });
+        }
+      }
+    }
+    return Promise.resolve(reply);
+  };
+}
