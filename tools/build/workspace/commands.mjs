@@ -26,6 +26,7 @@ export const suites = {
     tiering: suite("tiering", "tiered storage under faults, and the restore from its bucket (MinIO)"),
     balancer: suite("balancer", "brokers that are lost, added and decommissioned under load"),
     gateways: suite("gateways", "gateways that come and go, and whole traces (JDK, Python, Chromium)"),
+    traces: suite("traces", "the spans of random producers and readers against a model, exported with gRPC (Go)"),
   },
   "Are the results of Streams, SQL and Connect right?": {
     "streams-model": program("verify/streams/model/run.ts", "random applications under faults, against a model"),

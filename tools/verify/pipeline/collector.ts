@@ -13,13 +13,13 @@ export interface Collector {
   readonly program: Program;
 }
 
-export async function startCollector(): Promise<Collector> {
+export async function startCollector(protocol: "http" | "grpc" = "http"): Promise<Collector> {
   const binary = join(temporaryFolder("collector"), "otlp-receiver");
   await promisify(execFile)("go", ["build", "-buildvcs=false", "-o", binary], {
     cwd: join(__dirname, "otlp-receiver"),
   });
   const address = `127.0.0.1:${await freePort()}`;
-  const program = new Program(spawn(binary, [address]));
+  const program = new Program(spawn(binary, [protocol, address]));
   const spans: Span[] = [];
   createInterface({ input: program.child.stdout! }).on("line", (line) => spans.push(...spansOf(line)));
   await program.printed(/ready/);

@@ -1,4 +1,5 @@
-// Runs the OTLP/HTTP receiver of the OpenTelemetry Collector at the given address, and prints each request that it accepts as a line of JSON.
+// Runs the OTLP receiver of the OpenTelemetry Collector with the given protocol and address. It prints each request with traces as a line
+// of JSON, and logs the names of metrics.
 package main
 
 import (
@@ -10,6 +11,7 @@ import (
 	"go.opentelemetry.io/collector/component/componenttest"
 	"go.opentelemetry.io/collector/confmap"
 	"go.opentelemetry.io/collector/consumer"
+	"go.opentelemetry.io/collector/pdata/pmetric"
 	"go.opentelemetry.io/collector/pdata/ptrace"
 	"go.opentelemetry.io/collector/receiver/otlpreceiver"
 	"go.opentelemetry.io/collector/receiver/receivertest"
@@ -27,13 +29,28 @@ func printTraces(_ context.Context, traces ptrace.Traces) error {
 	return err
 }
 
+func logMetrics(_ context.Context, metrics pmetric.Metrics) error {
+	for _, resource := range metrics.ResourceMetrics().All() {
+		for _, scope := range resource.ScopeMetrics().All() {
+			for _, metric := range scope.Metrics().All() {
+				log.Print("metric ", metric.Name())
+			}
+		}
+	}
+	return nil
+}
+
 func main() {
 	factory := otlpreceiver.NewFactory()
 	config := factory.CreateDefaultConfig()
-	check(confmap.NewFromStringMap(map[string]any{"protocols::http::endpoint": os.Args[1]}).Unmarshal(config))
+	check(confmap.NewFromStringMap(map[string]any{"protocols::" + os.Args[1] + "::endpoint": os.Args[2]}).Unmarshal(config))
 	printer, err := consumer.NewTraces(printTraces)
 	check(err)
 	receiver, err := factory.CreateTraces(context.Background(), receivertest.NewNopSettings(factory.Type()), config, printer)
+	check(err)
+	logger, err := consumer.NewMetrics(logMetrics)
+	check(err)
+	_, err = factory.CreateMetrics(context.Background(), receivertest.NewNopSettings(factory.Type()), config, logger)
 	check(err)
 	check(receiver.Start(context.Background(), componenttest.NewNopHost()))
 	log.Print("ready")
