@@ -1,0 +1,147 @@
+// A tenant's life and its limits, through the command line and two gateways.
+import { KafkaError } from "@moldau/base";
+import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { eventually, quietPeriod } from "@moldau/e2e-support";
+import { PASSWORD, type SecuredCluster, startSecuredCluster } from "./secured-cluster";
+
+jest.setTimeout(180_000);
+
+let cluster: SecuredCluster;
+let root: Admin;
+
+beforeAll(async () => {
+  cluster = await startSecuredCluster("--no-registry", "--no-rest", "--no-sql", "--no-connect");
+  root = createAdmin(cluster.root);
+  expect(cluster.bootstrap).toHaveLength(2);
+});
+afterAll(async () => {
+  await root.close();
+  await cluster.stop();
+});
+
+/** Its administrator has the same name. */
+async function createTenant(name: string, limits: Parameters<Admin["alterTenant"]>[1]): Promise<void> {
+  await root.createTenant(name, { limits });
+  await root.assignTenantUser(name, `User:${name}`, { admin: true });
+  await root.alterUserScramCredentials([{ user: name, mechanism: "SCRAM-SHA-512", password: PASSWORD }]);
+  for (const gateway of [0, 1]) {
+    await eventually(async () => {
+      await using admin = adminAt(gateway, name);
+      expect(await admin.ownTenant()).toMatchObject({ name });
+    });
+  }
+}
+
+function adminAt(gateway: number, user: string, timeoutMs = 10_000): Admin {
+  return createAdmin({ ...cluster.clientOf(user), bootstrap: [cluster.bootstrap[gateway]!], timeoutMs });
+}
+
+const namesOf = async (admin: Admin) =>
+  (await admin.listTopics()).flatMap(({ name, internal }) => (internal ? [] : name));
+
+it("runs the commands of the manual, and limits partitions", async () => {
+  const { moldau } = cluster;
+  expect(await moldau("admin", "tenant create shop --max-partitions 5 --produce-rate 20MB")).toMatch(/^0 created/);
+  expect(await moldau("admin", "user create eve --tenant none")).toMatch(/^1 .*The tenant none does not exist/);
+  expect(await moldau("admin", "user create ada --tenant shop --tenant-admin")).toMatch(/^0 .*administrator of/);
+  expect(await moldau("admin", "user list")).not.toMatch("eve");
+  expect(await moldau("ada", "topic create orders --partitions 3")).toMatch(/^0 created topic orders/);
+  expect(await moldau("ada", "topic create more --partitions 3")).toMatch(/^1 .*has 3 of at most 5 partitions/);
+  expect(await moldau("ada", "user create shop.checkout")).toMatch(/^0 /);
+  expect(await moldau("ada", "acl add --user shop.checkout --topic orders --producer")).toMatch(/^0 /);
+  expect(await moldau("shop.checkout", "produce orders")).toMatch(/^0 /);
+  expect(await moldau("admin", "consume shop.orders --offset beginning -e")).toMatch(`0 ${PASSWORD}`);
+  expect(await moldau("ada", "tenant alter shop --max-partitions unlimited")).toMatch(/^1 /);
+  expect(await moldau("ada", "tenant describe")).toMatch(/3 of 5 .* 20 ?MB\/s[^]*User:ada +administrator[^]*checkout/);
+  expect(await moldau("shop.checkout", "tenant describe")).not.toMatch("ada");
+  await expect(root.createPartitions("shop.orders", 6)).rejects.toMatchObject({ code: KafkaError.POLICY_VIOLATION });
+  expect(await moldau("admin", "tenant alter shop --max-partitions unlimited")).toMatch(/^0 /);
+  await root.createPartitions("shop.orders", 6);
+  expect(await cluster.metric("moldau_tenant_partitions", "shop")).toBe(6);
+  expect(await cluster.metric("moldau_tenant_stored_bytes", "shop")).toBeGreaterThan(PASSWORD.length);
+
+  expect(await moldau("admin", "tenant delete shop")).toMatch(/^1 .*--delete-topics/);
+  expect(await moldau("admin", "tenant delete shop --delete-topics")).toMatch(/^0 deleted tenant shop, 1 topic/);
+  expect(await moldau("ada", "topic list")).toMatch(/^1 .*authentication/i);
+  // A new password stands for a certificate or a token that is still valid.
+  await root.alterUserScramCredentials([{ user: "ada", mechanism: "SCRAM-SHA-512", password: PASSWORD }]);
+  expect(await moldau("ada", "topic list --timeout 2")).toMatch(/^[^0]/);
+  expect(await moldau("admin", "tenant forget shop")).toMatch(/^0 /);
+  await eventually(async () => expect(await moldau("ada", "topic list")).toMatch(/^0 /));
+});
+
+it("moves a team with its data and its open connections", async () => {
+  await root.createTopic({ name: "fin-ledger" });
+  await root.alterUserScramCredentials([{ user: "invoicing", mechanism: "SCRAM-SHA-512", password: PASSWORD }]);
+  await cluster.moldau("admin", "acl add --user invoicing --topic fin-ledger --producer");
+  await using team = adminAt(1, "invoicing");
+  await eventually(async () => expect(await namesOf(team)).toEqual(["fin-ledger"]));
+  expect(await cluster.moldau("admin", "tenant create billing --prefix fin-")).toMatch("1 existing topic");
+  expect(await cluster.moldau("admin", "tenant assign billing invoicing")).toMatch(/^0 /);
+  await eventually(async () => expect(await namesOf(team)).toEqual(["ledger"]));
+  expect(await cluster.metric("moldau_tenant_connections", "billing")).toBeGreaterThan(0);
+  expect(await cluster.moldau("admin", "tenant release billing invoicing")).toMatch(/^0 /);
+  await eventually(async () => expect([await team.ownTenant(), await namesOf(team)]).toEqual([undefined, []]));
+  expect(await cluster.metric("moldau_tenant_connections", "billing")).toBe(0);
+});
+
+it("limits connections across both gateways", async () => {
+  await createTenant("few", { connections: 5 });
+  const open = () => cluster.metric("moldau_tenant_connections", "few");
+  await eventually(async () => expect(await open()).toBe(0));
+  // A gateway reports closed connections within a second.
+  await quietPeriod(2_500);
+  const admins = Array.from({ length: 12 }, (_, i) => adminAt(i % 2, "few", 4_000));
+  await Promise.allSettled(admins.map((admin) => admin.ownTenant()));
+  expect(await open()).toBe(5);
+  expect(await cluster.metric("moldau_tenant_rejected_connections_total", "few")).toBeGreaterThanOrEqual(7);
+  await Promise.all(admins.map((admin) => admin.close()));
+
+  // One gateway may have them all.
+  await eventually(async () => {
+    const atOne = Array.from({ length: 5 }, () => adminAt(0, "few"));
+    try {
+      await Promise.all(atOne.map((admin) => admin.ownTenant()));
+      expect(await open()).toBe(5);
+    } finally {
+      await Promise.all(atOne.map((admin) => admin.close()));
+    }
+  });
+});
+
+it("limits byte rates across both gateways", async () => {
+  const RATE = 200_000;
+  const SECONDS = 12;
+  await createTenant("slow", { produceRate: RATE });
+  await root.createTopic({ name: "slow.events", partitions: 2 });
+  const clients = Array.from({ length: 6 }, (_, i) => ({ ...cluster.clientOf("slow"), clientId: `client-${i}` }));
+  const records = [0, 1].map((partition) => ({ topic: "events", partition, value: Buffer.alloc(10_000) }));
+  const total = RATE * SECONDS;
+  /** A limit for each gateway would halve the time. Two seconds are saved up, and the last requests are not awaited. */
+  const expectLimited = async (work: () => Promise<unknown>) => {
+    const startedMs = performance.now();
+    await work();
+    expect(performance.now() - startedMs).toBeGreaterThan(1000 * (SECONDS - 4.5));
+  };
+  await expectLimited(() =>
+    Promise.all(
+      clients.map(async (client) => {
+        await using producer = createProducer({ ...client, compression: "none" });
+        for (let sent = 0; sent < total / clients.length; sent += 20_000) await producer.send(records);
+      }),
+    ),
+  );
+  expect(await cluster.metric("moldau_tenant_produced_bytes_total", "slow")).toBeGreaterThan(total);
+
+  await root.alterTenant("slow", { consumeRate: 3 * RATE });
+  await expectLimited(() =>
+    Promise.all(
+      clients.slice(0, 3).map(async (client) => {
+        await using consumer = createConsumer({ ...client, groupId: client.clientId, offsetReset: "earliest" });
+        consumer.subscribe(["events"]);
+        for (let read = 0; read < total;) read += 10_000 * (await consumer.poll(1_000)).length;
+      }),
+    ),
+  );
+  expect(await cluster.metric("moldau_tenant_consumed_bytes_total", "slow")).toBeGreaterThan(3 * total);
+});
