@@ -81,6 +81,7 @@ it("moves a team with its data and its open connections", async () => {
   await eventually(async () => expect(await namesOf(team)).toEqual(["ledger"]));
   expect(await cluster.metric("moldau_tenant_connections", "billing")).toBeGreaterThan(0);
   expect(await cluster.moldau("admin", "tenant release billing invoicing")).toMatch(/^0 /);
+  expect(await cluster.moldau("admin", "user create invoicing")).toMatch(/^0 /);
   await eventually(async () => expect([await team.ownTenant(), await namesOf(team)]).toEqual([undefined, []]));
   expect(await cluster.metric("moldau_tenant_connections", "billing")).toBe(0);
 });
@@ -138,7 +139,7 @@ it("limits byte rates across both gateways", async () => {
     Promise.all(
       clients.slice(0, 3).map(async (client) => {
         await using consumer = createConsumer({ ...client, groupId: client.clientId, offsetReset: "earliest" });
-        consumer.subscribe(["events"]);
+        await consumer.subscribe(["events"]);
         for (let read = 0; read < total;) read += 10_000 * (await consumer.poll(1_000)).length;
       }),
     ),

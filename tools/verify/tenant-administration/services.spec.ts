@@ -71,6 +71,15 @@ it("the console and moldau trace show a tenant its own topics and requests", asy
   expect(printed).not.toMatch(/bank|shop\./);
 });
 
+it.each(["cluster health", "cluster info", "partition list", "topic describe orders", "quota list", "user list"])(
+  "moldau %s works for a tenant, and shows nothing of others",
+  async (command) => {
+    const printed = await cluster.moldau("shop", command);
+    expect(printed).toMatch(/^0 /);
+    expect(printed).not.toMatch(/bank|shop\.|admin/);
+  },
+);
+
 it("the REST proxy works in a tenant's names", async () => {
   const ask = callerOf(await cluster.serviceUrl("rest"));
   expect((await ask("GET /topics", undefined, basic("shop"))).body).toEqual(["orders"]);

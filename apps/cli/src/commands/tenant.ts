@@ -46,9 +46,11 @@ export function tenantCommands(program: Command, session: Session): void {
       const text = () => `${principal} is ${isAdmin ? "an administrator" : "a user"} of tenant ${name}`;
       await session.print({ data: { tenant: name, principal, admin: isAdmin }, text });
     });
-  command("release <tenant> <user>", "remove a user from a tenant, with its ACLs there; it can still authenticate", [
-    ["moldau tenant release shop CN=checkout", "it then sees the cluster's full names, as far as ACLs allow"],
-  ]).action(async (name: string, user: string) => {
+  command(
+    "release <tenant> <user>",
+    "make a user a user of the cluster; removes its password and its ACLs in the tenant",
+    [["moldau tenant release shop CN=checkout", "it then sees the cluster's full names, as far as ACLs allow"]],
+  ).action(async (name: string, user: string) => {
     const principal = principalOf(user);
     await session.withAdmin((admin) => admin.releaseTenantUser(name, principal));
     await session.print({ data: { tenant: name, principal }, text: () => `released ${principal} from tenant ${name}` });

@@ -1,5 +1,5 @@
 import { imageOf, storedDocuments } from "@moldau/metadata";
-import { followTenantOf, tenantOf, tenantOwning } from "./membership";
+import { tenantOf, tenantOwning } from "./membership";
 
 const { tenant } = storedDocuments.tenants;
 const { member } = storedDocuments.tenantMembers;
@@ -28,11 +28,4 @@ it.each([
 it("finds the owner of a name, unless it was deleted", () => {
   const owners = ["shop.a", "fin-a", "shop_a", "old.a", ""].map((name) => tenantOwning(image, name)?.name);
   expect(owners).toEqual(["shop", "bank", undefined, undefined, undefined]);
-});
-
-it("follows a principal, with the same result until its membership changes", () => {
-  const follow = followTenantOf("User:ada");
-  const first = follow(image);
-  expect(follow(imageOf(records, { offset: 1, epoch: 1 }))).toBe(first);
-  expect(follow(imageOf(records.slice(0, 3), { offset: 2, epoch: 1 }))).toBeUndefined();
 });

@@ -92,20 +92,6 @@ export function isSameMembership(a: Membership | undefined, b: Membership | unde
   return a?.name === b?.name && a?.prefix === b?.prefix && a?.admin === b?.admin && a?.isBlocked === b?.isBlocked;
 }
 
-/** `tenantOf` for one principal, such as that of a connection. It costs one comparison while the image is the same. */
-export function followTenantOf(principal: string): (image: Configs & { offset: number }) => Membership | undefined {
-  // An idle connection must not keep an old image in memory.
-  let knownOffset: number | undefined;
-  let membership: Membership | undefined;
-  return (image) => {
-    if (image.offset === knownOffset) return membership;
-    knownOffset = image.offset;
-    const now = tenantOf(image, principal);
-    if (!isSameMembership(now, membership)) membership = now;
-    return membership;
-  };
-}
-
 /** The name that a topic or group has for the tenant that owns it. Other names are unchanged. */
 export function localName(image: Configs, fullName: string): string {
   return fullName.slice(tenantOwning(image, fullName)?.prefix.length ?? 0);

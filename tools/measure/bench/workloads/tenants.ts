@@ -89,7 +89,7 @@ async function beBusy(): Promise<void> {
   const producers = Array.from({ length: BUSY_PRODUCERS }, () => createProducer(client));
   const records = Array.from({ length: 100 }, () => ({ topic: TOPIC, value: VALUE }));
   const consumer = createConsumer({ ...client, groupId: "busy", offsetReset: "earliest" });
-  consumer.subscribe([TOPIC]);
+  await consumer.subscribe([TOPIC]);
   let consumed = 0;
   void (async () => {
     for (;;) consumed += (await consumer.poll(1_000)).length;

@@ -37,10 +37,10 @@ const password = (name: string) =>
     iterations: 4096,
   });
 let acls = 0;
-const acl = (user: string, resourceName: string) =>
+const acl = (user: string, resourceName: string, type = "User") =>
   record("AccessControlEntryRecord", {
     id: `${++acls}A`.padStart(22, "C"),
-    principal: `User:${user}`,
+    principal: `${type}:${user}`,
     resourceName,
     ...{ resourceType: 2, patternType: 4, host: "*", operation: 3, permissionType: 3 },
   });
@@ -112,13 +112,14 @@ it("gives a principal at most one tenant", () => {
   expect(tenantOf("CN=ada")).toEqual({ name: "shop", prefix: "shop.", admin: true });
 });
 
-it("takes a tenant's ACLs from a released user", () => {
+it("takes the password and the tenant's ACLs from a released user", () => {
   const { world, change, tenantOf } = secured();
   change({ action: "create", name: "shop" });
   change({ action: "assign", name: "shop", principal: "User:ada" });
-  world.apply([acl("ada", "shop."), acl("ada", "public"), acl("shop.bob", "shop.a")]);
+  world.apply([password("ada"), acl("ada", "shop."), acl("ada", "public"), acl("shop.bob", "shop.a")]);
   expect(change({ action: "release", name: "shop", principal: "User:shop.bob" })).toMatch("by its name");
   expect(change({ action: "release", name: "shop", principal: "User:ada" })).toBe("NONE");
+  expect(world.image.scramCredentials.size).toBe(0);
   expect([tenantOf("ada"), aclsOf(world)]).toEqual([undefined, ["User:ada public", "User:shop.bob shop.a"]]);
 });
 
@@ -130,7 +131,13 @@ it("blocks the users of a deleted tenant until it is forgotten", () => {
   const entity = [{ entityType: "user", entityName: "shop.bob" }];
   world.apply([
     ...["ada", "shop.bob", "eve"].map(password),
-    ...[acl("ada", "shop."), acl("*", "shop.a"), acl("*", "public"), acl("eve", "shop.")],
+    ...[
+      acl("ada", "shop."),
+      acl("*", "shop.a"),
+      acl("shop", "shop.b", "Tenant"),
+      acl("*", "public"),
+      acl("eve", "shop."),
+    ],
     record("ClientQuotaRecord", { entity, key: "producer_byte_rate", value: 1, remove: false }),
   ]);
   expect(change({ action: "forget", name: "shop" })).toMatch("is not deleted");

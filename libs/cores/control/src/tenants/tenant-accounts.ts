@@ -8,21 +8,18 @@ import {
   QuotaEntityType,
   record,
 } from "@moldau/metadata";
-import { AclResourceType } from "@moldau/security";
+import { AclResourceType, tenantPrincipal } from "@moldau/security";
 import { tenantOf, USER_TYPE } from "@moldau/tenants";
 
-/** Removes everything of the tenant's users, and the ACLs for all users that its administrator could have created. */
+/** Removes everything of the tenant's users, and its ACLs for all users. */
 export function accountRemovals(image: MetadataImage, tenant: Tenant): MetadataRecord[] {
   const isMember = (principal: string) => tenantOf(image, principal)?.name === tenant.name;
+  const isForAll = (acl: AclEntry) =>
+    acl.principal === tenantPrincipal(tenant.name) || (acl.principal === "User:*" && isWithin(acl, tenant));
   const records = [
-    ...aclRemovals(image, (acl) => isMember(acl.principal) || (acl.principal === "User:*" && isWithin(acl, tenant))),
-    ...tokenRemovals(image, isMember),
+    ...aclRemovals(image, (acl) => isMember(acl.principal) || isForAll(acl)),
+    ...credentialRemovals(image, isMember),
   ];
-  for (const [name, credentials] of image.scramCredentials) {
-    if (!isMember(USER_TYPE + name)) continue;
-    for (const mechanism of credentials.keys())
-      records.push(record("RemoveUserScramCredentialRecord", { name, mechanism }));
-  }
   for (const quota of image.clientQuotas.values()) {
     const user = quota.entity.get(QuotaEntityType.USER);
     if (!user || !isMember(USER_TYPE + user)) continue;
@@ -33,11 +30,11 @@ export function accountRemovals(image: MetadataImage, tenant: Tenant): MetadataR
   return records;
 }
 
-/** What a tenant has granted a user must not apply outside it. The user keeps its password. */
+/** What a tenant has granted a user must not apply outside it. That includes passwords, which its administrators can set. */
 export function grantRemovals(image: MetadataImage, tenant: Tenant, principal: string): MetadataRecord[] {
   return [
     ...aclRemovals(image, (acl) => acl.principal === principal && isWithin(acl, tenant)),
-    ...tokenRemovals(image, (owner) => owner === principal),
+    ...credentialRemovals(image, (owner) => owner === principal),
   ];
 }
 
@@ -49,8 +46,13 @@ function aclRemovals({ acls }: MetadataImage, matches: (acl: AclEntry) => boolea
   return [...acls.values()].filter(matches).map(({ id }) => record("RemoveAccessControlEntryRecord", { id }));
 }
 
-function tokenRemovals({ delegationTokens }: MetadataImage, isOwner: (principal: string) => boolean): MetadataRecord[] {
-  return [...delegationTokens.values()]
-    .filter(({ owner }) => isOwner(owner))
-    .map(({ tokenId }) => record("RemoveDelegationTokenRecord", { tokenId }));
+function credentialRemovals(image: MetadataImage, isOwner: (principal: string) => boolean): MetadataRecord[] {
+  const passwords = [...image.scramCredentials].filter(([name]) => isOwner(USER_TYPE + name));
+  const tokens = [...image.delegationTokens.values()].filter(({ owner }) => isOwner(owner));
+  return [
+    ...passwords.flatMap(([name, byMechanism]) =>
+      [...byMechanism.keys()].map((mechanism) => record("RemoveUserScramCredentialRecord", { name, mechanism })),
+    ),
+    ...tokens.map(({ tokenId }) => record("RemoveDelegationTokenRecord", { tokenId })),
+  ];
 }

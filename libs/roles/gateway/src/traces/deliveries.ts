@@ -69,6 +69,8 @@ export class Deliveries {
         "messaging.destination.partition.id": String(partition),
       };
       if (groupId) attributes["messaging.consumer.group.name"] = groupId;
+      const tenant = call.client.tenantTraffic?.name;
+      if (tenant !== undefined) attributes["moldau.tenant"] = tenant;
       const response = { topic, attributes, startMs, endMs, link: call.span?.traceparent };
       for (const record of records) this.#queue.push(flow, [record, response]);
       this.#drain();

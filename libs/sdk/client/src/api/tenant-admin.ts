@@ -42,6 +42,6 @@ export interface TenantAdmin {
     principal: string,
     options?: { admin?: boolean | undefined; isBlocked?: boolean | undefined; validateOnly?: boolean | undefined },
   ): Promise<void>;
-  /** Makes an assigned principal a user of the cluster. It loses its tokens, and its ACLs within the tenant. */
+  /** Makes an assigned principal a user of the cluster. It loses its passwords and tokens, and its ACLs within the tenant. */
   releaseTenantUser(name: string, principal: string): Promise<void>;
 }
