@@ -4,7 +4,7 @@ import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau
 import { eventually, quietPeriod } from "@moldau/e2e-support";
 import { PASSWORD, type SecuredCluster, startSecuredCluster } from "./secured-cluster";
 
-jest.setTimeout(180_000);
+jest.setTimeout(90_000);
 
 let cluster: SecuredCluster;
 let root: Admin;
@@ -67,6 +67,7 @@ it("runs the commands of the manual, and limits partitions", async () => {
   await root.alterUserScramCredentials([{ user: "ada", mechanism: "SCRAM-SHA-512", password: PASSWORD }]);
   expect(await moldau("ada", "topic list --timeout 2")).toMatch(/^[^0]/);
   expect(await moldau("admin", "tenant forget shop")).toMatch(/^0 /);
+  expect(await moldau("admin", "user create ada")).toMatch(/^0 /);
   await eventually(async () => expect(await moldau("ada", "topic list")).toMatch(/^0 /));
 });
 

@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
+import { callerOf } from "@moldau/e2e-support";
 import { launcher, startLocalCluster } from "../../support/cluster";
 
 export const PASSWORD = "a password for this test";
@@ -43,5 +44,7 @@ export async function startSecuredCluster(...more: string[]) {
     ...root,
     sasl: { mechanism: "SCRAM-SHA-512", username, password: PASSWORD },
   });
-  return { ...cluster, root, clientOf, fileOf, moldau, metric };
+  const ca = readFileSync(join(cluster.data, "security/ca.crt"), "utf8");
+  const service = async (name: string) => callerOf(await cluster.serviceUrl(name), { ca });
+  return { ...cluster, service, root, clientOf, fileOf, moldau, metric };
 }

@@ -5,7 +5,7 @@ import { callerOf, eventually, freePort } from "@moldau/e2e-support";
 import { launcher, Program } from "../../support/cluster";
 import { PASSWORD, type SecuredCluster, startSecuredCluster } from "./secured-cluster";
 
-jest.setTimeout(180_000);
+jest.setTimeout(60_000);
 
 let cluster: SecuredCluster;
 
@@ -81,7 +81,7 @@ it.each(["cluster health", "cluster info", "partition list", "topic describe ord
 );
 
 it("the REST proxy works in a tenant's names", async () => {
-  const ask = callerOf(await cluster.serviceUrl("rest"));
+  const ask = await cluster.service("rest");
   expect((await ask("GET /topics", undefined, basic("shop"))).body).toEqual(["orders"]);
   const headers = { ...basic("bank"), "content-type": "application/vnd.kafka.json.v2+json" };
   expect((await ask("POST /topics/secret", { records: [{ value: 7 }] }, headers)).status).toBe(200);
@@ -94,18 +94,23 @@ it.each([
   ["connect", "/connectors"],
   ["sql", "/info"],
 ])("the cluster's %s rejects a tenant's administrator", async (service, path) => {
-  const ask = callerOf(await cluster.serviceUrl(service));
-  await eventually(async () => {
-    const { status, text } = await ask(`GET ${path}`, undefined, basic("shop"));
-    expect([status, text]).toEqual([403, expect.stringContaining("does not serve the tenant shop")]);
-  });
+  const ask = await cluster.service(service);
+  const { status, text } = await ask(`GET ${path}`, undefined, basic("shop"));
+  expect([status, text]).toEqual([403, expect.stringContaining("does not serve the tenant shop")]);
 });
 
 it("a tenant's own registry serves only that tenant", async () => {
-  const port = `${await freePort()}`;
-  const registry = Program.node([launcher, "registry", "--port", port, "--command-config", cluster.fileOf("shop")]);
+  const address = `127.0.0.1:${await freePort()}`;
+  const registry = Program.node([
+    launcher,
+    "registry",
+    "--listen",
+    address,
+    "--command-config",
+    cluster.fileOf("shop"),
+  ]);
   try {
-    const ask = callerOf(`http://127.0.0.1:${port}`);
+    const ask = callerOf(`http://${address}`);
     await eventually(async () => {
       const { text } = await ask("POST /subjects/orders-value/versions", { schema: '"string"' }, basic("shop"));
       expect([text, registry.output]).toEqual([expect.stringContaining('"id":1'), expect.anything()]);

@@ -24,7 +24,7 @@ import { endChildrenOnExit, start } from "../systems/children";
 
 const { values: options } = parseArgs({
   options: {
-    rounds: { type: "string", default: "5" },
+    rounds: { type: "string", default: "4" },
     rate: { type: "string", default: "20" },
     tenants: { type: "string", default: "1000" },
     /** For the process of the busy tenant. */
@@ -35,7 +35,7 @@ const { values: options } = parseArgs({
 if (options.help) {
   console.log(`A tenant's latency beside a tenant at its limits, and a gateway with many tenants. It takes about 100 seconds.
 
-  --rounds N    rounds, about 9 seconds each (default 5)
+  --rounds N    rounds, about 9 seconds each (default 4)
   --rate MB     the busy tenant's produce rate and consume rate, per second (default 20)
   --tenants N   tenants of the second part, each with a topic, a user and a connection (default 1000)`);
   process.exit(0);
@@ -86,13 +86,16 @@ async function latencies(producer: Producer, ms = MEASURED_MS): Promise<{ p50: n
 /** Produces and consumes as fast as the cluster allows. Its parent's messages start and stop it in turn. */
 async function beBusy(): Promise<void> {
   const [client] = (await once(process, "message")) as [ClientOptions];
-  const producers = Array.from({ length: BUSY_PRODUCERS }, () => createProducer(client));
+  const producers = Array.from({ length: BUSY_PRODUCERS }, () => createProducer({ ...client, compression: "none" }));
   const records = Array.from({ length: 100 }, () => ({ topic: TOPIC, value: VALUE }));
   const consumer = createConsumer({ ...client, groupId: "busy", offsetReset: "earliest" });
   await consumer.subscribe([TOPIC]);
   let consumed = 0;
   void (async () => {
-    for (;;) consumed += (await consumer.poll(1_000)).length;
+    for (;;) {
+      const { length } = await consumer.poll(1_000);
+      consumed += length;
+    }
   })();
   for (;;) {
     let [isOver, produced] = [false, 0];
@@ -102,7 +105,10 @@ async function beBusy(): Promise<void> {
     consumed = 0;
     await Promise.all(
       producers.map(async (producer) => {
-        while (!isOver) produced += await producer.send(records).then(({ length }) => length);
+        while (!isOver) {
+          await producer.send(records);
+          produced += records.length;
+        }
       }),
     );
     process.send!({ produced: produced * VALUE.length, consumed: consumed * VALUE.length });
