@@ -11,7 +11,7 @@ it("keeps the spans of a tenant's requests, in its names", () => {
   const spans = [
     span("own", "client", { ...request("shop"), [TOPIC]: "shop.orders" }),
     span("hop", "own"),
-    span("internal", "hop", { [TOPIC]: "__consumer_offsets", "moldau.possible_groups": '["shop.a","audit"]' }),
+    span("internal", "hop", { [TOPIC]: "__consumer_offsets" }),
     span("shared", "hop", { [TOPIC]: "bank.orders" }),
     span("service", "own", {}, -1),
     span("auditor", "own", { ...request(), [TOPIC]: "shop.orders" }),
@@ -22,5 +22,5 @@ it("keeps the spans of a tenant's requests, in its names", () => {
   const visible = spansOfTenant(spans, { name: "shop", prefix: "shop." });
   expect(visible.map(({ spanId }) => spanId)).toEqual(["own", "hop", "internal"]);
   expect(visible[0]).toMatchObject({ name: "wait in orders", attributes: { [TOPIC]: "orders" } });
-  expect(visible[2]!.attributes).toEqual({ "moldau.possible_groups": '["a"]' });
+  expect(visible[2]!.attributes).toEqual({});
 });

@@ -6,7 +6,6 @@ const TENANT = "moldau.tenant";
 /** The spans of requests and of deliveries have it. */
 const CLIENT_ID = "messaging.client.id";
 const NAMES = ["messaging.destination.name", "messaging.consumer.group.name", "messaging.kafka.transactional.id"];
-const POSSIBLE_GROUPS = "moldau.possible_groups";
 
 type Span = Pick<FinishedSpan, "spanId" | "parentSpanId" | "name" | "attributes" | "nodeId"> & {
   error?: string | undefined;
@@ -35,20 +34,16 @@ function namesOf({ attributes }: Span): string[] {
 }
 
 function withoutPrefix<S extends Span>(span: S, prefix: string): S {
-  const own = (names: string[]) => names.flatMap((name) => (name.startsWith(prefix) ? name.slice(prefix.length) : []));
   const attributes = { ...span.attributes };
   let { name, error } = span;
   for (const key of NAMES.filter((each) => each in attributes)) {
     const full = String(attributes[key]);
-    const [short] = own([full]);
-    if (short === undefined) delete attributes[key];
+    if (!full.startsWith(prefix)) delete attributes[key];
     else {
-      attributes[key] = short;
+      const short = (attributes[key] = full.slice(prefix.length));
       name = name.replace(` ${full}`, () => ` ${short}`);
       error = error?.replaceAll(full, () => short);
     }
   }
-  if (POSSIBLE_GROUPS in attributes)
-    attributes[POSSIBLE_GROUPS] = JSON.stringify(own(JSON.parse(String(attributes[POSSIBLE_GROUPS])) as string[]));
   return { ...span, name, attributes, error };
 }
