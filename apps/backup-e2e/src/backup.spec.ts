@@ -514,6 +514,11 @@ it("reports the input that a group had lost before the backup", async () => {
   expect(onWarning.mock.calls.join().match(/"\w+" skips records of \w+/g)).toEqual(['"late" skips records of outrun']);
   const { affectedTopics } = (await target.admin.describeWorkloads())!;
   expect(affectedTopics.filter((name) => name.endsWith("-out"))).toEqual(["late-out"]);
+  await remedied("lost-input-before-restore", openIncidents(target.admin, "late"), async () => {
+    await target.producer.send({ ...at, value: "b" });
+    await target.admin.changeWorkload({ action: "acknowledge", workload: { kind: "streams", name: "late" } });
+  });
+  expect((await target.admin.describeWorkloads())!.affectedTopics).not.toContain("late-out");
 });
 
 it("opens an incident for each connector of the target whose offsets a restored topic invalidates", async () => {

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Admin, createAdmin, createProducer } from "@moldau/client";
-import { type Ask, callerOf, eventually, openIncidents, remedied, until } from "@moldau/e2e-support";
+import { type Ask, callerOf, eventually, markLogEnds, openIncidents, remedied, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 jest.setTimeout(180_000);
@@ -24,12 +24,16 @@ let cluster: TestCluster;
 let admin: Admin;
 let connect: Ask;
 
-beforeAll(async () => {
-  await once(api.listen(0, "127.0.0.1"), "listening");
+async function start(): Promise<void> {
   const config = { "connector.allowed.paths": folder, "offset.flush.interval.ms": "100" };
-  cluster = await startCluster({ connect: { config } });
+  cluster = await startCluster({ dataDir: join(folder, "cluster"), registry: true, connect: { config } });
   admin = createAdmin(cluster.client);
   connect = callerOf(cluster.connectUrl!);
+}
+
+beforeAll(async () => {
+  await once(api.listen(0, "127.0.0.1"), "listening");
+  await start();
 });
 afterAll(async () => {
   await admin.close();
@@ -168,6 +172,54 @@ it("more new records than fit on a page", async () => {
       await call(`PATCH /connectors/${name}/offsets`, { offsets: [{ ...offsets[0], offset }] });
     });
     await untilRead(name, 3);
+    await acknowledge(name);
+  });
+});
+
+it("times that are finer than the Protobuf converter's milliseconds", async () => {
+  const [name, file] = ["precise", join(folder, "precise")];
+  const schema = `syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; }`;
+  const registry = callerOf(cluster.registryUrl!);
+  const { body } = await registry(`POST /subjects/${name}-value/versions`, { schemaType: "PROTOBUF", schema });
+  // The schema's id and the message's index, then 1 s and 1,000 ns after the epoch.
+  const value = Buffer.of(0, 0, 0, 0, (body as { id: number }).id, 0, 0x0a, 5, 0x08, 1, 0x10, 0xe8, 0x07);
+  await cluster.createTopics({ [name]: {} });
+  await using producer = createProducer(cluster.client);
+  await producer.send({ topic: name, value });
+  const sink = { "connector.class": "FileStreamSink", topics: name, file, "value.converter": "ProtobufConverter" };
+  await configure(name, sink);
+  await remedied("protobuf-times", openIncidents(admin, name), async (message) => {
+    const [, key] = /Set (\S+) to 6/.exec(message)!;
+    await whileStopped(name, async () => {
+      await configure(name, { ...sink, [key!]: "6" });
+      await call(`DELETE /connectors/${name}/offsets`);
+    });
+    await eventually(() => expect(readFileSync(file, "utf8")).toMatch(/1\.?000001/));
+    await acknowledge(name);
+  });
+});
+
+it("a log that has lost a record which a sink had written", async () => {
+  const [name, file] = ["truncated", join(folder, "truncated")];
+  async function send(value: string): Promise<void> {
+    await using producer = createProducer(cluster.client);
+    await producer.send({ topic: name, value });
+  }
+  await cluster.createTopics({ [name]: { records: ["a"] } });
+  const loseEnd = markLogEnds(cluster.dataDir, [`${name}-0`]);
+  await send("lost");
+  await configure(name, { "connector.class": "FileStreamSink", topics: name, file, ...STRINGS });
+  await until(async () => (await admin.committedOffsets(`connect-${name}`))[0]?.offset === 2);
+  await whileStopped(name, async () => {
+    await admin.close();
+    await cluster.stop();
+    loseEnd();
+    await start();
+    await send("b");
+  });
+  await remedied("truncated-log", openIncidents(admin, name), async (message) => {
+    expect(message).toMatch(/continues at offset 1.*moldau workload acknowledge truncated/);
+    await eventually(() => expect(readFileSync(file, "utf8")).toBe("a\nlost\nb\n"));
     await acknowledge(name);
   });
 });

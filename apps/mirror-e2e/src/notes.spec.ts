@@ -2,7 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Acl, createConsumer, createProducer, createTransactionalProducer } from "@moldau/client";
+import {
+  type Acl,
+  createConsumer,
+  createProducer,
+  createShareConsumer,
+  createTransactionalProducer,
+} from "@moldau/client";
 import { eventually, remedied, until } from "@moldau/e2e-support";
 import type { MirrorOptions, MirrorSource, NewMirror } from "@moldau/extensions";
 import { Site, startTwoClusters } from "./two-clusters";
@@ -160,6 +166,37 @@ test("a cut-over without the permissions to write offsets and to create topics",
     await target.admin.createTopic({ name: topic });
   });
   await target.untilStatus(name, ({ topics }) => topics.some((each) => each.name === topic));
+});
+
+test("a share group of which the source shows only the start offset", async () => {
+  const name = "queued";
+  await startMirror(name);
+  // Release 0.4 denies this request to a mirror without ClusterAction.
+  const fault = await source.cluster.failRequests({
+    api: "ReadShareGroupState",
+    error: "CLUSTER_AUTHORIZATION_FAILED",
+    count: Infinity,
+  });
+  await source.admin.alterShareGroupOffsets(name, [{ topic: name, partition: 0, offset: 0 }]);
+  async function work({ cluster }: Site): Promise<number[]> {
+    await using worker = createShareConsumer({ ...cluster.client, groupId: name });
+    await worker.subscribe([name]);
+    const records = await until(async () => {
+      const polled = await worker.poll(100);
+      return polled.length > 0 && polled;
+    });
+    for (const record of records) worker.acknowledge(record, "accept");
+    await worker.commit();
+    return records.map(({ offset }) => offset);
+  }
+  await remedied("job-states-uncopied", status, async () => {
+    expect(await work(source)).toEqual([0, 1]);
+    await using producer = createProducer(source.cluster.client);
+    await producer.send({ topic: name, value: "c" });
+    await target.admin.mirror({ action: "cutover", name });
+    expect(await work(target)).toEqual([2]);
+  });
+  await fault.clear();
 });
 
 test("a group that runs in both clusters", async () => {

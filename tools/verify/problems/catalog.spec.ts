@@ -21,33 +21,6 @@ const sources = files
   .map((path) => ({ path, text: read(path) }));
 const ids = catalog().map(({ id }) => id);
 
-/** These have no scenario yet. Remove an id when it gets one, and add none. */
-const WITHOUT_SCENARIO = [
-  // Warnings of Streams, and a note that needs a source other than Moldau.
-  "VERSION",
-  "WAITING",
-  "job-states-uncopied",
-  // Incidents of MySQL capture and of the JDBC connectors, which need a database.
-  "zero-dates",
-  "unlogged-cascades",
-  "repeated-rows",
-  "versioned-table",
-  "late-rows",
-  "incomplete-rows",
-  "unordered-cascade",
-  "rewound-cascade",
-  "attached-partition",
-  // Incidents of the search sink, which needs a search server.
-  "mapping",
-  "skipped-documents",
-  "taken-ids",
-  "moved-keys",
-  // Other incidents.
-  "truncated-log",
-  "protobuf-times",
-  "lost-input-before-restore",
-];
-
 it("each problem has its own id, and complete sentences", () => {
   expect(ids.filter((id, i) => ids.findIndex((other) => other.toLowerCase() === id.toLowerCase()) !== i)).toEqual([]);
   expect(
@@ -59,13 +32,13 @@ it("each problem has its own id, and complete sentences", () => {
 
 it("each problem has a scenario in which it appears, and its remedy ends it", () => {
   const covered = files
-    .filter((path) => /\.spec\.ts$|\/suite\.ts$/.test(path))
+    .filter((path) => /\.spec\.ts$|^tools\//.test(path))
     .flatMap((path) => {
       const text = read(path);
       const rows = /^libs\/.*\/problem-scenarios\.spec\.ts$/.test(path) ? text.matchAll(/^ {2}"?([\w-]+)"?: /gm) : [];
       return [...rows, ...text.matchAll(/\bremedied\(\s*"([\w-]+)"/g)].map(([, id]) => id);
     });
-  expect(ids.filter((id) => !covered.includes(id)).sort()).toEqual(WITHOUT_SCENARIO.toSorted());
+  expect(ids.filter((id) => !covered.includes(id))).toEqual([]);
 });
 
 it("some code raises each problem", () => {

@@ -96,6 +96,7 @@ export type ApiName =
   | "ShareGroupHeartbeat"
   | "ShareFetch"
   | "ShareAcknowledge"
+  | "ReadShareGroupState"
   | "StreamsGroupHeartbeat"
   | "CreateTopics"
   | "DeleteTopics"

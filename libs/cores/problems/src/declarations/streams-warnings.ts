@@ -73,7 +73,7 @@ export const STREAMS_WARNINGS = {
   },
   WAITING: {
     cause: "A task has waited a minute for an upstream task.",
-    remedy: "Check the instance that runs the upstream task.",
+    remedy: "Resume or repair the upstream task that the message names, or end the open transaction in its input.",
     page: "streams/time.md",
   },
   MISPLACED_KEYS: {

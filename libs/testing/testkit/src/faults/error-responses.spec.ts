@@ -6,6 +6,7 @@ const partitions = [{}];
 
 /** Requests with one element, for the APIs whose errors belong to elements. */
 const requests: Partial<Record<(typeof apiNames)[number], (version: number) => object>> = {
+  ReadShareGroupState: () => ({ topics: [{ partitions: [{}] }] }),
   Produce: () => ({ topicData: [{ partitionData: partitions }] }),
   Fetch: () => ({ topics: [{ partitions }] }),
   ListOffsets: () => ({ topics: [{ partitions }] }),

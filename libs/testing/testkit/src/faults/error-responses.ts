@@ -101,6 +101,14 @@ const builders: Readonly<Record<ApiName, Build<unknown, object>>> = {
   ShareGroupHeartbeat: topLevel,
   ShareFetch: topLevel,
   ShareAcknowledge: topLevel,
+  ReadShareGroupState: response<kafka.ReadShareGroupStateRequest, kafka.ReadShareGroupStateResponse>(
+    ({ topics }, errorCode) => ({
+      results: topics.map(({ topicId, partitions }) => ({
+        topicId,
+        partitions: partitions.map(({ partition }) => ({ partition, errorCode })),
+      })),
+    }),
+  ),
   StreamsGroupHeartbeat: topLevel,
   CreateTopics: response<kafka.CreateTopicsRequest, kafka.CreateTopicsResponse>(({ topics }, errorCode) => ({
     topics: topics.map(({ name }) => ({ name, errorCode })),

@@ -1,0 +1,252 @@
+// The incidents of PostgreSQL capture and of the JDBC connectors.
+import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+import { remedied, until } from "@moldau/e2e-support";
+import type { ConnectorOffset } from "../../../support/connect/connect-api";
+import { PostgresServer } from "../../../support/connect/postgres-server";
+import type { Keys, Worker } from "./worker";
+
+export function postgresIncidents(worker: Worker): void {
+  let postgres: PostgresServer;
+  beforeAll(async () => void (postgres = await PostgresServer.start()));
+  afterAll(() => postgres.stop());
+
+  /** A database, the capture of its schema `public`, and a sink that writes the table `t` to `copy.t`. */
+  async function scene(name: string, sql: string) {
+    await postgres.query(`CREATE DATABASE ${name}`);
+    const client = (await postgres.connect(name)).on("error", () => undefined);
+    await client.query(`CREATE SCHEMA copy; ${sql}`);
+    const { host, port, user, password } = postgres;
+    const login = {
+      "connection.url": `jdbc:postgresql://${host}:${port}/${name}`,
+      "connection.user": user,
+      "connection.password": password,
+    };
+    const [source, sink] = [`${name}-source`, `${name}-sink`];
+    return {
+      source,
+      sink,
+      login,
+      query: (text: string) => client.query(text),
+      capture: (keys: Keys = {}) =>
+        worker.configure(source, {
+          "connector.class": "PostgresConnector",
+          "database.hostname": host,
+          "database.port": port,
+          "database.user": user,
+          "database.password": password,
+          "database.dbname": name,
+          "topic.prefix": name,
+          "slot.name": name,
+          "schema.include.list": "public",
+          "publication.autocreate.mode": "filtered",
+          "status.update.interval.ms": 300,
+          ...keys,
+        }),
+      copy: (keys: Keys = {}) =>
+        worker.configure(sink, {
+          "connector.class": "io.debezium.connector.jdbc.JdbcSinkConnector",
+          topics: `${name}.public.t`,
+          "table.name.format": "copy.t",
+          "insert.mode": "upsert",
+          "pk.mode": "record_key",
+          ...login,
+          ...keys,
+        }),
+      async untilCopied(column: string, values: string[]): Promise<void> {
+        let found: unknown[] = [];
+        await until(
+          () => `the copy has ${values.join()} instead of ${found.join()}`,
+          async () => {
+            found = (await client.query(`SELECT ${column}::text AS x FROM copy.t ORDER BY id`)).rows.map(({ x }) => x);
+            return isDeepStrictEqual(found, values);
+          },
+        );
+      },
+      async [Symbol.asyncDispose]() {
+        for (const connector of [source, sink]) await worker.api.request("DELETE", `/connectors/${connector}`);
+        await client.end();
+      },
+    };
+  }
+
+  const tables = (columns: string, ofCopy = columns) =>
+    `CREATE TABLE t (id int PRIMARY KEY, ${columns}); CREATE TABLE copy.t (id int PRIMARY KEY, ${ofCopy});`;
+
+  test("deletes and truncations that the sink skips", async () => {
+    await using db = await scene("skips", `${tables("n int")} INSERT INTO t VALUES (1), (2)`);
+    await db.capture({ "skipped.operations": "none" });
+    await db.copy();
+    await db.untilCopied("id", ["1", "2"]);
+    await db.query("DELETE FROM t WHERE id = 1");
+    await remedied("skipped-deletes", worker.incidentsOf(db.sink), async () => {
+      await db.copy({ "delete.enabled": true });
+      await db.query("DELETE FROM copy.t WHERE id = 1; DELETE FROM t; INSERT INTO t VALUES (3)");
+      await worker.acknowledge(db.sink, "skipped-deletes");
+      await db.untilCopied("id", ["3"]);
+    });
+    await db.query("TRUNCATE t");
+    await remedied("skipped-truncations", worker.incidentsOf(db.sink), async () => {
+      await db.copy({ "delete.enabled": true, "truncate.enabled": true });
+      await db.query("DELETE FROM copy.t; INSERT INTO t VALUES (4); TRUNCATE t; INSERT INTO t VALUES (5)");
+      await worker.acknowledge(db.sink, "skipped-truncations");
+      await db.untilCopied("id", ["5"]);
+    });
+  });
+
+  test("an update without a row, and a value that the copy rounds", async () => {
+    await using db = await scene("lossy", `${tables("tod time(3)", "tod time(0)")} INSERT INTO t VALUES (1)`);
+    await db.capture();
+    await db.copy({ "insert.mode": "update" });
+    await remedied("skipped-updates", worker.incidentsOf(db.sink), async () => {
+      await db.copy();
+      await worker.acknowledge(db.sink, "skipped-updates");
+      await db.query("UPDATE t SET tod = '10:00:00'");
+      await db.untilCopied("tod", ["10:00:00"]);
+    });
+    await db.query("UPDATE t SET tod = '10:00:00.125'");
+    await remedied("rounded-values", worker.incidentsOf(db.sink), async () => {
+      await db.query("ALTER TABLE copy.t ALTER tod TYPE time(3)");
+      await worker.acknowledge(db.sink, "rounded-values");
+      await db.query("UPDATE t SET tod = tod");
+      await db.untilCopied("tod", ["10:00:00.125"]);
+    });
+  });
+
+  test("a truncation without an event", async () => {
+    await using db = await scene("surplus", `${tables("n int")} INSERT INTO t VALUES (1)`);
+    await db.capture();
+    await db.copy();
+    await db.untilCopied("id", ["1"]);
+    await db.query("TRUNCATE t");
+    await remedied("surplus-rows", worker.incidentsOf(db.source), async () => {
+      await db.query("DELETE FROM copy.t");
+      await worker.acknowledge(db.source, "surplus-rows");
+    });
+  });
+
+  test("a table without a key, and a column without a mapping", async () => {
+    const sql = `${tables("lsn pg_lsn", "lsn bytea")} CREATE TABLE log (id int); INSERT INTO t VALUES (1, '0/1');
+      CREATE PUBLICATION dbz_publication FOR TABLE t, log`;
+    await using db = await scene("unusual", sql);
+    await db.capture();
+    await remedied("rejected-updates", worker.incidentsOf(db.source), async () => {
+      await assert.rejects(db.query("UPDATE log SET id = 1"));
+      await db.query("ALTER TABLE log ADD PRIMARY KEY (id); UPDATE log SET id = 1");
+    });
+    await remedied("omitted-columns", worker.incidentsOf(db.source), async () => {
+      await db.capture({ "include.unknown.datatypes": true });
+      await worker.api.call("POST", `/connectors/${db.source}/snapshot`, { tables: ["public.t"] });
+      await worker.acknowledge(db.source, "omitted-columns");
+      await db.copy();
+      await db.untilCopied("(lsn IS NOT NULL)", ["true"]);
+    });
+  });
+
+  test("a slot that was dropped", async () => {
+    await using db = await scene("dropped", `${tables("n int")} INSERT INTO t VALUES (1)`);
+    const keys = { "snapshot.mode": "when_needed" };
+    await db.capture(keys);
+    await db.copy();
+    await db.query("INSERT INTO t VALUES (2)");
+    await db.untilCopied("id", ["1", "2"]);
+    await worker.api.stop(db.source);
+    await until("the slot is dropped", () => db.query("SELECT pg_drop_replication_slot('dropped')").catch(() => false));
+    await db.query("DELETE FROM t WHERE id = 1");
+    await db.capture(keys);
+    await remedied("missed-changes", worker.incidentsOf(db.source), async () => {
+      await db.query("DELETE FROM copy.t WHERE id = 1");
+      await worker.acknowledge(db.source, "missed-changes");
+    });
+  });
+
+  test("a row that violates a unique index of the copy", async () => {
+    await using db = await scene("waiting", `${tables("n int", "n int UNIQUE")} INSERT INTO t VALUES (1, 0), (2, 0)`);
+    await db.capture();
+    await db.copy({ "constraint.handling.mode": "source" });
+    await remedied("waiting-rows", worker.incidentsOf(db.sink), () =>
+      db.query("ALTER TABLE copy.t DROP CONSTRAINT t_n_key"),
+    );
+    await db.untilCopied("id", ["1", "2"]);
+  });
+
+  test("an update without the large value of a row that the copy lacks", async () => {
+    const sql = `${tables("n int, body text")} ALTER TABLE t ALTER body SET STORAGE EXTERNAL;
+      INSERT INTO t VALUES (1, 0, repeat('x', 9000))`;
+    await using db = await scene("toasted", sql);
+    await db.capture({ "unavailable.value.handling.mode": "placeholder" });
+    await db.copy();
+    await db.untilCopied("length(body)", ["9000"]);
+    await db.query("DELETE FROM copy.t; UPDATE t SET n = 1");
+    await remedied("incomplete-rows", worker.incidentsOf(db.sink), async () => {
+      await db.query("ALTER TABLE t REPLICA IDENTITY FULL");
+      await worker.api.call("POST", `/connectors/${db.source}/snapshot`, { tables: ["public.t"] });
+      await db.untilCopied("length(body)", ["9000"]);
+      await worker.acknowledge(db.sink, "incomplete-rows");
+      await db.query("DELETE FROM copy.t; UPDATE t SET n = 2");
+      await db.untilCopied("(n + length(body))", ["9002"]);
+    });
+  });
+
+  test("a partition that only the source has detached", async () => {
+    const partitioned = (schema: string) => `CREATE TABLE ${schema}.t (id int PRIMARY KEY) PARTITION BY RANGE (id);
+      CREATE TABLE ${schema}.t_1 PARTITION OF ${schema}.t FOR VALUES FROM (0) TO (10);`;
+    await using db = await scene(
+      "detached",
+      `${partitioned("public")} ${partitioned("copy")} INSERT INTO t VALUES (1)`,
+    );
+    await db.capture({ "publish.via.partition.root": true, "stale.rows.handling.mode": "snapshot" });
+    await db.copy({
+      topics: "detached.public.t,detached.public.t_1",
+      "table.name.format": "copy.${source.table}",
+      "delete.enabled": true,
+      "truncate.enabled": true,
+    });
+    await db.untilCopied("id", ["1"]);
+    await db.query("ALTER TABLE t DETACH PARTITION t_1");
+    await remedied("attached-partition", worker.incidentsOf(db.sink), async () => {
+      await db.query("ALTER TABLE copy.t DETACH PARTITION copy.t_1");
+      await worker.api.call("POST", `/connectors/${db.source}/snapshot`, { tables: ["public.t_1"] });
+      await worker.acknowledge(db.sink, "attached-partition");
+      await db.query("INSERT INTO t_1 VALUES (2)");
+      await until("its rows", async () => (await db.query("SELECT FROM copy.t_1")).rowCount === 2);
+      await db.untilCopied("id", []);
+    });
+  });
+
+  test("a row that is committed after a later one was polled", async () => {
+    await using db = await scene("late", "CREATE TABLE t (id int PRIMARY KEY, at timestamp NOT NULL)");
+    const polling = {
+      "connector.class": "JdbcSourceConnector",
+      "table.whitelist": "t",
+      "topic.prefix": "late.",
+      mode: "timestamp+incrementing",
+      "timestamp.column.name": "at",
+      "incrementing.column.name": "id",
+      "poll.interval.ms": 100,
+      ...db.login,
+    };
+    const insert = (id: number, ago: string) =>
+      db.query(`INSERT INTO t VALUES (${id}, now() AT TIME ZONE 'UTC' - interval '${ago}')`);
+    async function polledIds(): Promise<number[]> {
+      const read = worker.admin.readRecords({ topic: "late.t", partition: 0, offset: 0 }, { bytesMax: 2 ** 20 });
+      const { records } = await read.catch(() => ({ records: [] }));
+      return Array.from(records, ({ value }) => Number(/"id":(\d+)/.exec(Buffer.from(value!).toString())![1]));
+    }
+    await insert(1, "5 hours");
+    await worker.configure(db.source, polling);
+    await until("the first row", async () => (await polledIds()).includes(1));
+    await insert(3, "3 hours");
+    await until("the later row", async () => (await polledIds()).includes(3));
+    await insert(2, "4 hours");
+    await remedied("late-rows", worker.incidentsOf(db.source), async (message) => {
+      const offset = JSON.parse(/after the offset (\{.*\})/.exec(message)![1]!) as Record<string, unknown>;
+      await worker.api.stop(db.source);
+      const [{ partition }] = (await worker.api.offsets(db.source)) as [ConnectorOffset];
+      const delayed = { ...polling, "timestamp.delay.interval.ms": 3_600_000 };
+      await worker.configure(db.source, delayed, [{ partition, offset }]);
+      await until("the missed row", async () => (await polledIds()).includes(2));
+      await worker.acknowledge(db.source, "late-rows");
+    });
+  });
+}
