@@ -72,7 +72,11 @@ export default tseslint.config(
     files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/*-e2e/**/*.ts"],
     plugins: { tests: { rules: { "no-sleep": noSleep } } },
     rules: {
-      "@nx/enforce-module-boundaries": moduleBoundaries(["@moldau/e2e-support", "@moldau/memory-disk"]),
+      "@nx/enforce-module-boundaries": moduleBoundaries([
+        "@moldau/e2e-support",
+        "@moldau/memory-disk",
+        "@moldau/serialized-peers",
+      ]),
       "tests/no-sleep": "error",
     },
   },

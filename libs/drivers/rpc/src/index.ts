@@ -15,7 +15,7 @@ export {
   parseIdentityUri,
   type RoleName,
   roleNames,
-} from "./access/node-identity";
+} from "@moldau/node-access";
 export type {
   CallContext,
   ControllerAddress,
@@ -28,7 +28,6 @@ export type {
   ServiceRegistry,
 } from "./service";
 export { isUnknownMethod, MessageTooLong, noContext, PeerUnavailable, RemoteError } from "./service";
-export { withSerialization } from "./with-serialization";
 export type { WireOptions } from "./wire-options";
 export type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";
 export { CoalescedWrite } from "@moldau/net";

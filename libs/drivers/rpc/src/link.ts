@@ -7,10 +7,10 @@ import {
   QuorumDefinition,
   type Outgoing,
 } from "@moldau/contracts";
-import { REFUSED } from "./access/call-guard";
+import { REFUSED } from "@moldau/node-access";
+import type { NodeIdentity, RoleName } from "@moldau/node-access";
 import type { CertificateFacts, ClusterTls, Refusal } from "./access/cluster-tls";
 import { BULK_PROTOCOL, ROLES_PROTOCOL } from "./access/greeting";
-import type { NodeIdentity, RoleName } from "./access/node-identity";
 import type { DialSecurity } from "./access/secure-dial";
 import { LaneOpener } from "./bulk/lane-opener";
 import { LOCAL_SOCKET_KEY, TICKET_KEY } from "./bulk/preface";

@@ -11,7 +11,7 @@ import { formatAddress, type NodeId } from "@moldau/base";
 import { BrokerDefinition, ControllerDefinition, QuorumDefinition, type Outgoing } from "@moldau/contracts";
 import { createServer, type AddressInfo, type Socket } from "node:net";
 import { within } from "@moldau/timers";
-import { CallGuard, CallRefused, REFUSED } from "./access/call-guard";
+import { CallGuard, CallRefused, REFUSED } from "@moldau/node-access";
 import type { ClusterTls, Refusal } from "./access/cluster-tls";
 import { BULK_PROTOCOL } from "./access/greeting";
 import { secureConnections } from "./access/secure-server";

@@ -1,7 +1,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
-import type { NodeIdentity } from "./node-identity";
+import type { NodeIdentity } from "@moldau/node-access";
 
 /** Certificates between the processes of a cluster. Each property is read for each connection, so they may change. */
 export interface ClusterTls {

@@ -1,9 +1,8 @@
 import type { NodeId } from "@moldau/base";
 import type { X509Certificate } from "node:crypto";
 import type { TLSSocket } from "node:tls";
+import { clusterRefusal, identityOf, type NodeIdentity, type RoleName } from "@moldau/node-access";
 import type { ClusterTls } from "./cluster-tls";
-import { clusterRefusal } from "./may-call";
-import { identityOf, type NodeIdentity, type RoleName } from "./node-identity";
 
 /** The verdict on the certificate that a peer has shown. */
 export type PeerVerdict =

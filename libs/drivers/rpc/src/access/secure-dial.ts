@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
+import type { NodeIdentity } from "@moldau/node-access";
 import { type CertificateFacts, type ClusterTls, factsOf, type Refusal } from "./cluster-tls";
 import { readGreeting } from "./greeting";
 import { type Expected, judge } from "./peer-certificate";
-import type { NodeIdentity } from "./node-identity";
 
 export interface DialSecurity {
   readonly tls: ClusterTls;

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import type { NodeId } from "@moldau/base";
 import { listenLocally } from "@moldau/net";
+import { identityUri } from "@moldau/node-access";
 import type { Refusal } from "../access/cluster-tls";
-import { identityUri } from "../access/node-identity";
 import { peerOf } from "../connections/peer-of";
 import type { Caller } from "../connections/served-connections";
 import { silenceOf, type WireOptions } from "../wire-options";

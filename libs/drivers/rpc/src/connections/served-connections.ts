@@ -1,8 +1,8 @@
 import type { ServerHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
+import type { NodeIdentity } from "@moldau/node-access";
 import { ReceiveActivity } from "./receive-activity";
 import type { CertificateFacts } from "../access/cluster-tls";
-import type { NodeIdentity } from "../access/node-identity";
 import { CONTROLLER_PING_TICKS, TICK_MS } from "./liveness";
 import { peerOf } from "./peer-of";
 

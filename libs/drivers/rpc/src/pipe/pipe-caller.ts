@@ -1,7 +1,7 @@
 import { backoffMs, InFlightMap, offAbort, onAbort, timerMs } from "@moldau/base";
 import { codecs, FrameKind, type Frame, type Outgoing } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
-import { REFUSED } from "../access/call-guard";
+import { REFUSED } from "@moldau/node-access";
 import { BULK_BYTES_MIN, pack, type Packed, unpack } from "../bulk/packing";
 import { CONTROLLER_PING_TICKS, silentTicksOf, TICK_MS } from "../connections/liveness";
 import type { Received } from "../connections/receive-activity";

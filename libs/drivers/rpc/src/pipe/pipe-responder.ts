@@ -1,8 +1,8 @@
+import { type CallGuard, CallRefused, REFUSED } from "@moldau/node-access";
 import { CONTROLLER_PING_TICKS, silentTicksOf } from "../connections/liveness";
 import { InFlightMap, InFlightSet, Lent, type NodeId } from "@moldau/base";
 import { codecs, FrameKind, type Frame } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
-import { type CallGuard, CallRefused, REFUSED } from "../access/call-guard";
 import { alone, type Lane, pack, type Packed, unpack } from "../bulk/packing";
 import type { Implementation, Method } from "../method";
 import {

@@ -27,8 +27,8 @@ import {
   type StreamAcceptor,
   type StreamReceiver,
   type StreamSender,
-  withSerialization,
 } from "@moldau/rpc";
+import { withSerialization } from "@moldau/serialized-peers";
 import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
 import { createBrokerRole } from "../broker-role";
 import type { TieringOptions } from "../tiering/shared";

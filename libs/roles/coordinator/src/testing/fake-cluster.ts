@@ -29,7 +29,8 @@ import {
 } from "@moldau/metadata";
 import type { MetadataListener } from "@moldau/metadata-observer";
 import { type Draft, Reader, Writer } from "@moldau/protocol";
-import { type Peers, PeerUnavailable, type Service, withSerialization } from "@moldau/rpc";
+import { type Peers, PeerUnavailable, type Service } from "@moldau/rpc";
+import { withSerialization } from "@moldau/serialized-peers";
 import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
 import { coordinatorRole } from "../coordinator-role";
 import { fakeBroker, FakePartition } from "./fake-partition";

@@ -5,7 +5,7 @@ import { brokerRole } from "@moldau/roles-broker";
 import { createControllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
 import { createGatewayRole } from "@moldau/roles-gateway";
-import { withSerialization } from "@moldau/rpc";
+import { withSerialization } from "@moldau/serialized-peers";
 import { createTestTelemetry, type Telemetry } from "@moldau/telemetry";
 import type { FaultRule } from "../faults/fault-rule";
 import { FaultyServers } from "../faults/faulty-servers";

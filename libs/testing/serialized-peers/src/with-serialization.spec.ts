@@ -1,5 +1,5 @@
 import { ReadRequest } from "@moldau/contracts";
-import { type CallContext, noContext, type Peers } from "./service";
+import { type CallContext, noContext, type Peers } from "@moldau/rpc";
 import { withSerialization } from "./with-serialization";
 
 it("removes only `acceptsFileRanges` from the context, as in a call from another process", async () => {

@@ -5,8 +5,14 @@ import {
   NodeDefinition,
   QuorumDefinition,
 } from "@moldau/contracts";
-import { implementationOf, serviceOf, type ServiceDefinition } from "./method";
-import type { CallContext, Peers, Service } from "./service";
+import {
+  type CallContext,
+  implementationOf,
+  type Peers,
+  type Service,
+  type ServiceDefinition,
+  serviceOf,
+} from "@moldau/rpc";
 
 /**
  * For tests in one process: encodes and decodes every message, as between processes. So messages that cannot be serialized fail,

@@ -1,8 +1,15 @@
 import * as contracts from "@moldau/contracts";
-import { methodsOf, type ServiceDefinition } from "../method";
 import { methodCallers, ruleOf } from "./method-callers";
 import { claimRefusal, clusterRefusal, methodRefusal } from "./may-call";
 import { identityOf, identityUri, type NodeIdentity, parseIdentityUri, type RoleName } from "./node-identity";
+
+interface ServiceDefinition {
+  readonly name: string;
+  readonly fullName: string;
+  readonly methods: object;
+}
+
+const methodsOf = ({ methods }: ServiceDefinition) => Object.keys(methods).filter((key) => key !== "pipe");
 
 const services = Object.entries(contracts)
   .filter(([name]) => name.endsWith("Definition"))
@@ -11,19 +18,14 @@ const services = Object.entries(contracts)
 const of = (...roles: RoleName[]): NodeIdentity => ({ clusterId: undefined, roles, nodeId: 7 });
 
 it("has a rule for every method of every service, and for nothing else", () => {
-  const inProto = services.map((service) => [
-    service.fullName,
-    methodsOf(service)
-      .map(({ key }) => key)
-      .sort(),
-  ]);
+  const inProto = services.map((service) => [service.fullName, methodsOf(service).sort()]);
   const inTable = Object.entries(methodCallers).map(([service, rules]) => [service, Object.keys(rules).sort()]);
   expect(Object.fromEntries(inTable)).toEqual(Object.fromEntries(inProto));
 });
 
 it("shows who may call what", () => {
   const lines = services.flatMap((service) =>
-    methodsOf(service).map(({ key }) => `${service.name}.${key}: ${ruleOf(service.fullName, key)!.callers.join(" ")}`),
+    methodsOf(service).map((key) => `${service.name}.${key}: ${ruleOf(service.fullName, key)!.callers.join(" ")}`),
   );
   expect(lines).toEqual([
     "Broker.append: gateway coordinator",

@@ -6,7 +6,6 @@ import type {
   NodeDefinition,
   QuorumDefinition,
 } from "@moldau/contracts";
-import type { Service } from "../service";
 import type { RoleName } from "./node-identity";
 
 /** What a request says about its sender. It must agree with the sender's certificate. */
@@ -25,9 +24,10 @@ export interface Rule<Request = unknown> {
   readonly claims?: (request: Request) => Claims;
 }
 
+/** A rule for each method of a ts-proto definition. `pipe` only carries the calls of the others. */
 type Rules<D extends { methods: object }> = {
-  readonly [K in keyof Service<D>]: Rule<
-    Service<D>[K] extends (request: infer R, ...rest: never[]) => unknown ? R : never
+  readonly [K in Exclude<keyof D["methods"], "pipe">]: Rule<
+    D["methods"][K] extends { requestType: { decode(...args: never[]): infer Request } } ? Request : never
   >;
 };
 

@@ -1,0 +1,1 @@
+export { withSerialization } from "./with-serialization";
