@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { run } from "./run";
-import { FakeClientError, FakeCluster } from "./testing/fake-cluster";
+import { FakeCluster } from "./testing/fake-cluster";
+import { FakeClientError } from "./testing/fake-errors";
 import { fakeTerminal } from "./testing/fake-terminal";
 
 function clusterWithTopic(): FakeCluster {

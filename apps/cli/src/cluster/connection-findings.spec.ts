@@ -1,6 +1,6 @@
 import { inProperties } from "@moldau/admin-kit";
 import { connectionFindings } from "@moldau/health";
-import { FakeClientError } from "../testing/fake-cluster";
+import { FakeClientError } from "../testing/fake-errors";
 const nowMs = Date.UTC(2026, 0, 1);
 const tls = { protocol: "TLSv1.3", subject: "kafka", issuer: "Example CA", expiresAtMs: nowMs + 100 * 86_400_000 };
 const find = (report: Partial<Parameters<typeof connectionFindings>[0][number]>, user?: string) =>

@@ -12,7 +12,8 @@ import type {
 } from "@moldau/extensions";
 import { createProgram } from "../program";
 import { run } from "../run";
-import { FakeClientError, FakeCluster } from "../testing/fake-cluster";
+import { FakeCluster } from "../testing/fake-cluster";
+import { FakeClientError } from "../testing/fake-errors";
 import { fakeTerminal, type FakeTerminalOptions } from "../testing/fake-terminal";
 
 const orders = (change?: Partial<MirroredTopicStatus>): MirroredTopicStatus => ({

@@ -2,7 +2,8 @@ import { KafkaError } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import { consumeLoop, type ConsumeRun } from "./consume-loop";
 import { run } from "../run";
-import { FakeClientError, FakeCluster } from "../testing/fake-cluster";
+import { FakeCluster } from "../testing/fake-cluster";
+import { FakeClientError } from "../testing/fake-errors";
 import { fakeTerminal } from "../testing/fake-terminal";
 
 function clusterOf(...values: string[]): FakeCluster {

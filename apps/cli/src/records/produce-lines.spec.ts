@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { OutgoingRecord } from "@moldau/client";
 import { keyAndValue, produceLines, untilAborted } from "./produce-lines";
-import { FakeClientError } from "../testing/fake-cluster";
+import { FakeClientError } from "../testing/fake-errors";
 
 async function* linesOf(...lines: string[]): AsyncGenerator<Uint8Array> {
   for (const line of lines) yield Buffer.from(line);

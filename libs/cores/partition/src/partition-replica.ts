@@ -1,7 +1,7 @@
 import { assert, KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { NO_PRODUCER_ID, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
 import { closestReplica, type RackAwareReader } from "./closest-replica";
-import { EffectCollector, type Effects } from "./effects";
+import type { Effects } from "./effects";
 import { onAcknowledged, onFetch, type FollowerFetch, type FollowerProgress } from "./follower-progress";
 import {
   FollowerStream,
@@ -12,26 +12,16 @@ import {
 } from "./follower-stream";
 import {
   isrDifference,
-  lowestLogStart,
   isAboutToJoin,
   nextProposal,
   replicatedEnd,
   trackFollowers,
   type LeaderView,
 } from "./in-sync-replicas";
-import { ProducerState } from "./producer-state";
-import type { Producers, ProducerSnapshotEntry } from "./producers";
-import { ReplicaLog } from "./replica-log";
-import type { Assignment, IsrResponse, IsrProposal, ReplicaState, Transition } from "./replica-state";
-import type {
-  AppendCandidate,
-  AppendDecision,
-  PartitionSettings,
-  PartitionStart,
-  ReadBounds,
-  ReaderKind,
-} from "./steps";
-import type { Seal } from "./seal";
+import type { ProducerSnapshotEntry } from "./producers";
+import type { Assignment, IsrResponse, IsrProposal, Transition } from "./replica-state";
+import { ReplicaView } from "./replica-view";
+import type { AppendCandidate, AppendDecision, PartitionSettings } from "./steps";
 import type { AbortedTransaction } from "./transactions";
 import { divergence } from "./truncation";
 
@@ -40,210 +30,59 @@ import { divergence } from "./truncation";
  * `append` returns, reports it with `onWritten`, and takes the effects after each step: which waiting appends have ended, and
  * what became readable.
  */
-export class PartitionReplica {
-  readonly nodeId: NodeId;
-  #settings: PartitionSettings;
-  #state: ReplicaState = { role: "offline", leaderEpoch: -1, error: KafkaError.NOT_LEADER_OR_FOLLOWER };
-  #partitionEpoch = -1;
+export class PartitionReplica extends ReplicaView {
   /** Permanently offline. */
   #isClosed = false;
-  #replicas: readonly NodeId[] = [];
-  #addingCount = 0;
-  /** Whether the controller lists eligible leader replicas, or may do so after a change that the metadata do not show yet. */
-  #mayHaveElr = false;
-  /** Of a follower: the leader's last high watermark. */
-  #leaderHighWatermark = -1;
   /** Of a leader: the streams that have not ended, at most one for each follower. */
   #streams: readonly FollowerStream[] = NO_STREAMS;
-  readonly #producerState = new ProducerState();
-  readonly #effects = new EffectCollector();
-  readonly #log: ReplicaLog;
-
-  constructor(start: PartitionStart) {
-    this.nodeId = start.nodeId;
-    this.#settings = start.settings;
-    this.#log = new ReplicaLog(start, this.#producerState, this.#effects);
-  }
-
-  // ---- state ---------------------------------------------------------------------------------------------------------
-
-  get state(): Readonly<ReplicaState> {
-    return this.#state;
-  }
-  get leaderEpoch(): number {
-    return this.#state.leaderEpoch;
-  }
-  get partitionEpoch(): number {
-    return this.#partitionEpoch;
-  }
-  get isLeader(): boolean {
-    return this.#state.role === "leader";
-  }
-  /** The leader, as far as this replica knows; -1 if unknown. */
-  get leaderId(): NodeId {
-    const state = this.#state;
-    return state.role === "leader" ? this.nodeId : state.role === "follower" ? state.leaderId : -1;
-  }
-  get bounds(): ReadBounds {
-    return this.#log.bounds;
-  }
-  get logStartOffset(): number {
-    return this.#log.logStartOffset;
-  }
-  get highWatermark(): number {
-    return this.#log.highWatermark;
-  }
-  get lastStableOffset(): number {
-    return this.#log.lastStableOffset;
-  }
-  /** The end of the records that are written; a follower fetches from there. */
-  get logEndOffset(): number {
-    return this.#log.writtenEnd;
-  }
-  /** The end of the assigned records; the next append goes here. */
-  get assignedEndOffset(): number {
-    return this.#log.assignedEnd;
-  }
-  get producers(): Producers {
-    return this.#producerState.producers;
-  }
-  get seal(): Seal | undefined {
-    return this.#producerState.seal;
-  }
-  /**
-   * min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. Replicas that are being
-   * added do not raise it. Controllers before 0.5 count them, however, and nothing may be committed while those keep an ELR.
-   */
-  get effectiveMinIsr(): number {
-    const factor = this.#mayHaveElr ? this.#replicas.length : this.replicationFactor;
-    return Math.max(1, Math.min(this.#settings.minInsyncReplicas, factor));
-  }
-  /** The number of replicas, without those that a reassignment is adding. */
-  get replicationFactor(): number {
-    return this.#replicas.length - this.#addingCount;
-  }
-  /** The committed ISR; empty unless this replica leads. */
-  get isr(): ReadonlySet<NodeId> {
-    return this.#state.role === "leader" ? this.#state.inSync.isr : EMPTY;
-  }
-  get replicas(): readonly NodeId[] {
-    return this.#replicas;
-  }
-  get isUnderMinIsr(): boolean {
-    return this.#state.role === "leader" && this.#state.inSync.isr.size < this.effectiveMinIsr;
-  }
-
-  /**
-   * The smallest log start of leader and in-sync followers: no replica has records below. -1 until every one has reported its
-   * own. DeleteRecords waits for it (KIP-107).
-   */
-  get lowWatermark(): number {
-    const state = this.#state;
-    if (state.role !== "leader") return -1;
-    return lowestLogStart(state, this.#log.logStartOffset);
-  }
-
-  /** The end (exclusive) of what such a reader may read. */
-  readable(reader: ReaderKind): number {
-    return this.#log.readable(reader);
-  }
-
-  /** Whether a transaction has been inactive for so long that its coordinator should have ended it. */
-  hasLateTransaction(nowMs: number, transactionTimeoutMaxMs: number): boolean {
-    return this.#producerState.hasLateTransaction(nowMs, transactionTimeoutMaxMs);
-  }
-
-  /**
-   * Whether the request's leader epoch is this replica's, for leader and follower; -1 skips the check. Source:
-   * Partition.checkCurrentLeaderEpoch.
-   */
-  checkEpoch(currentLeaderEpoch: number): KafkaErrorCode {
-    if (this.#state.role === "offline") return this.#state.error;
-    if (currentLeaderEpoch < 0 || currentLeaderEpoch === this.#state.leaderEpoch) return KafkaError.NONE;
-    return currentLeaderEpoch < this.#state.leaderEpoch
-      ? KafkaError.FENCED_LEADER_EPOCH
-      : KafkaError.UNKNOWN_LEADER_EPOCH;
-  }
-
-  /**
-   * Whether a consumer may read from `fetchOffset`. If this follower does not have the offset yet but the leader does, the result
-   * is OFFSET_NOT_AVAILABLE, after which clients try again. An offset that neither is known to have is out of range. Source:
-   * KIP-392.
-   */
-  checkOffset(fetchOffset: number): KafkaErrorCode {
-    if (fetchOffset >= this.#log.logStartOffset && fetchOffset <= this.#log.readableEnd) return KafkaError.NONE;
-    const isOnItsWay = this.#state.role === "follower" && fetchOffset > this.#log.readableEnd;
-    return isOnItsWay && fetchOffset <= this.#leaderHighWatermark
-      ? KafkaError.OFFSET_NOT_AVAILABLE
-      : KafkaError.OFFSET_OUT_OF_RANGE;
-  }
-
-  /** Like `checkEpoch`; also requires that this replica leads. */
-  checkLeader(currentLeaderEpoch: number): KafkaErrorCode {
-    const error = this.checkEpoch(currentLeaderEpoch);
-    if (error !== KafkaError.NONE) return error;
-    return this.#state.role === "leader" ? KafkaError.NONE : KafkaError.NOT_LEADER_OR_FOLLOWER;
-  }
-
-  /**
-   * The end for ListOffsets "latest". OFFSET_NOT_AVAILABLE until the high watermark has reached the start of this epoch, since an
-   * earlier leader may have returned a higher offset (KIP-207).
-   */
-  latestOffset(reader: ReaderKind): { error: KafkaErrorCode; offset: number } {
-    const state = this.#state;
-    if (reader !== "log-end" && state.role === "leader" && this.#log.highWatermark < state.epochStartOffset) {
-      return { error: KafkaError.OFFSET_NOT_AVAILABLE, offset: -1 };
-    }
-    return { error: KafkaError.NONE, offset: this.readable(reader) };
-  }
 
   // ---- loading -------------------------------------------------------------------------------------------------------
 
   /** The entries for a snapshot: the producers, and the claim if this is a coordinator shard. */
   exportProducers(): ProducerSnapshotEntry[] {
-    return this.#producerState.export();
+    return this.producerState.export();
   }
 
   /** Restores the producers' state of a snapshot. Later batches follow through `replay`. */
   importProducers(entries: readonly ProducerSnapshotEntry[], nowMs: number): void {
-    this.#producerState.import(entries, nowMs);
-    this.#log.onProducersLoaded();
+    this.producerState.import(entries, nowMs);
+    this.log.onProducersLoaded();
   }
 
   /** Applies a batch that is already in the log, to rebuild the producers' state. */
   replay(header: BatchHeader, marker: ControlMarker | undefined, nowMs: number): void {
-    this.#producerState.apply(header, marker, nowMs);
-    this.#producerState.onHighWatermark(this.#log.highWatermark);
-    this.#log.onProducersLoaded();
+    this.producerState.apply(header, marker, nowMs);
+    this.producerState.onHighWatermark(this.log.highWatermark);
+    this.log.onProducersLoaded();
   }
 
   /** Forgets inactive producers and abandoned verifications. Returns the number of producers. */
   expireProducers(nowMs: number): number {
-    return this.#producerState.expire(nowMs, this.#settings.producerIdExpirationMs);
+    return this.producerState.expire(nowMs, this.settings.producerIdExpirationMs);
   }
 
   // ---- controller ----------------------------------------------------------------------------------------------------
 
   configure(settings: PartitionSettings, nowMs: number): void {
-    this.#settings = settings;
+    this.settings = settings;
     this.#advanceHighWatermark(nowMs);
   }
 
   /** The owner epoch that the controller has granted for this coordinator shard. Older owners are fenced. */
   grantOwner(ownerEpoch: number): void {
-    this.#producerState.owners.grant(ownerEpoch);
+    this.producerState.owners.grant(ownerEpoch);
   }
 
   assign(assignment: Assignment, nowMs: number): Transition {
-    const state = this.#state;
+    const state = this.current;
     if (this.#isClosed) return { kind: "unchanged" };
-    const first = this.#partitionEpoch < 0;
+    const first = this.knownPartitionEpoch < 0;
     if (!first && assignment.leaderEpoch < state.leaderEpoch) return { kind: "unchanged" };
-    if (!first && assignment.partitionEpoch < this.#partitionEpoch) return { kind: "unchanged" };
+    if (!first && assignment.partitionEpoch < this.knownPartitionEpoch) return { kind: "unchanged" };
     // The response to a proposal has only the ISR, so the metadata of the same partition epoch still add to it.
-    this.#addingCount = assignment.adding?.length ?? 0;
-    this.#mayHaveElr = (assignment.elr?.length ?? 0) > 0;
-    if (!first && assignment.partitionEpoch === this.#partitionEpoch) {
+    this.addingCount = assignment.adding?.length ?? 0;
+    this.mayHaveElr = (assignment.elr?.length ?? 0) > 0;
+    if (!first && assignment.partitionEpoch === this.knownPartitionEpoch) {
       this.#advanceHighWatermark(nowMs);
       return { kind: "unchanged" };
     }
@@ -253,10 +92,10 @@ export class PartitionReplica {
       "a leader epoch must have one leader",
     );
     // A coordinator's verification may be outdated if another replica has led meanwhile.
-    if (leaderEpoch !== state.leaderEpoch) this.#producerState.clearVerifications();
+    if (leaderEpoch !== state.leaderEpoch) this.producerState.clearVerifications();
     if (leaderEpoch !== state.leaderEpoch || leaderId !== this.nodeId) this.#endStreams("leader-epoch-changed", nowMs);
-    this.#partitionEpoch = assignment.partitionEpoch;
-    this.#replicas = assignment.replicas;
+    this.knownPartitionEpoch = assignment.partitionEpoch;
+    this.assigned = assignment.replicas;
     const isr: ReadonlySet<NodeId> = new Set(assignment.isr);
 
     if (leaderId !== this.nodeId) {
@@ -276,10 +115,10 @@ export class PartitionReplica {
 
     const followers = new Map<NodeId, FollowerProgress>();
     trackFollowers(followers, { replicas: assignment.replicas, ownId: this.nodeId, isr }, nowMs);
-    const epochStartOffset = this.#log.assignedEnd;
+    const epochStartOffset = this.log.assignedEnd;
     const inSync = { kind: "settled", isr } as const;
-    this.#state = { role: "leader", leaderEpoch, epochStartOffset, followers, inSync, isRecoveryUnreported };
-    this.#effects.current.wakeReaders = true;
+    this.current = { role: "leader", leaderEpoch, epochStartOffset, followers, inSync, isRecoveryUnreported };
+    this.effects.current.wakeReaders = true;
     this.#advanceHighWatermark(nowMs);
     return { kind: "became-leader", leaderEpoch, epochStartOffset };
   }
@@ -290,25 +129,25 @@ export class PartitionReplica {
    */
   awaitLeadership(leaderEpoch: number, nowMs: number): void {
     if (this.#isClosed) return;
-    this.#producerState.clearVerifications();
+    this.producerState.clearVerifications();
     this.#endStreams("leader-epoch-changed", nowMs);
     this.#follow({ leaderEpoch, leaderId: -1 });
   }
 
   #follow(leader: { leaderEpoch: number; leaderId: NodeId }): void {
-    this.#state = { role: "follower", ...leader };
-    this.#log.failCommits(KafkaError.NOT_LEADER_OR_FOLLOWER);
-    this.#effects.current.wakeReaders = true;
+    this.current = { role: "follower", ...leader };
+    this.log.failCommits(KafkaError.NOT_LEADER_OR_FOLLOWER);
+    this.effects.current.wakeReaders = true;
   }
 
   /** Disk failure, deletion or stop. All requests get `error` from now on. */
   goOffline(error: KafkaErrorCode): void {
     this.#isClosed = true;
     this.#endStreams("leader-offline", -Infinity);
-    this.#state = { role: "offline", leaderEpoch: this.#state.leaderEpoch, error };
-    this.#log.failCommits(error);
-    this.#log.failWrites(error);
-    this.#effects.current.wakeReaders = true;
+    this.current = { role: "offline", leaderEpoch: this.current.leaderEpoch, error };
+    this.log.failCommits(error);
+    this.log.failWrites(error);
+    this.effects.current.wakeReaders = true;
   }
 
   // ---- leader: appends -----------------------------------------------------------------------------------------------
@@ -320,7 +159,7 @@ export class PartitionReplica {
     if (error !== KafkaError.NONE) return refused(error, "this node does not lead the partition in that epoch");
     if (ask.ownerEpoch >= 0) {
       const { ownerEpoch, claimOffset = -1 } = ask;
-      const fenced = this.#producerState.owners.refusal({ ownerEpoch, claimOffset, isClaim: marker?.kind === "claim" });
+      const fenced = this.producerState.owners.refusal({ ownerEpoch, claimOffset, isClaim: marker?.kind === "claim" });
       if (fenced !== undefined) return refused(KafkaError.NOT_COORDINATOR, fenced);
     }
     if (acks === -1 && this.isUnderMinIsr) {
@@ -331,12 +170,12 @@ export class PartitionReplica {
     }
     const decided = header.producerId === NO_PRODUCER_ID ? undefined : this.#judgeProducer(ask);
     if (decided) return decided;
-    const baseOffset = this.#log.assignedEnd;
+    const baseOffset = this.log.assignedEnd;
     header.baseOffset = baseOffset;
-    this.#log.assign(header);
-    const aborted = this.#producerState.apply(header, marker, nowMs);
-    const waitId = this.#log.wait(acks, this.#log.assignedEnd);
-    return { kind: "write", baseOffset, leaderEpoch: this.#state.leaderEpoch, waitId, aborted };
+    this.log.assign(header);
+    const aborted = this.producerState.apply(header, marker, nowMs);
+    const waitId = this.log.wait(acks, this.log.assignedEnd);
+    return { kind: "write", baseOffset, leaderEpoch: this.current.leaderEpoch, waitId, aborted };
   }
 
   /** A batch that the leader writes unchanged and unchecked, at or above its assigned end: one of a mirror's source, or a seal. */
@@ -345,13 +184,13 @@ export class PartitionReplica {
     marker: ControlMarker | undefined,
     nowMs: number,
   ): { aborted?: AbortedTransaction } {
-    this.#log.assign(header);
-    return { aborted: this.#producerState.apply(header, marker, nowMs) };
+    this.log.assign(header);
+    return { aborted: this.producerState.apply(header, marker, nowMs) };
   }
 
   /** Begins the verification of a client's transactional batch, if it needs one; see `ProducerState.beginVerification`. */
   beginVerification(header: BatchHeader, how: { beginsAtZero: boolean; nowMs: number }): number | undefined {
-    return this.#producerState.beginVerification(header, how);
+    return this.producerState.beginVerification(header, how);
   }
 
   /**
@@ -359,43 +198,43 @@ export class PartitionReplica {
    * records at the same time as the leader.
    */
   onReadable(upTo: number, bytes: number, nowMs: number): void {
-    this.#log.onReadable(upTo, bytes);
+    this.log.onReadable(upTo, bytes);
     this.#endStreamsWithGap(nowMs);
   }
 
   /** Everything below `upTo` is written (with `durability=fsync` also on disk). */
   onWritten(upTo: number, bytes: number, nowMs: number): void {
-    if (upTo <= this.#log.writtenEnd) return;
-    this.#log.onWritten(upTo, bytes);
+    if (upTo <= this.log.writtenEnd) return;
+    this.log.onWritten(upTo, bytes);
     this.#endStreamsWithGap(nowMs);
-    if (this.#state.role === "leader") this.#advanceHighWatermark(nowMs);
-    else this.#log.raiseHighWatermark(Math.min(this.#leaderHighWatermark, upTo));
+    if (this.current.role === "leader") this.#advanceHighWatermark(nowMs);
+    else this.log.raiseHighWatermark(Math.min(this.leaderHighWatermark, upTo));
   }
 
   /** The caller has stopped waiting. */
   cancelWait(waitId: number): void {
-    this.#log.cancelWait(waitId);
+    this.log.cancelWait(waitId);
   }
 
   /** A new owner claims this coordinator shard. Earlier owners are fenced from this point. */
   claim(ownerEpoch: number): KafkaErrorCode {
-    return this.#producerState.owners.claim(ownerEpoch) ? KafkaError.NONE : KafkaError.NOT_COORDINATOR;
+    return this.producerState.owners.claim(ownerEpoch) ? KafkaError.NONE : KafkaError.NOT_COORDINATOR;
   }
 
   // ---- leader: followers ---------------------------------------------------------------------------------------------
 
   /** Returns the error for a follower's fetch. */
   onFollowerFetch(fetch: FollowerFetch, nowMs: number): KafkaErrorCode {
-    const state = this.#state;
+    const state = this.current;
     if (state.role !== "leader") return KafkaError.NOT_LEADER_OR_FOLLOWER;
     const follower = state.followers.get(fetch.replicaId);
     if (!follower) return KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
     if (fetch.nodeEpoch >= 0 && fetch.nodeEpoch < follower.nodeEpoch) return KafkaError.NOT_LEADER_OR_FOLLOWER;
     // The fetch may be a delayed one with an old offset, which no acknowledgement of an idle partition would correct.
     this.#endStreams("follower-fetched", nowMs, (stream) => stream.follower === follower);
-    onFetch(follower, fetch, this.#log.readableEnd, nowMs);
+    onFetch(follower, fetch, this.log.readableEnd, nowMs);
     this.#advanceHighWatermark(nowMs);
-    if (isAboutToJoin(state, follower, this.#log.highWatermark)) this.#effects.current.isrChangeDue = true;
+    if (isAboutToJoin(state, follower, this.log.highWatermark)) this.effects.current.isrChangeDue = true;
     return KafkaError.NONE;
   }
 
@@ -405,7 +244,7 @@ export class PartitionReplica {
    * Partition.isReplicaIsrEligible.
    */
   onNodesChanged(nodeEpochOf: (nodeId: NodeId) => number, nowMs: number): void {
-    const state = this.#state;
+    const state = this.current;
     if (state.role !== "leader") return;
     for (const follower of state.followers.values()) {
       follower.eligible = follower.nodeEpoch >= 0 && nodeEpochOf(follower.replicaId) === follower.nodeEpoch;
@@ -416,13 +255,13 @@ export class PartitionReplica {
 
   /** Followers with a full disk leave the ISR sooner if they fall behind. */
   onFullDisks(hasFullDisk: (nodeId: NodeId) => boolean): void {
-    if (this.#state.role !== "leader") return;
-    for (const follower of this.#state.followers.values()) follower.hasFullDisk = hasFullDisk(follower.replicaId);
+    if (this.current.role !== "leader") return;
+    for (const follower of this.current.followers.values()) follower.hasFullDisk = hasFullDisk(follower.replicaId);
   }
 
   /** The replica from which a consumer should read (KIP-392), see `closestReplica`; -1 for this one. */
   closestReplica(reader: RackAwareReader): NodeId {
-    return this.#state.role === "leader" ? closestReplica(this.#state, this.nodeId, reader) : -1;
+    return this.current.role === "leader" ? closestReplica(this.current, this.nodeId, reader) : -1;
   }
 
   /**
@@ -431,13 +270,13 @@ export class PartitionReplica {
    * replicas at once.
    */
   proposeIsr(ownNodeEpoch: number, nowMs: number): IsrProposal | undefined {
-    const state = this.#state;
+    const state = this.current;
     if (state.role !== "leader") return undefined;
     const wanted = nextProposal(state, this.#view(nowMs));
     if (!wanted) return undefined;
     return {
       leaderEpoch: state.leaderEpoch,
-      partitionEpoch: this.#partitionEpoch,
+      partitionEpoch: this.knownPartitionEpoch,
       newIsr: [...wanted].map((brokerId) => ({
         brokerId,
         brokerEpoch: brokerId === this.nodeId ? ownNodeEpoch : (state.followers.get(brokerId)?.nodeEpoch ?? -1),
@@ -452,16 +291,16 @@ export class PartitionReplica {
    * an older epoch are ignored.
    */
   onIsrResponse(proposal: IsrProposal, answer: IsrResponse, nowMs: number): void {
-    const state = this.#state;
+    const state = this.current;
     if (state.role !== "leader" || state.leaderEpoch !== proposal.leaderEpoch) return;
     if (answer.kind === "accepted") {
-      if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch <= this.#partitionEpoch) return;
-      this.#partitionEpoch = answer.partitionEpoch;
+      if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch <= this.knownPartitionEpoch) return;
+      this.knownPartitionEpoch = answer.partitionEpoch;
       state.isRecoveryUnreported = false;
       const isr = new Set(answer.isr);
-      this.#mayHaveElr ||= isrDifference(state.inSync.isr, isr).shrank;
+      this.mayHaveElr ||= isrDifference(state.inSync.isr, isr).shrank;
       this.#settleIsr(isr, nowMs);
-    } else if (state.inSync.kind === "pending" && this.#partitionEpoch === proposal.partitionEpoch) {
+    } else if (state.inSync.kind === "pending" && this.knownPartitionEpoch === proposal.partitionEpoch) {
       if (answer.kind === "unknown") state.inSync.unanswered = true;
       else {
         state.inSync = { kind: "settled", isr: state.inSync.isr };
@@ -474,7 +313,7 @@ export class PartitionReplica {
 
   /** Starts pushing to a follower. Undefined unless the follower is in the ISR and its fetch would return records. */
   openStream(join: StreamJoin, window: StreamWindow, nowMs: number): FollowerStream | undefined {
-    const state = this.#state;
+    const state = this.current;
     const { fetch, lastFetchedEpoch } = join;
     const { fetchOffset, replicaId } = fetch;
     if (state.role !== "leader" || state.leaderEpoch !== join.leaderEpoch) return undefined;
@@ -482,14 +321,14 @@ export class PartitionReplica {
     if (this.checkOffset(fetchOffset) !== KafkaError.NONE) return undefined;
     if (divergence({ lastFetchedEpoch, fetchOffset }, join.epochEnd)) return undefined;
     if (this.onFollowerFetch(fetch, nowMs) !== KafkaError.NONE) return undefined;
-    const stream = new FollowerStream(state.followers.get(replicaId)!, window, this.#log.readableEnd);
+    const stream = new FollowerStream(state.followers.get(replicaId)!, window, this.log.readableEnd);
     this.#streams = [...this.#streams, stream];
     return stream;
   }
 
   /** Whether the driver pushes these batches. Offer a new batch before it is reported to `onReadable` or `onWritten`. */
   offerToStream(stream: FollowerStream, range: BatchRange, nowMs: number): boolean {
-    const decision = stream.offer(range, this.#log.readableEnd, nowMs);
+    const decision = stream.offer(range, this.log.readableEnd, nowMs);
     if (decision === "window-full") this.endStream(stream, decision, nowMs);
     return decision === "push";
   }
@@ -502,7 +341,7 @@ export class PartitionReplica {
   ): boolean {
     if (!stream.isPlausible(progress.logEndOffset)) this.endStream(stream, "invalid-offset", nowMs);
     if (stream.state.at === "ended") return false;
-    onAcknowledged(stream.follower, progress, this.#log.readableEnd, nowMs);
+    onAcknowledged(stream.follower, progress, this.log.readableEnd, nowMs);
     this.#advanceHighWatermark(nowMs);
     return true;
   }
@@ -511,7 +350,7 @@ export class PartitionReplica {
     if (stream.state.at === "ended") return;
     stream.end(reason, nowMs);
     this.#streams = this.#streams.filter((each) => each !== stream);
-    this.#effects.current.streamEnded = true;
+    this.effects.current.streamEnded = true;
   }
 
   #endStreams(reason: StreamEndReason, nowMs: number, ends: (stream: FollowerStream) => boolean = () => true): void {
@@ -519,15 +358,15 @@ export class PartitionReplica {
   }
 
   #endStreamsWithGap(nowMs: number): void {
-    for (const stream of this.#streams) if (stream.hasGap(this.#log.readableEnd)) this.endStream(stream, "gap", nowMs);
+    for (const stream of this.#streams) if (stream.hasGap(this.log.readableEnd)) this.endStream(stream, "gap", nowMs);
   }
 
   // ---- follower ------------------------------------------------------------------------------------------------------
 
   /** Whether this replica follows in that leader epoch, and its next batch belongs at `offset`. */
   isFollowingAt({ leaderEpoch, offset }: { leaderEpoch: number; offset: number }): boolean {
-    const state = this.#state;
-    return state.role === "follower" && state.leaderEpoch === leaderEpoch && this.#log.assignedEnd === offset;
+    const state = this.current;
+    return state.role === "follower" && state.leaderEpoch === leaderEpoch && this.log.assignedEnd === offset;
   }
 
   /**
@@ -539,18 +378,18 @@ export class PartitionReplica {
     marker: ControlMarker | undefined,
     nowMs: number,
   ): { aborted?: AbortedTransaction } | undefined {
-    if (this.#state.role !== "follower" || header.baseOffset < this.#log.assignedEnd) return undefined;
+    if (this.current.role !== "follower" || header.baseOffset < this.log.assignedEnd) return undefined;
     // The leader lost its leadership while it was responding: the log that was read has changed since (KAFKA-18723).
-    if (header.partitionLeaderEpoch > this.#state.leaderEpoch) return undefined;
-    this.#log.assign(header);
-    return { aborted: this.#producerState.apply(header, marker, nowMs) };
+    if (header.partitionLeaderEpoch > this.current.leaderEpoch) return undefined;
+    this.log.assign(header);
+    return { aborted: this.producerState.apply(header, marker, nowMs) };
   }
 
   /** The leader's high watermark; it applies as far as this log is written. */
   onLeaderHighWatermark(highWatermark: number): void {
-    if (this.#state.role !== "follower") return;
-    this.#leaderHighWatermark = highWatermark;
-    this.#log.raiseHighWatermark(Math.min(highWatermark, this.#log.writtenEnd));
+    if (this.current.role !== "follower") return;
+    this.leaderHighWatermark = highWatermark;
+    this.log.raiseHighWatermark(Math.min(highWatermark, this.log.writtenEnd));
   }
 
   /**
@@ -560,65 +399,64 @@ export class PartitionReplica {
   onTruncated(logEndOffset: number): void {
     assert(!this.isLeader || logEndOffset >= this.highWatermark, "a leader must not truncate committed records");
     this.#endStreams("gap", -Infinity);
-    this.#log.truncate(logEndOffset);
-    this.#leaderHighWatermark = Math.min(this.#leaderHighWatermark, logEndOffset);
+    this.log.truncate(logEndOffset);
+    this.leaderHighWatermark = Math.min(this.leaderHighWatermark, logEndOffset);
   }
 
   /** The log start has moved: by retention, DeleteRecords, or the leader's log start on a follower. */
   onLogStartOffset(logStartOffset: number): void {
-    this.#log.moveStart(logStartOffset);
+    this.log.moveStart(logStartOffset);
   }
 
   // ---- effects -------------------------------------------------------------------------------------------------------
 
   /** The effects of all steps since the last call; undefined if there are none. */
   takeEffects(): Effects | undefined {
-    return this.#effects.take();
+    return this.effects.take();
   }
 
   /** The decision about a producer's batch or marker if it must not be written; undefined: write it. */
   #judgeProducer(ask: AppendCandidate): AppendDecision | undefined {
-    const verdict = this.#producerState.check(ask);
+    const verdict = this.producerState.check(ask);
     if (verdict.kind === "new") return undefined;
     if (verdict.kind === "refused") return verdict;
     if (verdict.kind === "done") {
-      const waitId = this.#log.wait(ask.acks, this.#log.assignedEnd);
+      const waitId = this.log.wait(ask.acks, this.log.assignedEnd);
       return { kind: "duplicate", baseOffset: -1, timestamp: -1, waitId };
     }
     const { baseOffset, timestamp } = verdict;
-    return { kind: "duplicate", baseOffset, timestamp, waitId: this.#log.wait(ask.acks, verdict.lastOffset + 1) };
+    return { kind: "duplicate", baseOffset, timestamp, waitId: this.log.wait(ask.acks, verdict.lastOffset + 1) };
   }
 
   #settleIsr(isr: ReadonlySet<NodeId>, nowMs: number): void {
-    const state = this.#state;
+    const state = this.current;
     if (state.role !== "leader") return;
     const before = state.inSync.isr;
     state.inSync = { kind: "settled", isr };
     this.#endStreams("left-isr", nowMs, ({ follower }) => !isr.has(follower.replicaId));
     const { shrank, expanded } = isrDifference(before, isr);
-    if (shrank) this.#effects.current.isrShrinks++;
-    if (expanded) this.#effects.current.isrExpands++;
+    if (shrank) this.effects.current.isrShrinks++;
+    if (expanded) this.effects.current.isrExpands++;
     this.#advanceHighWatermark(nowMs);
     // The ISR fell below the minimum: waiting appends with acks=all cannot be confirmed. Kafka lets them time out. Here the
     // client can try again at once, and its repetition is recognized as a duplicate.
-    if (this.isUnderMinIsr) this.#log.failCommits(KafkaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+    if (this.isUnderMinIsr) this.log.failCommits(KafkaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
   }
 
   #view(nowMs: number): LeaderView {
-    const { writtenEnd, readableEnd, highWatermark } = this.#log;
-    return { writtenEnd, readableEnd, highWatermark, nowMs, settings: this.#settings };
+    const { writtenEnd, readableEnd, highWatermark } = this.log;
+    return { writtenEnd, readableEnd, highWatermark, nowMs, settings: this.settings };
   }
 
   /** The high watermark: the end that the maximal ISR has. It does not move while the ISR is below its minimum. */
   #advanceHighWatermark(nowMs: number): void {
-    const state = this.#state;
+    const state = this.current;
     if (state.role !== "leader" || this.isUnderMinIsr) return;
-    this.#log.raiseHighWatermark(replicatedEnd(state, this.#view(nowMs)));
+    this.log.raiseHighWatermark(replicatedEnd(state, this.#view(nowMs)));
   }
 }
 
 const NO_STREAMS: readonly FollowerStream[] = [];
-const EMPTY: ReadonlySet<NodeId> = new Set();
 
 function refused(error: KafkaErrorCode, message: string): AppendDecision {
   return { kind: "refused", error, message };

@@ -1,0 +1,164 @@
+import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
+import { EffectCollector } from "./effects";
+import { lowestLogStart } from "./in-sync-replicas";
+import { ProducerState } from "./producer-state";
+import type { Producers } from "./producers";
+import { ReplicaLog } from "./replica-log";
+import type { ReplicaState } from "./replica-state";
+import type { Seal } from "./seal";
+import type { PartitionSettings, PartitionStart, ReadBounds, ReaderKind } from "./steps";
+
+const EMPTY: ReadonlySet<NodeId> = new Set();
+
+/** The state of a replica, and what requests may read of it. No method changes it; `PartitionReplica` adds the steps that do. */
+export abstract class ReplicaView {
+  readonly nodeId: NodeId;
+  protected settings: PartitionSettings;
+  protected current: ReplicaState = { role: "offline", leaderEpoch: -1, error: KafkaError.NOT_LEADER_OR_FOLLOWER };
+  protected knownPartitionEpoch = -1;
+  protected assigned: readonly NodeId[] = [];
+  protected addingCount = 0;
+  /** Whether the controller lists eligible leader replicas, or may do so after a change that the metadata do not show yet. */
+  protected mayHaveElr = false;
+  /** Of a follower: the leader's last high watermark. */
+  protected leaderHighWatermark = -1;
+  protected readonly producerState = new ProducerState();
+  protected readonly effects = new EffectCollector();
+  protected readonly log: ReplicaLog;
+
+  constructor(start: PartitionStart) {
+    this.nodeId = start.nodeId;
+    this.settings = start.settings;
+    this.log = new ReplicaLog(start, this.producerState, this.effects);
+  }
+
+  get state(): Readonly<ReplicaState> {
+    return this.current;
+  }
+  get leaderEpoch(): number {
+    return this.current.leaderEpoch;
+  }
+  get partitionEpoch(): number {
+    return this.knownPartitionEpoch;
+  }
+  get isLeader(): boolean {
+    return this.current.role === "leader";
+  }
+  /** The leader, as far as this replica knows; -1 if unknown. */
+  get leaderId(): NodeId {
+    const state = this.current;
+    return state.role === "leader" ? this.nodeId : state.role === "follower" ? state.leaderId : -1;
+  }
+  get bounds(): ReadBounds {
+    return this.log.bounds;
+  }
+  get logStartOffset(): number {
+    return this.log.logStartOffset;
+  }
+  get highWatermark(): number {
+    return this.log.highWatermark;
+  }
+  get lastStableOffset(): number {
+    return this.log.lastStableOffset;
+  }
+  /** The end of the records that are written; a follower fetches from there. */
+  get logEndOffset(): number {
+    return this.log.writtenEnd;
+  }
+  /** The end of the assigned records; the next append goes here. */
+  get assignedEndOffset(): number {
+    return this.log.assignedEnd;
+  }
+  get producers(): Producers {
+    return this.producerState.producers;
+  }
+  get seal(): Seal | undefined {
+    return this.producerState.seal;
+  }
+  /**
+   * min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. Replicas that are being
+   * added do not raise it. Controllers before 0.5 count them, however, and nothing may be committed while those keep an ELR.
+   */
+  get effectiveMinIsr(): number {
+    const factor = this.mayHaveElr ? this.assigned.length : this.replicationFactor;
+    return Math.max(1, Math.min(this.settings.minInsyncReplicas, factor));
+  }
+  /** The number of replicas, without those that a reassignment is adding. */
+  get replicationFactor(): number {
+    return this.assigned.length - this.addingCount;
+  }
+  /** The committed ISR; empty unless this replica leads. */
+  get isr(): ReadonlySet<NodeId> {
+    return this.current.role === "leader" ? this.current.inSync.isr : EMPTY;
+  }
+  get replicas(): readonly NodeId[] {
+    return this.assigned;
+  }
+  get isUnderMinIsr(): boolean {
+    return this.current.role === "leader" && this.current.inSync.isr.size < this.effectiveMinIsr;
+  }
+
+  /**
+   * The smallest log start of leader and in-sync followers: no replica has records below. -1 until every one has reported its
+   * own. DeleteRecords waits for it (KIP-107).
+   */
+  get lowWatermark(): number {
+    const state = this.current;
+    if (state.role !== "leader") return -1;
+    return lowestLogStart(state, this.log.logStartOffset);
+  }
+
+  /** The end (exclusive) of what such a reader may read. */
+  readable(reader: ReaderKind): number {
+    return this.log.readable(reader);
+  }
+
+  /** Whether a transaction has been inactive for so long that its coordinator should have ended it. */
+  hasLateTransaction(nowMs: number, transactionTimeoutMaxMs: number): boolean {
+    return this.producerState.hasLateTransaction(nowMs, transactionTimeoutMaxMs);
+  }
+
+  /**
+   * Whether the request's leader epoch is this replica's, for leader and follower; -1 skips the check. Source:
+   * Partition.checkCurrentLeaderEpoch.
+   */
+  checkEpoch(currentLeaderEpoch: number): KafkaErrorCode {
+    if (this.current.role === "offline") return this.current.error;
+    if (currentLeaderEpoch < 0 || currentLeaderEpoch === this.current.leaderEpoch) return KafkaError.NONE;
+    return currentLeaderEpoch < this.current.leaderEpoch
+      ? KafkaError.FENCED_LEADER_EPOCH
+      : KafkaError.UNKNOWN_LEADER_EPOCH;
+  }
+
+  /**
+   * Whether a consumer may read from `fetchOffset`. If this follower does not have the offset yet but the leader does, the result
+   * is OFFSET_NOT_AVAILABLE, after which clients try again. An offset that neither is known to have is out of range. Source:
+   * KIP-392.
+   */
+  checkOffset(fetchOffset: number): KafkaErrorCode {
+    if (fetchOffset >= this.log.logStartOffset && fetchOffset <= this.log.readableEnd) return KafkaError.NONE;
+    const isOnItsWay = this.current.role === "follower" && fetchOffset > this.log.readableEnd;
+    return isOnItsWay && fetchOffset <= this.leaderHighWatermark
+      ? KafkaError.OFFSET_NOT_AVAILABLE
+      : KafkaError.OFFSET_OUT_OF_RANGE;
+  }
+
+  /** Like `checkEpoch`; also requires that this replica leads. */
+  checkLeader(currentLeaderEpoch: number): KafkaErrorCode {
+    const error = this.checkEpoch(currentLeaderEpoch);
+    if (error !== KafkaError.NONE) return error;
+    return this.current.role === "leader" ? KafkaError.NONE : KafkaError.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /**
+   * The end for ListOffsets "latest". OFFSET_NOT_AVAILABLE until the high watermark has reached the start of this epoch, since an
+   * earlier leader may have returned a higher offset (KIP-207).
+   */
+  latestOffset(reader: ReaderKind): { error: KafkaErrorCode; offset: number } {
+    const state = this.current;
+    if (reader !== "log-end" && state.role === "leader" && this.log.highWatermark < state.epochStartOffset) {
+      return { error: KafkaError.OFFSET_NOT_AVAILABLE, offset: -1 };
+    }
+    return { error: KafkaError.NONE, offset: this.readable(reader) };
+  }
+}
