@@ -57,7 +57,7 @@ export function resourcesOf({ topic, group, transactionalId, cluster }: AclOptio
     : resources;
 }
 
-/** The rights that the options describe; none if they name no operation. */
+/** The permissions that the options describe; none if they name no operation. */
 export function aclsOf(options: AclOptions): Acl[] {
   const { user = [], host = ["*"], producer, consumer } = options;
   const acls = resourcesOf(options).flatMap((resource) => {

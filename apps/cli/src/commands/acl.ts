@@ -5,7 +5,7 @@ import { CliError, examples, hasCode, plural, type Session, table, usageError } 
 import { type AclOptions, aclsOf, declareResources, declareRights, filtersOf } from "../access/acl-options";
 import { rulesOf } from "../access/describe-acl";
 
-/** Access rights (KIP-11, KIP-290). */
+/** ACLs (KIP-11, KIP-290). */
 export function aclCommands(parent: Command, session: Session): void {
   declareRights(parent.command("add"))
     .description("add ACLs that allow or deny operations")

@@ -156,7 +156,7 @@ async function remove(session: Session, users: readonly string[]): Promise<void>
       ),
     );
     const principals = new Set(users.map((user) => `User:${user}`));
-    // Clusters without access rights refuse the question.
+    // Clusters without ACLs refuse the question.
     const acls = (await admin.describeAcls().catch(() => [])).filter(({ principal }) => principals.has(principal));
     if (acls.length > 0) {
       const whose = users.map((user) => `--user ${user}`).join(" ");

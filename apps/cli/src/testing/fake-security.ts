@@ -8,7 +8,7 @@ import type {
   TenantAdmin,
 } from "@moldau/client";
 
-/** Access rights and accounts of a cluster in memory. */
+/** ACLs and accounts of a cluster in memory. */
 export class FakeSecurity {
   acls: Acl[] = [];
   readonly accounts = new Map<string, { credential: ScramCredentialInfo; password: string }[]>();

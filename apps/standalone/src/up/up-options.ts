@@ -23,7 +23,7 @@ export interface UpArguments extends ClusterShape {
   configFile: string | undefined;
   /** Whether unknown keys prevent the start. */
   strict: boolean;
-  /** Whether a new cluster is to have logins, access rights and certificates. */
+  /** Whether a new cluster is to have logins, ACLs and certificates. */
   secure: boolean;
   /** Whether a new cluster begins with the contents of its bucket. */
   restore: boolean;

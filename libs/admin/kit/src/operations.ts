@@ -13,7 +13,7 @@ export const operationsOn: Readonly<Record<AclResourceType, readonly AclOperatio
 /** The name of the only resource of type cluster. */
 export const CLUSTER = "kafka-cluster";
 
-/** The rights of a program that writes, or reads, as kafka-acls --producer and --consumer give them. */
+/** The permissions of a program that writes, or reads, as kafka-acls --producer and --consumer give them. */
 export const roles = {
   producer: {
     topic: ["write", "describe", "create"],

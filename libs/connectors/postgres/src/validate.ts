@@ -68,7 +68,7 @@ async function mayPublish(
   config: PostgresConfig,
   tables: readonly ListedTable[],
 ): Promise<boolean> {
-  // Hosted services give some rights of a superuser to the members of a role such as rds_superuser.
+  // Hosted services give some permissions of a superuser to the members of a role such as rds_superuser.
   const [role] = await connection.query<{ isSuperuser: boolean; mayCreate: boolean }>(
     `SELECT EXISTS (SELECT FROM pg_roles WHERE (rolsuper AND rolname = current_user OR rolname ~ 'superuser$|^azure_pg_admin$')
          AND pg_has_role(oid, 'MEMBER')) AS "isSuperuser",

@@ -42,7 +42,7 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   ["eligible.leader.replicas.version", { min: 0, max: 1, initial: 1 }],
   [SHARE_FEATURE, { min: 0, max: 2, initial: 2 }],
   [STREAMS_FEATURE, { min: 0, max: 1, initial: 1 }],
-  // Not one of Kafka's: Moldau 0.x nodes without access rights stop at the records that level 1 allows.
+  // Not one of Kafka's: Moldau 0.x nodes without ACLs stop at the records that level 1 allows.
   [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
   [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],
   [MIRROR_FEATURE, { min: 0, max: 1, initial: 1 }],

@@ -16,7 +16,7 @@ export const tenantPrincipal = (tenant: string): string => `Tenant:${tenant}`;
 export type Verdict = "allowed" | "denied" | "uncovered";
 
 const { ALL, READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = AclOperation;
-/** The rights that contain another one, if they are allowed. Who is denied Read may still describe. */
+/** The permissions that contain another one, if they are allowed. Who is denied Read may still describe. */
 const containing = new Map<AclOperation, ReadonlySet<number>>([
   [DESCRIBE, new Set([READ, WRITE, DELETE, ALTER])],
   [DESCRIBE_CONFIGS, new Set([ALTER_CONFIGS])],
@@ -95,7 +95,7 @@ export class AclIndex {
   }
 
   /**
-   * Whether ACLs allow the operation on any resource of the type, existing or not. Rights that contain the operation do not count.
+   * Whether ACLs allow the operation on any resource of the type, existing or not. Permissions that contain the operation do not count.
    * Source: Authorizer.authorizeByResourceType.
    */
   allowsAny(who: Requester, operation: AclOperation, type: AclResourceType): boolean {

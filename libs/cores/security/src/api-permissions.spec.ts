@@ -1,4 +1,4 @@
-// Compares the table of rights with the manual's.
+// Compares the table of permissions with the manual's.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { AclOperation, AclResourceType } from "./acl-codes";
@@ -8,7 +8,7 @@ import { wordOfCode } from "./code-names";
 const manual = readFileSync(join(__dirname, "../../../../docs/security/acls.md"), "utf8");
 const right = /[A-Z]\w+ (?:Topic|Group|Cluster|TransactionalId|User|DelegationToken)\b/g;
 
-it("the manual names the rights that each request needs", () => {
+it("the manual names the permissions that each request needs", () => {
   const documented = manual
     .split("\n")
     .map((line) => line.split("|").map((cell) => cell.trim()))

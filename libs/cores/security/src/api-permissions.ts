@@ -3,7 +3,7 @@ import { AclOperation, AclResourceType } from "./acl-codes";
 /** The roles that ask, each for the names that it knows. */
 export type AuthorizingRole = "gateway" | "coordinator" | "controller";
 
-/** An API, and the rights that its requests may need. Which of them, and what happens without, is in docs/security/acls.md. */
+/** An API, and the permissions that its requests may need. Which of them, and what happens without, is in docs/security/acls.md. */
 export interface ApiPermissions {
   readonly name: string;
   readonly needs: readonly {

@@ -1,6 +1,6 @@
 import { AclResourceType, operationBits, operationsOf } from "./index";
 
-// What Apache Kafka answers to a client with all rights.
+// What Apache Kafka answers to a client with all permissions.
 it.each([
   ["topic", AclResourceType.TOPIC, 3576],
   ["group", AclResourceType.GROUP, 3400],

@@ -5,7 +5,7 @@ import { type AuthorizingRole, apiPermissions } from "./api-permissions";
 import { operationBits, operationsOf } from "./operation-bits";
 
 /**
- * For tests of roles: allows what is in `granted`, as "READ TOPIC orders" or "READ TOPIC" for all topics, and remembers the rights that it
+ * For tests of roles: allows what is in `granted`, as "READ TOPIC orders" or "READ TOPIC" for all topics, and remembers the permissions that it
  * was asked for, as "READ TOPIC".
  */
 export class RecordedAccess implements Access {

@@ -188,7 +188,7 @@ it.each(cases)("%s", async (_what, key, version, request, rights) => {
   expect([...access.asked, ...(others[key] ?? [])].sort()).toEqual([...listedPermissions(key, "coordinator")].sort());
 });
 
-it("the table of rights names no other API", () => {
+it("the table of permissions names no other API", () => {
   const listed = [...apiPermissions].filter(([, { needs }]) => needs.some(({ role }) => role === "coordinator"));
   const tested = new Set([...cases.map(([, key]) => key), ApiKey.ListGroups, ApiKey.ListTransactions]);
   expect(listed.map(([key]) => key).filter((key) => !tested.has(key))).toEqual([]);

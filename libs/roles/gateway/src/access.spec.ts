@@ -179,7 +179,7 @@ it("share sessions need Read on the group and on the topic", async () => {
   expect(await codes("READ GROUP g", "READ TOPIC t")).toEqual([]);
 });
 
-it("asks for what the table of rights says", async () => {
+it("asks for what the table of permissions says", async () => {
   const asked = new Map<number, Set<string>>();
   const note = (key: number, rights: Iterable<string>) => {
     const known = asked.get(key) ?? new Set();

@@ -19,7 +19,7 @@ interface WantedTopic {
   configs: readonly (readonly [string, string])[];
 }
 
-/** The client on whose behalf a topic is created: its rights and quota count. */
+/** The client on whose behalf a topic is created: its permissions and quota count. */
 type Creator = Pick<Call, "requester" | "clientId">;
 
 const itself: Creator = { requester: { principal: NODE_PRINCIPAL, host: "" }, clientId: "moldau-gateway" };

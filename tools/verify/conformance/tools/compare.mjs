@@ -28,7 +28,7 @@ export const comparisons = {
   },
 };
 
-/** kafka-acls prints a set of rights, whose order changes from run to run, and indents all but the first. */
+/** kafka-acls prints a set of permissions, whose order changes from run to run, and indents all but the first. */
 const rightsInAnyOrder = (text) =>
   text.includes("(principal=")
     ? text

@@ -17,7 +17,7 @@ const config = {
   "share.coordinator.state.topic.replication.factor": "1",
   "share.coordinator.state.topic.min.isr": "1",
   "group.initial.rebalance.delay.ms": "0",
-  // There are access rights to list and to change, and nobody needs any.
+  // There are ACLs to list and to change, but no user needs one.
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "super.users": "User:ANONYMOUS",
 };

@@ -1,4 +1,4 @@
-// The APIs of access rights and accounts themselves: valid, invalid and unknown entries, duplicates.
+// The APIs of ACLs and accounts themselves: valid, invalid and unknown entries, duplicates.
 import { ApiKey } from "@moldau/protocol";
 import { saltPassword, type ScramMechanism } from "@moldau/sasl";
 import { scenario } from "../scenarios/scenario";

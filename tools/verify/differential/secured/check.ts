@@ -1,4 +1,4 @@
-// A line of the table of rights: a request, and the rights that matter for it.
+// A line of the table of permissions: a request, and the permissions that matter for it.
 import { type Scenario, scenario } from "../scenarios/scenario";
 import type { Stage } from "../stage";
 import { combinations, grant, type Right, stageWith } from "./rights";
@@ -7,13 +7,13 @@ export interface Check {
   readonly key: number;
   readonly label: string;
   readonly needs: readonly Right[];
-  /** `turn` differs for each combination of rights, for names that have to be new. Undefined skips the version. */
+  /** `turn` differs for each combination of permissions, for names that have to be new. Undefined skips the version. */
   readonly body: (version: number, turn: number) => object | undefined;
   /** Versions to send; all by default. */
   readonly from?: number;
   readonly to?: number;
   readonly waitMs?: number;
-  /** More combinations of rights, by name. */
+  /** More combinations of permissions, by name. */
   readonly also?: Readonly<Record<string, readonly Right[]>>;
 }
 
@@ -22,7 +22,7 @@ const combinationsOf = ({ needs, also = {} }: Check) => [
   ...combinations(needs),
 ];
 
-/** Sends each request as users with each relevant combination of rights. `prepare` creates what the requests are about. */
+/** Sends each request as users with each relevant combination of permissions. `prepare` creates what the requests are about. */
 export const checks = (name: string, prepare: (stage: Stage) => Promise<readonly Check[]>): Scenario =>
   scenario(name, async (stage) => {
     const list = (await prepare(stage)).map((check) => ({ check, combinations: combinationsOf(check) }));

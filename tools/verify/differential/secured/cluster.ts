@@ -1,4 +1,4 @@
-// Rights on the cluster: what administrators and nodes ask.
+// Permissions on the cluster: what administrators and nodes ask.
 import { ApiKey } from "@moldau/protocol";
 import { strangeId } from "../scenarios/scenario";
 import { type Check, checks } from "./check";

@@ -1,4 +1,4 @@
-// Clusters with logins and access rights, from one and the same configuration file.
+// Clusters with logins and ACLs, from one and the same configuration file.
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

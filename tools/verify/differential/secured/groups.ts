@@ -1,4 +1,4 @@
-// Rights for groups and transactions.
+// Permissions for groups and transactions.
 import { ApiKey } from "@moldau/protocol";
 import { coordinatorIsThere as groupsAreThere } from "../scenarios/groups";
 import { scenario, strangeProducer } from "../scenarios/scenario";

@@ -1,4 +1,4 @@
-// Rights for records: Produce, Fetch, ListOffsets, DeleteRecords, OffsetForLeaderEpoch, DescribeProducers.
+// Permissions for records: Produce, Fetch, ListOffsets, DeleteRecords, OffsetForLeaderEpoch, DescribeProducers.
 import { ApiKey } from "@moldau/protocol";
 import { batch, filled } from "../scenarios/records";
 import { strangeId, strangeProducer } from "../scenarios/scenario";

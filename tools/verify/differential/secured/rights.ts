@@ -1,4 +1,4 @@
-// Rights in short words, the users that have them, and which combinations a request is tried with.
+// Permissions in short words, the users that have them, and which combinations a request is tried with.
 import { ApiKey } from "@moldau/protocol";
 import { plainLogin } from "../login";
 import type { Answer, Stage } from "../stage";
@@ -53,7 +53,7 @@ export function aclOf(right: Right, principal: string): Record<string, unknown> 
 /** Types of which Describe says whether a resource exists. */
 const describable = /^\w+ (Topic|Group|TransactionalId) /;
 
-/** None of the rights, all but one, one denied, one reduced to Describe, and all: last, since a request may succeed only once. */
+/** None of the permissions, all but one, one denied, one reduced to Describe, and all: last, since a request may succeed only once. */
 export function combinations(needs: readonly Right[]): { label: string; rights: readonly Right[] }[] {
   const others = (i: number) => needs.filter((_, j) => j !== i);
   const each = needs.flatMap((need, i) => [
@@ -66,14 +66,14 @@ export function combinations(needs: readonly Right[]): { label: string; rights: 
   return [{ label: "without rights", rights: [] }, ...each, { label: "with all rights", rights: needs }];
 }
 
-/** As many accounts as there are combinations of rights; both clusters know them from the start. */
+/** As many accounts as there are combinations of permissions; both clusters know them from the start. */
 export const userCount = 600;
 export const administrator = { user: "root", password: "root-secret" };
 export const passwordOf = (user: string) => `${user}-secret`;
 
 const users = new Map<string, string>();
 
-/** The user with exactly these rights. */
+/** The user with exactly these permissions. */
 export function userWith(rights: readonly Right[]): string {
   const key = [...new Set(rights)].sort().join("\n");
   let user = users.get(key);
@@ -128,7 +128,7 @@ export async function settled(stage: Stage): Promise<void> {
   await createAcls(stage, [aclOf("Describe Group nobody", `User:nobody-${stage.exchanges.length}`)]);
 }
 
-/** The cluster as a user with exactly these rights sees it; `grant` comes first. */
+/** The cluster as a user with exactly these permissions sees it; `grant` comes first. */
 export function stageWith(stage: Stage, rights: readonly Right[], localAddress?: string): Stage {
   const user = userWith(rights);
   return stage.as({ ...plainLogin(user, passwordOf(user)), ...(localAddress ? { localAddress } : {}) });

@@ -1,4 +1,4 @@
-// What is compared with logins and access rights, and the configurations for it.
+// What is compared with logins and ACLs, and the configurations for it.
 import type { Scenario } from "../scenarios/scenario";
 import { accountScenarios } from "./accounts";
 import { clusterRights } from "./cluster";

@@ -1,4 +1,4 @@
-// Rights for topics and configurations.
+// Permissions for topics and configurations.
 import { ApiKey } from "@moldau/protocol";
 import { strangeId, zeroId } from "../scenarios/scenario";
 import { type Check, checks } from "./check";

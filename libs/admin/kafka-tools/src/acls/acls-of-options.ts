@@ -4,7 +4,7 @@ import type { Options } from "../options";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { javaName } from "./java-names";
 
-/** A resource of the command line, and the rights that are to be added there or removed. */
+/** A resource of the command line, and the permissions that are to be added there or removed. */
 export interface ResourceAcls {
   resource: Required<Pick<AclFilter, "resourceType" | "resourceName" | "patternType">>;
   entries: Omit<Acl, "resourceType" | "resourceName" | "patternType">[];

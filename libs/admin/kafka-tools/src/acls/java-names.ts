@@ -1,4 +1,4 @@
-// How Java's classes print access rights. Source: ResourcePattern, AccessControlEntry, AclBinding.
+// How Java's classes print ACLs. Source: ResourcePattern, AccessControlEntry, AclBinding.
 import type { Acl, AclFilter } from "@moldau/client";
 
 /** `describe-configs` -> `DESCRIBE_CONFIGS` */

@@ -224,7 +224,7 @@ it("imports a killed broker's directory without its active indexes and its clean
   expect(filesBelow(join(broker, "trimmed-0"))).toContain(`${"28".padStart(20, "0")}.index`);
 });
 
-it("brings users and their rights along, or leaves them out", async () => {
+it("brings users and their permissions along, or leaves them out", async () => {
   const acl = { id: "AAAAAAAAAAAAAAAAAAAAAQ", resourceName: "*", principal: "User:a", host: "*" };
   const key = Uint8Array.of(1, 2, 3);
   const credential = { name: "a", mechanism: 1, salt: key, storedKey: key, serverKey: key, iterations: 4096 };

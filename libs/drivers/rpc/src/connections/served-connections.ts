@@ -50,7 +50,7 @@ export class ServedConnections {
     if (connection !== undefined) connection.session = session;
   }
 
-  /** What the certificate of this peer says about it; undefined in plaintext. A connection that has closed has no rights. */
+  /** What the certificate of this peer says about it; undefined in plaintext. A connection that has closed has no permissions. */
   callerAt(peer: string): Caller | undefined {
     const connection = this.connections.get(peer);
     return connection === undefined ? nobody : connection.caller;

@@ -57,7 +57,7 @@ export interface ControllerContext {
 
 /** The client that sent a request. */
 export interface Client extends QuotaClient, Requester {
-  /** It has logged in with a delegation token, which gives fewer rights than a password (KIP-48). */
+  /** It has logged in with a delegation token, which gives fewer permissions than a password (KIP-48). */
   readonly byDelegationToken: boolean;
 }
 

@@ -73,7 +73,7 @@ export function callerOf(call: KafkaCall): Caller {
   return { apiVersion, clientId, clientHost: clientHost.startsWith("/") ? clientHost : `/${clientHost}` };
 }
 
-/** Whose rights a request has. */
+/** Whose permissions a request has. */
 export function requesterOf({ principal, clientHost, confinement }: KafkaCall): Requester {
   return { principal, host: clientHost, tenant: confinement?.tenant };
 }

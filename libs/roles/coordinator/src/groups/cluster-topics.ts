@@ -81,7 +81,7 @@ export class ClusterTopics implements ClusterView {
     return requester === undefined ? undefined : { topics: this.describable(matched.topics, requester) };
   }
 
-  /** Call before the heartbeat of a member of a consumer group: its rights decide which topics the group's expressions match. */
+  /** Call before the heartbeat of a member of a consumer group: its permissions decide which topics the group's expressions match. */
   heardFrom(groupId: string, requester: Requester): void {
     if (!this.access.isOn) return;
     this.requesters.set(groupId, requester);

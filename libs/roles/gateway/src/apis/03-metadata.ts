@@ -92,7 +92,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     if (!mayDescribe(name)) return { ...missing(TOPIC_DENIED, name), isInternal: false };
     const creation = created?.get(name);
     if (creation === TOPIC_DENIED) return missing(creation, name);
-    // Kafka tells the rights on topics that do not exist as well.
+    // Kafka tells the permissions on topics that do not exist as well.
     const absent = (errorCode: number) => ({
       ...missing(errorCode, name),
       topicAuthorizedOperations: operationsOn(name),

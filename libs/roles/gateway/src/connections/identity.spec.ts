@@ -8,11 +8,11 @@ it.each([
   ["1:2:3:4:5:6:7:8", "1:2:3:4:5:6:7:8"],
   ["fe80::1%eth0", "fe80:0:0:0:0:0:0:1%eth0"],
   ["", ""],
-])("%s is %s to Java, and so to access rights", (address, host) => {
+])("%s is %s to Java, and so to ACLs", (address, host) => {
   expect(hostOf(address)).toBe(host);
 });
 
-it("rights know a principal with its type, quotas without", () => {
+it("ACLs name a principal with its type, and quotas without it", () => {
   expect(identityOf("alice", "::1")).toEqual({
     requester: { principal: "User:alice", host: "0:0:0:0:0:0:0:1" },
     user: "alice",

@@ -48,7 +48,7 @@ export function describeAcls(
   });
 }
 
-/** The versions of Metadata that tell both kinds of rights. */
+/** The versions of Metadata that tell both kinds of permissions. */
 const metadataWithRights = { ...calls.metadata, min: 8, max: 10 };
 
 export async function authorizedOperations(

@@ -91,7 +91,7 @@ afterAll(async () => {
   await node.close();
 });
 
-it("adds access rights, again where the cluster could not yet", async () => {
+it("adds ACLs, again where the cluster could not yet", async () => {
   expect(await admin.createAcls([acl])).toEqual([{ acl, error: null }]);
   expect(created).toHaveLength(2);
   expect(created[1]!.creations).toMatchObject([{ ...coded, resourcePatternType: 4 }]);

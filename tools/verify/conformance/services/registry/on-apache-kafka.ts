@@ -10,7 +10,7 @@ import { ask, ok, record } from "./ask";
 
 const PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
-/** Two nodes with only the rights that the manual names, before an Apache Kafka with logins and ACLs. */
+/** Two nodes with only the permissions that the manual names, before an Apache Kafka with logins and ACLs. */
 export async function onApacheKafka(stage: Stage): Promise<Result[]> {
   const missing = prepareReference(console.error);
   if (missing) return skipped("Apache Kafka", missing);

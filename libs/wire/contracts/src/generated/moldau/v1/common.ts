@@ -39,7 +39,7 @@ export interface KafkaCall {
   body: Uint8Array;
   /** The node whose port the client has connected to (with the `ports` policy each node has its own port); -1 for a bootstrap port. */
   targetNodeId: number;
-  /** The client has logged in with a delegation token, which gives fewer rights than a password (KIP-48). */
+  /** The client has logged in with a delegation token, which gives fewer permissions than a password (KIP-48). */
   byDelegationToken: boolean;
   /** Set if the gateway has confined the request to a tenant's names. Permissions on the cluster are then those on that tenant. */
   confinement?: Confinement | undefined;

@@ -3,7 +3,7 @@ import { freePort } from "@moldau/e2e-support";
 import { Kafka, logLevel } from "kafkajs";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
-// Access rights as an independent client meets them.
+// ACLs as an independent client meets them.
 
 let cluster: TestCluster;
 let admin: Admin;
