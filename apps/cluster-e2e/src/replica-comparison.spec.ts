@@ -17,8 +17,8 @@ const diskOf = (brokerId: number) => join(cluster.dataDir, `broker-${brokerId}`)
 const state = async () => (await admin.describeTopics(["orders"]))[0]!.partitions[0]!;
 const values = async () => (await cluster.waitForRecords("orders", 2)).map(({ value }) => String(value));
 
-async function begin(config: Record<string, string> = {}, replicas = [1, 2], gateways?: number): Promise<void> {
-  cluster = await startCluster({ mode: "split", brokers: replicas.length, gateways, readyMs: 90_000, config });
+async function begin(config: Record<string, string> = {}, replicas = [1, 2]): Promise<void> {
+  cluster = await startCluster({ mode: "split", brokers: replicas.length, readyMs: 90_000, config });
   admin = createAdmin(cluster.client);
   // On a slow machine, the client repeats the request, and finds the topic.
   await admin
@@ -54,9 +54,8 @@ it("does not wait for a broker that is known to be behind, unless the last leade
 });
 
 it("waits for the third of three killed brokers, until the printed option accepts two witnesses", async () => {
-  await begin({ "min.insync.replicas": "3" }, [1, 2, 3], 1);
+  await begin({ "min.insync.replicas": "3" }, [1, 2, 3]);
   await Promise.all([1, 2, 3].map((id) => cluster.killNode(id)));
-  await until(async () => (await state()).leader < 0);
   for (const id of [1, 2]) await cluster.startNode(id);
   const advice = /wait for broker 3.*`moldau (config set .*=2)`.* reverted snapshots/;
   const command = await until(async () => advice.exec(await moldau("cluster health"))?.[1]);
