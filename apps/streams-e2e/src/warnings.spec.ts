@@ -1,5 +1,6 @@
 // A warning is an event, so each remedy is followed by more work, which must not cause the warning again.
-import { openIncidents, remedied } from "@moldau/e2e-support";
+import { createTransactionalProducer } from "@moldau/client";
+import { openIncidents, quietPeriod, remedied, until } from "@moldau/e2e-support";
 import { type KafkaStreamsOptions, TimeWindows, type Topology } from "@moldau/streams";
 import { counting, Fixture, text, topologyOf } from "./testing/fixture";
 
@@ -121,3 +122,58 @@ test("a table of another partitioner", async () => {
     await run("placed", joining(true));
   });
 });
+
+test("a deployment in which two versions of a topology run", async () => {
+  await fixture.createTopics(1, "mixed.in", "mixed.more");
+  const newer = topologyOf((builder) => {
+    builder.stream("mixed.in", text).groupByKey().count({ name: "state" });
+    builder.stream("mixed.more", text).foreach(() => {});
+  });
+  const first = await fixture.start("mixed", counting("mixed"));
+  const second = fixture.create("mixed", newer, { instance: "b" });
+  const started = second.start();
+  await remedied("VERSION", warnings, async () => {
+    await first.close();
+    await started;
+    await second.close();
+    await run("mixed", newer);
+  });
+});
+
+test("a record that waits for an upstream task, whose input has an open transaction", async () => {
+  await fixture.createTopics(2, "held.in");
+  const topology = topologyOf((builder) =>
+    builder
+      .stream("held.in", text)
+      .groupBy(() => "all", { name: "all", ...text })
+      .windowedBy(TimeWindows.of({ sizeMs: 60_000 }))
+      .count({ name: "counts" })
+      .toStream()
+      .foreach((_window, count) => void counts.push(Number(count))),
+  );
+  const counts: number[] = [];
+  await using writer = createTransactionalProducer({ ...fixture.cluster.client, transactionalId: "held" });
+  await writer.beginTransaction();
+  await writer.send({ topic: "held.in", partition: 1, value: "earlier" });
+  await fixture.producer.send({ topic: "held.in", partition: 0, value: "later" });
+  const streams = await fixture.start("held", topology);
+  await until(() => streams.status().tasks.some(({ waitingFor }) => waitingFor !== undefined));
+  // The wait is timed from the next sample.
+  await quietPeriod(1_000);
+  // The warning needs a minute, so the clock jumps ahead.
+  const now = performance.now.bind(performance);
+  const clock = jest.spyOn(performance, "now").mockImplementation(() => now() + 60_000);
+  try {
+    await remedied("WAITING", warnings, async (message) => {
+      expect(message).toMatch(/task 0_1.*open transaction/);
+      await writer.commitTransaction();
+      await until(() => counts.length > 0 && streams.status().tasks.every(({ waitingFor }) => !waitingFor));
+      fixture.warnings.length = 0;
+      await fixture.send("held.in", "next");
+      await fixture.processed("held", "held.in");
+    });
+    await streams.close();
+  } finally {
+    clock.mockRestore();
+  }
+}, 180_000);

@@ -22,7 +22,7 @@ const sources = files
 const ids = catalog().map(({ id }) => id);
 
 /** These have no scenario yet. Remove an id when it gets one, and add none. */
-const WITHOUT_SCENARIO = ["VERSION", "WAITING", "skipped-documents"];
+const WITHOUT_SCENARIO = ["skipped-documents"];
 
 it("each problem has its own id, and complete sentences", () => {
   expect(ids.filter((id, i) => ids.findIndex((other) => other.toLowerCase() === id.toLowerCase()) !== i)).toEqual([]);
