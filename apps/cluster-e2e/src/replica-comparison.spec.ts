@@ -62,6 +62,8 @@ it("waits for the third of three killed brokers, until the printed option accept
   expect((await state()).leader).toBe(-1);
   await moldau(command!);
   await until(async () => (await state()).leader > 0);
+  // The high watermark needs min.insync.replicas.
+  await cluster.startNode(3);
   expect(await values()).toEqual(["first", "second"]);
 });
 
