@@ -167,10 +167,10 @@ describe("a silent stream", () => {
   afterEach(() => void jest.useRealTimers());
   const silent = () => scripted([[update(7, [topic("orders", ORDERS)], whole)]]);
 
-  it("is kept while an update is less than a second late, and is then continued at the same offset", async () => {
+  it("is closed and continued at the same offset", async () => {
     const { observer, requests } = silent();
     observer.resume();
-    await jest.advanceTimersByTimeAsync(1_900);
+    await jest.advanceTimersByTimeAsync(1_400);
     expect(requests).toHaveLength(1);
     await jest.advanceTimersByTimeAsync(300);
     expect(requests.map((each) => each.fromOffset)).toEqual([0, 8]);

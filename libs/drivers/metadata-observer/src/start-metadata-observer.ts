@@ -19,8 +19,8 @@ export interface MetadataObserverOptions {
   /** The first pause before reconnecting; it doubles up to 20 times as much. Default: 50 ms. */
   retryMs?: number;
   /**
-   * A stream that is silent for this long is closed; controllers send something every second. Default: 2 s, so an update
-   * may be a second late. Any data on the connection count: over a slow link an update waits behind others.
+   * A stream that is silent for this long is closed; controllers send something twice a second. Default: 1.5 s. Any data on the
+   * connection count: over a slow link an update waits behind others.
    */
   silenceMs?: number;
 }
@@ -29,7 +29,7 @@ export interface MetadataObserverOptions {
  * The silence is measured in these parts. A process that was paused finds only one of them over, and reads what has arrived before
  * the next one ends. The first part is longer than the interval of a controller's updates, so no timer fires while those arrive.
  */
-const SILENCE_PARTS = [0.75, 0.25];
+const SILENCE_PARTS = [0.8, 0.2];
 
 interface Waiter {
   offset: number;
@@ -126,7 +126,7 @@ class Observer implements RunningMetadataObserver {
 
   /** Follows one stream until it ends. Returns whether an update arrived. */
   private async watch(startOver: boolean): Promise<boolean> {
-    const { peers, nodeId, silenceMs = 2_000 } = this.options;
+    const { peers, nodeId, silenceMs = 1_500 } = this.options;
     this.applying = false;
     const aborter = new AbortController();
     const abort = () => aborter.abort();

@@ -25,8 +25,7 @@ export const NODE_ID_KEY = "moldau-node-id";
 /** Metadata key of the W3C trace context on calls that are not frames. */
 export const TRACEPARENT_KEY = "traceparent";
 
-/** A second between two pings, and three for which a busy peer may be paused. */
-const SILENCE_MS = 4000;
+const SILENCE_MS = 3500;
 /** Streams per connection: a pipe for each service, and the metadata streams. */
 const STREAMS_MAX = 100;
 

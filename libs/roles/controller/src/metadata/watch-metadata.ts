@@ -8,12 +8,9 @@ import { nextTurn } from "../turns";
 
 /** Bytes of records in one update of a snapshot. Each update is encoded, sent and decoded in one turn of the event loop. */
 const SNAPSHOT_UPDATE_BYTES = 128 * 1024;
-/** Interval of updates without records. Watchers close a stream that is silent for 2 s, or for 1.5 s in earlier releases. */
-const HEARTBEAT_MS = 1_000;
-/**
- * After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another.
- * These heartbeats have half the interval.
- */
+/** Interval of updates without records, which share the wake-ups of the pings. Watchers close a stream that is silent for 1.5 s. */
+const HEARTBEAT_MS = 500;
+/** After this number of heartbeats without a leader, or behind the watcher, this controller ends the stream, and the watcher asks another. */
 const STALLED_HEARTBEATS_MAX = 6;
 
 export interface WatchSource {
@@ -77,7 +74,7 @@ export async function* watchMetadata(
       }
     }
     if (sentLeaderId === quorum.leaderId) {
-      const why = await untilChange(source, stalled > 0 ? heartbeatMs / 2 : alignedDelayMs(heartbeatMs), signal);
+      const why = await untilChange(source, alignedDelayMs(heartbeatMs), signal);
       if (why === "changed") continue;
     }
     if (ended()) return;
