@@ -21,9 +21,6 @@ const sources = files
   .map((path) => ({ path, text: read(path) }));
 const ids = catalog().map(({ id }) => id);
 
-/** These have no scenario yet. Remove an id when it gets one, and add none. */
-const WITHOUT_SCENARIO = ["skipped-documents"];
-
 it("each problem has its own id, and complete sentences", () => {
   expect(ids.filter((id, i) => ids.findIndex((other) => other.toLowerCase() === id.toLowerCase()) !== i)).toEqual([]);
   expect(
@@ -41,7 +38,7 @@ it("each problem has a scenario in which it appears, and its remedy ends it", ()
       const rows = /^libs\/.*\/problem-scenarios\.spec\.ts$/.test(path) ? text.matchAll(/^ {2}"?([\w-]+)"?: /gm) : [];
       return [...rows, ...text.matchAll(/\bremedied\(\s*"([\w-]+)"/g)].map(([, id]) => id);
     });
-  expect(ids.filter((id) => !covered.includes(id)).sort()).toEqual(WITHOUT_SCENARIO);
+  expect(ids.filter((id) => !covered.includes(id))).toEqual([]);
 });
 
 it("some code raises each problem", () => {

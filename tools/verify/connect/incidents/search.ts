@@ -57,6 +57,19 @@ export function searchIncidents(worker: Worker): void {
     });
   });
 
+  test("an index whose versions are not offsets", async () => {
+    const topic = "foreign";
+    // Another writer has used the time in microseconds.
+    await server.call("PUT", `/${topic}/_doc/k?version=${1000 * Date.now()}&version_type=external`, { n: 0 });
+    await send(topic, { n: 1 });
+    await configure(topic);
+    await remedied("skipped-documents", worker.incidentsOf(topic), async () => {
+      await configure(topic, { "write.method": "UPSERT" }, "reset");
+      await untilIndexed(topic, "n", [1]);
+      await worker.acknowledge(topic, "skipped-documents");
+    });
+  });
+
   test("a data stream with a second record of a key", async () => {
     const [topic, stream] = ["visits", "logs-app-visits"];
     const streamed = { "data.stream.type": "logs", "data.stream.dataset": "app" };
