@@ -2,7 +2,7 @@
 import type { NodeId } from "@moldau/base";
 
 /** As fractions of the mean load. The lower one lets a correction that has begun finish well below the upper one. */
-const DEVIATION = { begins: 0.2, continues: 0.12 };
+const DEVIATION = { begins: 0.18, continues: 0.12 };
 /** The same gateway must deviate in the same direction in so many consecutive windows. */
 const WINDOWS_MIN = 3;
 

@@ -119,10 +119,14 @@ it("does not move clients for an imbalance of 7 %, although single reports devia
 });
 
 it.each<[string, (nodeId: number, seconds: number) => number]>([
-  ["a steady imbalance of 15 %", (nodeId) => (nodeId === 0 ? 1.15 : 0.85)],
+  ["a steady imbalance of 17 %", (nodeId) => (nodeId === 0 ? 1.17 : 0.83)],
   ["a burst of half a minute", (nodeId, seconds) => (nodeId === 0 && seconds > 600 && seconds < 630 ? 9 : 1)],
   ["bursts that alternate", (nodeId, seconds) => (seconds > 300 && Math.floor(seconds / 45) % 2 === nodeId ? 3 : 1)],
 ])("does not move clients for %s", (_what, loadOf) => expect(plansOf(2, loadOf)).toEqual([]));
+
+it("moves clients for a steady imbalance of 19 %, so that a pool stays within a fifth of even", () => {
+  expect(plansOf(2, (nodeId) => (nodeId === 0 ? 1.19 : 0.81))).not.toEqual([]);
+});
 
 it("moves clients once a large imbalance has lasted, and sooner after a change of the gateways", () => {
   const from = (startSeconds: number) =>
