@@ -254,6 +254,11 @@ tests:
         values: 0x40
       - series: 'kafka_consumergroup_current_offset{job="moldau",instance="a:9644",group="billing",topic="orders",partition="0",consumergroup="billing"}'
         values: 7x40
+      # A new group needs 13 minutes for the records of a day.
+      - series: 'kafka_consumergroup_lag_seconds{job="moldau",instance="a:9644",group="new",topic="orders",partition="0",consumergroup="new"}'
+        values: _x7 86400-6600x12 0x20
+      - series: 'kafka_consumergroup_current_offset{job="moldau",instance="a:9644",group="new",topic="orders",partition="0",consumergroup="new"}'
+        values: _x7 0+1000x33
       # Without committed offsets: one group waits at the end of a quiet partition, the other one is stuck.
       - series: 'kafka_consumergroup_lag_seconds{job="moldau",instance="a:9644",group="waiting",topic="orders",partition="2",consumergroup="waiting"}'
         values: 0x9 600x30

@@ -176,12 +176,14 @@ groups:
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaueventloopbusy"
       - alert: MoldauConsumerBehind
         # A consumer that starts at the end of a quiet partition has nothing to commit, so without a committed offset
-        # the lag counts only while records arrive.
+        # the lag counts only while records arrive. A new group that begins with old records gets 5 more minutes.
         expr: >-
           max by (job, namespace, strimzi_io_cluster, group, topic) (
             kafka_consumergroup_lag_seconds
             and (kafka_consumergroup_current_offset or changes(kafka_consumergroup_lag[5m]) > 0)
           ) > 300
+          and on (job, namespace, strimzi_io_cluster, group, topic)
+          last_over_time(kafka_consumergroup_lag_seconds[5m] offset 5m)
         for: 10m
         labels:
           severity: warning

@@ -39,10 +39,14 @@ const STREAMS_PROTOCOLS = ["stream", "moldau-streams"];
 export class GroupFactsReader {
   private progress = new Map<string, { older: Sample; newer: Sample; changed: Sample; clientIds: string[] }>();
 
+  private readonly startMs: number;
+
   constructor(
     private readonly context: LagMetricsContext,
     private readonly parts: { tracker: LagTracker; metrics: Pick<Metrics, "read">; clock: Clock },
-  ) {}
+  ) {
+    this.startMs = parts.clock.monotonicMs();
+  }
 
   async read(): Promise<GroupFacts[]> {
     const drafts = new Map<string, Draft>();
@@ -116,7 +120,8 @@ export class GroupFactsReader {
       this.progress.set(groupId, known);
       const spanMs = atMs - known.older.atMs;
       if (spanMs >= RATE_WINDOW_MS / 3) facts.rate = (1000 * Math.max(0, position - known.older.position)) / spanMs;
-      facts.stillSeconds = Math.max(quietMs, atMs - known.changed.atMs) / 1000;
+      // No group could commit while the cluster was down, so each needs time to return after a start.
+      facts.stillSeconds = Math.max(Math.min(quietMs, atMs - this.startMs), atMs - known.changed.atMs) / 1000;
     }
   }
 }
