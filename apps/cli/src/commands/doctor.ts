@@ -9,6 +9,7 @@ import {
   examples,
   inProperties,
   placementProblem,
+  printable,
   type Session,
 } from "@moldau/admin-kit";
 import { connectionFindings, diagnose, type DoctorFacts, foldKinds } from "@moldau/health";
@@ -77,7 +78,7 @@ const marks: Readonly<Record<Diagnosis["level"], string>> = {
 
 function lineOf({ check, level, message, fix }: Diagnosis): string {
   const indent = " ".repeat(marks.ok.length);
-  return `${marks[level]}${check}: ${message}${fix === undefined ? "" : `\n${indent}-> ${fix}`}`;
+  return `${marks[level]}${check}: ${printable(message)}${fix === undefined ? "" : `\n${indent}-> ${printable(fix)}`}`;
 }
 
 async function examine(session: Session, admin: Admin, adminPorts: readonly string[]): Promise<DoctorFacts> {

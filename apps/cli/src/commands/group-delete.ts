@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { Command } from "commander";
-import { examples, hasCode, type Session } from "@moldau/admin-kit";
+import { examples, hasCode, printable, type Session } from "@moldau/admin-kit";
 import { addPatternOptions, chooseNames, type PatternOptions } from "../by-pattern";
 import { unknownGroup } from "../nearest";
 
@@ -34,6 +34,6 @@ async function run(session: Session, args: readonly string[], options: PatternOp
   });
   await session.print({
     data: ids.map((groupId) => ({ groupId, deleted: true })),
-    text: () => ids.map((id) => `deleted group ${id}`).join("\n"),
+    text: () => ids.map((id) => `deleted group ${printable(id)}`).join("\n"),
   });
 }

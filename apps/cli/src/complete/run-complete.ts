@@ -1,7 +1,15 @@
 // The hidden `moldau __complete -- words…`, which the shells' scripts call at each Tab. It never fails and never takes long.
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
-import { plural, profileNames, registryOptions, type TargetFlags, targetOf, type Terminal } from "@moldau/admin-kit";
+import {
+  plural,
+  printable,
+  profileNames,
+  registryOptions,
+  type TargetFlags,
+  targetOf,
+  type Terminal,
+} from "@moldau/admin-kit";
 import { within } from "@moldau/timers";
 import { complete, type Candidate, type Completion } from "./candidates";
 
@@ -14,6 +22,8 @@ export async function runComplete(program: Command, words: readonly string[], te
   const found = [...completion.candidates, ...(await fromSource(completion, terminal))];
   const lines = found
     .filter(({ word }) => word.startsWith(completion.typed))
+    // The shell prints the words, and reads each line as a candidate.
+    .filter(({ word }) => printable(word) === word)
     .map(({ word, meaning }) => `${completion.prefix}${word}\t${meaning}\n`);
   if (lines.length > 0) await terminal.output.write(lines.join(""));
 }

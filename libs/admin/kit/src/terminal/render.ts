@@ -53,10 +53,11 @@ export async function table(head: readonly string[], rows: readonly (readonly Ce
     .join("\n");
 }
 
-/** `label: value` lines with aligned values. */
-export function fields(pairs: readonly (readonly [label: string, value: Cell])[]): string {
+/** `label: value` lines with aligned values. `keepsLines` is for values whose line breaks are their layout, such as statements. */
+export function fields(pairs: readonly (readonly [label: string, value: Cell])[], { keepsLines = false } = {}): string {
+  const escaped = keepsLines ? printableLines : printable;
   const width = Math.max(...pairs.map(([label]) => label.length)) + 1;
-  return pairs.map(([label, value]) => `${`${label}:`.padEnd(width)} ${printable(String(value ?? "-"))}`).join("\n");
+  return pairs.map(([label, value]) => `${`${label}:`.padEnd(width)} ${escaped(String(value ?? "-"))}`).join("\n");
 }
 
 export function plural(count: number, noun: string): string {

@@ -93,7 +93,10 @@ function columnsText(columns: unknown): string {
 /** Omits the fields without a value. */
 function details(values: Item): string {
   const pairs = Object.entries(values).map(([label, value]) => [label, `${(value ?? "") as string}`] as const);
-  return fields(pairs.filter(([, value]) => value !== ""));
+  return fields(
+    pairs.filter(([, value]) => value !== ""),
+    { keepsLines: true },
+  );
 }
 
 function sourceText(source: Item): string {
