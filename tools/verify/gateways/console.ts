@@ -60,11 +60,10 @@ export async function checkConsole(site: Site, tester: Tester): Promise<void> {
       const name = `${hostname()}:${gateway.port}`;
       await tester.open(at, "nodes");
       await tester.sees(name, tester.rows.getByRole("link"));
-      for (const text of [await page.locator("main").innerText(), await site.moldau("cluster health")]) {
-        assert(text.includes(name), text);
-        assert.doesNotMatch(text, /\d{10}/);
-      }
-      assert.match(await site.moldau("cluster info"), new RegExp(`^ *\\d{10} .* gateway +up +${name}$`, "m"));
+      assert.doesNotMatch(await page.locator("main").innerText(), /\d{10}/);
+      assert.match(await site.moldau("cluster health"), /^ +gateways: +\d{10},/m);
+      assert.match(await site.moldau("cluster info"), /^ *\d{10} .* gateway +up$/m);
+      assert.match(await site.moldau("cluster info --output json"), new RegExp(`"name": "${name}"`));
       assert.match(await site.moldau("cluster health --output json"), /"gateway": \[\s*\d{10},/);
     });
     await tester.check("traces show only the names that the user may describe", async () => {
@@ -88,7 +87,7 @@ export async function checkConsole(site: Site, tester: Tester): Promise<void> {
       const drawn = await site.moldau(command.replace(" --json", ""));
       await tester.open(at, `traces/${id}`);
       await tester.sees(`gateway ${hostname()}:${site.gateway.port}`);
-      assert(drawn.includes(`gateway ${hostname()}:${site.gateway.port}`), drawn);
+      assert.match(drawn, /gateway \d{10}/);
       await tester.press("Log out");
       await tester.sees("Log in as a user");
       const response = page.waitForResponse((each) => each.ok() && each.url().includes(`id=${id}`));

@@ -38,3 +38,17 @@ it.each([
   expect(await run(command.split(" "), terminal)).toBe(status);
   expect(terminal.out().toString()).toMatch(output);
 });
+
+it.each([
+  ["cluster health", true, /^Nodes: +1, 2, 3, edge-1$/m],
+  ["cluster health", false, /^Nodes: +1, 2, 3, 1768734825$/m],
+  ["cluster info", true, /^1768734825 .* up +edge-1$/m],
+  ["cluster info", false, /^1768734825 .* up$/m],
+])("%s shows host names only if its output is a terminal: %s", async (command, shown, line) => {
+  const cluster = new FakeCluster();
+  cluster.nodes.push(1768734825);
+  cluster.nodeNames.set(1768734825, "edge-1");
+  const terminal = fakeTerminal(cluster, { shown });
+  await run(command.split(" "), terminal);
+  expect(terminal.out().toString()).toMatch(line);
+});

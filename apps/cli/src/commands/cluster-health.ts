@@ -71,9 +71,11 @@ async function run(session: Session, options: Options): Promise<void> {
   const toleratesIncidents = usesFormerDefault("incidentStatus", session.terminal.env);
   const ask = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services, toleratesIncidents }));
   const health = await (wait === undefined ? ask() : untilHealthy(session, ask, wait * 1000));
+  // Scripts read the ids from a pipe.
+  const names = session.terminal.output.isTerminal ? health.nodeNames : [];
   await session.print({
     data: health,
-    text: () => textOf(health) + (options.checks ? `\n\n${checksText(health)}` : ""),
+    text: () => textOf(health, names) + (options.checks ? `\n\n${checksText(health)}` : ""),
   });
   await pointToExplain(session, findingsOf(health, [...health.problems, ...health.warnings]));
   if (scope === "cluster" ? !isAsGoodAsKnown(health) : health.status !== "healthy") session.exitCode = 1;
@@ -119,7 +121,7 @@ async function untilHealthy(session: Session, ask: () => Promise<Health>, waitMs
   }
 }
 
-function textOf(health: Health): string {
+function textOf(health: Health, names: Health["nodeNames"] = []): string {
   const voters = health.quorum?.voters.map(({ id, behind, silentMs }) => {
     if (behind < 0) return `${id} (not responding)`;
     const notes = [
@@ -128,7 +130,7 @@ function textOf(health: Health): string {
     ];
     return notes.length === 0 ? String(id) : `${id} (${notes.join(", ")})`;
   });
-  const listed = (ids: readonly number[]) => withNodeNames(ids.join(", "), health.nodeNames ?? []);
+  const listed = (ids: readonly number[]) => withNodeNames(ids.join(", "), names);
   return fields([
     ["Status", health.status],
     ["Nodes", listed(health.nodes) || "none"],

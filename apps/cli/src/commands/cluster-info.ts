@@ -51,8 +51,8 @@ async function run(session: Session): Promise<void> {
           ? ([["Features", info.features.map(({ name, level }) => `${name}=${level}`).join(", ")]] as const)
           : []),
       ]);
-      // Scripts read the columns by their positions, so the names come last.
-      const hasNames = info.nodes.some(({ name }) => name !== undefined);
+      // Scripts read the state from the end of a line.
+      const hasNames = session.terminal.output.isTerminal && info.nodes.some(({ name }) => name !== undefined);
       const nodes = await table(
         ["NODE", "ADDRESS", "RACK", "ROLES", "STATE", ...(hasNames ? ["HOST"] : [])],
         info.nodes.map((node) => [

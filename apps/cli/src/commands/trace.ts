@@ -101,7 +101,8 @@ async function run(session: Session, topic: string | undefined, options: Options
       if (found.length === 0) return nothingFound({ ...options, topic });
       const width = (terminal.output.stream as { columns?: number } | undefined)?.columns ?? WIDTH;
       const color = terminal.output.isTerminal && !terminal.env.NO_COLOR;
-      const nodes = await namedNodes(session, drawn);
+      // Scripts read the ids from a pipe.
+      const nodes = terminal.output.isTerminal ? await namedNodes(session, drawn) : [];
       const named = (text: string) => withNodeNames(text, nodes);
       const pictures = drawn.map((each) => waterfall(each, { width, color, named }));
       return [...(options.write || options.id ? [] : [await summary(found)]), ...pictures].join("\n\n");

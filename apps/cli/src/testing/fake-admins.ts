@@ -61,7 +61,11 @@ export class FakeAdmins {
           served.describeCluster!(),
           served.describeQuorum!(),
         ]);
-        return { ...cluster, nodes: nodes.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
+        const { nodeNames } = this.cluster;
+        const named = nodes.map((node) =>
+          nodeNames.has(node.nodeId) ? { ...node, name: nodeNames.get(node.nodeId)! } : node,
+        );
+        return { ...cluster, nodes: named.map((node) => ({ ...node, roles: ["broker"], state: "up" })), quorum };
       },
       mirror: async (request) => this.cluster.onMirror(request),
       compareReplicas: async () => undefined,

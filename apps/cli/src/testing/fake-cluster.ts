@@ -49,6 +49,7 @@ export class FakeCluster {
   /** Ended transactions. */
   readonly ended: { committed: boolean; records: number }[] = [];
   nodes = [1, 2, 3];
+  readonly nodeNames = new Map<number, string>();
   controllerId = 1;
   readonly security = new FakeSecurity((code, message) => new FakeClientError(code as KafkaErrorCode, message));
   /** Running reassignments by partition; they end after some polls. */

@@ -17,13 +17,15 @@ export interface FakeTerminalOptions {
   secrets?: string[];
   /** Standard error is a terminal. */
   watched?: boolean;
+  /** Standard output is a terminal. */
+  shown?: boolean;
   unreachable?: CliError;
   onWrite?(written: Buffer): void;
 }
 
 export function fakeTerminal(cluster: FakeCluster, options: FakeTerminalOptions = {}): FakeTerminal {
   const interruption = new AbortController();
-  const output = capture(false, options.onWrite);
+  const output = capture(options.shown ?? false, options.onWrite);
   const notes = capture(options.watched ?? false);
   let nowMs = 0;
   // A hundred seconds after the first record of a fake cluster.
