@@ -56,6 +56,12 @@ it("no code writes an incident or a finding of its own", () => {
   expect(paths).toEqual(["libs/wire/extensions/src/workloads.ts"]);
 });
 
+it("a printed command of Kafka's tools has the bootstrap server, if the tool has no default for it", () => {
+  const incomplete = /moldau kafka-(?:cluster|consumer-groups|log-dirs) (?!.*--bootstrap-server)(?:\w+ )?--(?!help).*/g;
+  const texts = [...sources.map(({ text }) => text), ...catalog().map(({ remedy }) => remedy)];
+  expect(texts.flatMap((text) => text.match(incomplete) ?? [])).toEqual([]);
+});
+
 it("the key of an incident begins with its id", () => {
   expect(incident("skipped-deletes", { subject: "orders" }).key).toBe("skipped-deletes:orders");
   expect(["mapping:orders:price", "lost_input", "custom:x", "toString"].map(incidentIdOf)).toEqual([

@@ -33,7 +33,8 @@ const service = (kind: ServiceKind): CheckTexts => ({
   unused: `no ${SERVICE_TITLES[kind]} has reported to the cluster`,
   fix: `start the ${SERVICE_TITLES[kind]}; if it is running, its log shows why it cannot reach the cluster; if it is gone for good, run moldau workload retire NAME`,
 });
-const NODE_FIX = "start the node; if it is gone for good, run moldau kafka-cluster unregister --id NODE";
+const NODE_FIX =
+  "start the node; if it is gone for good, run moldau kafka-cluster unregister --bootstrap-server HOST:PORT --id NODE";
 
 const TEXTS: Readonly<Record<HealthCheckName, CheckTexts>> = {
   controllers: running("controller", "start the missing controllers; a majority must be able to reach each other"),

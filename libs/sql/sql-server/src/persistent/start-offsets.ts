@@ -67,7 +67,7 @@ export async function checkOffsets(admin: Admin, query: StoredQuery): Promise<st
   if (lost.length === 0) return offsets.some(({ metadata }) => metadata === "") ? warning : undefined;
   throw new MissingOffsets(
     `The query's offsets of ${lost.join(", ")} have expired or were deleted, so it could skip or repeat records. Drop the query and ` +
-      `create it again, or run "moldau kafka-consumer-groups --group ${applicationId} --reset-offsets ` +
+      `create it again, or run "moldau kafka-consumer-groups --bootstrap-server HOST:PORT --group ${applicationId} --reset-offsets ` +
       `${lost.map((topic) => `--topic ${topic}`).join(" ")} --execute" with --to-datetime and the time at which it stopped.`,
   );
 }
