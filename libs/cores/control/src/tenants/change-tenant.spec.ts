@@ -123,6 +123,20 @@ it("takes the password and the tenant's ACLs from a released user", () => {
   expect([tenantOf("ada"), aclsOf(world)]).toEqual([undefined, ["User:ada public", "User:shop.bob shop.a"]]);
 });
 
+it("takes the password and the former tenant's ACLs from a blocked user who joins another tenant", () => {
+  const { world, change, tenantOf } = secured();
+  for (const name of ["shop", "bank"]) change({ action: "create", name });
+  const assign = (name: string, isBlocked?: true) =>
+    change({ action: "assign", name, principal: "User:ada", isBlocked });
+  assign("shop");
+  world.apply([password("ada"), acl("ada", "shop."), acl("ada", "bank.")]);
+  for (const isBlocked of [true, undefined, true] as const) assign("shop", isBlocked);
+  expect(world.image.scramCredentials.size).toBe(1);
+  expect(assign("bank")).toBe("NONE");
+  expect(world.image.scramCredentials.size).toBe(0);
+  expect([tenantOf("ada")?.name, aclsOf(world)]).toEqual(["bank", ["User:ada bank."]]);
+});
+
 it("blocks the users of a deleted tenant until it is forgotten", () => {
   const { world, change, tenantOf } = secured();
   change({ action: "create", name: "shop" });

@@ -206,7 +206,12 @@ function assign(
     return rejected(`${principal} belongs to the tenant ${before.tenant}. A user has at most one tenant.`);
   if (!before && storedDocuments.tenantMembers.values(image).size >= MEMBERS_MAX)
     return apiError(POLICY_VIOLATION, `At most ${MEMBERS_MAX} principals can be assigned to tenants.`);
-  return [storedMember.record({ tenant: tenant.name, admin, ...(isBlocked && { isBlocked }) }, principal)];
+  // A user that a tenant has only blocked still has its password, which that tenant's administrator may know.
+  const former = before && before.tenant !== tenant.name ? tenantNamed(image, before.tenant) : undefined;
+  return [
+    ...(former ? grantRemovals(image, former, principal) : []),
+    storedMember.record({ tenant: tenant.name, admin, ...(isBlocked && { isBlocked }) }, principal),
+  ];
 }
 
 function release(image: MetadataImage, tenant: Tenant, principal: string): Outcome {
