@@ -1,4 +1,5 @@
 // A tenant's life and its limits, through the command line and two gateways.
+import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
 import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { eventually, quietPeriod } from "@moldau/e2e-support";
@@ -146,4 +147,34 @@ it("limits byte rates across both gateways", async () => {
     ),
   );
   expect(await cluster.metric("moldau_tenant_consumed_bytes_total", "slow")).toBeGreaterThan(3 * total);
+});
+
+it("restores a tenant's backup, and that of a former cluster, into a tenant", async () => {
+  const [own, whole] = [join(cluster.data, "own-backup"), join(cluster.data, "whole-backup")];
+  for (const name of ["saved", "copy", "bounded"]) await createTenant(name, {});
+  await using saved = adminAt(0, "saved");
+  await saved.createQueue({ name: "emails" });
+  expect(await cluster.moldau("saved", `backup ${own}`)).toMatch(/^0 .* 1 configuration;/);
+  expect(await cluster.moldau("copy", `restore ${own}`)).toMatch(/^0 restored/);
+  expect(await cluster.moldau("copy", "config describe group emails")).toMatch("dlq.emails");
+
+  expect(await cluster.moldau("admin", `backup ${whole} --topic saved.emails`)).toMatch(/^0 /);
+  expect(await cluster.moldau("copy", `restore ${whole} --without acls,quotas`)).toMatch(/^0 [^]*a tenant has none/);
+
+  const policy = "policy set bounded --tenant bounded --config retention.ms=..9999999999";
+  expect(await cluster.moldau("admin", policy)).toMatch(/^0 /);
+  expect(await cluster.moldau("bounded", `restore ${own} --dry-run`)).toMatch(/^1 .*'bounded'.*unlimited retention/);
+});
+
+it("deletes a tenant's workload records and group configurations with its topics", async () => {
+  for (const name of ["leaves", "stays"]) {
+    await createTenant(name, {});
+    await using admin = adminAt(0, name);
+    await admin.createQueue({ name: "jobs" });
+  }
+  expect(await cluster.moldau("admin", "tenant delete leaves --delete-topics")).toMatch(/^0 /);
+  await eventually(async () => {
+    const all = [...(await root.describeWorkloads())!.workloads, ...(await root.listConfigResources(["group"]))];
+    expect(all.map(({ name }) => name).filter((name) => name.endsWith(".jobs"))).toEqual(["stays.jobs", "stays.jobs"]);
+  });
 });

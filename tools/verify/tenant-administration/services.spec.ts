@@ -121,3 +121,9 @@ it("a tenant's own registry serves only that tenant", async () => {
     await registry.stop();
   }
 });
+
+it("moldau export omits the types of the cluster's services for a tenant, unless they are named", async () => {
+  const line = `export --registry ${await cluster.serviceUrl("registry")}`;
+  expect(await cluster.moldau("shop", line)).toMatch(/^0 [^]*name: orders[^]*schema is left out: .*does not serve/);
+  expect(await cluster.moldau("shop", `${line} schemas`)).toMatch(/^1 .*does not serve the tenant shop/);
+});

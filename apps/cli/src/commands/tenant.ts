@@ -2,7 +2,7 @@ import { KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type Command, Option } from "commander";
 import { CliError, examples, hasCode, plural, type Session, table, usageError } from "@moldau/admin-kit";
-import type { TenantDescription } from "@moldau/extensions";
+import { guardingGroupOf, type TenantDescription, workloadIdOf } from "@moldau/extensions";
 import { addLimitOptions, limitChangesOf, type LimitOptions, tenantRows, tenantText } from "../tenants/tenant-limits";
 
 export function tenantCommands(program: Command, session: Session): void {
@@ -129,7 +129,9 @@ async function remove(session: Session, name: string, { deleteTopics, keepTopics
     const topics = (await admin.listTopics()).map((each) => each.name).filter((each) => each.startsWith(prefix));
     for (const topic of topics) await admin.deleteTopic(topic);
     const groups = (await admin.listGroups()).map(({ groupId }) => groupId).filter((each) => each.startsWith(prefix));
-    return { topics, groups: await deleteEmptyGroups(admin, groups) };
+    const deletedGroups = await deleteEmptyGroups(admin, groups);
+    await removeRemains(admin, prefix);
+    return { topics, groups: deletedGroups };
   });
   const { topics, groups } = deleted;
   const contents = deleteTopics ? `, ${plural(topics.length, "topic")} and ${plural(groups.length, "group")}` : "";
@@ -137,6 +139,19 @@ async function remove(session: Session, name: string, { deleteTopics, keepTopics
     data: { tenant: name, deleted: true, topics, groups },
     text: () => `deleted tenant ${name}${contents}; its users stay blocked until moldau tenant forget ${name}`,
   });
+}
+
+/** Workload records and group configurations outlast their groups, and the next tenant with this prefix would get them. */
+async function removeRemains(admin: Admin, prefix: string): Promise<void> {
+  for (const record of (await admin.describeWorkloads())?.workloads ?? []) {
+    if (guardingGroupOf(record).startsWith(prefix))
+      await admin.changeWorkload({ action: "remove", workload: workloadIdOf(record) });
+  }
+  for (const resource of await admin.listConfigResources(["group"])) {
+    if (!resource.name.startsWith(prefix)) continue;
+    const keys = (await admin.describeConfigs(resource)).filter(({ isDefault }) => !isDefault);
+    await admin.alterConfigs(resource, Object.fromEntries(keys.map(({ name }) => [name, null])));
+  }
 }
 
 /** A group whose members have not timed out yet has no offsets left, and expires by itself. */

@@ -60,6 +60,11 @@ export async function runExport(session: Session, words: readonly string[], flag
           continue;
         }
         const service = SERVICE_OF[type];
+        // The cluster's own services do not serve tenants.
+        if (service && named.length === 0 && statusOf(error) === 403 && (await connection.admin.ownTenant())) {
+          warn(`the type ${type} is left out: ${describeError(error)}`);
+          continue;
+        }
         const isAbsent =
           service && addresses.assumed.includes(service) && (!addresses.services[service] || statusOf(error) === 0);
         if (!isAbsent || named.length > 0)

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { hasCode, KafkaError } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import type { ObjectStore } from "@moldau/object-store";
@@ -16,7 +16,7 @@ import {
 } from "../format/snapshot";
 import { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, PartitionReader } from "../partition-reader";
-import { forEachAbortable, pollUntil, progressOf } from "../work";
+import { forEachAbortable, pollUntil, progressOf, type Watcher } from "../work";
 import { checkSchemaIds } from "./check-schema-ids";
 import { reviewLiveConnectors } from "./live-connectors";
 import { markerOf } from "./marker";
@@ -28,8 +28,10 @@ import { isExpiring, protectingConfigs } from "./retention";
 import { reviewSnapshot } from "./review-snapshot";
 import { translationOf } from "./streams-metadata";
 import { writeSettings } from "./write-settings";
-import { checkTenants, writeTenants } from "./write-tenants";
+import { checkTenants, withinOwnTenant, writeTenants } from "./write-tenants";
 import { writeWorkloads } from "./write-workloads";
+
+type NewTopic = Parameters<Admin["createTopic"]>[0];
 
 const NO_LIMIT = "9223372036854775807";
 /** Until it is verified, a topic takes each record as it is, and deletes none. */
@@ -60,14 +62,20 @@ export async function restore(
   options: RestoreOptions,
 ): Promise<SnapshotSummary & Pick<Findings, "workloads" | "rebuilds" | "notes"> & { resumed: boolean }> {
   const snapshot = await readSnapshot(store, options.snapshot, options);
-  const plan = planRestore(snapshot, options);
+  const wanted = planRestore(snapshot, options);
   const stored = await StoredFiles.list(store, options);
   const { client } = options;
   const admin = createAdmin(client);
   const writer = new RecordWriter(admin, options);
   const reader = new PartitionReader(client);
   try {
+    const plan = await withinOwnTenant(admin, wanted, options);
     const { hasBegun, missing, liveTopics } = await checkRestore(admin, stored, plan, options);
+    await checkTemporaryTopics(
+      admin,
+      [...(hasBegun ? [] : [{ name: markerOf(plan), partitions: 1 }]), ...missing.map(shapeOf)],
+      options,
+    );
     const tenants = await checkTenants(admin, plan.tenants ?? [], options);
     const planned = { snapshot, plan, stored, liveTopics };
     await checkSchemaIds({ admin, reader }, planned, options);
@@ -124,6 +132,23 @@ export async function restore(
   } finally {
     await Promise.allSettled([writer.close(), reader.close(), admin.close()]);
   }
+}
+
+function shapeOf({ name, partitions, replicationFactor, configs }: SavedTopic): NewTopic {
+  return { name, partitions: partitions.length, replicationFactor, configs };
+}
+
+/** A policy may accept the saved topics, but not the marker or the configuration that they have while they are filled. */
+async function checkTemporaryTopics(admin: Admin, topics: readonly NewTopic[], watcher: Watcher): Promise<void> {
+  await forEachAbortable(topics, watcher, async (topic) => {
+    const configs = { ...topic.configs, ...WHILE_FILLED };
+    await admin.createTopic({ ...topic, configs, validateOnly: true, ...AS_RESTORE }).catch((error: Error) => {
+      if (!hasCode(error, KafkaError.POLICY_VIOLATION)) return;
+      throw new BackupError(
+        `${error.message}; a restore creates a marker topic, and fills its topics with unlimited retention. Topic policies exempt only the restores of users with Alter on the cluster`,
+      );
+    });
+  });
 }
 
 async function temporaryConfigs(admin: Admin, name: string): Promise<Record<string, string>> {

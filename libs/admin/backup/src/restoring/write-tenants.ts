@@ -1,13 +1,21 @@
 // Tenants and their members are restored before anything else, so that no user of a tenant ever is a user of the cluster.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, TenantDescription, TopicPolicy } from "@moldau/client";
-import { BackupError, some } from "../backup-error";
-import type { SavedTenant } from "../format/snapshot";
+import { BackupError, some, unless } from "../backup-error";
+import type { SavedTenant, Snapshot } from "../format/snapshot";
 import type { Selection } from "../selection";
 import { forEachAbortable, type Watcher } from "../work";
 
 const { CLUSTER_AUTHORIZATION_FAILED, INVALID_REQUEST, RESOURCE_NOT_FOUND, SECURITY_DISABLED, UNSUPPORTED_VERSION } =
   KafkaError;
+
+/** A tenant cannot configure brokers and client metrics, which the backup of a team's former cluster may include. */
+export async function withinOwnTenant(admin: Admin, plan: Snapshot, watcher: Watcher): Promise<Snapshot> {
+  const configs = plan.configs.filter(({ resource }) => resource.type === "group");
+  if (configs.length === plan.configs.length || !(await unless(admin.ownTenant(), UNSUPPORTED_VERSION))) return plan;
+  watcher.onWarning?.("the configurations of brokers and client metrics are not restored, because a tenant has none");
+  return { ...plan, configs };
+}
 
 /**
  * Returns the tenants to restore. If the cluster rejects them, only a restore without ACLs may go on without them.

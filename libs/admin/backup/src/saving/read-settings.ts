@@ -58,7 +58,9 @@ async function readTenancy(
 }
 
 async function readConfigs(admin: Admin, watcher: Watcher): Promise<Settings["configs"]> {
-  const resources: ConfigResourceName[] = [{ type: "broker", name: "" }];
+  // The brokers' defaults do not belong to a tenant.
+  const tenant = await unless(admin.ownTenant(), UNSUPPORTED_VERSION);
+  const resources: ConfigResourceName[] = tenant ? [] : [{ type: "broker", name: "" }];
   for (const type of ["client-metrics", "group"] as const) {
     for (const each of (await unless(admin.listConfigResources([type]), UNSUPPORTED_VERSION)) ?? [])
       resources.push(each);
