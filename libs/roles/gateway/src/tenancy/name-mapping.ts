@@ -25,6 +25,8 @@ export class NameMapping {
   /** The ids of other tenants' topics in the request, and the random ids that stand in for them. */
   #standIns: { readonly of: Map<Uuid, Uuid>; readonly originals: Map<Uuid, Uuid> } | undefined;
   #hasEmptyId = false;
+  /** The request names the group whose id is empty, and whose full name is therefore the prefix. */
+  #hasBarePrefix = false;
 
   constructor(
     readonly names: TenantNames,
@@ -105,7 +107,9 @@ export class NameMapping {
       case "topicId":
         return this.fullTopicId(text);
       case "groupId":
-        return this.options.rejectsEmptyGroupId ? this.#fullUnlessEmpty(text) : names.full(text);
+        if (this.options.rejectsEmptyGroupId) return this.#fullUnlessEmpty(text);
+        this.#hasBarePrefix ||= text === "";
+        return names.full(text);
       case "transactionalId":
         return this.#fullUnlessEmpty(text);
       case "coordinatorKey":
@@ -154,7 +158,7 @@ export class NameMapping {
       case "assignment":
         return mapAssignment(value as Uint8Array, removePrefix(names.prefix));
       case "message": {
-        const message = names.localMessage(text);
+        const message = names.localMessage(this.#hasBarePrefix ? text.replace(` ${names.prefix} `, "  ") : text);
         const originals = this.#standIns?.originals;
         return originals ? message.replace(/[\w-]{22}/g, (id) => originals.get(id) ?? id) : message;
       }

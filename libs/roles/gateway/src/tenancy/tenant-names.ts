@@ -58,7 +58,10 @@ export class TenantNames {
     const invalid = INVALID_TOPICS.find((name) => message === topicNameProblem(this.fullTopic(name)));
     if (invalid !== undefined) return topicNameProblem(invalid)!;
     // The prefix must begin a word and be followed by a name, unlike a tenant's name at the end of a sentence.
-    this.#quoted ??= new RegExp(`(?<![\\w.-]|User:)${prefix.replaceAll(".", "\\.")}(?![\\s]|$)`, "g");
+    this.#quoted ??= new RegExp(
+      `(?<![\\w.-]|User:)${prefix.replaceAll(".", "\\.")}(?!\\s|$)(?:${ESCAPE}(?=!*\\.{0,2}["']))?`,
+      "g",
+    );
     return message
       .replaceAll(prefixedPattern(prefix, ""), "")
       .replace(this.#quoted, "")

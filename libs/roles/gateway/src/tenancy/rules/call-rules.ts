@@ -40,6 +40,12 @@ export const callRules: { [Name in CallName]?: CallRule<Name> } = {
   formerTopicIds: "unchanged",
   missingTopics: "ignored",
   acceptDataLoss: "rejected",
+  policyWarnings: {
+    request: (request) => request,
+    response: (messages, { names }) => messages.map((message) => names.localMessage(message)),
+  },
+  ignorePolicies: "ignored",
+  policies: { request: withoutCluster },
   nodes: "ignored",
   pipeline: { request: withoutCluster, response: localPipeline },
   serviceReport: { request: fullServiceReport },
@@ -83,8 +89,12 @@ export function mapCalls(
   }
   request.unknownTags = kept;
   return (response) => {
-    for (const name of awaited)
-      response.unknownTags &&= response.unknownTags.map((field) => localTag(name, field, scope));
+    // A call responds in the message itself, or in each of its results.
+    const results = Object.values(response).flatMap((value) => (Array.isArray(value) ? (value as Carrier[]) : []));
+    for (const name of awaited) {
+      for (const carrier of [response, ...results].filter(({ unknownTags }) => unknownTags !== undefined))
+        carrier.unknownTags = carrier.unknownTags!.map((field) => localTag(name, field, scope));
+    }
   };
 }
 
