@@ -24,6 +24,9 @@ import { Skip } from "./harness.mjs";
 import { SecuredCluster } from "./logins.mjs";
 import { isWanted, options, say } from "./options.ts";
 import { SeparateNodes } from "./separate-nodes.mjs";
+import { TenantCluster } from "./tenant-cluster.mjs";
+
+const LocalCluster = options.tenant ? TenantCluster : Cluster;
 
 /** All cases of a client: [name, function, "after restart" if the cluster has to be restarted before]. */
 const casesOf = (context) => [
@@ -34,7 +37,7 @@ const casesOf = (context) => [
   ...lagCases(context),
   ...oldVersionCases(context),
   ...(isLeftOut(context, briefQuotas) ? [] : quotaCases(context)),
-  ...telemetryCases(context),
+  ...(context.options.tenant ? [] : telemetryCases(context)),
   ...(isLeftOut(context, briefTransactions) ? [] : transactionCases(context)),
 ];
 
@@ -77,7 +80,7 @@ export function describeShape(shapeName, run) {
   const { base, collector, running } = run;
   const cluster =
     running ??
-    new Cluster(shapes[shapeName], {
+    new LocalCluster(shapes[shapeName], {
       dir: join(base, shapeName, "data"),
       ...portsAt(0),
       options: ["-o", `moldau.otlp.endpoint=${collector.endpoint}`],
@@ -172,7 +175,7 @@ export function describeKafkaStreams(shapeName, { base, running }) {
   const dir = join(base, `${shapeName}-streams`);
   const settings = Object.entries(streamsGroupBounds).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
   const cluster =
-    running ?? new Cluster(shapes[shapeName], { dir: join(dir, "data"), ...portsAt(0), options: settings });
+    running ?? new LocalCluster(shapes[shapeName], { dir: join(dir, "data"), ...portsAt(0), options: settings });
   const disturb = async () => {
     if (running) return "no process killed";
     if (shapeName === "one") return cluster.crash().then(() => "kill -9 of the cluster");

@@ -33,6 +33,8 @@ export function declareClients() {
   if (options["install-only"]) process.exit(0);
   const base = options.keep ? mkdtempSync(join(tmpdir(), "moldau-conformance-")) : temporaryFolder("conformance");
   if (options.keep) say(`data and logs: ${base}`);
+  if (options.tenant && (options.bootstrap || options["apache-kafka"]))
+    exitWith("--tenant starts a cluster of its own");
   const given = options.bootstrap ? new RunningCluster(options.bootstrap) : undefined;
   const running = options["apache-kafka"] ? useApacheKafka(join(base, "apache-kafka")) : given;
   // A running cluster sends the metrics of clients elsewhere.
@@ -42,14 +44,14 @@ export function declareClients() {
   for (const shape of running ? ["running"] : options.shapes.split(",")) {
     if (!running && !shapes[shape]) exitWith(`--shapes ${shape}: one of ${Object.keys(shapes).join(", ")}`);
     describeShape(shape, run);
-    if (shape === "split") describeGatewayStops(run);
+    if (shape === "split" && !options.tenant) describeGatewayStops(run);
     const wantsStreams = options.cases
       ? isWanted(streamsGroupCase)
       : (wanted?.includes(kafkaStreams) ?? !(options.brief && shape === "one"));
     if (wantsStreams && !given) describeKafkaStreams(shape, run);
-    if (!running && !(options.brief && shape !== "one")) describeSecured(shape, run);
+    if (!running && !options.tenant && !(options.brief && shape !== "one")) describeSecured(shape, run);
   }
-  declareTools(wanted);
+  if (!options.tenant) declareTools(wanted);
 }
 
 function clientNamed(start) {

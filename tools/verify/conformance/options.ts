@@ -9,6 +9,8 @@ const usage = `Real clients against a cluster of each shape.
   --suite NAME=COMMAND runs a suite of others for "registry" or "rest"; see tools/verify/conformance/services/README.md
   --quick              10,000 instead of 100,000 records, two codecs
   --brief              shorter group and transaction cases, with few clients against one process
+  --tenant             inside a tenant, while a second tenant uses the same names (Linux); omits the cases that administer
+                       the cluster or need other listeners
   --no-install         install nothing
   --install-only       install the clients, and run no case
   --bootstrap H:P      use a running cluster, e.g. of Apache Kafka; cases that restart or kill it are skipped
@@ -26,6 +28,7 @@ export const options = argumentsOf(usage, {
   cases: { type: "string" },
   suite: { type: "string", multiple: true },
   quick: { type: "boolean", default: false },
+  tenant: { type: "boolean", default: false },
   keep: { type: "boolean", default: false },
   // The roles listen 10,000 higher, which must stay below the ports that Linux gives to clients.
   port: { type: "string", default: "21092" },

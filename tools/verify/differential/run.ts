@@ -7,6 +7,8 @@ import { parseArgs } from "node:util";
 import { ApiKey, apis, readApiVersionsResponse, Reader, readResponseHeader } from "@moldau/protocol";
 import { prepareReference, prepareTieredStorage, ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
 import { Cluster, shapes } from "../conformance/cluster.mjs";
+import { enterTenant, type Tenancy, tenantArguments } from "../tenants/in-tenant";
+import { RELAY_HOST } from "../tenants/login-relay";
 import { compare, type Explanation, unexplained, withMatching } from "./compare";
 import { Connection, type ConnectionOptions } from "./connection";
 import { plainLogin } from "./login";
@@ -26,6 +28,7 @@ const { values: options } = parseArgs({
     scenarios: { type: "string" },
     secured: { type: "boolean", default: false },
     tiered: { type: "boolean", default: false },
+    tenant: { type: "boolean", default: false },
     self: { type: "boolean", default: false },
     verbose: { type: "boolean", short: "v", default: false },
     out: { type: "string" },
@@ -39,6 +42,7 @@ if (options.help) {
 
   --secured         clusters with authentication and ACLs: each request with each relevant right granted, denied and absent
   --tiered          clusters with tiered storage: Kafka with its store for tests, Moldau with a directory
+  --tenant          Moldau's requests come from a tenant, while a second tenant uses the same names (Linux)
   --self            with --secured: Apache Kafka against itself, to see which answers vary
   --scenarios a,b   scenarios by the beginning of their names (default all)
   --verbose         print explained differences as well
@@ -146,6 +150,35 @@ function openRound(dir: string, port: number, own: { apache?: object; moldau?: o
   };
 }
 
+/** These administer the whole cluster, or need one without authentication. The suite `tenants` checks what a tenant gets instead. */
+const OF_THE_CLUSTER = new Set([
+  ...["quorum and brokers", "features", "elections and reassignments", "client metrics", "client quotas"],
+  ...[
+    "share groups: state",
+    "share groups: 64-bit fields",
+    "ACLs without an authorizer",
+    "logins at a listener without them",
+  ],
+  // It expects a topology on __consumer_offsets to be rejected, which is an ordinary name in a tenant.
+  "streams groups: requests",
+]);
+
+function tenantRound(dir: string, port: number): Round {
+  const settings = Object.entries(config).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+  const place = { dir: join(dir, "moldau"), port: port + 20, adminPort: port + 21 };
+  const cluster = new Cluster(shapes.one, { ...place, options: [...settings, ...tenantArguments(place.port)] });
+  let tenancy: Tenancy | undefined;
+  const moldau = {
+    bootstrap: `${RELAY_HOST}:${place.port}`,
+    async start() {
+      await cluster.start();
+      tenancy = await enterTenant([this.bootstrap]);
+    },
+    stop: async () => void (await Promise.resolve(tenancy?.finish()).finally(() => cluster.stop())),
+  };
+  return { ...openRound(dir, port), moldau, scenarios: allScenarios.filter(({ name }) => !OF_THE_CLUSTER.has(name)) };
+}
+
 function tieredRound(dir: string, port: number): Round {
   const store = prepareTieredStorage(join(dir, "apache-store"));
   if (typeof store === "string") throw new Error(`Kafka's store for tests cannot be fetched: ${store}`);
@@ -177,13 +210,17 @@ function securedRoundsOf(dir: string, port: number): Round[] {
 }
 
 async function main(): Promise<number> {
+  if (options.tenant && (options.secured || options.tiered)) {
+    console.error("--tenant cannot be combined with --secured or --tiered.");
+    return 2;
+  }
   const missing = prepareReference((line) => process.stderr.write(`${line}\n`));
   if (missing !== undefined) {
     console.log(`SKIPPED comparison with Apache Kafka: ${missing}`);
     return 0;
   }
   const explained = (file: string) => JSON.parse(readFileSync(join(__dirname, file), "utf8")) as Explanation[];
-  const folder = options.secured ? "secured" : options.tiered ? "tiered" : "";
+  const folder = options.secured ? "secured" : options.tiered ? "tiered" : options.tenant ? "tenant" : "";
   const own = explained(join(folder, "explained.json"));
   const explanations = folder === "" ? own : [...own, ...explained("explained.json")];
   const wanted = options.scenarios?.split(",");
@@ -191,7 +228,9 @@ async function main(): Promise<number> {
   const dir = mkdtempSync(join(tmpdir(), "moldau-differential-"));
   const port = Number(options.port);
   const roundsIn = (folder: string) =>
-    options.secured ? securedRoundsOf(folder, port) : [(options.tiered ? tieredRound : openRound)(folder, port)];
+    options.secured
+      ? securedRoundsOf(folder, port)
+      : [(options.tiered ? tieredRound : options.tenant ? tenantRound : openRound)(folder, port)];
   const report = new Report(explanations);
   let versions: ReadonlyMap<number, VersionRange> = new Map();
   try {
@@ -219,7 +258,7 @@ async function main(): Promise<number> {
     report.printTable({
       versions,
       expected:
-        wanted === undefined && !options.tiered
+        wanted === undefined && !options.tiered && !options.tenant
           ? { apis: options.secured ? "secured" : "open", explanations: own }
           : undefined,
     });

@@ -19,6 +19,7 @@ async function main(): Promise<boolean> {
       seed: { type: "string" },
       brief: { type: "boolean" },
       continuation: { type: "boolean" },
+      tenant: { type: "boolean" },
       "write-golden": { type: "boolean" },
     },
   });
@@ -29,7 +30,7 @@ async function main(): Promise<boolean> {
     console.log(`SKIPPED: ${java}`);
     return true;
   }
-  if (values.continuation) return checkContinuation(java);
+  if (values.continuation || values.tenant) return checkContinuation(java, { inTenant: values.tenant === true });
   if (values["write-golden"]) return withJavaDriver(java, writeGolden);
   if (seed !== undefined) return withJavaDriver(java, (driver) => explainSeed(driver, positiveInteger("seed", seed)));
   const agrees = await withJavaDriver(java, (driver) => compareSeeds(driver, count, { brief }));

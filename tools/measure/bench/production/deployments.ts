@@ -12,6 +12,7 @@ export const SCRAM_MODULE = "org.apache.kafka.common.security.scram.ScramLoginMo
 const BROKERS = 3;
 const PARTITIONS = 100;
 const PREFIX = "shop.";
+const TENANT = "shop";
 const START_MS = 120_000;
 
 export interface Deployment {
@@ -19,6 +20,8 @@ export interface Deployment {
   /** Where `USER` connects, and the file of the CA that it trusts. */
   readonly address: string;
   readonly ca: string;
+  /** `USER` belongs to a tenant, whose gateways add the prefix of its ACLs. */
+  readonly hasTenant?: boolean | undefined;
   connectAdmin(): Admin;
 }
 
@@ -26,11 +29,19 @@ export interface MoldauOptions {
   name: string;
   place: Place;
   hasGateways: boolean;
+  hasTenant?: boolean | undefined;
   program?: string | undefined;
   profiles?: string | undefined;
 }
 
-export function moldauDeployment({ name, place, hasGateways, program, profiles }: MoldauOptions): Deployment {
+export function moldauDeployment({
+  name,
+  place,
+  hasGateways,
+  hasTenant,
+  program,
+  profiles,
+}: MoldauOptions): Deployment {
   const args = ["--secure", "--split", "--no-registry", "--no-rest", "--no-sql", "--no-connect", "--advertise"];
   args.push(...(hasGateways ? ["ports", "--gateways", "2"] : ["self"]));
   const address = `127.0.0.1:${place.port}`;
@@ -39,6 +50,7 @@ export function moldauDeployment({ name, place, hasGateways, program, profiles }
     system: new Moldau(name, name, BROKERS, args, place, profiles, program),
     address,
     ca,
+    hasTenant,
     connectAdmin() {
       const password = readFileSync(join(place.dir, "security/admin/password"), "utf8").trim();
       return createAdmin({ bootstrap: [address], tls: { ca }, sasl: { ...USER, username: "admin", password } });
@@ -78,6 +90,10 @@ async function createUser(deployment: Deployment): Promise<void> {
   await using admin = deployment.connectAdmin();
   if ((await admin.describeCluster()).nodes.length < BROKERS) throw new Error("a broker has not started");
   const { username: user, mechanism, password } = USER;
+  if (deployment.hasTenant) {
+    if ((await admin.describeTenant(TENANT)) === undefined) await admin.createTenant(TENANT, { prefix: PREFIX });
+    await admin.assignTenantUser(TENANT, `User:${user}`);
+  }
   const allow = (operation: Acl["operation"], resourceType: Acl["resourceType"]): Acl => ({
     principal: `User:${user}`,
     host: "*",
@@ -100,13 +116,13 @@ async function createUser(deployment: Deployment): Promise<void> {
   for (const { error } of results) if (error) throw new Error(error.message);
 }
 
-/** Returns the name of the new topic. */
+/** Returns the name that `USER` has for the new topic. */
 export async function createTopic(deployment: Deployment, suffix: string): Promise<string> {
   await using admin = deployment.connectAdmin();
   const name = PREFIX + suffix;
   const configs = { "min.insync.replicas": "2" };
   await admin.createTopic({ name, partitions: PARTITIONS, replicationFactor: BROKERS, configs });
-  return name;
+  return deployment.hasTenant ? suffix : name;
 }
 
 /** Kafka's followers would examine the partitions of earlier workloads in each fetch. */

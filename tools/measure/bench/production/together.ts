@@ -33,6 +33,8 @@ commit, or another checkout that is built. The default is the latest release.
                        gateways  this checkout beside the reference, with two standalone gateways
                        direct    the same without gateways
                        kafka     both deployments of this checkout beside Apache Kafka
+                       tenant    a tenant's user beside the same user without a tenant, both in this checkout, with gateways
+                       tenant-direct  the same without gateways
   --loads LIST       records per second for each system, "highest", or "idle" for no clients (default 50,highest,idle)
   --rounds N         for each load (default 5)
   --seconds N        the length of a round (default 10)
@@ -75,7 +77,13 @@ const option = (name: "rounds" | "seconds" | `${"" | "kafka-"}warm-up-seconds`, 
 
 function moldau(name: string, program?: string): Deployment {
   const hasGateways = name.startsWith("gateways");
-  return moldauDeployment({ name, place: placeOf(name, launched++), hasGateways, program });
+  return moldauDeployment({
+    name,
+    place: placeOf(name, launched++),
+    hasGateways,
+    hasTenant: name.endsWith("-tenant"),
+    program,
+  });
 }
 
 async function warmUp(clients: Applications, deployments: Deployment[], seconds: number): Promise<void> {
@@ -190,6 +198,8 @@ runParts(
   {
     gateways: besideReference("gateways"),
     direct: besideReference("direct"),
+    tenant: part("tenant", ["gateways-tenant"], () => moldau("gateways-plain")),
+    "tenant-direct": part("tenant-direct", ["direct-tenant"], () => moldau("direct-plain")),
     kafka: part("kafka", ["gateways", "direct"], () => kafkaDeployment(placeOf("kafka", launched++))),
   },
   { usage, values, trials: { verdicts } },

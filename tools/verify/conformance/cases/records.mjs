@@ -165,7 +165,9 @@ export function recordCases({ client, cluster, dir, prefix, options, create, run
         return "4 → 2+2 → 4 partitions";
       },
     ],
-    ...(client.reassigns && cluster.shape.replicationFactor > 1 ? [["reassign partitions", reassign]] : []),
+    ...(client.reassigns && !options.tenant && cluster.shape.replicationFactor > 1
+      ? [["reassign partitions", reassign]]
+      : []),
     [
       "resume: before the restart",
       async () => {

@@ -23,8 +23,11 @@ interface Predecessor {
   readonly leavesState: boolean;
 }
 
-/** Returns whether an application that Java or a release starts, and this checkout continues, has the results of one that Java runs alone. */
-export async function checkContinuation({ options }: JavaPrograms): Promise<boolean> {
+/**
+ * Returns whether an application that Java or a release starts, and this checkout continues, has the results of one that Java runs alone.
+ * With `inTenant`, the former runs inside a tenant.
+ */
+export async function checkContinuation({ options }: JavaPrograms, { inTenant = false } = {}): Promise<boolean> {
   const [first, second] = generateInput();
   const root = mkdtempSync(join(tmpdir(), "moldau-continuation-"));
   const argsOf = (...args: string[]) => [...options, "Application", ...args, JSON.stringify(APPLICATION)];
@@ -38,16 +41,19 @@ export async function checkContinuation({ options }: JavaPrograms): Promise<bool
     if (!hasCommit(RELEASE)) console.log(`SKIPPED: the repository lacks release ${RELEASE}`);
     let hasPassed = true;
     for (const predecessor of hasCommit(RELEASE) ? [java, await buildRelease(root)] : [java]) {
-      const { halfway, actual, restored } = await withTestCluster(async (cluster) => {
-        // Both use one state directory, as they would on the same machine.
-        const stateDir = join(root, `after-${predecessor.name}`);
-        await cluster.send(first);
-        await run(predecessor, cluster, stateDir);
-        const halfway = await cluster.results();
-        await cluster.send(second);
-        const restored = await runMoldau(cluster, stateDir);
-        return { halfway, actual: await cluster.results(), restored };
-      });
+      const { halfway, actual, restored } = await withTestCluster(
+        async (cluster) => {
+          // Both use one state directory, as they would on the same machine.
+          const stateDir = join(root, `after-${predecessor.name}`);
+          await cluster.send(first);
+          await run(predecessor, cluster, stateDir);
+          const halfway = await cluster.results();
+          await cluster.send(second);
+          const restored = await runMoldau(cluster, stateDir);
+          return { halfway, actual: await cluster.results(), restored };
+        },
+        { inTenant },
+      );
       const counts = `${first.length} and ${second.length} records; ${restored} changelog records were restored`;
       console.log(`Started in ${predecessor.name} and continued in this checkout, with ${counts}:`);
       const results = OUTPUTS.map(({ title }, index) =>

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { type Admin, createAdmin, createConsumer, createProducer, type Producer } from "@moldau/client";
-import { startLocalCluster, until } from "../../../support/cluster";
+import { freePort, startLocalCluster, until } from "../../../support/cluster";
+import { enterTenant, tenantArguments } from "../../tenants/in-tenant";
 import { latin1 } from "../comparison/own-driver";
 import { APPLICATION_ID } from "../scenario/scenario";
 import { APPLICATION, type Input, INPUT_TOPICS, OUTPUTS } from "./scenario";
@@ -16,9 +17,16 @@ export interface TestCluster {
   results(): Promise<string[][]>;
 }
 
-export async function withTestCluster<T>(use: (cluster: TestCluster) => Promise<T>): Promise<T> {
-  const cluster = await startLocalCluster({ config: { "group.initial.rebalance.delay.ms": 0 } });
-  const bootstrap = [...cluster.bootstrap];
+/** With `inTenant`, all clients are a tenant's, and a second tenant uses the same names. */
+export async function withTestCluster<T>(
+  use: (cluster: TestCluster) => Promise<T>,
+  { inTenant = false } = {},
+): Promise<T> {
+  const port = inTenant ? await freePort() : 0;
+  const args = inTenant ? tenantArguments(port) : [];
+  const cluster = await startLocalCluster({ config: { "group.initial.rebalance.delay.ms": 0 }, port, args });
+  const tenancy = inTenant ? await enterTenant(cluster.bootstrap) : undefined;
+  const bootstrap = [...(tenancy ?? cluster).bootstrap];
   const [admin, producer] = [createAdmin({ bootstrap }), createProducer({ bootstrap })];
   try {
     const outputs = APPLICATION.steps.flatMap(({ id }) => [`out-${id}`, `windows-${id}`]);
@@ -36,7 +44,7 @@ export async function withTestCluster<T>(use: (cluster: TestCluster) => Promise<
     });
   } finally {
     await Promise.all([admin.close(), producer.close()]);
-    await cluster.stop();
+    await Promise.resolve(tenancy?.finish()).finally(() => cluster.stop());
   }
 }
 

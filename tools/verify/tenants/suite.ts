@@ -1,0 +1,66 @@
+// npm run verify -- tenants: a tenant tries to reach another one with every version of every API.
+import assert from "node:assert/strict";
+import { apis } from "@moldau/protocol";
+import { servedApis } from "../../../libs/roles/gateway/src/requests/served-apis";
+import { callsOf } from "../../../libs/roles/gateway/src/tenancy/rules/call-rules";
+import { argumentsOf, check, includesLong } from "../../support/suites";
+import { Isolation } from "./isolation";
+import { omissions } from "./omissions";
+import { whyUnnoticed } from "./unnoticed";
+
+argumentsOf(
+  `Sends every version of every API as one tenant, with the names, ids and patterns of another.
+
+  --brief        without the planted omissions
+  --only a,b     tests by patterns for their names
+
+Examples:
+  npm run verify -- tenants --brief
+  npm run verify -- tenants --only Fetch`,
+  {},
+);
+
+const FINDINGS_SHOWN = 8;
+const isolation = new Isolation();
+afterAll(() => isolation.stop());
+
+describe("confines", () => {
+  let versions = 0;
+  for (const [key, { min, max }] of servedApis) {
+    const { name } = apis.get(key)!;
+    for (const withCalls of callsOf(name).length > 0 ? [false, true] : [false]) {
+      test(withCalls ? `the calls on ${name}` : name, async () => {
+        const findings = await isolation.check({ key, withCalls });
+        assert(findings.length === 0, findings.slice(0, FINDINGS_SHOWN).join("\n"));
+        if (!withCalls) versions += max - min + 1;
+      });
+    }
+  }
+  afterAll(() => console.log(`${isolation.requests} requests in ${versions} versions of APIs`));
+});
+
+if (includesLong) {
+  check("notices planted omissions", async () => {
+    const planted = omissions();
+    const unnoticed: string[] = [];
+    for (const omission of planted) {
+      await isolation.prepare(omission.subject);
+      const restore = omission.plant();
+      const findings = await isolation.check(omission.subject).finally(restore);
+      if (findings.length === 0) unnoticed.push(omission.title);
+      console.log(`${findings.length === 0 ? "not noticed" : "noticed"}: ${omission.title}`);
+    }
+    assert.deepEqual(
+      unnoticed.filter((title) => whyUnnoticed(title) === undefined),
+      [],
+    );
+    const reasons = unnoticed.map((title) => whyUnnoticed(title)!);
+    const counts = [...new Set(reasons)].map(
+      (reason) => `${reasons.filter((each) => each === reason).length}: ${reason}`,
+    );
+    return [
+      `${planted.length - unnoticed.length} of ${planted.length} omissions were noticed. The others:`,
+      ...counts,
+    ].join("\n  ");
+  });
+}
