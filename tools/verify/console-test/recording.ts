@@ -37,7 +37,7 @@ export async function record(tester: Tester, cluster: Cluster): Promise<void> {
 /** The open Pipeline page, for the README. */
 export async function recordPipeline({ page }: Tester): Promise<void> {
   const size = page.viewportSize()!;
-  await page.setViewportSize({ width: 1600, height: 600 });
+  await page.setViewportSize({ width: 1760, height: 600 });
   // Rates need two samples to settle.
   await delay(2 * APART_MS);
   await page.screenshot({ path: join(__dirname, "pipeline.png") });

@@ -84,7 +84,8 @@ export async function checkPipeline(
     await tester.sees("Schema registry", tester.rows.filter({ hasText: "_schemas" }));
   });
 
-  await cashier.stop();
+  // After a clean stop, waiting jobs would only be a warning.
+  await cashier.stop("SIGKILL");
   await tester.check("a topic narrows the picture", async () => {
     await tester.open(cluster, "pipeline");
     await box("topic:dlq.payments").click();
