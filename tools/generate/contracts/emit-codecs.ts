@@ -82,28 +82,32 @@ function emitPasses(out: Lines, name: string): void {
 }
 
 function emitSize(out: Lines, name: string, fields: DescField[], visibility = ""): void {
-  out.block(`${visibility}function size${name}(message: ${name}): number {`, () => {
-    const [lists, single] = [fields.filter(isList), fields.filter((field) => !isList(field))];
-    const sizes = single.map((field) => {
+  out.block(`${visibility}function size${name}(message: ${name}${sizesParameter(fields)}): number {`, () => {
+    const isScalar = (field: DescField): boolean => !isList(field) && field.message === undefined;
+    const others = fields.filter((field) => !isScalar(field));
+    const sizes = fields
+      .filter(isScalar)
+      .map((field) => `${kindOf(field).size}(${valueOf(field)}${field.number > SHORT_TAG_MAX ? ", 2" : ""})`);
+    out.add(`${others.length === 0 ? "return" : "let size ="} ${sizes.join(" +\n    ") || "0"};`);
+    // Embedded messages are sized in the order in which they are written.
+    for (const field of others) {
       const value = valueOf(field);
-      const hasLongTag = field.number > SHORT_TAG_MAX;
-      if (field.message === undefined) return `${kindOf(field).size}(${value}${hasLongTag ? ", 2" : ""})`;
-      const secondTagByte = hasLongTag ? "1 + " : "";
-      return `(${value} === undefined ? 0 : ${secondTagByte}delimitedSize(size${field.message.name}(${value})))`;
-    });
-    out.add(`${lists.length === 0 ? "return" : "let size ="} ${sizes.join(" +\n    ") || "0"};`);
-    for (const field of lists) {
-      const length = field.message === undefined ? "item.length" : `size${field.message.name}(item)`;
-      out.add(`for (const item of message.${field.localName}) size += delimitedSize(${length});`);
+      const item = isList(field) ? "item" : value;
+      const length =
+        field.message === undefined
+          ? "item.length"
+          : `sizes.set(sizes.reserve(), size${field.message.name}(${item}${sizesArgument(field.message.fields)}))`;
+      const head = isList(field) ? `for (const item of ${value})` : `if (${value} !== undefined)`;
+      out.add(`${head} size += ${field.number > SHORT_TAG_MAX ? "1 + " : ""}delimitedSize(${length});`);
     }
-    if (lists.length > 0) out.add("return size;");
+    if (others.length > 0) out.add("return size;");
   });
   out.add("");
 }
 
 function emitWrite(out: Lines, name: string, fields: DescField[], visibility = ""): void {
-  const head = `${visibility}function write${name}(message: ${name}, target: Buffer, position: number): number {`;
-  out.block(head, () => {
+  const parameters = `message: ${name}, target: Buffer, position: number${sizesParameter(fields)}`;
+  out.block(`${visibility}function write${name}(${parameters}): number {`, () => {
     for (const field of fields) {
       const tag = tagOf(field);
       const value = valueOf(field);
@@ -111,20 +115,20 @@ function emitWrite(out: Lines, name: string, fields: DescField[], visibility = "
         out.block(`if (${value} !== undefined) {`, () =>
           out.add(
             `position = writeVarint(target, position, ${tag});`,
-            `position = writeVarint(target, position, size${field.message.name}(${value}));`,
-            `position = write${field.message.name}(${value}, target, position);`,
+            "position = writeVarint(target, position, sizes.next());",
+            `position = write${field.message.name}(${value}, target, position${sizesArgument(field.message.fields)});`,
           ),
         );
       } else if (!isList(field)) out.add(`position = ${kindOf(field).write}(target, position, ${tag}, ${value});`);
       else if (field.message === undefined) {
         out.add(`for (const item of ${value}) position = writeDelimited(target, position, ${tag}, item);`);
       } else {
-        const type = field.message.name;
+        const { name: type, fields: own } = field.message;
         out.block(`for (const item of ${value}) {`, () =>
           out.add(
             `target[position] = ${tag};`,
-            `position = writeVarint(target, position + 1, size${type}(item));`,
-            `position = write${type}(item, target, position);`,
+            "position = writeVarint(target, position + 1, sizes.next());",
+            `position = write${type}(item, target, position${sizesArgument(own)});`,
           ),
         );
       }
@@ -133,6 +137,10 @@ function emitWrite(out: Lines, name: string, fields: DescField[], visibility = "
   });
   out.add("");
 }
+
+const embeds = (fields: DescField[]): boolean => fields.some((field) => field.message !== undefined);
+const sizesParameter = (fields: DescField[]): string => (embeds(fields) ? ", sizes: EmbeddedSizes" : "");
+const sizesArgument = (fields: DescField[]): string => (embeds(fields) ? ", sizes" : "");
 
 function emitRead(out: Lines, { name, fields }: DescMessage): void {
   out.block(`function read${name}(reader: WireReader): ${name} {`, () => {
@@ -208,7 +216,7 @@ function unsupported(field: DescField): Error {
 function imports(messages: DescMessage[], body: string): string {
   const lines = [
     "// Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.",
-    'import type { TwoPasses } from "../codec";',
+    'import type { EmbeddedSizes, TwoPasses } from "../codec";',
   ];
   for (const file of new Set(messages.map((message) => message.file))) {
     const names = messages.filter((message) => message.file === file).map((message) => message.name);

@@ -26,10 +26,32 @@ export interface GeneratedType<T> {
   decode(input: BinaryReader | Uint8Array, length?: number): T;
 }
 
+/** The sizes of a message's embedded messages, in the order in which they begin. The first pass stores them for the second. */
+export class EmbeddedSizes {
+  readonly #sizes: number[] = [];
+  #read = 0;
+
+  /** Returns the place for the size of a message, before those of the messages in it are stored. */
+  reserve(): number {
+    return this.#sizes.push(0) - 1;
+  }
+
+  /** Returns `size`. */
+  set(place: number, size: number): number {
+    return (this.#sizes[place] = size);
+  }
+
+  /** Begins again after the last size, so that a message can be written more than once. */
+  next(): number {
+    if (this.#read === this.#sizes.length) this.#read = 0;
+    return this.#sizes[this.#read++]!;
+  }
+}
+
 /** How a message becomes bytes without copies in between: first its size is computed, then it is written. */
 export interface TwoPasses<T> {
-  size(message: T): number;
-  write(message: T, target: Buffer, position: number): number;
+  size(message: T, sizes: EmbeddedSizes): number;
+  write(message: T, target: Buffer, position: number, sizes: EmbeddedSizes): number;
   decode(bytes: Uint8Array): T;
 }
 
@@ -37,8 +59,9 @@ export function twoPassCodec<T>(passes: TwoPasses<T>): Codec<T> {
   return {
     prepare: (message) => new Prepared(passes, message),
     encode(message) {
-      const target = Buffer.allocUnsafe(passes.size(message));
-      passes.write(message, target, 0);
+      const sizes = new EmbeddedSizes();
+      const target = Buffer.allocUnsafe(passes.size(message, sizes));
+      passes.write(message, target, 0, sizes);
       return target;
     },
     decode: (bytes) => passes.decode(bytes),
@@ -47,12 +70,13 @@ export function twoPassCodec<T>(passes: TwoPasses<T>): Codec<T> {
 
 class Prepared<T> implements Outgoing {
   readonly length: number;
+  private readonly sizes = new EmbeddedSizes();
 
   constructor(
     private readonly passes: TwoPasses<T>,
     private readonly message: T,
   ) {
-    this.length = passes.size(message);
+    this.length = passes.size(message, this.sizes);
   }
 
   get byteLength(): number {
@@ -60,7 +84,7 @@ class Prepared<T> implements Outgoing {
   }
 
   copy(target: Uint8Array, position: number): void {
-    this.passes.write(this.message, asBuffer(target), position);
+    this.passes.write(this.message, asBuffer(target), position, this.sizes);
   }
 }
 

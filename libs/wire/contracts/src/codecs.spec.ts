@@ -276,6 +276,8 @@ describe("malicious input causes an error", () => {
 /** The bytes of an outgoing message. Also checks that it stays within its size. */
 function written(outgoing: Outgoing): Buffer {
   const target = Buffer.alloc(outgoing.length + 10, 0xee);
+  // A message may be written more than once.
+  outgoing.copy(Buffer.alloc(outgoing.length), 0);
   outgoing.copy(target, 5);
   expect(outgoing.byteLength).toBe(outgoing.length);
   expect(target.subarray(0, 5).every((byte) => byte === 0xee)).toBe(true);

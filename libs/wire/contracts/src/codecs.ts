@@ -1,5 +1,5 @@
 import { assert } from "@moldau/base";
-import { generatedCodec, twoPassCodec, type Codec, type GeneratedType } from "./codec";
+import { generatedCodec, twoPassCodec, type Codec, type EmbeddedSizes, type GeneratedType } from "./codec";
 import {
   AppendReply,
   AppendRequest,
@@ -31,11 +31,11 @@ export const codecs = {
 } as const;
 
 /** Records that lie in a file are no field of the message. If they were omitted, the reader would take that for the end of the log. */
-function sizeWithoutFiles(reply: ReadReply): number {
+function sizeWithoutFiles(reply: ReadReply, sizes: EmbeddedSizes): number {
   for (const result of reply.partitions as LocalReadResult[]) {
     assert(result.recordsInFile === undefined, "records that lie in a file cannot go to another process");
   }
-  return generated.readReply.size(reply);
+  return generated.readReply.size(reply, sizes);
 }
 
 const inTwoPasses = new Map<unknown, unknown>([

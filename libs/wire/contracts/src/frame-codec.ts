@@ -1,4 +1,4 @@
-import { asBuffer, type Codec, type Outgoing } from "./codec";
+import { asBuffer, type Codec, EmbeddedSizes, type Outgoing } from "./codec";
 import { sizeFrameHead, writeFrameHead, type FrameHead } from "./generated/two-pass-codecs";
 import { delimitedSize, writeVarint } from "./wire";
 
@@ -17,13 +17,14 @@ export function frameAround<T>(head: FrameHead, codec: Codec<T>, message: T): Ou
 
 /** A frame with other frames in it, each written directly to its place. */
 export function bundleAround(head: FrameHead, frames: readonly Outgoing[]): Outgoing {
-  const length = frames.reduce((sum, frame) => sum + delimitedSize(frame.length), sizeFrameHead(head));
+  const sizes = new EmbeddedSizes();
+  const length = frames.reduce((sum, frame) => sum + delimitedSize(frame.length), sizeFrameHead(head, sizes));
   return {
     length,
     byteLength: length,
     copy(target, position) {
       const buffer = asBuffer(target);
-      position = writeFrameHead(head, buffer, position);
+      position = writeFrameHead(head, buffer, position, sizes);
       for (const frame of frames) {
         buffer[position] = FRAMES_TAG;
         position = writeVarint(buffer, position + 1, frame.length);
@@ -36,12 +37,13 @@ export function bundleAround(head: FrameHead, frames: readonly Outgoing[]): Outg
 
 class FrameAround implements Outgoing {
   readonly length: number;
+  private readonly sizes = new EmbeddedSizes();
 
   constructor(
     private readonly head: FrameHead,
     private readonly payload: Outgoing,
   ) {
-    this.length = sizeFrameHead(head) + (payload.length === 0 ? 0 : delimitedSize(payload.length));
+    this.length = sizeFrameHead(head, this.sizes) + (payload.length === 0 ? 0 : delimitedSize(payload.length));
   }
 
   get byteLength(): number {
@@ -50,7 +52,7 @@ class FrameAround implements Outgoing {
 
   copy(target: Uint8Array, position: number): void {
     const buffer = asBuffer(target);
-    position = writeFrameHead(this.head, buffer, position);
+    position = writeFrameHead(this.head, buffer, position, this.sizes);
     if (this.payload.length === 0) return;
     buffer[position] = PAYLOAD_TAG;
     this.payload.copy(buffer, writeVarint(buffer, position + 1, this.payload.length));

@@ -1,3 +1,4 @@
+import { EmbeddedSizes } from "./codec";
 import { leaderPush } from "./generated/two-pass-codecs";
 import type { LeaderPush } from "./generated/moldau/v1/replication";
 import { delimitedSize, writeVarint } from "./wire";
@@ -14,8 +15,9 @@ export function pushAround(
   let recordBytes = 0;
   for (const batch of batches) recordBytes += batch.length;
   const message = { partitions, windowBytes, records: NO_BYTES };
-  const head = Buffer.allocUnsafe(leaderPush.size(message) + delimitedSize(recordBytes) - recordBytes);
-  const position = leaderPush.write(message, head, 0);
+  const sizes = new EmbeddedSizes();
+  const head = Buffer.allocUnsafe(leaderPush.size(message, sizes) + delimitedSize(recordBytes) - recordBytes);
+  const position = leaderPush.write(message, head, 0, sizes);
   head[position] = RECORDS_TAG;
   writeVarint(head, position + 1, recordBytes);
   return [head, ...batches];

@@ -1,5 +1,5 @@
 // Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
-import type { TwoPasses } from "../codec";
+import type { EmbeddedSizes, TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
 import type { Confinement, Frame, KafkaAnswer, KafkaCall, Parcel, SampledRecord, SampledRecords } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
@@ -14,7 +14,7 @@ export const appendRequest: TwoPasses<AppendRequest> = {
   decode: (bytes) => readAppendRequest(new WireReader(bytes)),
 };
 
-function sizeAppendRequest(message: AppendRequest): number {
+function sizeAppendRequest(message: AppendRequest, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.acks) +
     numberFieldSize(message.timeoutMs) +
     stringFieldSize(message.transactionalId) +
@@ -22,18 +22,18 @@ function sizeAppendRequest(message: AppendRequest): number {
     numberFieldSize(message.internal ? 1 : 0) +
     optionalFieldSize(message.metadataOffset) +
     optionalFieldSize(message.fetchMark);
-  for (const item of message.partitions) size += delimitedSize(sizeAppendPartition(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeAppendPartition(item, sizes)));
   return size;
 }
 
-function writeAppendRequest(message: AppendRequest, target: Buffer, position: number): number {
+function writeAppendRequest(message: AppendRequest, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.acks);
   position = writeNumberField(target, position, 0x10, message.timeoutMs);
   position = writeStringField(target, position, 0x1a, message.transactionalId);
   for (const item of message.partitions) {
     target[position] = 0x22;
-    position = writeVarint(target, position + 1, sizeAppendPartition(item));
-    position = writeAppendPartition(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writeAppendPartition(item, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x28, message.produceVersion);
   position = writeNumberField(target, position, 0x30, message.internal ? 1 : 0);
@@ -71,18 +71,19 @@ function readAppendRequest(reader: WireReader): AppendRequest {
   return message;
 }
 
-function sizeAppendPartition(message: AppendPartition): number {
-  return stringFieldSize(message.topicId) +
+function sizeAppendPartition(message: AppendPartition, sizes: EmbeddedSizes): number {
+  let size = stringFieldSize(message.topicId) +
     numberFieldSize(message.partition) +
     numberFieldSize(message.leaderEpoch) +
     numberFieldSize(message.ownerEpoch) +
     bytesFieldSize(message.records) +
     numberFieldSize(message.claimOffset) +
-    optionalFieldSize(message.expectedEndOffset) +
-    (message.sampled === undefined ? 0 : delimitedSize(sizeSampledRecords(message.sampled)));
+    optionalFieldSize(message.expectedEndOffset);
+  if (message.sampled !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
+  return size;
 }
 
-function writeAppendPartition(message: AppendPartition, target: Buffer, position: number): number {
+function writeAppendPartition(message: AppendPartition, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeStringField(target, position, 0x0a, message.topicId);
   position = writeNumberField(target, position, 0x10, message.partition);
   position = writeNumberField(target, position, 0x18, message.leaderEpoch);
@@ -92,8 +93,8 @@ function writeAppendPartition(message: AppendPartition, target: Buffer, position
   position = writeOptionalField(target, position, 0x38, message.expectedEndOffset);
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0x7a);
-    position = writeVarint(target, position, sizeSampledRecords(message.sampled));
-    position = writeSampledRecords(message.sampled, target, position);
+    position = writeVarint(target, position, sizes.next());
+    position = writeSampledRecords(message.sampled, target, position, sizes);
   }
   return position;
 }
@@ -127,16 +128,16 @@ function readAppendPartition(reader: WireReader): AppendPartition {
   return message;
 }
 
-function sizeSampledRecords(message: SampledRecords): number {
+function sizeSampledRecords(message: SampledRecords, sizes: EmbeddedSizes): number {
   let size = 0;
-  for (const item of message.records) size += delimitedSize(sizeSampledRecord(item));
+  for (const item of message.records) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecord(item)));
   return size;
 }
 
-function writeSampledRecords(message: SampledRecords, target: Buffer, position: number): number {
+function writeSampledRecords(message: SampledRecords, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   for (const item of message.records) {
     target[position] = 0x0a;
-    position = writeVarint(target, position + 1, sizeSampledRecord(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeSampledRecord(item, target, position);
   }
   return position;
@@ -195,17 +196,17 @@ export const appendReply: TwoPasses<AppendReply> = {
   decode: (bytes) => readAppendReply(new WireReader(bytes)),
 };
 
-function sizeAppendReply(message: AppendReply): number {
+function sizeAppendReply(message: AppendReply, sizes: EmbeddedSizes): number {
   let size = optionalFieldSize(message.metadataOffset);
-  for (const item of message.partitions) size += delimitedSize(sizeAppendResult(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeAppendResult(item, sizes)));
   return size;
 }
 
-function writeAppendReply(message: AppendReply, target: Buffer, position: number): number {
+function writeAppendReply(message: AppendReply, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   for (const item of message.partitions) {
     target[position] = 0x0a;
-    position = writeVarint(target, position + 1, sizeAppendResult(item));
-    position = writeAppendResult(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writeAppendResult(item, target, position, sizes);
   }
   position = writeOptionalField(target, position, 0x10, message.metadataOffset);
   return position;
@@ -228,7 +229,7 @@ function readAppendReply(reader: WireReader): AppendReply {
   return message;
 }
 
-function sizeAppendResult(message: AppendResult): number {
+function sizeAppendResult(message: AppendResult, sizes: EmbeddedSizes): number {
   let size = stringFieldSize(message.topicId) +
     numberFieldSize(message.partition) +
     numberFieldSize(message.errorCode) +
@@ -238,11 +239,11 @@ function sizeAppendResult(message: AppendResult): number {
     numberFieldSize(message.logStartOffset) +
     numberFieldSize(message.currentLeaderId) +
     numberFieldSize(message.currentLeaderEpoch);
-  for (const item of message.recordErrors) size += delimitedSize(sizeRecordError(item));
+  for (const item of message.recordErrors) size += delimitedSize(sizes.set(sizes.reserve(), sizeRecordError(item)));
   return size;
 }
 
-function writeAppendResult(message: AppendResult, target: Buffer, position: number): number {
+function writeAppendResult(message: AppendResult, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeStringField(target, position, 0x0a, message.topicId);
   position = writeNumberField(target, position, 0x10, message.partition);
   position = writeNumberField(target, position, 0x18, message.errorCode);
@@ -252,7 +253,7 @@ function writeAppendResult(message: AppendResult, target: Buffer, position: numb
   position = writeNumberField(target, position, 0x38, message.logStartOffset);
   for (const item of message.recordErrors) {
     target[position] = 0x42;
-    position = writeVarint(target, position + 1, sizeRecordError(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeRecordError(item, target, position);
   }
   position = writeNumberField(target, position, 0x48, message.currentLeaderId);
@@ -323,7 +324,7 @@ export const readRequest: TwoPasses<ReadRequest> = {
   decode: (bytes) => readReadRequest(new WireReader(bytes)),
 };
 
-function sizeReadRequest(message: ReadRequest): number {
+function sizeReadRequest(message: ReadRequest, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.replicaId) +
     numberFieldSize(message.replicaEpoch) +
     numberFieldSize(message.maxWaitMs) +
@@ -332,11 +333,11 @@ function sizeReadRequest(message: ReadRequest): number {
     numberFieldSize(message.isolationLevel) +
     stringFieldSize(message.rackId) +
     optionalFieldSize(message.omitsSeals === undefined ? undefined : Number(message.omitsSeals));
-  for (const item of message.partitions) size += delimitedSize(sizeReadPartition(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeReadPartition(item)));
   return size;
 }
 
-function writeReadRequest(message: ReadRequest, target: Buffer, position: number): number {
+function writeReadRequest(message: ReadRequest, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.replicaId);
   position = writeNumberField(target, position, 0x10, message.replicaEpoch);
   position = writeNumberField(target, position, 0x18, message.maxWaitMs);
@@ -345,7 +346,7 @@ function writeReadRequest(message: ReadRequest, target: Buffer, position: number
   position = writeNumberField(target, position, 0x30, message.isolationLevel);
   for (const item of message.partitions) {
     target[position] = 0x3a;
-    position = writeVarint(target, position + 1, sizeReadPartition(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeReadPartition(item, target, position);
   }
   position = writeStringField(target, position, 0x42, message.rackId);
@@ -438,17 +439,17 @@ export const readReply: TwoPasses<ReadReply> = {
   decode: (bytes) => readReadReply(new WireReader(bytes)),
 };
 
-function sizeReadReply(message: ReadReply): number {
+function sizeReadReply(message: ReadReply, sizes: EmbeddedSizes): number {
   let size = optionalFieldSize(message.streamVersion);
-  for (const item of message.partitions) size += delimitedSize(sizeReadResult(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeReadResult(item, sizes)));
   return size;
 }
 
-function writeReadReply(message: ReadReply, target: Buffer, position: number): number {
+function writeReadReply(message: ReadReply, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   for (const item of message.partitions) {
     target[position] = 0x0a;
-    position = writeVarint(target, position + 1, sizeReadResult(item));
-    position = writeReadResult(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writeReadResult(item, target, position, sizes);
   }
   position = writeOptionalField(target, position, 0x10, message.streamVersion);
   return position;
@@ -471,7 +472,7 @@ function readReadReply(reader: WireReader): ReadReply {
   return message;
 }
 
-function sizeReadResult(message: ReadResult): number {
+function sizeReadResult(message: ReadResult, sizes: EmbeddedSizes): number {
   let size = stringFieldSize(message.topicId) +
     numberFieldSize(message.partition) +
     numberFieldSize(message.errorCode) +
@@ -485,14 +486,14 @@ function sizeReadResult(message: ReadResult): number {
     numberFieldSize(message.preferredReadReplica) +
     stringFieldSize(message.traceparent) +
     optionalFieldSize(message.purgedOffset) +
-    (message.sampled === undefined ? 0 : 1 + delimitedSize(sizeSampledRecords(message.sampled))) +
     optionalFieldSize(message.isAtEnd === undefined ? undefined : Number(message.isAtEnd), 2);
-  for (const item of message.aborted) size += delimitedSize(sizeAbortedTransaction(item));
+  for (const item of message.aborted) size += delimitedSize(sizes.set(sizes.reserve(), sizeAbortedTransaction(item)));
   for (const item of message.records) size += delimitedSize(item.length);
+  if (message.sampled !== undefined) size += 1 + delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
   return size;
 }
 
-function writeReadResult(message: ReadResult, target: Buffer, position: number): number {
+function writeReadResult(message: ReadResult, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeStringField(target, position, 0x0a, message.topicId);
   position = writeNumberField(target, position, 0x10, message.partition);
   position = writeNumberField(target, position, 0x18, message.errorCode);
@@ -505,7 +506,7 @@ function writeReadResult(message: ReadResult, target: Buffer, position: number):
   position = writeNumberField(target, position, 0x50, message.currentLeaderEpoch);
   for (const item of message.aborted) {
     target[position] = 0x5a;
-    position = writeVarint(target, position + 1, sizeAbortedTransaction(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeAbortedTransaction(item, target, position);
   }
   position = writeNumberField(target, position, 0x60, message.preferredReadReplica);
@@ -514,8 +515,8 @@ function writeReadResult(message: ReadResult, target: Buffer, position: number):
   position = writeOptionalField(target, position, 0x78, message.purgedOffset);
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0xa2);
-    position = writeVarint(target, position, sizeSampledRecords(message.sampled));
-    position = writeSampledRecords(message.sampled, target, position);
+    position = writeVarint(target, position, sizes.next());
+    position = writeSampledRecords(message.sampled, target, position, sizes);
   }
   position = writeOptionalField(target, position, 0xa8, message.isAtEnd === undefined ? undefined : Number(message.isAtEnd));
   return position;
@@ -602,7 +603,7 @@ export const subscribeRequest: TwoPasses<SubscribeRequest> = {
   decode: (bytes) => readSubscribeRequest(new WireReader(bytes)),
 };
 
-function sizeSubscribeRequest(message: SubscribeRequest): number {
+function sizeSubscribeRequest(message: SubscribeRequest, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.subscriptionId) +
     numberFieldSize(message.sequence) +
     numberFieldSize(message.isolationLevel) +
@@ -610,30 +611,30 @@ function sizeSubscribeRequest(message: SubscribeRequest): number {
     numberFieldSize(message.ends ? 1 : 0) +
     optionalFieldSize(message.fetchMark) +
     optionalFieldSize(message.confirms === undefined ? undefined : Number(message.confirms));
-  for (const item of message.added) size += delimitedSize(sizeSubscribedPartition(item));
-  for (const item of message.removed) size += delimitedSize(sizeUnsubscribedPartition(item));
-  for (const item of message.served) size += delimitedSize(sizeServedRecords(item));
+  for (const item of message.added) size += delimitedSize(sizes.set(sizes.reserve(), sizeSubscribedPartition(item)));
+  for (const item of message.removed) size += delimitedSize(sizes.set(sizes.reserve(), sizeUnsubscribedPartition(item)));
+  for (const item of message.served) size += delimitedSize(sizes.set(sizes.reserve(), sizeServedRecords(item)));
   return size;
 }
 
-function writeSubscribeRequest(message: SubscribeRequest, target: Buffer, position: number): number {
+function writeSubscribeRequest(message: SubscribeRequest, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.subscriptionId);
   position = writeNumberField(target, position, 0x10, message.sequence);
   position = writeNumberField(target, position, 0x18, message.isolationLevel);
   position = writeStringField(target, position, 0x22, message.rackId);
   for (const item of message.added) {
     target[position] = 0x2a;
-    position = writeVarint(target, position + 1, sizeSubscribedPartition(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeSubscribedPartition(item, target, position);
   }
   for (const item of message.removed) {
     target[position] = 0x32;
-    position = writeVarint(target, position + 1, sizeUnsubscribedPartition(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeUnsubscribedPartition(item, target, position);
   }
   for (const item of message.served) {
     target[position] = 0x3a;
-    position = writeVarint(target, position + 1, sizeServedRecords(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeServedRecords(item, target, position);
   }
   position = writeNumberField(target, position, 0x40, message.ends ? 1 : 0);
@@ -777,18 +778,18 @@ export const subscribeReply: TwoPasses<SubscribeReply> = {
   decode: (bytes) => readSubscribeReply(new WireReader(bytes)),
 };
 
-function sizeSubscribeReply(message: SubscribeReply): number {
+function sizeSubscribeReply(message: SubscribeReply, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.hasEnded ? 1 : 0) +
     optionalFieldSize(message.fetchMark);
-  for (const item of message.updates) size += delimitedSize(sizePartitionUpdate(item));
+  for (const item of message.updates) size += delimitedSize(sizes.set(sizes.reserve(), sizePartitionUpdate(item, sizes)));
   return size;
 }
 
-function writeSubscribeReply(message: SubscribeReply, target: Buffer, position: number): number {
+function writeSubscribeReply(message: SubscribeReply, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   for (const item of message.updates) {
     target[position] = 0x0a;
-    position = writeVarint(target, position + 1, sizePartitionUpdate(item));
-    position = writePartitionUpdate(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writePartitionUpdate(item, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x10, message.hasEnded ? 1 : 0);
   position = writeOptionalField(target, position, 0x18, message.fetchMark);
@@ -814,17 +815,18 @@ function readSubscribeReply(reader: WireReader): SubscribeReply {
   return message;
 }
 
-function sizePartitionUpdate(message: PartitionUpdate): number {
-  return numberFieldSize(message.handle) +
-    (message.result === undefined ? 0 : delimitedSize(sizeNewRecords(message.result)));
+function sizePartitionUpdate(message: PartitionUpdate, sizes: EmbeddedSizes): number {
+  let size = numberFieldSize(message.handle);
+  if (message.result !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeNewRecords(message.result, sizes)));
+  return size;
 }
 
-function writePartitionUpdate(message: PartitionUpdate, target: Buffer, position: number): number {
+function writePartitionUpdate(message: PartitionUpdate, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.handle);
   if (message.result !== undefined) {
     position = writeVarint(target, position, 0x12);
-    position = writeVarint(target, position, sizeNewRecords(message.result));
-    position = writeNewRecords(message.result, target, position);
+    position = writeVarint(target, position, sizes.next());
+    position = writeNewRecords(message.result, target, position, sizes);
   }
   return position;
 }
@@ -846,30 +848,30 @@ function readPartitionUpdate(reader: WireReader): PartitionUpdate {
   return message;
 }
 
-function sizeNewRecords(message: NewRecords): number {
+function sizeNewRecords(message: NewRecords, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.highWatermark) +
     numberFieldSize(message.lastStableOffset) +
-    numberFieldSize(message.logStartOffset) +
-    (message.sampled === undefined ? 0 : delimitedSize(sizeSampledRecords(message.sampled)));
-  for (const item of message.aborted) size += delimitedSize(sizeAbortedTransaction(item));
+    numberFieldSize(message.logStartOffset);
+  for (const item of message.aborted) size += delimitedSize(sizes.set(sizes.reserve(), sizeAbortedTransaction(item)));
   for (const item of message.records) size += delimitedSize(item.length);
+  if (message.sampled !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
   return size;
 }
 
-function writeNewRecords(message: NewRecords, target: Buffer, position: number): number {
+function writeNewRecords(message: NewRecords, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.highWatermark);
   position = writeNumberField(target, position, 0x10, message.lastStableOffset);
   position = writeNumberField(target, position, 0x18, message.logStartOffset);
   for (const item of message.aborted) {
     target[position] = 0x22;
-    position = writeVarint(target, position + 1, sizeAbortedTransaction(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeAbortedTransaction(item, target, position);
   }
   for (const item of message.records) position = writeDelimited(target, position, 0x2a, item);
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0x32);
-    position = writeVarint(target, position, sizeSampledRecords(message.sampled));
-    position = writeSampledRecords(message.sampled, target, position);
+    position = writeVarint(target, position, sizes.next());
+    position = writeSampledRecords(message.sampled, target, position, sizes);
   }
   return position;
 }
@@ -1037,7 +1039,7 @@ export const frame: TwoPasses<Frame> = {
   decode: (bytes) => readFrame(new WireReader(bytes)),
 };
 
-function sizeFrame(message: Frame): number {
+function sizeFrame(message: Frame, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.correlationId) +
     numberFieldSize(message.kind) +
     stringFieldSize(message.method) +
@@ -1048,12 +1050,12 @@ function sizeFrame(message: Frame): number {
     bytesFieldSize(message.payload) +
     numberFieldSize(message.bulkLane) +
     numberFieldSize(message.passesOn ? 1 : 0);
-  for (const item of message.parcels) size += delimitedSize(sizeParcel(item));
+  for (const item of message.parcels) size += delimitedSize(sizes.set(sizes.reserve(), sizeParcel(item)));
   for (const item of message.frames) size += delimitedSize(item.length);
   return size;
 }
 
-function writeFrame(message: Frame, target: Buffer, position: number): number {
+function writeFrame(message: Frame, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.correlationId);
   position = writeNumberField(target, position, 0x10, message.kind);
   position = writeStringField(target, position, 0x1a, message.method);
@@ -1065,7 +1067,7 @@ function writeFrame(message: Frame, target: Buffer, position: number): number {
   position = writeNumberField(target, position, 0x48, message.bulkLane);
   for (const item of message.parcels) {
     target[position] = 0x52;
-    position = writeVarint(target, position + 1, sizeParcel(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeParcel(item, target, position);
   }
   position = writeNumberField(target, position, 0x58, message.passesOn ? 1 : 0);
@@ -1112,7 +1114,7 @@ function readFrame(reader: WireReader): Frame {
 
 export type FrameHead = Omit<Frame, "payload">;
 
-export function sizeFrameHead(message: FrameHead): number {
+export function sizeFrameHead(message: FrameHead, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.correlationId) +
     numberFieldSize(message.kind) +
     stringFieldSize(message.method) +
@@ -1122,12 +1124,12 @@ export function sizeFrameHead(message: FrameHead): number {
     stringFieldSize(message.error) +
     numberFieldSize(message.bulkLane) +
     numberFieldSize(message.passesOn ? 1 : 0);
-  for (const item of message.parcels) size += delimitedSize(sizeParcel(item));
+  for (const item of message.parcels) size += delimitedSize(sizes.set(sizes.reserve(), sizeParcel(item)));
   for (const item of message.frames) size += delimitedSize(item.length);
   return size;
 }
 
-export function writeFrameHead(message: FrameHead, target: Buffer, position: number): number {
+export function writeFrameHead(message: FrameHead, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.correlationId);
   position = writeNumberField(target, position, 0x10, message.kind);
   position = writeStringField(target, position, 0x1a, message.method);
@@ -1138,7 +1140,7 @@ export function writeFrameHead(message: FrameHead, target: Buffer, position: num
   position = writeNumberField(target, position, 0x48, message.bulkLane);
   for (const item of message.parcels) {
     target[position] = 0x52;
-    position = writeVarint(target, position + 1, sizeParcel(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeParcel(item, target, position);
   }
   position = writeNumberField(target, position, 0x58, message.passesOn ? 1 : 0);
@@ -1176,18 +1178,18 @@ export const leaderPush: TwoPasses<LeaderPush> = {
   decode: (bytes) => readLeaderPush(new WireReader(bytes)),
 };
 
-function sizeLeaderPush(message: LeaderPush): number {
+function sizeLeaderPush(message: LeaderPush, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.windowBytes) +
     bytesFieldSize(message.records);
-  for (const item of message.partitions) size += delimitedSize(sizePushedPartition(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizePushedPartition(item, sizes)));
   return size;
 }
 
-function writeLeaderPush(message: LeaderPush, target: Buffer, position: number): number {
+function writeLeaderPush(message: LeaderPush, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   for (const item of message.partitions) {
     target[position] = 0x0a;
-    position = writeVarint(target, position + 1, sizePushedPartition(item));
-    position = writePushedPartition(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writePushedPartition(item, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x10, message.windowBytes);
   position = writeBytesField(target, position, 0x1a, message.records);
@@ -1213,19 +1215,20 @@ function readLeaderPush(reader: WireReader): LeaderPush {
   return message;
 }
 
-function sizePushedPartition(message: PushedPartition): number {
-  return numberFieldSize(message.handle) +
+function sizePushedPartition(message: PushedPartition, sizes: EmbeddedSizes): number {
+  let size = numberFieldSize(message.handle) +
     numberFieldSize(message.fromOffset) +
     numberFieldSize(message.endOffset) +
     numberFieldSize(message.sizeBytes) +
     numberFieldSize(message.highWatermark) +
     numberFieldSize(message.logStartOffset) +
     stringFieldSize(message.traceparent) +
-    stringFieldSize(message.endReason) +
-    (message.sampled === undefined ? 0 : delimitedSize(sizeSampledRecords(message.sampled)));
+    stringFieldSize(message.endReason);
+  if (message.sampled !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
+  return size;
 }
 
-function writePushedPartition(message: PushedPartition, target: Buffer, position: number): number {
+function writePushedPartition(message: PushedPartition, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.handle);
   position = writeNumberField(target, position, 0x10, message.fromOffset);
   position = writeNumberField(target, position, 0x18, message.endOffset);
@@ -1236,8 +1239,8 @@ function writePushedPartition(message: PushedPartition, target: Buffer, position
   position = writeStringField(target, position, 0x42, message.endReason);
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0x7a);
-    position = writeVarint(target, position, sizeSampledRecords(message.sampled));
-    position = writeSampledRecords(message.sampled, target, position);
+    position = writeVarint(target, position, sizes.next());
+    position = writeSampledRecords(message.sampled, target, position, sizes);
   }
   return position;
 }
@@ -1279,25 +1282,25 @@ export const followerReport: TwoPasses<FollowerReport> = {
   decode: (bytes) => readFollowerReport(new WireReader(bytes)),
 };
 
-function sizeFollowerReport(message: FollowerReport): number {
+function sizeFollowerReport(message: FollowerReport, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.replicaEpoch) +
     numberFieldSize(message.releasedBytes);
-  for (const item of message.joined) size += delimitedSize(sizeJoinedPartition(item));
-  for (const item of message.progress) size += delimitedSize(sizePartitionProgress(item));
+  for (const item of message.joined) size += delimitedSize(sizes.set(sizes.reserve(), sizeJoinedPartition(item)));
+  for (const item of message.progress) size += delimitedSize(sizes.set(sizes.reserve(), sizePartitionProgress(item)));
   return size;
 }
 
-function writeFollowerReport(message: FollowerReport, target: Buffer, position: number): number {
+function writeFollowerReport(message: FollowerReport, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.replicaEpoch);
   position = writeNumberField(target, position, 0x10, message.releasedBytes);
   for (const item of message.joined) {
     target[position] = 0x1a;
-    position = writeVarint(target, position + 1, sizeJoinedPartition(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeJoinedPartition(item, target, position);
   }
   for (const item of message.progress) {
     target[position] = 0x22;
-    position = writeVarint(target, position + 1, sizePartitionProgress(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writePartitionProgress(item, target, position);
   }
   return position;
@@ -1410,7 +1413,7 @@ export const shareRequest: TwoPasses<ShareRequest> = {
   decode: (bytes) => readShareRequest(new WireReader(bytes)),
 };
 
-function sizeShareRequest(message: ShareRequest): number {
+function sizeShareRequest(message: ShareRequest, sizes: EmbeddedSizes): number {
   let size = stringFieldSize(message.groupId) +
     stringFieldSize(message.holder) +
     numberFieldSize(message.end) +
@@ -1425,18 +1428,18 @@ function sizeShareRequest(message: ShareRequest): number {
     numberFieldSize(message.extraLockMs) +
     numberFieldSize(message.isGatewayGone ? 1 : 0) +
     stringFieldSize(message.memberId);
-  for (const item of message.partitions) size += delimitedSize(sizeSharePartitionRequest(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeSharePartitionRequest(item, sizes)));
   return size;
 }
 
-function writeShareRequest(message: ShareRequest, target: Buffer, position: number): number {
+function writeShareRequest(message: ShareRequest, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeStringField(target, position, 0x0a, message.groupId);
   position = writeStringField(target, position, 0x12, message.holder);
   position = writeNumberField(target, position, 0x18, message.end);
   for (const item of message.partitions) {
     target[position] = 0x22;
-    position = writeVarint(target, position + 1, sizeSharePartitionRequest(item));
-    position = writeSharePartitionRequest(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writeSharePartitionRequest(item, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x28, message.maxRecords);
   position = writeNumberField(target, position, 0x30, message.maxBytes);
@@ -1495,37 +1498,37 @@ function readShareRequest(reader: WireReader): ShareRequest {
   return message;
 }
 
-function sizeSharePartitionRequest(message: SharePartitionRequest): number {
+function sizeSharePartitionRequest(message: SharePartitionRequest, sizes: EmbeddedSizes): number {
   let size = stringFieldSize(message.topicId) +
     numberFieldSize(message.partition) +
     numberFieldSize(message.acquires ? 1 : 0) +
     numberFieldSize(message.isNew ? 1 : 0) +
     numberFieldSize(message.reclaims ? 1 : 0);
-  for (const item of message.acknowledgements) size += delimitedSize(sizeShareAcknowledgement(item));
-  for (const item of message.reclaimed) size += delimitedSize(sizeReclaimedJob(item));
-  for (const item of message.kept) size += delimitedSize(sizeReclaimedJob(item));
+  for (const item of message.acknowledgements) size += delimitedSize(sizes.set(sizes.reserve(), sizeShareAcknowledgement(item)));
+  for (const item of message.reclaimed) size += delimitedSize(sizes.set(sizes.reserve(), sizeReclaimedJob(item)));
+  for (const item of message.kept) size += delimitedSize(sizes.set(sizes.reserve(), sizeReclaimedJob(item)));
   return size;
 }
 
-function writeSharePartitionRequest(message: SharePartitionRequest, target: Buffer, position: number): number {
+function writeSharePartitionRequest(message: SharePartitionRequest, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeStringField(target, position, 0x0a, message.topicId);
   position = writeNumberField(target, position, 0x10, message.partition);
   for (const item of message.acknowledgements) {
     target[position] = 0x1a;
-    position = writeVarint(target, position + 1, sizeShareAcknowledgement(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeShareAcknowledgement(item, target, position);
   }
   position = writeNumberField(target, position, 0x20, message.acquires ? 1 : 0);
   position = writeNumberField(target, position, 0x28, message.isNew ? 1 : 0);
   for (const item of message.reclaimed) {
     target[position] = 0x32;
-    position = writeVarint(target, position + 1, sizeReclaimedJob(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeReclaimedJob(item, target, position);
   }
   position = writeNumberField(target, position, 0x38, message.reclaims ? 1 : 0);
   for (const item of message.kept) {
     target[position] = 0x42;
-    position = writeVarint(target, position + 1, sizeReclaimedJob(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeReclaimedJob(item, target, position);
   }
   return position;
@@ -1638,17 +1641,17 @@ export const shareReply: TwoPasses<ShareReply> = {
   decode: (bytes) => readShareReply(new WireReader(bytes)),
 };
 
-function sizeShareReply(message: ShareReply): number {
+function sizeShareReply(message: ShareReply, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.hasExtensions ? 1 : 0);
-  for (const item of message.partitions) size += delimitedSize(sizeShareResult(item));
+  for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeShareResult(item, sizes)));
   return size;
 }
 
-function writeShareReply(message: ShareReply, target: Buffer, position: number): number {
+function writeShareReply(message: ShareReply, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   for (const item of message.partitions) {
     target[position] = 0x0a;
-    position = writeVarint(target, position + 1, sizeShareResult(item));
-    position = writeShareResult(item, target, position);
+    position = writeVarint(target, position + 1, sizes.next());
+    position = writeShareResult(item, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x10, message.hasExtensions ? 1 : 0);
   return position;
@@ -1671,19 +1674,19 @@ function readShareReply(reader: WireReader): ShareReply {
   return message;
 }
 
-function sizeShareResult(message: ShareResult): number {
+function sizeShareResult(message: ShareResult, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.errorCode) +
     stringFieldSize(message.errorMessage) +
     numberFieldSize(message.acknowledgeErrorCode) +
     stringFieldSize(message.acknowledgeErrorMessage) +
-    numberFieldSize(message.heldRecords) +
-    (message.sampled === undefined ? 0 : delimitedSize(sizeSampledRecords(message.sampled)));
+    numberFieldSize(message.heldRecords);
   for (const item of message.records) size += delimitedSize(item.length);
-  for (const item of message.acquired) size += delimitedSize(sizeAcquiredRange(item));
+  for (const item of message.acquired) size += delimitedSize(sizes.set(sizes.reserve(), sizeAcquiredRange(item)));
+  if (message.sampled !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
   return size;
 }
 
-function writeShareResult(message: ShareResult, target: Buffer, position: number): number {
+function writeShareResult(message: ShareResult, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.errorCode);
   position = writeStringField(target, position, 0x12, message.errorMessage);
   position = writeNumberField(target, position, 0x18, message.acknowledgeErrorCode);
@@ -1691,14 +1694,14 @@ function writeShareResult(message: ShareResult, target: Buffer, position: number
   for (const item of message.records) position = writeDelimited(target, position, 0x2a, item);
   for (const item of message.acquired) {
     target[position] = 0x32;
-    position = writeVarint(target, position + 1, sizeAcquiredRange(item));
+    position = writeVarint(target, position + 1, sizes.next());
     position = writeAcquiredRange(item, target, position);
   }
   position = writeNumberField(target, position, 0x38, message.heldRecords);
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0x7a);
-    position = writeVarint(target, position, sizeSampledRecords(message.sampled));
-    position = writeSampledRecords(message.sampled, target, position);
+    position = writeVarint(target, position, sizes.next());
+    position = writeSampledRecords(message.sampled, target, position, sizes);
   }
   return position;
 }
