@@ -1,6 +1,6 @@
 // Topic policies: the call that manages them, and their check of the requests that create or change topics.
 import { KafkaError, type Steps } from "@moldau/base";
-import { type ApiError, changePolicy, type Decision, unknownPolicy } from "@moldau/control";
+import { type ApiError, apiError, changePolicy, type Decision, unknownPolicy } from "@moldau/control";
 import type { PolicyRequest, PolicyResponse, PolicyViolation, TopicPolicy } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { policiesOf, PolicyCheck } from "@moldau/policies";
@@ -75,6 +75,11 @@ export async function handlePolicyRequest(
   context: ControllerContext,
   client: Client,
 ): Promise<{ result: PolicyResponse | ApiError; offset: number | undefined }> {
+  // A tenant's administrator has permissions on the cluster, but they apply only within the tenant.
+  if (tenantOf(context.image(), client.principal) !== undefined) {
+    const message = "Only the cluster's administrators manage topic policies.";
+    return { result: apiError(KafkaError.CLUSTER_AUTHORIZATION_FAILED, message), offset: undefined };
+  }
   const { reply, offset, image } = await context.queue.decide((image) => decide(image, request, context));
   if ("errorCode" in reply) return { result: reply, offset };
   const isListed = request.action === "violations" || request.action === "set";
