@@ -2,7 +2,7 @@
 // replication from the production checklist.
 import { mkdirSync, rmSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { type Admin, createAdmin } from "@moldau/client";
+import { type Admin, type ClientOptions, createAdmin } from "@moldau/client";
 import { freePort, ServerNode } from "../../support/cluster";
 import type { Machine, Result } from "./machine";
 
@@ -15,6 +15,8 @@ export const KEYSTORE = "certs/server-localhost/keystore.pem";
 export const ADMIN = { username: "admin", password: "admin-secret" };
 /** This user has no ACLs. */
 export const GUEST = { username: "guest", password: "guest-secret" };
+/** This user administers a tenant. Each cluster has its password, but learns of its membership only from the shop. */
+export const PARTNER = { username: "pia", password: "pia-secret" };
 export type User = typeof ADMIN;
 
 interface Node {
@@ -48,7 +50,8 @@ export class Cluster {
         cluster.nodes.set(id, { role, rpcPort: await freePort(), adminPort: await freePort(), clientPort, isMember });
       }
     }
-    for (const { username, password } of [ADMIN, GUEST, ...users]) machine.write(`${name}/users/${username}`, password);
+    for (const { username, password } of [ADMIN, GUEST, PARTNER, ...users])
+      machine.write(`${name}/users/${username}`, password);
     mkdirSync(machine.path(name, "bucket"));
     await cluster.start();
     await machine.run(["moldau", "profile", "save", name, "--command-config", cluster.clientFile(ADMIN)]);
@@ -121,9 +124,16 @@ export class Cluster {
     return this.machine.attempt(["moldau", ...args], { env: this.variables });
   }
 
+  clientOptions(user: User): ClientOptions {
+    return {
+      bootstrap: this.bootstrap,
+      tls: { ca: this.machine.path(CA) },
+      sasl: { mechanism: "SCRAM-SHA-512", ...user },
+    };
+  }
+
   async withAdmin<T>(use: (admin: Admin) => Promise<T>): Promise<T> {
-    const sasl = { mechanism: "SCRAM-SHA-512", ...ADMIN } as const;
-    const admin = createAdmin({ bootstrap: this.bootstrap, tls: { ca: this.machine.path(CA) }, sasl });
+    const admin = createAdmin(this.clientOptions(ADMIN));
     return use(admin).finally(() => admin.close());
   }
 

@@ -3,12 +3,14 @@ import type { Checks } from "./checks";
 import type { Cluster } from "./cluster";
 import type { Installation } from "./installation";
 import type { Output } from "./outputs";
+import type { Partner } from "./partner";
 import type { Shop } from "./shop";
 import type { Traffic } from "./traffic";
 
 /** What the events of one run share. */
 export interface Life {
   readonly shop: Shop;
+  readonly partner: Partner;
   readonly traffic: Traffic;
   readonly checks: Checks;
   readonly random: SeededRandom;

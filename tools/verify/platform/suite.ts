@@ -12,6 +12,7 @@ import { EVENTS, eventsOf, lifeOf, type Step, STEPS } from "./events";
 import { install, installRelease, pack, packRelease } from "./installation";
 import type { Life, LifeEvent } from "./life";
 import { Machine } from "./machine";
+import { Partner } from "./partner";
 import { Shop } from "./shop";
 import { Traffic } from "./traffic";
 
@@ -57,10 +58,12 @@ const missing =
   (upgrades && !values.from && !hasCommit(lastRelease) && `this clone lacks commit ${lastRelease}`);
 
 const opening: LifeEvent = {
-  async happen({ shop, traffic, checks }) {
+  async happen({ shop, partner, traffic, checks }) {
     await shop.createDatabases();
     await traffic.placeOrders();
     await shop.deploy();
+    // The last release has no tenants.
+    if (!upgrades) await partner.moveIn();
     // The model has every version of an order, which the lake gets only after the snapshot.
     await checks.outputs();
     await traffic.advance(20);
@@ -86,6 +89,7 @@ describeUnless(missing)("platform-test", () => {
     const traffic = new Traffic(shop, new SeededRandom(seed));
     life = {
       shop,
+      partner: new Partner(shop),
       traffic,
       newest,
       checks: new Checks(shop, Number(values.deadline) * 1000),
@@ -108,7 +112,7 @@ describeUnless(missing)("platform-test", () => {
   }
 
   async function liveThrough(events: readonly LifeEvent[]): Promise<void> {
-    const { traffic, checks } = life;
+    const { partner, traffic, checks } = life;
     const startMs = performance.now();
     // Wrong outputs end the life. The other checks leave the shop usable.
     hasEnded = true;
@@ -118,7 +122,13 @@ describeUnless(missing)("platform-test", () => {
     const traceId = await traffic.tracedCheckout();
     const rows = await checks.outputs(events.flatMap(({ replays = [] }) => replays));
     hasEnded = false;
-    await Promise.all([checks.healthy(), checks.noDrift(), checks.nothingForGuest(), checks.wholeTrace(traceId)]);
+    await Promise.all([
+      checks.healthy(),
+      checks.noDrift(),
+      checks.nothingForGuest(),
+      checks.wholeTrace(traceId),
+      partner.check(),
+    ]);
     checks.noAlarms();
     console.log(`  ${Math.round((performance.now() - startMs) / 1000)} s: ${rows}`);
   }
