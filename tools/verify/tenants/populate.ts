@@ -85,6 +85,7 @@ export async function populate(
     const fetched = [{ topicId, partitions: [{ partition: 0, partitionMaxBytes: 1_000 }] }];
     const { sessionId } = await session.must(ApiKey.Fetch, { sessionEpoch: 0, topics: fetched });
     const member = await joins[kind](session, name);
+    if (kind === "share") await session.must(ApiKey.ShareFetch, { groupId: name, memberId: member.memberId });
     targets[kind] = { name, topicId, producerId, fetchSessionId: sessionId, user, ...member };
   }
   await createAccount(session, `${stem}-classic`, user);
@@ -140,6 +141,8 @@ async function heartbeats(
   return { memberId: MEMBER_ID, epoch: response.memberEpoch as number };
 }
 
+/** The coordinator resolves the expression later than the name. */
+const hasBoth = ({ assignment }: Answer) => assignment?.topicPartitions.length >= 2;
 const hasPartitions = ({ assignment }: Answer) => assignment?.topicPartitions.length > 0;
 
 const joins: Record<Kind, (session: Session, name: string) => Promise<Pick<Target, "memberId" | "epoch">>> = {
@@ -154,7 +157,7 @@ const joins: Record<Kind, (session: Session, name: string) => Promise<Pick<Targe
   consumer(session, groupId) {
     const subscription = { subscribedTopicNames: [groupId], subscribedTopicRegex: "^.*-classic$" };
     const first = { groupId, rebalanceTimeoutMs: LIFETIME_MS, topicPartitions: [], ...subscription };
-    return heartbeats(session, ApiKey.ConsumerGroupHeartbeat, first, hasPartitions);
+    return heartbeats(session, ApiKey.ConsumerGroupHeartbeat, first, hasBoth);
   },
   async share(session, groupId) {
     const configs = [

@@ -114,6 +114,14 @@ function valuesFor(aim: Aim, variant: number, api: string): Record<string, unkno
     ...(!aim.label.includes("ids") && all(undefined, "MetadataRequestTopic.topicId")),
     ...(wantsAll && all([], "components", "DescribeTopicPartitionsRequest.topics")),
     ...(wantsAll && { responsePartitionLimit: 2 }),
+    // The share session would forget the topic before the topic is used.
+    "ShareFetchRequest.forgottenTopicsData": aim.label.includes("share")
+      ? []
+      : [{ topicId: aim.topicId, partitions: [0] }],
+    ...(api === "ShareAcknowledge" && {
+      shareSessionEpoch: 1,
+      acknowledgementBatches: [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }],
+    }),
     // Only a member that joins sends its topology.
     ...(api === "StreamsGroupHeartbeat" && { memberEpoch: 0, memberId: "am9pbmluZyBtZW1iZXIgaQ" }),
   };
