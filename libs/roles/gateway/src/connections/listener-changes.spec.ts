@@ -90,6 +90,7 @@ async function start(values: Values = {}) {
 const samples: Record<string, string[]> = {
   listeners: [`${LISTENERS},PLAINTEXT://127.0.0.1:0`, "SASL_PLAINTEXT://127.0.0.1:0", "NEW://127.0.0.1:0"],
   "listener.security.protocol.map": ["SSL:PLAINTEXT,SASL_SSL:SASL_SSL", "SSL:SSL", "SSL:SSL,SASL_SSL:SASL_SSL,NEW:SSL"],
+  "moldau.election.witnesses": ["2", "1"],
   "sasl.enabled.mechanisms": ["SCRAM-SHA-512", "SCRAM-SHA512", "OAUTHBEARER", "GSSAPI"],
   "sasl.jaas.config": [plain('user_a="b";'), plain('user_a="b')],
   "ssl.keystore.location": ["renewed.pem", "other.pem", "ca.pem", "missing"].map(file),
