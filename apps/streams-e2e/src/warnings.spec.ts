@@ -89,21 +89,6 @@ test("input and state that were deleted", async () => {
   });
 });
 
-test("work that outlasts the session", async () => {
-  await fixture.createTopics(1, "slow.in");
-  const options = { processingGuarantee: "at_least_once", sessionTimeoutMs: 1500 } as const;
-  const blocking = (ms: number) =>
-    topologyOf((builder) =>
-      builder
-        .stream("slow.in", text)
-        .peek(() => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms))
-        .groupByKey()
-        .count({ name: "state", caching: false }),
-    );
-  await run("slow", blocking(options.sessionTimeoutMs), options);
-  await remedied("BLOCKED", warnings, () => remedied("ROLLED_BACK", warnings, () => run("slow", blocking(0))));
-});
-
 test("a table of another partitioner", async () => {
   await fixture.createTopics(2, "placed.users");
   const partition = 1 - (await fixture.producer.send({ topic: "placed.users", key: "k", value: "" })).partition;

@@ -1,6 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { createProducer, createTransactionalProducer, typedProducer } from "@moldau/client";
+import { remedied } from "@moldau/e2e-support";
 import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
 
 const fixture = new Fixture();
@@ -44,6 +45,15 @@ test("at least once: work that outlasts the session writes nothing, and is repea
   const records = await fixture.follow("blocked.out");
   await eventually(async () => (await records()).map(({ value }) => String(value)), ["attempt 2"]);
   expect(fixture.warningCodes()).toEqual(["BLOCKED", "ROLLED_BACK"]);
+
+  const warnings = () => fixture.reported();
+  await remedied("BLOCKED", warnings, () =>
+    remedied("ROLLED_BACK", warnings, async () => {
+      fixture.warnings.length = 0;
+      const patient = { ...options, sessionTimeoutMs: 30_000 };
+      expect(await fixture.run("blocked", topology, patient, [["k", "y"]])).toEqual({ k: 2 });
+    }),
+  );
 });
 
 test("an aggregate that outgrows its changelog keeps its value, and the dead letter is cut to fit", async () => {
