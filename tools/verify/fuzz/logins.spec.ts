@@ -3,7 +3,7 @@
 import { apis, ApiKey, Reader, readResponseHeader, UNLIMITED, Writer, writeRequestHeader } from "@moldau/protocol";
 import { credentialOf, plainServer, saltPassword, saslClient, scramServer } from "@moldau/sasl";
 import { Login, type LoginRules } from "../../../libs/roles/gateway/src/logins/login";
-import { CloseConnection } from "../../../libs/roles/gateway/src/requests/call";
+import { CloseConnection } from "../../../libs/roles/gateway/src/requests/channel";
 import { FrameRandom } from "./random";
 
 const [username, password] = ["alice", "secret-of-alice"];

@@ -9,7 +9,7 @@ import type {
   TopicDescription,
   WorkloadRecord,
 } from "@moldau/client";
-import type { FakeCluster } from "./fake-cluster";
+import type { FakeClusterState } from "./fake-cluster-state";
 import { FakeClientError } from "./fake-errors";
 
 const CAPTURE: WorkloadRecord = {
@@ -33,7 +33,7 @@ export class FakeAdmins {
   private readonly quotas = new Map<string, { entity: QuotaEntity; quotas: Record<string, number> }>();
   private readonly otherConfigs = new Map<string, Map<string, string>>();
 
-  constructor(private readonly cluster: FakeCluster) {}
+  constructor(private readonly cluster: FakeClusterState) {}
 
   private describe(name: string): TopicDescription {
     const { partitions, replicas, isr, leader } = this.cluster.topic(name);

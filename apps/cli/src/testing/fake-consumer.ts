@@ -1,12 +1,12 @@
 import type { CommittedOffset, Consumer, ConsumerOptions, IncomingRecord } from "@moldau/client";
-import type { FakeCluster } from "./fake-cluster";
+import type { FakeClusterState } from "./fake-cluster-state";
 import { notFaked } from "./fake-errors";
 
 export class FakeConsumer implements Consumer {
   private positions: { topic: string; partition: number; position: number }[] = [];
 
   constructor(
-    private readonly cluster: FakeCluster,
+    private readonly cluster: FakeClusterState,
     private readonly groupId: string | undefined,
     private readonly reset: "earliest" | "latest" | "none" | undefined,
     private readonly onAssigned: ConsumerOptions["onAssigned"],

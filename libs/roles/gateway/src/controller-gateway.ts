@@ -6,7 +6,7 @@ import { ConnectionRecords } from "./connections/connection-records";
 import { Authenticator, type ClientSession } from "./connections/authenticator";
 import { Gateway } from "./gateway";
 import { dispatch, type Origin } from "./requests/dispatch";
-import { CloseConnection } from "./requests/call";
+import { CloseConnection } from "./requests/channel";
 import { handleControllerVersions } from "./requests/controller-apis";
 import { RequestMetrics } from "./requests/request-metrics";
 

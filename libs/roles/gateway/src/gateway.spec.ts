@@ -26,7 +26,7 @@ import {
 } from "@moldau/protocol";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { anonymousAt } from "./connections/identity";
-import { CloseConnection } from "./requests/call";
+import { CloseConnection } from "./requests/channel";
 import { dispatch } from "./requests/dispatch";
 import { Gateway } from "./gateway";
 import { RequestMetrics } from "./requests/request-metrics";

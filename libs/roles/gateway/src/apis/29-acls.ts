@@ -14,7 +14,8 @@ import {
   writeDescribeAclsResponse,
 } from "@moldau/protocol";
 import { AclOperation, matchesFilter, denialFor } from "@moldau/security";
-import { type ResponseFrame, encodeResponse, type Call, CloseConnection, decode } from "../requests/call";
+import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { CLUSTER, mayUseCluster } from "../requests/authorization";
 import type { Gateway, Handler } from "../gateway";
 import { respondInSlices } from "../slices";

@@ -9,7 +9,8 @@ import { shareGroupConfigOf } from "@moldau/config";
 import { newShareResult } from "@moldau/contracts";
 import { readShareFetchRequest, type ShareFetchRequest, writeShareFetchResponse } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
-import { type Call, CloseConnection, decode, encodeResponse, type ResponseFrame } from "../requests/call";
+import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { noteFailure } from "../requests/request-trace";
 import { ensureDeadLetterTopic } from "../share/dead-letter-topic";
 import {

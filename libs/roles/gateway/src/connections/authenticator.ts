@@ -2,7 +2,8 @@ import type { AuditEvent, AuditLog, RoleContext } from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import type { Login } from "../logins/login";
 import { Logins, type LoginsOptions } from "../logins/logins";
-import { type ResponseFrame, type ClientInformation, CloseConnection } from "../requests/call";
+import type { ResponseFrame, ClientInformation } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { anonymousAt, type Identity } from "./identity";
 import { type ListenerTransport, SecuredListeners } from "./secured-listeners";
 

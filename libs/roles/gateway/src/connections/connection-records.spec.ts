@@ -1,7 +1,7 @@
 import { loadConfig } from "@moldau/config";
 import { CLOSED_WITHOUT_BYTES } from "@moldau/net";
 import { createTestTelemetry } from "@moldau/telemetry";
-import { CloseConnection } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { clientLimits } from "./connection-limits";
 import { ConnectionRecords } from "./connection-records";
 

@@ -6,7 +6,7 @@ import {
   type RejectionReason,
 } from "@moldau/net";
 import type { Metrics, Telemetry } from "@moldau/telemetry";
-import { CloseConnection } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { CountedLog } from "../counted-log";
 
 /** The ordinary ends of connections, logged at debug level. Refused logins have lines of their own. */

@@ -22,14 +22,8 @@ import {
 } from "@moldau/protocol";
 import { type Account, type Refused, refused, type SaslServer, type ServerStep } from "@moldau/sasl";
 import { unsupportedApiVersions, type VersionsCall } from "../apis/18-api-versions";
-import {
-  type ResponseFrame,
-  encodeResponse,
-  type ClientInformation,
-  CloseConnection,
-  decode,
-  type Request,
-} from "../requests/call";
+import { type ResponseFrame, encodeResponse, type ClientInformation, decode, type Request } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 
 /** What a connection's listener decides. */
 export interface LoginRules {

@@ -9,9 +9,10 @@ import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
-import type { TenantCall, TenantUser } from "../tenancy/tenant-call";
-import type { Fetcher } from "../traces/client-groups";
+import type { TenantMapping, TenantUser } from "../tenancy/tenant-user";
+import type { Fetcher } from "../traces/fetcher";
 import type { TopicWriter } from "../traces/inspection-budget";
+import { type Channel, CloseConnection } from "./channel";
 import { remedy } from "./request-budgets";
 
 /** One request of a client, from the decoded header until its response is queued. */
@@ -31,7 +32,7 @@ export interface Call {
   /** The principal and host that the request is authorized as. */
   requester: Requester;
   /** Set if a tenant's names are mapped when the request is decoded and the response is encoded. */
-  mapping?: Pick<TenantCall, "mapRequest" | "mapResponse" | "names"> | undefined;
+  mapping?: TenantMapping | undefined;
   /** The client has logged in with a delegation token. */
   readonly byDelegationToken: boolean;
   /** The name of the principal without its type, for quotas. */
@@ -94,20 +95,6 @@ export type Hop = Pick<Span, "traceparent" | "end">;
 /** The part of a call that is needed to decode the request and encode the response. */
 export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget" | "mapping">;
 
-/** The part of a connection that quotas and share sessions need. */
-export interface Channel {
-  readonly id?: number;
-  /** Stops reading requests for this long; responses are still sent. */
-  mute(ms: number): void;
-  /** Closes the connection between two requests. */
-  leave?(reason: string): void;
-  /** See `Connection`. */
-  readonly isLeaving?: boolean;
-  isNeeded?: (() => boolean) | undefined;
-  /** While a request is handed over: since when it waited for the end of a mute; 0 if it did not. */
-  readonly heldSinceMs?: number;
-}
-
 /** The program at the other end of a connection. */
 export interface ClientInformation {
   readonly port: number;
@@ -144,24 +131,6 @@ export interface ClientInformation {
 
 /** The pieces of a response frame; null if the protocol has no response (acks=0). */
 export type ResponseFrame = Piece[] | null;
-
-/**
- * Why a request closes its connection, for counters. An `over-budget` request may be valid, but has too many elements.
- * Failed authentication is counted separately.
- */
-export type CloseReason = "malformed" | "over-budget" | "unsupported" | "login" | "other";
-
-/** Thrown for a request that closes its connection. The message goes to the log. */
-export class CloseConnection extends Error {
-  override name = "CloseConnection";
-
-  constructor(
-    message: string,
-    readonly reason: CloseReason = "other",
-  ) {
-    super(message);
-  }
-}
 
 /**
  * Decodes the body of a call with the codec of its API, within its budget.

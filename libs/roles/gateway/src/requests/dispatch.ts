@@ -10,7 +10,8 @@ import {
 import type { NodeId } from "@moldau/base";
 import type { ExchangeMemory } from "@moldau/net";
 import { unsupportedApiVersions } from "../apis/18-api-versions";
-import { type ResponseFrame, type Call, type ClientInformation, type Channel, CloseConnection } from "./call";
+import type { ResponseFrame, Call, ClientInformation } from "./call";
+import { type Channel, CloseConnection } from "./channel";
 import { shareOf } from "../advertise";
 import type { Gateway } from "../gateway";
 import type { Identity } from "../connections/identity";

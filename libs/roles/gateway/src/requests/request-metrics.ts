@@ -1,6 +1,6 @@
 import { apis } from "@moldau/protocol";
 import type { Cell, Metrics } from "@moldau/telemetry";
-import type { CloseReason } from "./call";
+import type { CloseReason } from "./channel";
 
 /**
  * Counts requests by API, under the metric names that dashboards for Kafka use. Costs an addition and a histogram bucket per

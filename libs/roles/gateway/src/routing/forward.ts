@@ -1,7 +1,8 @@
 import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
 import { MessageTooLong, PeerUnavailable } from "@moldau/rpc";
-import { type ResponseFrame, type Call, callContext, CloseConnection, relay } from "../requests/call";
+import { type ResponseFrame, type Call, callContext, relay } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { openHop } from "../requests/request-trace";
 import type { Gateway } from "../gateway";
 import { routeToOwner } from "./routes";

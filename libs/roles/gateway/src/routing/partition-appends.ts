@@ -3,7 +3,8 @@ import { type AppendPartition, type AppendRequest, type AppendResult, newAppendR
 import type { ProduceRequest } from "@moldau/protocol";
 import { Layout } from "@moldau/record-batch";
 import type { Gateway } from "../gateway";
-import { type Call, callContext, CloseConnection } from "../requests/call";
+import { type Call, callContext } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { openHop } from "../requests/request-trace";
 import { visibleError } from "../requests/visible-error";
 import type { AppendOrder, SequencedBatch } from "./append-order";

@@ -10,15 +10,17 @@ import {
   type TaggedField,
   Writer,
 } from "@moldau/protocol";
-import { AclOperation, AclResourceType, CLUSTER_NAME, type Requester } from "@moldau/security";
-import { type Membership, tenantOf } from "@moldau/tenants";
+import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
+import { tenantOf } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
-import { type Call, CloseConnection, decode, encodeResponse, type ResponseFrame } from "../requests/call";
+import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { NameMapping } from "./name-mapping";
 import type { Adapter, ApiRule, Scope } from "./rules/api-rule";
 import { apiRules } from "./rules/api-rules";
 import { callsOf, mapCalls } from "./rules/call-rules";
-import { TenantNames } from "./tenant-names";
+import type { TenantNames } from "./tenant-names";
+import { type TenantMapping, TenantUser } from "./tenant-user";
 
 let table: Map<number, EntityFields> | undefined;
 
@@ -27,26 +29,11 @@ export function markedFields(): Map<number, EntityFields> {
   return (table ??= entityFields());
 }
 
-/** What the requests of one connection share. */
-export class TenantUser {
-  readonly names: TenantNames;
-  /** The requester whose permissions on the cluster are those in the tenant. */
-  readonly confined: Requester;
-
-  constructor(
-    readonly membership: Membership,
-    readonly requester: Requester,
-  ) {
-    this.names = new TenantNames(membership.prefix);
-    this.confined = { principal: requester.principal, host: requester.host, tenant: membership.name };
-  }
-}
-
 /**
  * Confines a call to the tenant of its user. Most requests are decoded, mapped and encoded again before the handler runs, and their
  * responses afterwards, so a handler needs to know nothing of tenants. Those with records are mapped in `decode` and `encodeResponse`.
  */
-export class TenantCall implements Scope {
+export class TenantCall implements Scope, TenantMapping {
   readonly #rule: ApiRule;
   readonly #fields: EntityFields;
   readonly #mapping: NameMapping;

@@ -1,5 +1,5 @@
 import { topicNameProblem } from "@moldau/base";
-import { CloseConnection } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { TenantNames } from "./tenant-names";
 
 const names = new TenantNames("shop.");

@@ -1,6 +1,6 @@
 // Converts between a tenant's names and the full names of the cluster.
 import { prefixedPattern, TOPIC_NAME_LENGTH_MAX, topicNameProblem } from "@moldau/base";
-import { CloseConnection } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 
 /** The longest string of Kafka's protocol. Unit: bytes. */
 export const STRING_BYTES_MAX = 0x7fff;

@@ -4,7 +4,8 @@ import type { Connection } from "@moldau/net";
 import type { QuotaShares } from "@moldau/quotas";
 import { isSameMembership, type Membership, tenantNamed, tenantOf, tenantsOf } from "@moldau/tenants";
 import type { Identity } from "../connections/identity";
-import { type ClientInformation, CloseConnection } from "../requests/call";
+import type { ClientInformation } from "../requests/call";
+import { CloseConnection } from "../requests/channel";
 import { ConnectionAdmission } from "./connection-admission";
 import { TenantTraffic, trafficCounters } from "./tenant-traffic";
 

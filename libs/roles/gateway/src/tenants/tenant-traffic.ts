@@ -1,7 +1,7 @@
 import type { TenantLimits } from "@moldau/extensions";
 import type { QuotaShare, QuotaShares } from "@moldau/quotas";
 import type { Cell, Metrics } from "@moldau/telemetry";
-import type { Channel } from "../requests/call";
+import type { Channel } from "../requests/channel";
 
 /** The counters of all tenants at this gateway. */
 export function trafficCounters(metrics: Metrics) {

@@ -7,6 +7,7 @@ import { BoundedMap, timerMs } from "@moldau/base";
 import type { RoleContext } from "@moldau/host";
 import { hasRole, isActive } from "@moldau/metadata";
 import type { Call } from "../requests/call";
+import type { Fetched, Fetcher, TopicReading } from "./fetcher";
 
 const RESPONSE_MS = 2_000;
 /** Identified connections are reported to the coordinators again too, so that other gateways learn of them. */
@@ -16,36 +17,6 @@ const SETTLE_MS = 500;
 /** A connection that has not been identified may have delivered during a rebalance. */
 const RETRY_MS = 1_000;
 const TOPICS_MAX = 1_000;
-
-interface Partition {
-  readonly topicName: string;
-  readonly partition: number;
-}
-
-export interface Fetched {
-  partitions(): readonly Partition[];
-}
-
-interface Member {
-  readonly groupId: string;
-  readonly memberId: string;
-}
-
-interface TopicReading {
-  /** The partitions of which the connection has received sampled records. */
-  readonly delivered: Set<number>;
-  member?: Member | undefined;
-  lookup?: Promise<unknown>;
-  nextLookupMs: number;
-}
-
-/** A connection that has sent a Fetch request. */
-export interface Fetcher {
-  /** The open connections to the same node with the same client id and host, including this one. */
-  readonly namesakes: Set<Fetcher>;
-  lastFetch: Fetched;
-  topics?: Map<string, TopicReading>;
-}
 
 interface Delivery {
   readonly topic: string;

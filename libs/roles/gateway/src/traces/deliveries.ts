@@ -2,9 +2,8 @@ import { timerMs } from "@moldau/base";
 import type { SampledRecord, SampledRecords } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import { type FetchRequest, receiveCall } from "@moldau/protocol";
-import { AclOperation } from "@moldau/security";
+import { AclOperation, AclResourceType } from "@moldau/security";
 import type { Attributes, Cell } from "@moldau/telemetry";
-import { GROUP } from "../requests/authorization";
 import type { Call } from "../requests/call";
 import { ClientGroups } from "./client-groups";
 import { FairQueue } from "./fair-queue";
@@ -84,7 +83,9 @@ export class Deliveries {
     if (stated === "") return undefined;
     const groupId = (call.mapping?.names.prefix ?? "") + stated;
     const { access } = this.context;
-    return access.allows(call.requester, AclOperation.READ, GROUP, groupId, { quiet: true }) ? groupId : undefined;
+    return access.allows(call.requester, AclOperation.READ, AclResourceType.GROUP, groupId, { quiet: true })
+      ? groupId
+      : undefined;
   }
 
   #drain(): void {

@@ -911,8 +911,8 @@ export const kafkaCall: TwoPasses<KafkaCall> = {
   decode: (bytes) => readKafkaCall(new WireReader(bytes)),
 };
 
-function sizeKafkaCall(message: KafkaCall): number {
-  return numberFieldSize(message.apiKey) +
+function sizeKafkaCall(message: KafkaCall, sizes: EmbeddedSizes): number {
+  let size = numberFieldSize(message.apiKey) +
     numberFieldSize(message.apiVersion) +
     stringFieldSize(message.clientId) +
     stringFieldSize(message.principal) +
@@ -920,11 +920,12 @@ function sizeKafkaCall(message: KafkaCall): number {
     stringFieldSize(message.listener) +
     bytesFieldSize(message.body) +
     numberFieldSize(message.targetNodeId) +
-    numberFieldSize(message.byDelegationToken ? 1 : 0) +
-    (message.confinement === undefined ? 0 : delimitedSize(sizeConfinement(message.confinement)));
+    numberFieldSize(message.byDelegationToken ? 1 : 0);
+  if (message.confinement !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeConfinement(message.confinement)));
+  return size;
 }
 
-function writeKafkaCall(message: KafkaCall, target: Buffer, position: number): number {
+function writeKafkaCall(message: KafkaCall, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.apiKey);
   position = writeNumberField(target, position, 0x10, message.apiVersion);
   position = writeStringField(target, position, 0x1a, message.clientId);
@@ -936,7 +937,7 @@ function writeKafkaCall(message: KafkaCall, target: Buffer, position: number): n
   position = writeNumberField(target, position, 0x48, message.byDelegationToken ? 1 : 0);
   if (message.confinement !== undefined) {
     position = writeVarint(target, position, 0x52);
-    position = writeVarint(target, position, sizeConfinement(message.confinement));
+    position = writeVarint(target, position, sizes.next());
     position = writeConfinement(message.confinement, target, position);
   }
   return position;
