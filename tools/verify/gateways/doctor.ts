@@ -39,7 +39,9 @@ export async function checkDoctor(): Promise<string> {
     await remedied("gateways-uneven", doctor, async (message) => {
       warning = message;
       assert.match(await moldau("doctor"), /^WARNING gateways: gateway \S+:\d+ has .* times the load of gateway /m);
-      assert.match(await moldau("cluster health"), /^Status:? +healthy$/m);
+      const health = await moldau("cluster health");
+      assert.match(health, /^Status:? +healthy$/m);
+      assert.doesNotMatch(health, /times the load/);
       await moldau(/run moldau (.*)$/.exec(message)![1]!);
     });
     const log = join(cluster.data, "log/controller-201.log");

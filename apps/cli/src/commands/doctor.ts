@@ -121,6 +121,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     }),
   );
   const health = assessHealth(facts, {
+    advises: true,
     toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env),
     toleratesIncidents: usesFormerDefault("incidentStatus", terminal.env),
   });

@@ -256,8 +256,11 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
   "node-lost": [{ down: [3] }, started],
   "pool-empty": [{ pooled: "lost" }, { pooled: "running" }],
   "gateways-uneven": [
-    { unevenPools: [{ pool: "", busiest: { nodeId: 4, load: 500 }, lightest: { nodeId: 5, load: 200 } }] },
-    { unevenPools: [] },
+    {
+      unevenPools: [{ pool: "", busiest: { nodeId: 4, load: 500 }, lightest: { nodeId: 5, load: 200 } }],
+      options: { advises: true },
+    },
+    { unevenPools: [], options: { advises: true } },
   ],
   "nodes-missing": [{ down: [3], options: { nodes: [3] } }, started],
   "node-unresponsive": [missing("no response"), { missing: [] }],

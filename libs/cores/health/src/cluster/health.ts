@@ -30,6 +30,8 @@ export interface HealthOptions {
   toleratesWorkloads?: boolean | undefined;
   /** Open incidents are only warnings, as in release 0.4. */
   toleratesIncidents?: boolean | undefined;
+  /** Includes advice on settings, as the doctor does. */
+  advises?: boolean | undefined;
   /** These must be running, in either scope. */
   nodes?: readonly number[] | undefined;
   services?: readonly ServiceKind[] | undefined;
@@ -42,6 +44,9 @@ const VERDICTS: Partial<Record<HealthFinding["level"], Health["status"]>> = {
   denied: "unknown",
 };
 
+/** Problems that a cluster with default settings can have while everything works. */
+const ADVICE: ReadonlySet<string | undefined> = new Set(["gateways-uneven"]);
+
 export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): Health {
   const figures = figuresOf(facts);
   const ofCluster = [
@@ -52,12 +57,13 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...unmetExpectations(facts, figures, options),
     ...(facts.gaps ?? []),
   ];
+  const ofPipeline = (facts.pipeline?.findings ?? []).filter(({ id }) => options.advises || !ADVICE.has(id));
   const others = [
     ...diskFindings(facts),
     ...replicaFindings(facts),
     ...balancerFindings(facts.balancer),
     ...findingsOfMirrors(facts),
-    ...(facts.pipeline?.findings ?? []).map((each) =>
+    ...ofPipeline.map((each) =>
       options.toleratesWorkloads || (options.toleratesIncidents && each.check === "incidents") ? tolerated(each) : each,
     ),
   ];

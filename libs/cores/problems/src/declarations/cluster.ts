@@ -101,7 +101,7 @@ export const CLUSTER_PROBLEMS = {
     text: ({ busiest, lightest }: { subject: string; busiest: Loaded; lightest: Loaded }) =>
       `gateway ${busiest.name} has ${loadRatio(busiest, lightest)}; if your clients retry, run moldau config set broker all moldau.gateway.balance.enable=true`,
     cause:
-      "The load of a standalone gateway stays more than 18 % from the mean of its pool. Moving clients would correct that, but `moldau.gateway.balance.enable` is not set.",
+      "The load of a standalone gateway stays more than 18 % from the mean of its pool. Moving clients would correct that, but `moldau.gateway.balance.enable` is not set. Only the doctor reports this.",
     remedy:
       "If your clients retry, run `moldau config set broker all moldau.gateway.balance.enable=true`. Set the key to `false` to accept the imbalance.",
     page: "operations/gateways.md#balancing-clients",
