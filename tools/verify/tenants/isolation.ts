@@ -114,7 +114,7 @@ async function startShared() {
     groupId: "",
     topics: [{ topicId: ofCluster.classic.topicId, partitions }],
   });
-  // Whoever may renew a token can read its password.
+  // A token's renewers can read its password.
   const renewers = TENANT_NAMES.map((name) => ({ principalType: "User", principalName: `${name}-admin` }));
   await cluster.admin.must(ApiKey.CreateDelegationToken, { renewers });
   const subscription = { resourceType: 16, resourceName: SECRET, configs: [{ name: "interval.ms", value: "9000" }] };

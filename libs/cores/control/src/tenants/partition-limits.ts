@@ -3,7 +3,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import { collidesWithPrefix, tenantOwning, tenantsOf, topicUsageOf } from "@moldau/tenants";
 import { type ApiError, apiError } from "../decision";
 
-/** The tenants' limits on partitions, for one decision. They hold whoever creates the partitions. */
+/** The tenants' limits on partitions, for one decision. They apply to every user, including administrators. */
 export class PartitionLimits {
   /** By tenant: the partitions that this decision has added. */
   private readonly added = new Map<string, number>();
