@@ -1,10 +1,17 @@
 // Hosts topologies on one producer, one group membership and shared readers.
 //
-// The steps of the processing loop, rebalances, and the removal of topologies all hold one mutex, so none of them sees a commit in
-// progress. Tasks look up their offsets outside it, and only report back. `LifeCycle` decides what happens to each topology.
+//   waiting → running             the first topology is prepared: the engine joins the group, and starts its loop and periodic work
+//   waiting, running → stopping   it is closed, or has failed. Nothing follows but the release of its resources.
+//
+// `LifeCycle` decides what happens to each topology, `Membership` what the instance may do in the group, and
+// `periodic-work.ts` lists the timers.
+//
+// The steps of the processing loop, rebalances, and the removal of topologies all hold one mutex, so none of them sees
+// a commit in progress. Tasks look up their offsets outside it, and only report back. Work is committed only with an
+// assignment, and is otherwise rolled back, so a task's next owner continues from a commit that includes its state.
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextIteration, setTimeout as delay } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { assert, timerMs } from "@moldau/base";
 import {
   type Admin,
   createAdmin,
@@ -30,19 +37,13 @@ import { Links } from "../time/links";
 import { SharedSamples } from "../time/shared-samples";
 import { signatureOf } from "../time/time-order";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
-import {
-  findChangedTopics,
-  findTasksToRecommit,
-  observeEnds,
-  purgeChangelogs,
-  purgeRepartitionTopics,
-  repeat,
-} from "./housekeeping";
+import { findTasksToRecommit, repeat } from "./housekeeping";
 import { type LifeAction, LifeCycle, type LifeEvent } from "./life-cycle";
+import { periodicJobsOf } from "./periodic-work";
 import { prepareTasks } from "./prepare-tasks";
 import { Processor } from "./processor";
 import { Alarm, Mutex } from "./scheduling";
-import { SAMPLE_MS, Timeouts } from "./timeouts";
+import { Timeouts } from "./timeouts";
 
 /** A reader that is opened while a fetch waits at the broker is delayed by up to this time. */
 const FETCH_WAIT_MS = 100;
@@ -50,16 +51,13 @@ const FEW_TOPOLOGIES = 10;
 const REJOIN_MS_PER_TOPOLOGY = 5;
 /** While the loop is busy. An update visits all tasks. */
 const STEPS_PER_STATE_UPDATE = 8;
-const WATCH_TOPICS_MS = 5000;
-const WATCH_ENDS_MS = 2000;
-/** Each topology costs a request, so they take turns. */
-const OFFSET_CHECKS_PER_WATCH = 20;
 const LAST_OFFSET_CHECK_MS = 2000;
-const PURGE_MS = 30_000;
-/** Each partition of a changelog costs two requests. The first purge comes early, for instances that run only briefly. */
-const PURGE_CHANGELOGS_MS = 600_000;
-/** Offsets of a group without members expire, so those of idle tasks are committed again. */
-const RECOMMIT_MS = 3_600_000;
+
+type State =
+  | { readonly name: "waiting" }
+  | { readonly name: "running"; readonly member: GroupMember }
+  /** It has a member if it was running. `error` is the first failure; without one, the work is committed. */
+  | { readonly name: "stopping"; readonly member: GroupMember | undefined; readonly error: Error | undefined };
 
 export class Engine {
   readonly topologies = new Map<string, HostedTopology>();
@@ -78,13 +76,13 @@ export class Engine {
   private readonly stopping = new AbortController();
   private readonly preparing = new Map<HostedTopology, Promise<void>>();
   private readonly life: LifeCycle<HostedTopology>;
-  private member: GroupMember | undefined;
   private readonly membership: Membership;
   private readonly timeouts: Timeouts;
   private readonly createReaders: () => PartitionReaders;
+  /** Each is set while its action is scheduled, so that further requests share it. */
   private rejoining: NodeJS.Timeout | undefined;
   private relinking: NodeJS.Immediate | undefined;
-  private error: Error | undefined;
+  private state: State = { name: "waiting" };
   private startLoop!: () => void;
 
   /** Locks the group's state directory. */
@@ -122,7 +120,7 @@ export class Engine {
     this.samples = new SharedSamples(admin);
     this.links = new Links(settings.chainsTime);
     const timeouts = (this.timeouts = new Timeouts(settings));
-    this.membership = new Membership(settings, () => this.member!.sinceConfirmedMs);
+    this.membership = new Membership(settings, () => this.member.sinceConfirmedMs);
     this.output = new Output({
       settings,
       admin,
@@ -149,7 +147,7 @@ export class Engine {
       alarm,
       warn,
       signal: this.stopping.signal,
-      member: () => this.member!,
+      member: () => this.member,
       onFailed: (topology, error) => void this.remove(topology, error),
     });
     this.ended = new Promise<void>((resolve) => (this.startLoop = resolve))
@@ -159,7 +157,21 @@ export class Engine {
   }
 
   get isStopping(): boolean {
-    return this.stopping.signal.aborted;
+    return this.state.name === "stopping";
+  }
+
+  private get error(): Error | undefined {
+    return this.state.name === "stopping" ? this.state.error : undefined;
+  }
+
+  private get memberIfJoined(): GroupMember | undefined {
+    return this.state.name === "waiting" ? undefined : this.state.member;
+  }
+
+  private get member(): GroupMember {
+    const member = this.memberIfJoined;
+    assert(member !== undefined, "the engine uses its group before it has joined");
+    return member;
   }
 
   /** The outcome is reported through the topology. */
@@ -184,7 +196,7 @@ export class Engine {
 
   /** Begins to stop all topologies. Without an error, their work is committed. */
   stop(error?: Error): void {
-    this.error ??= error;
+    this.state = { name: "stopping", member: this.memberIfJoined, error: this.error ?? error };
     this.life.stop();
     this.stopping.abort();
     for (const topology of this.topologies.values()) topology.beginToStop(this.error);
@@ -316,7 +328,8 @@ export class Engine {
 
   private join(): void {
     const { admin, warn } = this;
-    this.member = joinStreamsGroup(
+    assert(this.state.name === "waiting", "the engine joins its group twice, or after its stop");
+    const member = joinStreamsGroup(
       this.settings,
       { admin, signal: this.stopping.signal },
       {
@@ -331,7 +344,8 @@ export class Engine {
         onAssigned: (assignment) => void this.exclusively(() => this.apply(assignment)),
       },
     );
-    this.member.ended.catch((error: unknown) => this.stop(asError(error)));
+    this.state = { name: "running", member };
+    member.ended.catch((error: unknown) => this.stop(asError(error)));
   }
 
   private memberData(): MemberData {
@@ -395,57 +409,41 @@ export class Engine {
       );
     });
     this.processor.setTopologies(this.topologies.values());
-    if (isRevoking) this.member!.rejoin();
+    if (isRevoking) this.member.rejoin();
     this.wake();
   }
 
   private startPeriodicWork(): void {
-    const every = (ms: number, work: () => Promise<void> | void): void =>
-      void repeat(ms, this.stopping.signal, work, (error) => this.warn("RETRY", error.message));
-    const sampleRates = (): void => this.topologies.forEach((topology) => topology.sampleRate(performance.now()));
-    sampleRates();
-    every(1000, sampleRates);
-    every(2 * this.settings.heartbeatIntervalMs, () => {
-      const { isAssigned, sessionMs } = this.membership;
-      if (isAssigned && (sessionMs !== this.timeouts.sessionMs || this.hosted().some((each) => this.hasWarmedUp(each))))
-        this.member!.rejoin();
+    const { admin, links, output, timeouts } = this;
+    const jobs = periodicJobsOf({
+      admin,
+      output,
+      timeouts,
+      heartbeatIntervalMs: this.settings.heartbeatIntervalMs,
+      topologies: this.topologies,
+      hosted: () => this.hosted(),
+      rejoinIfDue: () => this.rejoinIfDue(),
+      restart: (topology, topic) => this.restart(topology, topic),
+      expireLinks: () => (links.expire(performance.now()) ? this.relinkSoon() : undefined),
+      restoreOffsets: (topologies) => this.restoreOffsets(topologies),
+      recommit: () =>
+        this.exclusively(() => this.forEachTopology((tasks) => tasks.active().forEach((task) => task.requestCommit()))),
     });
-    every(WATCH_TOPICS_MS, async () => {
-      for (const { topology, topic } of await findChangedTopics(this.admin, this.hosted())) {
-        if (topology.isLive && this.life.phaseOf(topology) === "hosted")
-          topology.warn("TOPICS", `The topic ${topic} was deleted, recreated or extended, so the tasks restart.`);
-        this.dispatch(topology, "changed");
-      }
-      if (this.links.expire(performance.now())) this.relinkSoon();
-    });
-    every(SAMPLE_MS, () => this.timeouts.sample());
-    every(WATCH_ENDS_MS, () => observeEnds(this.admin, this.hosted()));
-    let unchecked: HostedTopology[] = [];
-    every(WATCH_TOPICS_MS, async () => {
-      if (unchecked.length === 0) unchecked = this.hosted();
-      await this.restoreOffsets(unchecked.splice(0, OFFSET_CHECKS_PER_WATCH));
-      for (const { tasks } of this.hosted()) await tasks?.context.outputChecks?.refresh(this.admin);
-    });
-    every(PURGE_MS, async () => {
-      for (const topology of this.hosted()) {
-        await topology.tasks?.removeUnusedState(performance.now());
-        await purgeRepartitionTopics(this.admin, topology);
-      }
-    });
-    let purgedMs = -Infinity;
-    every(WATCH_TOPICS_MS, async () => {
-      if (
-        performance.now() - purgedMs < PURGE_CHANGELOGS_MS ||
-        this.hosted().every(({ counters }) => counters.commits === 0)
-      )
-        return;
-      purgedMs = performance.now();
-      for (const topology of this.hosted()) await purgeChangelogs(this.admin, topology);
-    });
-    every(RECOMMIT_MS, () => this.output.renewIdentity());
-    every(RECOMMIT_MS, () =>
-      this.exclusively(() => this.forEachTopology((tasks) => tasks.active().forEach((task) => task.requestCommit()))),
-    );
+    for (const { everyMs, run } of jobs)
+      void repeat(everyMs, this.stopping.signal, run, (error) => this.warn("RETRY", error.message));
+  }
+
+  /** Only a rebalance can change the session timeout, or move a task to the standby that has caught up. */
+  private rejoinIfDue(): void {
+    const { isAssigned, sessionMs } = this.membership;
+    if (isAssigned && (sessionMs !== this.timeouts.sessionMs || this.hosted().some((each) => this.hasWarmedUp(each))))
+      this.member.rejoin();
+  }
+
+  private restart(topology: HostedTopology, changedTopic: string): void {
+    if (topology.isLive && this.life.phaseOf(topology) === "hosted")
+      topology.warn("TOPICS", `The topic ${changedTopic} was deleted, recreated or extended, so the tasks restart.`);
+    this.dispatch(topology, "changed");
   }
 
   /** Offsets that are deleted or outdated become part of the next commit. */
@@ -517,7 +515,7 @@ export class Engine {
   private rejoinSoon(): void {
     const rejoin = (): void => {
       this.rejoining = undefined;
-      if (!this.isStopping) this.member?.rejoin();
+      if (this.state.name === "running") this.state.member.rejoin();
     };
     if (this.topologies.size < FEW_TOPOLOGIES) return rejoin();
     this.rejoining ??= setTimeout(
@@ -535,6 +533,7 @@ export class Engine {
   }
 
   private async release(): Promise<Error | undefined> {
+    assert(this.isStopping, "the engine releases its resources while it runs");
     if (this.error === undefined) {
       await this.restoreOffsetsBeforeStop(this.hosted());
       await this.awaitAssignment();
@@ -545,9 +544,9 @@ export class Engine {
     await this.exclusively(async () => {
       for (const topology of this.topologies.values()) await this.withdraw(topology);
     });
-    await Promise.all([this.member?.leave(), this.sources.close(), this.changelogs.close()]);
+    await Promise.all([this.memberIfJoined?.leave(), this.sources.close(), this.changelogs.close()]);
     for (const topology of this.topologies.values()) await this.finish(topology);
-    await this.directory.close().catch((error: unknown) => (this.error ??= asError(error)));
+    await this.directory.close().catch((error: unknown) => this.stop(asError(error)));
     return this.error;
   }
 
