@@ -39,6 +39,7 @@ export type * from "./stores/api";
 export { SLICES_MAX } from "./stores/slice-store";
 export { type StoreBuilder, type StoreBuilderOptions, Stores } from "./stores/stores";
 export { IdleInputs } from "./time/idle-inputs";
+export { idleLimitsOf } from "./time/sending-pace";
 export { SingleTaskTime } from "./time/single-task-time";
 export { CLOCK_SKEW_MS, FUTURE_MS_MAX, isContradicted, jumpMsMaxOf, SUCCESSORS } from "./time/source-time";
 export { type ProgressSample, type Upstream, UpstreamProgress } from "./time/upstream-progress";

@@ -27,7 +27,7 @@ export const streamsMutants: readonly Mutant[] = [
     arena: "streams",
     profile: "onClose regrouped",
     file: "libs/streams/topology/src/time/upstream-progress.ts",
-    find: "cuts.passed.atMs - writer.sinceMs! < this.idleMs",
+    find: "cuts.passed.atMs < this.idleFromMs(writer, topic)",
     replace: "true",
     breaks: ["wrong-result"],
     why: "A partition without records would hold all results back.",

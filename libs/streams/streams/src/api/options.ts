@@ -77,7 +77,10 @@ export interface TopologyOptions {
    * "java", a task takes records as they arrive, and any timestamp advances stream time. Default: "watermarks".
    */
   streamTime?: "watermarks" | "java" | undefined;
-  /** An upstream task without unprocessed input stops holding the watermark back when its time has stood still for this long. Default: 1,000. */
+  /**
+   * An upstream task without unprocessed input stops holding the watermark back when its time has stood still for this long.
+   * Default: twice its longest recent pause, from 1 to 60 s.
+   */
   upstreamIdleMs?: number | undefined;
   /** The watermark of an input partition that has had no record for this long follows the clock, at this distance. Default: never. */
   closeWindowsAfterIdleMs?: number | undefined;

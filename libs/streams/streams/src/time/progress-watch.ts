@@ -1,6 +1,7 @@
 // Samples committed offsets and log ends for the local tasks. `UpstreamProgress` and `IdleInputs` interpret them.
 import {
   IdleInputs,
+  idleLimitsOf,
   type ProgressSample,
   type SubtopologyPlan,
   type Task,
@@ -16,7 +17,6 @@ import { isOfEarlierTopic } from "../topics/store-manifest";
 import type { SharedSamples } from "./shared-samples";
 import type { TimeOrder } from "./time-order";
 
-const IDLE_MS = 1000;
 /** Records that a producer sends together reach their partitions a few milliseconds apart. */
 export const WRITE_SPREAD_MS = 20;
 /** While a record waits. Each repartition on its way takes two or three samples. */
@@ -66,18 +66,18 @@ export class ProgressWatch {
     private readonly services: ProgressServices,
   ) {
     const { plan, options, warn } = services;
-    const { upstreamIdleMs = IDLE_MS, closeWindowsAfterIdleMs = Infinity } = options;
+    const idleLimits = idleLimitsOf(options);
     for (const message of order.warnings) warn("TOPICS", message);
     // Once the samples fall behind a few records a second, each record also waits for the next ones to pass the earlier repartitions.
     this.pace = new Pace({
       ...SAMPLE_PACE,
       intervalMs: order.upstreams.size > 1 ? SAMPLE_PACE.intervalMs / 2 : SAMPLE_PACE.intervalMs,
     });
-    this.progress = new UpstreamProgress(order.upstreams, upstreamIdleMs);
+    this.progress = new UpstreamProgress(order.upstreams, idleLimits);
     this.idleInputs = new IdleInputs({
       applicationId: plan.applicationId,
-      followsTopicAfterMs: upstreamIdleMs,
-      followsClockAfterMs: closeWindowsAfterIdleMs,
+      followsTopicAfter: idleLimits,
+      followsClockAfterMs: options.closeWindowsAfterIdleMs ?? Infinity,
     });
   }
 

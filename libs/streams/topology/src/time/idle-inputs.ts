@@ -1,19 +1,20 @@
 // The time of input partitions that receive no records, from the same samples as the progress of upstream tasks.
 import type { IdleInput } from "../ports";
 import { decodePositionMetadata, readingOf, readingsIn } from "../task/position-metadata";
+import { type IdleLimits, isLive, SendingPace } from "./sending-pace";
 import { CLOCK_SKEW_MS } from "./source-time";
 import type { ProgressSample } from "./upstream-progress";
 
 export interface IdleRules {
   readonly applicationId: string;
-  /** After this time without a record, a partition follows the other partitions of its topic. */
-  readonly followsTopicAfterMs: number;
+  /** After a pause within these limits, a partition follows the other partitions of its topic. */
+  readonly followsTopicAfter: IdleLimits;
   /** After this time, it follows the clock at the same distance. */
   readonly followsClockAfterMs: number;
 }
 
 export class IdleInputs {
-  private readonly ends = new Map<string, { offset: number; sinceMs: number }>();
+  private readonly paces = new Map<string, SendingPace>();
   private readonly highestMs = new Map<string, number>();
 
   constructor(private readonly rules: IdleRules) {}
@@ -24,7 +25,7 @@ export class IdleInputs {
     topic: string,
     partitions: number,
   ): (IdleInput | undefined)[] {
-    const { applicationId, followsTopicAfterMs, followsClockAfterMs } = this.rules;
+    const { applicationId, followsTopicAfter, followsClockAfterMs } = this.rules;
     const names = Array.from({ length: partitions }, (_, partition) => `${topic}-${partition}`);
     // It is from the previous sample, so that the ends include all records that were written before the one with this time.
     const topicMs = Math.min(this.highestMs.get(topic) ?? -1, wallClockMs - CLOCK_SKEW_MS);
@@ -33,14 +34,18 @@ export class IdleInputs {
       const decoded = decodePositionMetadata(metadata);
       return readingOf(decoded, offset, readingsIn(decoded, offset) - 1).timeMs;
     });
-    this.highestMs.set(topic, Math.max(...times));
+    const highestMs = Math.max(...times);
+    this.highestMs.set(topic, highestMs);
+    const isTopicLive = isLive({ highestMs, wallClockMs });
     return names.map((name) => {
       const offset = ends.get(name)!;
-      if (this.ends.get(name)?.offset !== offset) this.ends.set(name, { offset, sinceMs: atMs });
-      const idleMs = atMs - this.ends.get(name)!.sinceMs;
+      const pace = this.paces.get(name) ?? new SendingPace(followsTopicAfter);
+      this.paces.set(name, pace);
+      pace.observe(offset, atMs);
+      const idleMs = atMs - pace.sinceMs;
       if (idleMs >= followsClockAfterMs)
         return { offset, followsClock: true, timeMs: Math.max(topicMs, wallClockMs - followsClockAfterMs) };
-      return idleMs >= followsTopicAfterMs ? { offset, followsClock: false, timeMs: topicMs } : undefined;
+      return idleMs >= pace.idleAfterMs(isTopicLive) ? { offset, followsClock: false, timeMs: topicMs } : undefined;
     });
   }
 }

@@ -4,9 +4,10 @@
 // The log ends of a sample are a cut through the application's input. A task has passed a cut when it has committed all records that
 // the input before the cut has caused. Records that existed one sample earlier need not wait for it: any input that was written before
 // them lies before the cut. The watermark waits longer, until the task is idle: it holds no results, and its own watermark has stood
-// still for `idleMs`.
+// still for longer than its pace explains (`SendingPace`).
 import type { InputCut, LaneInput, WriterProgress } from "../ports";
 import { decodePositionMetadata, readingOf } from "../task/position-metadata";
+import { type IdleLimits, isLive, SendingPace } from "./sending-pace";
 import { holdsResultsMark, watermarkMark } from "./writer-header";
 
 type Input = Pick<LaneInput, "topic" | "reading">;
@@ -44,7 +45,9 @@ interface Writer {
   /** Its committed watermark for the topic. */
   timeMs: number;
   holdsResults: boolean;
-  sinceMs: number | undefined;
+  /** The highest time of its inputs. Its watermark is behind that while it holds results. */
+  inputTimeMs: number;
+  readonly pace: SendingPace;
 }
 
 interface Snapshot {
@@ -88,15 +91,16 @@ function earliest(all: readonly Passage[]): Passage {
 export class UpstreamProgress {
   private rounds: Round[] = [];
   private readonly writers = new Map<string, readonly Writer[]>();
+  private readonly liveTopics = new Set<string>();
+  private readonly limits: IdleLimits;
 
-  /** `upstreams`: by topic. No topic may lead back to itself. */
-  constructor(
-    upstreams: ReadonlyMap<string, readonly Upstream[]>,
-    private readonly idleMs: number,
-  ) {
+  /** `upstreams`: by topic. No topic may lead back to itself. A number for `idle` is a fixed time in milliseconds. */
+  constructor(upstreams: ReadonlyMap<string, readonly Upstream[]>, idle: IdleLimits | number) {
+    this.limits = typeof idle === "number" ? { minMs: idle, maxMs: idle } : idle;
     const writersOf = (upstream: Upstream): Writer[] =>
       Array.from({ length: upstream.tasks }, (_, partition) => {
-        return { upstream, partition, timeMs: -1, holdsResults: false, sinceMs: undefined };
+        const pace = new SendingPace(this.limits);
+        return { upstream, partition, timeMs: -1, holdsResults: false, inputTimeMs: -1, pace };
       });
     for (const [topic, all] of upstreams) this.writers.set(topic, all.flatMap(writersOf));
   }
@@ -106,6 +110,9 @@ export class UpstreamProgress {
     for (const [topic, writers] of this.writers) {
       for (const writer of writers) readMarks(writer, topic, sample);
       highestMs.set(topic, Math.max(...writers.map(({ timeMs }) => timeMs)));
+      const inputTimeMs = Math.max(...writers.map((writer) => writer.inputTimeMs));
+      if (isLive({ highestMs: inputTimeMs, wallClockMs: sample.wallClockMs })) this.liveTopics.add(topic);
+      else this.liveTopics.delete(topic);
     }
     const last = this.rounds.at(-1);
     const cut = { atMs: sample.atMs, before: last && { ends: last.ends, highestMs: last.highestMs } };
@@ -131,14 +138,14 @@ export class UpstreamProgress {
       );
     return this.writers.get(topic)!.map((writer, index) => {
       const cuts = passed.get(topic)![index]!;
+      const isActive = cuts.passed.atMs < this.idleFromMs(writer, topic);
       return {
         writer: idOf(writer),
         fromOffset,
         timeMs: writer.timeMs,
         passed: atInputs(cuts.passed),
         emptied: atInputs(cuts.emptied),
-        activity:
-          cuts.passed.atMs - writer.sinceMs! < this.idleMs ? "active" : writer.holdsResults ? "holding" : "idle",
+        activity: isActive ? "active" : writer.holdsResults ? "holding" : "idle",
       };
     });
   }
@@ -146,14 +153,18 @@ export class UpstreamProgress {
   /** The id of a writer that holds results while its watermark stands still behind that of another. */
   stalledWriter(topic: string): number | undefined {
     const { cut, highestMs } = this.rounds.at(-1)!;
-    const stalled = this.writers.get(topic)?.find(({ holdsResults, timeMs, sinceMs }) => {
+    const stalled = this.writers.get(topic)?.find((writer) => {
       return (
-        holdsResults &&
-        cut.atMs - sinceMs! > this.idleMs + CATCH_UP_MS &&
-        timeMs + BACKLOG_AGE_MS < highestMs.get(topic)!
+        writer.holdsResults &&
+        cut.atMs > this.idleFromMs(writer, topic) + CATCH_UP_MS &&
+        writer.timeMs + BACKLOG_AGE_MS < highestMs.get(topic)!
       );
     });
     return stalled && idOf(stalled);
+  }
+
+  private idleFromMs({ pace }: Writer, topic: string): number {
+    return pace.sinceMs + pace.idleAfterMs(this.liveTopics.has(topic));
   }
 
   private findPassedCuts(topic: string, sample: ProgressSample): void {
@@ -175,7 +186,7 @@ export class UpstreamProgress {
     // The results that the watermark of a backlog is about to release belong to that backlog.
     const isReleasing = ({ highestMs, cut }: Round): boolean => {
       const dueMs = highestMs.get(topic) ?? -1;
-      const isRecent = sample.atMs - cut.atMs < this.idleMs + CATCH_UP_MS;
+      const isRecent = sample.atMs - cut.atMs < this.limits.minMs + CATCH_UP_MS;
       return writer.holdsResults && timeMs < dueMs && dueMs < sample.wallClockMs - BACKLOG_AGE_MS && isRecent;
     };
     if (this.writers.has(topic)) this.findPassedCuts(topic, sample);
@@ -193,9 +204,15 @@ function positionOf({ upstream, partition }: Writer, topic: string, { committed 
 
 function readMarks(writer: Writer, topic: string, sample: ProgressSample): void {
   const { applicationId, inputs } = writer.upstream;
-  const all = inputs.map((input) => decodePositionMetadata(positionOf(writer, input.topic, sample).metadata).marks);
+  const positions = inputs.map((input) => {
+    const { offset, metadata } = positionOf(writer, input.topic, sample);
+    const decoded = decodePositionMetadata(metadata);
+    return { marks: decoded.marks, timeMs: readingOf(decoded, offset, input.reading).timeMs };
+  });
+  const all = positions.map(({ marks }) => marks);
   const timeMs = Math.max(...all.map((marks) => marks.get(watermarkMark(applicationId, topic)) ?? -1));
   writer.holdsResults = all.some((marks) => marks.has(holdsResultsMark(applicationId, topic)));
-  if (writer.sinceMs === undefined || timeMs !== writer.timeMs) writer.sinceMs = sample.atMs;
+  writer.inputTimeMs = Math.max(timeMs, ...positions.map((position) => position.timeMs));
+  writer.pace.observe(timeMs, sample.atMs);
   writer.timeMs = timeMs;
 }
