@@ -40,6 +40,15 @@ const viewFaults: readonly Row[] = [
   ["view-misorders-negative-numbers", step("order-key"), "${reversed(magnitude)}", "${magnitude}"],
   ["view-numbers-one-copy", step("top"), "copy < count", "copy < 1"],
   ["view-needs-removal-first", step("result"), "? [after] :", "? [after.slice(-1)] :"],
+  ["view-keeps-old-window-values", step("window"), "print(old[i]!) === print(current[j]!)", "true"],
+  ["view-trusts-place-of-full-join", step("join"), "isFull ? undefined", "false ? undefined"],
+  [
+    "view-ignores-null-in-subquery",
+    "sql/src/views/logical/subqueries.ts",
+    "if (isCondition) return",
+    "if (true) return",
+  ],
+  ["view-loses-null-of-domain", "sql/src/views/logical/correlation.ts", "return isByDomain ?", "return false ?"],
   ["view-filters-before-left-join", "sql/src/views/logical/joins.ts", "node.isLeft ? []", "false ? []"],
   ["view-trusts-key-of-join", "sql/src/views/logical/nodes.ts", "coversKey(sideOf(1), right)", "true"],
 ];

@@ -50,10 +50,18 @@ export function charLengthOf(type: DataType): number | undefined {
   return charLengths.get(type);
 }
 
+const citexts = new WeakSet<DataType>();
+
+/** For a connector with `column.propagate.source.type`. */
+export function isCitext(type: DataType): boolean {
+  return citexts.has(type);
+}
+
 function withSourceType(type: DataType, parameters: Readonly<Record<string, unknown>>): DataType {
   const [name, length] = ["type", "length"].map((part) => parameters[`__debezium.source.column.${part}`]);
   if (type.kind !== "STRING" || name === undefined) return type;
   const copy = withMeaning({ ...type }, meaningOf(type));
+  if (name === "CITEXT") citexts.add(copy);
   charLengths.set(copy, name === "BPCHAR" && Number(length) <= CHAR_LENGTH_MAX ? Number(length) : 0);
   return copy;
 }

@@ -19,6 +19,12 @@ export type PrimitiveKind =
   | "TIME(6)"
   | "TIMESTAMP(6)";
 
+/**
+ * The last three are intervals, in microseconds. A difference of two times has less than 24 hours besides its days. A stored interval
+ * comes from a table, and its months have been converted to days.
+ */
+export type DatabaseMeaning = "citext" | "json" | "uuid" | "interval" | "difference" | "storedInterval";
+
 export type DataType =
   | {
       readonly kind: PrimitiveKind;
@@ -32,6 +38,8 @@ export type DataType =
       readonly isReal?: boolean;
       /** The length of a STRING that is PostgreSQL's `char(n)`, whose trailing spaces do not count. */
       readonly paddedTo?: number | "mixed";
+      /** The type of PostgreSQL that a STRING or a BIGINT stands for. */
+      readonly meaning?: DatabaseMeaning;
     }
   | {
       readonly kind: "DECIMAL";

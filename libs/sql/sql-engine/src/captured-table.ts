@@ -95,6 +95,7 @@ export async function capturedColumns(
         // Dropped digits could give two rows one key.
         const type =
           has(keys, field) && cutsTimes(field.type, sqlTypeOf(field.type)) ? Types.STRING : sqlTypeOf(field.type);
+        if (capture.changeFormat?.name === "DEBEZIUM") warnOfCase(field, value?.rows ?? [], session);
         return { name: field.name, type: sampledChar(field, value?.rows ?? [], session) ?? type, role: "value" };
       }),
     );
@@ -109,12 +110,26 @@ export async function capturedColumns(
 
 const namesOf = (fields: readonly Field[]) => fields.map(({ name }) => quoteName(name.toUpperCase())).join(", ");
 
-/** By default, events do not tell `char(n)` from `text`. Values of one length, some of which end with spaces, are its padding. */
-function sampledChar(field: Field, rows: readonly ConnectRow[], { warn }: Session): DataType | undefined {
-  if (field.type.kind !== "STRING" || charLengthOf(field.type) !== undefined) return undefined;
-  const texts = rows
+/** The sampled values of a field whose events do not name its type in the database. */
+function textsOfUnknownType(field: Field, rows: readonly ConnectRow[]): string[] {
+  if (field.type.kind !== "STRING" || charLengthOf(field.type) !== undefined) return [];
+  return rows
     .map(({ type, row }) => (type ? row?.[indexOfField(type.fields, field.name)] : row?.[field.name]))
     .filter((value) => typeof value === "string");
+}
+
+/** By default, events do not tell `citext` from `text`. */
+function warnOfCase(field: Field, rows: readonly ConnectRow[], { warn }: Session): void {
+  const texts = new Set(textsOfUnknownType(field, rows));
+  if (new Set([...texts].map((text) => text.toLowerCase())).size === texts.size) return;
+  warn?.(
+    `${namesOf([field])} has values that differ only in case, and is read as text. If it is a citext, declare it as CITEXT, or set the connector's column.propagate.source.type.`,
+  );
+}
+
+/** By default, events do not tell `char(n)` from `text`. Values of one length, some of which end with spaces, are its padding. */
+function sampledChar(field: Field, rows: readonly ConnectRow[], { warn }: Session): DataType | undefined {
+  const texts = textsOfUnknownType(field, rows);
   const paddedTo = Array.from(texts.find((text) => text.endsWith(" ")) ?? "").length;
   if (paddedTo === 0 || texts.some((text) => Array.from(text).length !== paddedTo)) return undefined;
   warn?.(

@@ -44,7 +44,13 @@ export async function resolveSources(
     return { ...source, name: name.text };
   };
   const sources: Source[] = [];
-  for (const name of sourceNamesOf(query)) sources.push(catalog.sources.get(name.text) ?? (await resolve(name)));
+  for (const name of sourceNamesOf(query)) {
+    // In the standard dialect, "orders" is also the table ORDERS, unless a topic has that name.
+    const upper = query.kind === "viewQuery" ? catalog.sources.get(name.text.toUpperCase()) : undefined;
+    const declared =
+      catalog.sources.get(name.text) ?? (upper && !(await ports.topics.list()).includes(name.text) ? upper : undefined);
+    if (!upper || !sources.includes(declared!)) sources.push(declared ?? (await resolve(name)));
+  }
   return sources;
 }
 

@@ -31,7 +31,7 @@ export interface Session {
 type Dialect = QueryDefinition["dialect"];
 
 const environment: Environment = {
-  now: Date.now,
+  now: () => Date.now(),
   random: Math.random,
   uuid: randomUUID,
   digest: (algorithm, bytes) => createHash(algorithm).update(bytes).digest(),
@@ -56,7 +56,11 @@ export function planContext(
   { functions, log, warn, properties = {} }: Pick<Session, "functions" | "log" | "warn" | "properties">,
   types: ReadonlyMap<string, DataType>,
   registry: RegistryPort | undefined,
-  { isSourceTable = false, dialect }: { isSourceTable?: boolean; dialect?: Dialect } = {},
+  {
+    isSourceTable = false,
+    dialect,
+    hasFormerMeanings,
+  }: { isSourceTable?: boolean; dialect?: Dialect; hasFormerMeanings?: boolean } = {},
 ): PlanContext {
   return {
     functions,
@@ -66,6 +70,7 @@ export function planContext(
       ...environment,
       isStandard: dialect === "standard",
       isStrict: dialect === "standard",
+      hasFormerMeanings,
       keepsKsqlNulls: dialect !== "standard" && usesFormerDefault("nullInPullQueries", process.env),
       properties: new Map(Object.entries(properties)),
       warn,
@@ -91,6 +96,8 @@ export function dialectOf({ properties }: Pick<Session, "properties">): Dialect 
   return properties?.["moldau.sql.dialect"] === "standard" ? "standard" : undefined;
 }
 
-export function contextOf(session: Session, dialect: Dialect = dialectOf(session)): PlanContext {
-  return planContext(session, session.catalog.types, session.ports.registry, { dialect });
+/** Without `dialect`, it is for a query with ksqlDB's plan, whose stored form has no version for later meanings. */
+export function contextOf(session: Session, dialect?: Dialect): PlanContext {
+  const options = dialect ? { dialect } : { dialect: dialectOf(session), hasFormerMeanings: true };
+  return planContext(session, session.catalog.types, session.ports.registry, options);
 }

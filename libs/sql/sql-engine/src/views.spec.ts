@@ -35,6 +35,29 @@ it.each([
     "salt | tea",
   ],
   ["SELECT name FROM items ORDER BY price DESC, name LIMIT 2", "oil | tea"],
+  ["SELECT name, city FROM items FULL JOIN makers ON maker = id", ",Linz | oil,Brno | salt, | tea,Brno"],
+  ["SELECT city FROM makers m WHERE NOT EXISTS (SELECT * FROM items WHERE maker = m.id)", "Linz"],
+  ["SELECT id, id NOT IN (SELECT maker FROM items) FROM makers", "1,false | 2,"],
+  ["SELECT city, (SELECT COUNT(*) FROM items WHERE maker = id) FROM makers", "Brno,2 | Linz,0"],
+  [
+    "SELECT name, (SELECT COUNT(*) + 1 FROM items b WHERE b.maker = a.maker AND b.price > a.price) FROM items a",
+    "oil,2 | salt,1 | tea,1",
+  ],
+  ["SELECT price FROM items EXCEPT ALL SELECT n * 2 FROM orders UNION VALUES (7), (8)", "7 | 8"],
+  ["SELECT DISTINCT ON (maker) name FROM items ORDER BY maker, price", "oil | salt"],
+  [
+    "SELECT name, SUM(price) OVER w, LAG(name) OVER w FROM items WINDOW w AS (ORDER BY name)",
+    "oil,4, | salt,8,oil | tea,15,salt",
+  ],
+  [
+    "SELECT STRING_AGG(name, '+' ORDER BY name DESC), PERCENTILE_CONT(0.75) WITHIN GROUP (ORDER BY price) FROM items",
+    "tea+salt+oil,5.5",
+  ],
+  [
+    `SELECT ('{"a": [' || id || ']}')::JSONB -> 'a' ->> 0, TO_CHAR(DATE '2024-02-28' + id, 'Mon DD') FROM makers`,
+    "1,Feb 29 | 2,Mar 01",
+  ],
+  ["SELECT DISTINCT (CASE id WHEN 1 THEN 'a' ELSE 'A' END)::CITEXT FROM makers", "A"],
 ])("keeps %s up to date", async (select, expected) => {
   const bench = await shop(`CREATE VIEW v AS ${select}; ${ROWS}`);
   await bench.produce({ topic: "items", key: '"jam"', value: null, timestampMs: Date.now(), headers: [] });
@@ -44,19 +67,59 @@ it.each([
 });
 
 it.each([
-  ["SELECT * FROM items FULL JOIN makers ON maker = id", "FULL JOIN"],
-  ["SELECT * FROM items, makers", "a cross join"],
-  ["SELECT name FROM items UNION SELECT city FROM makers", "UNION without ALL"],
-  ["SELECT name FROM items EXCEPT SELECT city FROM makers", "EXCEPT"],
-  ["SELECT * FROM items WHERE maker IN (SELECT id FROM makers)", "subqueries in expressions"],
-  ["SELECT RANK() OVER (ORDER BY price) FROM items", "window functions"],
-  ["SELECT ROW_NUMBER() OVER (ORDER BY price) FROM items", "ROW_NUMBER without a limit"],
   ["SELECT name, NOW() FROM items", "NOW"],
-  ["SELECT ARRAY_AGG(name) FROM items", "the aggregate function ARRAY_AGG"],
-  ["SELECT * FROM items ORDER BY price", "ORDER BY without LIMIT"],
+  ["SELECT name, RANDOM() FROM items", "RANDOM"],
+  ["SELECT COLLECT_SET(name) FROM items", "the aggregate function COLLECT_SET"],
+  ["SELECT * FROM items WHERE price > ALL (SELECT id FROM makers)", "> ALL"],
+  [
+    "SELECT * FROM items WHERE EXISTS (SELECT * FROM (SELECT * FROM makers WHERE id = maker) m)",
+    "columns of an outer query",
+  ],
+  ["SELECT (SELECT SUM(price) FROM makers) FROM items", "an aggregate of only the outer query's columns"],
+  ["SELECT maker FROM items GROUP BY ROLLUP (maker)", "GROUPING SETS"],
   ["SELECT * FROM items EMIT CHANGES", "EMIT"],
 ])("rejects %s by name", async (select, subject) => {
   await expect(shop(`CREATE VIEW v AS ${select};`)).rejects.toThrow(`A view does not support ${subject}`);
+});
+
+it.each([
+  ["SELECT * FROM items, makers", "no equality"],
+  ["SELECT * FROM items ORDER BY price", "no order"],
+])("warns about %s", async (select, subject) => {
+  expect((await shop(`CREATE VIEW v AS ${select};`)).warnings[0]).toContain(subject);
+});
+
+it("reports a subquery that has several rows for one value", async () => {
+  const bench = await shop(
+    `CREATE VIEW v AS SELECT id, (SELECT name FROM items WHERE maker = id) FROM makers; ${ROWS}`,
+  );
+  expect([await contentOf(bench), bench.log[0]?.message]).toEqual([
+    "1, | 2,",
+    expect.stringContaining("more than one row"),
+  ]);
+});
+
+afterEach(() => jest.restoreAllMocks());
+
+it("adds and removes rows when their time has come, and writes nothing in between", async () => {
+  const clock = jest.spyOn(Date, "now").mockReturnValue(Date.UTC(2030, 0, 1, 23, 59));
+  const bench = await shop(`
+    CREATE VIEW v WITH (partitions=1) AS SELECT name, CURRENT_DATE - DATE '2030-01-01' AS days FROM items
+      WHERE TIMESTAMP '2030-01-01 23:59' + price * INTERVAL '1 second' BETWEEN NOW() - INTERVAL '55 seconds' AND NOW(); ${ROWS}`);
+  const after = (seconds: number) => {
+    clock.mockReturnValue(Date.UTC(2030, 0, 1, 23, 59, seconds));
+    bench.tick(Date.now());
+    return contentOf(bench);
+  };
+  expect([await after(3), await after(4), await after(9)]).toEqual([
+    "",
+    "oil,0 | salt,0",
+    "jam,0 | oil,0 | salt,0 | tea,0",
+  ]);
+  const { length } = bench.records;
+  await after(50);
+  expect(bench.records).toHaveLength(length);
+  expect([await after(60), await after(64), await after(65)]).toEqual(["jam,1 | tea,1", "jam,1", ""]);
 });
 
 const BY_CITY = "VIEW v AS SELECT city, SUM(10 / price) FROM items JOIN makers ON maker = id GROUP BY city;";

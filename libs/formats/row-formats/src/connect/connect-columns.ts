@@ -26,7 +26,7 @@ import {
 import { DEFAULT_PRECISION, mapFields } from "../binding";
 import { fromBase64 } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
-import { charLengthOf, labelsOf, logicalTypeIn, meaningOf } from "../meanings";
+import { charLengthOf, isCitext, labelsOf, logicalTypeIn, meaningOf } from "../meanings";
 import { checkedInteger } from "../scalars";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
@@ -60,6 +60,7 @@ export function sqlTypeOf(type: DataType): DataType {
     case undefined:
       if (labelsOf(type)) return { kind: "STRING", labels: labelsOf(type)! };
       if (meaningOf(type) === "float") return Types.REAL;
+      if (isCitext(type)) return { kind: "STRING", meaning: "citext" };
       if (charLengthOf(type)) return { kind: "STRING", paddedTo: charLengthOf(type)! };
       if (type.kind === "ARRAY") return Types.array(sqlTypeOf(type.element));
       if (type.kind === "MAP") return Types.map(Types.STRING, sqlTypeOf(type.value));
@@ -80,7 +81,10 @@ export function sqlTypeOf(type: DataType): DataType {
     case "instant":
       return { kind: logical.digits > 3 ? "TIMESTAMP(6)" : "TIMESTAMP", isLocal: logical.kind === "timestamp" };
     case "duration":
-      return Types.BIGINT;
+      return logical.digits === 6 ? { kind: "BIGINT", meaning: "storedInterval" } : Types.BIGINT;
+    case "json":
+    case "uuid":
+      return { kind: "STRING", meaning: logical.kind };
     default:
       return Types.STRING;
   }

@@ -78,6 +78,14 @@ export class Workbench {
     }
   }
 
+  /** Runs the timers that are due, in queries whose steps need no repartition topic after them. */
+  tick(nowMs: number): void {
+    for (const { task } of this.running.values()) {
+      task.process(1, nowMs);
+      task.flush(nowMs);
+    }
+  }
+
   /** The columns of each record in the topic of a stream or table. */
   async rowsOf(name: string): Promise<Row[]> {
     const source = this.catalog.sources.get(name)!;

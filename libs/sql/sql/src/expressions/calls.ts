@@ -3,6 +3,7 @@ import { containsType, type DataType, isReal, type Row, Types, typesEqual, type 
 import type { CallSite, FunctionDefinition, Implementation, Variant } from "../functions/definition";
 import { type Argument, bindPattern, type Bindings, chooseVariant, instantiate } from "../functions/overloads";
 import { parseTypePattern, type TypePattern } from "../functions/signature";
+import { standardFunction } from "../functions/standard";
 import { type Call, type Expression, type Lambda, SqlError, UNIT_MS } from "../syntax";
 import { commonType, typeName } from "../values/common-type";
 import { converterOf } from "../values/convert";
@@ -186,8 +187,15 @@ export function functionOf<Kind extends FunctionDefinition["kind"]>(node: Call, 
 }
 
 export function compileScalarCall(node: Call, context: Context): Operand {
-  const { name, variants, standardVariants = variants } = functionOf(node, "SCALAR", context);
-  const call = bindCall(node, context.scope.environment.isStrict ? standardVariants : variants, context);
+  const { functions, environment } = context.scope;
+  const isPlain = environment.isStrict && !node.distinct && !node.filter && !functions.find(node.name.text);
+  const own = isPlain ? standardFunction(node.name.text) : undefined;
+  const {
+    name,
+    variants,
+    standardVariants = variants,
+  } = own ? { name: node.name.text, variants: own, standardVariants: own } : functionOf(node, "SCALAR", context);
+  const call = bindCall(node, environment.isStrict ? standardVariants : variants, context);
   const invoke = counted(invocation(name, call), context);
   const budget = budgetOf(context.scope.environment);
   return { type: call.type, evaluate: hasSize(call.type) ? (row) => budget.produce(invoke(row)) : invoke, at: node.at };

@@ -1,6 +1,7 @@
 // Checks the types of an expression and builds its closure in one pass. No text of a statement becomes code.
 import { type DataType, type Row, Types } from "@moldau/rows";
-import { type Expression, type ExpressionOf, NO_SPAN, SqlError } from "../syntax";
+import { isPlainZone } from "../functions/standard/zones";
+import { abbreviate, callOf, type Expression, type ExpressionOf, NO_SPAN, SqlError } from "../syntax";
 import { commonType, isLocalTime, typeName } from "../values/common-type";
 import { valuesEqual } from "../values/compare";
 import { compileArithmetic, compileSign } from "./arithmetic";
@@ -8,6 +9,7 @@ import { compileScalarCall } from "./calls";
 import { compileCast } from "./casts";
 import { compileChoice, isChoice } from "./choices";
 import { compileArray, compileField, compileMap, compileStruct, compileSubscript } from "./containers";
+import { compileWithMeanings } from "./meanings";
 import { coerce, compileKind, constant, type Context, metered, mismatch, type Operand, unpadded } from "./operand";
 import { compileBetween, compileComparison, compileIn, compileLike, compileLogical } from "./predicates";
 import type { Evaluate } from "./scope";
@@ -15,9 +17,15 @@ import { INTERVAL_USE } from "./times";
 import { unify, unifyWithLiterals } from "./unify";
 
 export function compileNode(node: Expression, context: Context): Operand {
-  const { at } = node;
   const substitute = context.scope.substitute?.(node);
-  if (substitute) return { type: substitute.type, evaluate: substitute.evaluate, at };
+  if (substitute) return { type: substitute.type, evaluate: substitute.evaluate, at: node.at };
+  return context.scope.environment.isStrict
+    ? compileWithMeanings(node, context, compilePlain)
+    : compilePlain(node, context);
+}
+
+function compilePlain(node: Expression, context: Context): Operand {
+  const { at } = node;
   const predicate = (evaluate: Evaluate): Operand => ({ type: Types.BOOLEAN, evaluate, at });
   switch (node.kind) {
     case "literal":
@@ -34,6 +42,13 @@ export function compileNode(node: Expression, context: Context): Operand {
     case "lambda":
     case "timeUnit":
       throw new SqlError("A lambda or a time unit can only be the argument of a function.", at);
+    case "window":
+      throw new SqlError(
+        "A window function can only be used in the select list and in ORDER BY, and not within another one.",
+        at,
+      );
+    case "subquery":
+      throw new SqlError("A subquery cannot be used here.", at);
     case "interval":
       throw new SqlError(INTERVAL_USE, at);
     case "call":
@@ -72,7 +87,7 @@ export function compileNode(node: Expression, context: Context): Operand {
       });
     }
     case "isNull": {
-      const { evaluate } = compileNode(node.operand, context);
+      const { evaluate } = context.compile(node.operand, context);
       return predicate(node.negated ? (row) => evaluate(row) !== null : (row) => evaluate(row) === null);
     }
     case "case":
@@ -86,11 +101,17 @@ export function compileNode(node: Expression, context: Context): Operand {
 
 /** In PostgreSQL, it turns an instant into a local time, and a local time into an instant. */
 function compileAtTimeZone({ operand, zone, at }: ExpressionOf<"atTimeZone">, context: Context): Operand {
-  const { isStrict } = context.scope.environment;
-  const time = compileNode(operand, context);
+  const { isStrict, hasFormerMeanings, warn } = context.scope.environment;
+  if (isStrict && !hasFormerMeanings)
+    return compileScalarCall(callOf("TIMEZONE", [stringLiteral(zone), operand], at), context);
+  if (isStrict && !isPlainZone(zone))
+    warn?.(
+      `The time zone '${abbreviate(zone)}' has Java's meaning here, which can differ from PostgreSQL's. Name a region, such as Europe/Paris.`,
+    );
+  const time = context.compile(operand, context);
   const isLocal = isStrict && isLocalTime(time.type);
   const args = [operand, ...(isLocal ? [zone, "UTC"] : ["UTC", zone]).map(stringLiteral)];
-  const compile = (node: Expression) => (node === operand ? time : compileNode(node, context));
+  const compile = (node: Expression) => (node === operand ? time : context.compile(node, context));
   const result = compileScalarCall(
     { kind: "call", name: { text: "CONVERT_TZ", at }, args, at },
     { ...context, compile },
@@ -103,8 +124,8 @@ function stringLiteral(value: string): Expression {
 }
 
 function compileCase(node: ExpressionOf<"case">, context: Context): Operand {
-  const results = node.branches.map(({ result }) => compileNode(result, context));
-  results.push(node.otherwise ? compileNode(node.otherwise, context) : constant(null, null, node.at));
+  const results = node.branches.map(({ result }) => context.compile(result, context));
+  results.push(node.otherwise ? context.compile(node.otherwise, context) : constant(null, null, node.at));
   const type = context.scope.environment.isStrict ? unifyWithLiterals(results) : typeOfResults(node, results);
   const values = results.map((result) => coerce(result, type).evaluate);
   const choose = branchChooser(node, context);
@@ -130,7 +151,7 @@ function branchChooser({ operand, branches }: ExpressionOf<"case">, context: Con
     return (row: Row) => conditions.findIndex((condition) => condition(row) === true);
   }
   const operands = unpadded(
-    [operand, ...branches.map(({ when }) => when)].map((each) => metered(compileNode(each, context), context)),
+    [operand, ...branches.map(({ when }) => when)].map((each) => metered(context.compile(each, context), context)),
   );
   const type = unify(operands) ?? Types.STRING;
   const [subject, ...candidates] = operands.map((each) => coerce(each, type).evaluate);

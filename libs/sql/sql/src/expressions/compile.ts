@@ -1,11 +1,21 @@
 // The entry points of the compiler. Each throws a SqlError for an invalid expression.
-import { type DataType, type Row, type Value, ValueError, withMicros } from "@moldau/rows";
+import {
+  checkedInt64,
+  type DataType,
+  type Decimal,
+  type Row,
+  Types,
+  type Value,
+  ValueError,
+  withMicros,
+} from "@moldau/rows";
 import { overDistinct } from "../functions/aggregate/collecting";
 import { exactAverage } from "../functions/aggregate/sum";
 import type { Aggregator } from "../functions/definition";
 import {
   abbreviate,
   type Call,
+  callOf,
   checkTypeSize,
   DECIMAL_PRECISION_MAX,
   type Expression,
@@ -15,9 +25,11 @@ import {
 } from "../syntax";
 import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { checkPadding, hasVariableScale, withVariableScale } from "../values/database-types";
+import { hasLooseEquality, isInterval } from "../values/meanings";
 import { budgetOf } from "../values/row-budget";
 import { bindCall, type BoundCall, functionOf, invocation } from "./calls";
 import { compileNode } from "./compile-node";
+import { INTERVAL } from "./intervals";
 import { warnOfNullComparisons } from "./null-comparisons";
 import { coerce, compileGuarded, compileKind, type Context, fixedStepsOf, mismatch } from "./operand";
 import type { CompiledExpression, Evaluate, Scope } from "./scope";
@@ -143,7 +155,34 @@ export interface AggregateCall extends BoundCall<Aggregator> {
   readonly filter: ((row: Row) => boolean) | undefined;
 }
 
-export function bindAggregate(written: Call, scope: Scope): AggregateCall {
+export function bindAggregate(call: Call, scope: Scope): AggregateCall {
+  const [first] = call.args;
+  const operand =
+    scope.environment.isStrict && first && first.kind !== "lambda" ? compileNode(first, contextOf(scope)) : undefined;
+  const { text: name } = call.name;
+  const type = operand?.type ?? null;
+  if (hasLooseEquality(type) && call.distinct && name === "COUNT")
+    return bindPlainAggregate({ ...call, args: [callOf("COMPARABLE_TEXT", [first!], call.at)] }, scope);
+  if (!isInterval(type) || /^(?:COUNT|MIN|MAX)$/.test(name)) return bindPlainAggregate(call, scope);
+  if (name !== "SUM" && name !== "AVG")
+    throw new SqlError(`${name} does not accept an interval. Use EXTRACT(EPOCH FROM …).`, call.at);
+  const micros = { type: Types.BIGINT, evaluate: operand!.evaluate };
+  const exact = bindPlainAggregate(call, {
+    ...scope,
+    substitute: (node) => (node === first ? micros : scope.substitute?.(node)),
+  });
+  const rounded = (inner: Aggregator): Aggregator => ({
+    ...inner,
+    reversible: inner.reversible && rounded(inner.reversible),
+    result(state) {
+      const total = inner.result(state) as Decimal | null;
+      return total && checkedInt64(total.withScale(0, "half-even").unscaled);
+    },
+  });
+  return { ...exact, type: INTERVAL, bound: rounded(exact.bound) };
+}
+
+function bindPlainAggregate(written: Call, scope: Scope): AggregateCall {
   const context = contextOf(scope);
   const node = scope.environment.isStandard ? withWideSum(written, scope) : written;
   const { name, variants } = functionOf(node, "AGGREGATE", context);

@@ -14,7 +14,7 @@ export type TypeNode = At<
   | { kind: "MAP"; key: TypeNode; value: TypeNode }
   | { kind: "STRUCT"; fields: readonly { readonly name: Name; readonly type: TypeNode }[] }
   /** A name from CREATE TYPE. */
-  | { kind: "CUSTOM"; name: string; /** Of CHAR(n). */ length?: number }
+  | { kind: "CUSTOM"; name: string; /** Of CHAR(n) and VARCHAR(n). */ length?: number }
 >;
 
 export type TimeUnit = "MILLISECONDS" | "SECONDS" | "MINUTES" | "HOURS" | "DAYS";
@@ -32,7 +32,26 @@ export type Call = At<{
   /** This and `filter` apply only to aggregate functions. */
   distinct?: boolean;
   filter?: Expression;
+  /** The order of an aggregate function's rows. After WITHIN GROUP, the sorted values are the input themselves. */
+  orderBy?: readonly SortKey[];
+  isWithinGroup?: boolean;
 }>;
+
+/** The ends are distances from the current row: negative before it, and infinite if they are unbounded. */
+export interface Frame {
+  readonly unit: "ROWS" | "RANGE" | "GROUPS";
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface WindowDefinition {
+  /** A window of the WINDOW clause. The parser replaces it with its definition. */
+  readonly base?: Name;
+  readonly partitionBy: readonly Expression[];
+  readonly orderBy: readonly SortKey[];
+  readonly frame?: Frame;
+}
+
 export type Lambda = At<{ kind: "lambda"; parameters: readonly string[]; body: Expression }>;
 
 export type Expression =
@@ -69,6 +88,9 @@ export type Expression =
       | { kind: "case"; operand?: Expression; branches: readonly CaseBranch[]; otherwise?: Expression }
       | { kind: "cast"; operand: Expression; type: TypeNode }
       | { kind: "atTimeZone"; operand: Expression; zone: string }
+      | ({ kind: "window"; call: Call } & WindowDefinition)
+      /** `operand` is the left side of IN. */
+      | { kind: "subquery"; use: "VALUE" | "EXISTS" | "IN" | "ARRAY"; operand?: Expression; query: ViewQuery }
       | { kind: "array"; elements: readonly Expression[] }
       | { kind: "map"; entries: readonly { readonly key: Expression; readonly value: Expression }[] }
       | { kind: "struct"; fields: readonly { readonly name: Name; readonly value: Expression }[] }
@@ -127,14 +149,6 @@ export type Query = At<{
   offset?: number;
 }>;
 
-export interface RowNumberItem {
-  readonly kind: "rowNumber";
-  readonly partitionBy: readonly Expression[];
-  readonly orderBy: readonly SortKey[];
-  readonly alias: Name | undefined;
-  readonly at: Span;
-}
-
 /** `columns` rename the first columns of the query. */
 export interface NamedQuery {
   readonly name: Name;
@@ -142,20 +156,25 @@ export interface NamedQuery {
   readonly query: ViewQuery;
 }
 
+export type JoinedTables = At<{
+  kind: Join["kind"] | "CROSS";
+  left: TableExpression;
+  right: TableExpression;
+  within?: Within;
+  on?: Expression;
+  using?: readonly Name[];
+}>;
+
 export type TableExpression =
-  | { readonly kind: "name"; readonly name: Name; readonly alias: Name | undefined }
+  | ({ readonly kind: "name" } & Relation)
   | ({ readonly kind: "subquery" } & NamedQuery)
-  | {
-      readonly kind: "INNER" | "LEFT" | "RIGHT" | "CROSS";
-      readonly left: TableExpression;
-      readonly right: TableExpression;
-      readonly on: Expression | undefined;
-    };
+  | JoinedTables;
 
 export interface ViewSelect {
   readonly kind: "select";
   readonly distinct: boolean;
-  readonly items: readonly (SelectItem | RowNumberItem)[];
+  readonly distinctOn: readonly Expression[];
+  readonly items: readonly SelectItem[];
   readonly from: readonly TableExpression[];
   readonly where: Expression | undefined;
   readonly groupBy: readonly Expression[];
@@ -163,14 +182,18 @@ export interface ViewSelect {
   readonly at: Span;
 }
 
-/** The query of a view has standard SQL's structure, which ksqlDB's SELECT lacks. */
+export type SetOperator = `${"UNION" | "EXCEPT" | "INTERSECT"}${"" | " ALL"}`;
+
+/** A query of the standard dialect. A `Query` of ksqlDB's dialect is one SELECT without subqueries. */
 export interface ViewQuery {
   readonly kind: "viewQuery";
   readonly common: readonly NamedQuery[];
-  /** The operands of UNION ALL. */
+  /** It applies to the terms from left to right. */
+  readonly operator: SetOperator;
   readonly terms: readonly (ViewSelect | ViewQuery)[];
   readonly orderBy: readonly SortKey[];
   readonly limit: number | undefined;
+  readonly offset: number | undefined;
   readonly at: Span;
 }
 

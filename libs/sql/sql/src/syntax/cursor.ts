@@ -1,4 +1,4 @@
-import type { Name } from "./ast";
+import type { Expression, Name, ViewQuery } from "./ast";
 import { nextToken, RESERVED_WORDS, type Token } from "./lexer";
 import { nearest } from "./nearest";
 import { remedyFor } from "./other-dialects";
@@ -9,9 +9,20 @@ export const STATEMENT_LENGTH_MAX = 1024 * 1024;
 /** Bounds the recursion of the parser and of everything that walks a tree. */
 export const NESTING_MAX = 200;
 
+/** Supplies the value of `$1` and the other parameters of a prepared statement. */
+export type ParameterOf = (number: number, at: Span) => Expression;
+
+/** What only the standard dialect can read within an expression. */
+export interface StandardDialect {
+  subquery(): ViewQuery;
+  readonly parameterOf: ParameterOf | undefined;
+}
+
 /** The parser's position in the tokens. It remembers what was tried there, which makes the error message. */
 export class Cursor {
   token: Token;
+  /** Undefined in ksqlDB's dialect. */
+  standard: StandardDialect | undefined;
   private previous: Token | undefined;
   private expected: string[] = [];
   private depth = 0;
@@ -89,6 +100,12 @@ export class Cursor {
     return { text: value, at: this.spanOf(this.advance()) };
   }
 
+  /** In the standard dialect, a reserved word is a name after AS and after a dot. */
+  label(what: string): Name {
+    if (!this.standard || this.token.kind !== "word") return this.name(what);
+    return { text: this.token.value, at: this.spanOf(this.advance()) };
+  }
+
   string(what = "a string in single quotes"): Name {
     if (this.token.kind !== "string") this.fail(what);
     return { text: this.token.value, at: this.spanOf(this.advance()) };
@@ -151,7 +168,7 @@ export class Cursor {
     const { token, previous } = this;
     if (token.kind === "unterminated") throw this.error(`Syntax error: this ${token.value} is never closed.`);
     if (token.kind === "variable") throw this.error(`The variable ${abbreviate(token.value)} is not defined.`);
-    const remedy = remedyFor(token, previous);
+    const remedy = remedyFor(token, previous, this.standard !== undefined);
     if (remedy) throw this.error(`Syntax error at "${token.value}". ${remedy}`);
     const tried = [...new Set(this.expected)];
     const keywords = tried.filter((text) => /^\w/.test(text));

@@ -1,5 +1,18 @@
-// Expressions as text. Parsing the text gives the same tree, so equal texts also identify equal expressions.
-import type { Expression, TypeNode } from "./ast";
+// Expressions and the queries that they can contain, as text. Parsing the text gives the same tree, so equal texts also identify equal expressions.
+import type {
+  Call,
+  Expression,
+  Frame,
+  Name,
+  NamedQuery,
+  Relation,
+  SelectItem,
+  SortKey,
+  TableExpression,
+  TypeNode,
+  ViewQuery,
+  ViewSelect,
+} from "./ast";
 import { RESERVED_WORDS } from "./lexer";
 import { Precedence } from "./precedence";
 
@@ -27,7 +40,7 @@ export function formatTypeNode(node: TypeNode): string {
     case "STRUCT":
       return `STRUCT<${node.fields.map(({ name, type }) => `${quoteName(name.text)} ${formatTypeNode(type)}`).join(", ")}>`;
     case "CUSTOM":
-      return node.length !== undefined ? `CHAR(${node.length})` : quoteName(node.name);
+      return node.length !== undefined ? `${node.name}(${node.length})` : quoteName(node.name);
     default:
       return node.kind;
   }
@@ -51,13 +64,15 @@ function precedenceOf(node: Expression): number {
       return Precedence.sign;
     case "atTimeZone":
       return Precedence.timeZone;
+    case "subquery":
+      return node.operand ? Precedence.predicate : Precedence.primary;
     default:
       return Precedence.primary;
   }
 }
 
 /** Formats an operand, in parentheses if it binds less tightly than `precedence`. */
-export function formatOperand(node: Expression, precedence: number): string {
+function formatOperand(node: Expression, precedence: number): string {
   return precedenceOf(node) < precedence ? `(${formatExpression(node)})` : formatExpression(node);
 }
 
@@ -80,12 +95,24 @@ export function formatExpression(node: Expression): string {
       return node.unit;
     case "interval":
       return `INTERVAL ${quoteString(node.text)}`;
-    case "call": {
-      const isCountAll = node.name.text === "COUNT" && node.args.length === 0;
-      const args = isCountAll ? "*" : `${node.distinct ? "DISTINCT " : ""}${formatExpressions(node.args)}`;
-      const filter = node.filter ? ` FILTER (WHERE ${formatExpression(node.filter)})` : "";
-      return `${quoteName(node.name.text)}(${args})${filter}`;
+    case "call":
+      return formatCall(node);
+    case "window": {
+      const partition = node.partitionBy.length > 0 && `PARTITION BY ${formatExpressions(node.partitionBy)}`;
+      const parts = words(
+        node.base && name(node.base),
+        partition,
+        formatOrder(node.orderBy),
+        node.frame && frame(node.frame),
+      );
+      return `${formatCall(node.call)} OVER (${parts})`;
     }
+    case "subquery":
+      return words(
+        node.operand && tight(node.operand),
+        node.use !== "VALUE" && node.use,
+        `(${formatViewQuery(node.query)})`,
+      );
     case "lambda":
       return `(${node.parameters.map(quoteName).join(", ")}) => ${formatExpression(node.body)}`;
     case "field":
@@ -136,4 +163,88 @@ export function formatExpression(node: Expression): string {
 
 function assignment(target: string, value: Expression): string {
   return `${target} := ${formatExpression(value)}`;
+}
+
+/** Joins the parts that are present. */
+export function words(...parts: (string | false | undefined)[]): string {
+  return parts.filter(Boolean).join(" ");
+}
+
+const name = ({ text }: Name) => quoteName(text);
+const names = (list: readonly Name[]) => list.length > 0 && `(${list.map(name).join(", ")})`;
+
+function formatCall(node: Call): string {
+  const isCountAll = node.name.text === "COUNT" && node.args.length === 0;
+  const order = formatOrder(node.orderBy ?? []);
+  const args = isCountAll
+    ? "*"
+    : words(node.distinct && "DISTINCT", formatExpressions(node.args), !node.isWithinGroup && order);
+  return words(
+    `${name(node.name)}(${args})`,
+    node.isWithinGroup && `WITHIN GROUP (${order})`,
+    node.filter && `FILTER (WHERE ${formatExpression(node.filter)})`,
+  );
+}
+
+function frame({ unit, start, end }: Frame): string {
+  const bound = (distance: number) =>
+    distance === 0
+      ? "CURRENT ROW"
+      : `${Number.isFinite(distance) ? Math.abs(distance) : "UNBOUNDED"} ${distance < 0 ? "PRECEDING" : "FOLLOWING"}`;
+  return `${unit} BETWEEN ${bound(start)} AND ${bound(end)}`;
+}
+
+export function formatOrder(keys: readonly SortKey[]): string | false {
+  const texts = keys.map(({ expression, descending, nulls }) =>
+    words(formatExpression(expression), descending && "DESC", nulls && `NULLS ${nulls}`),
+  );
+  return keys.length > 0 && `ORDER BY ${texts.join(", ")}`;
+}
+
+export const formatNamedColumns = (node: NamedQuery): string => words(name(node.name), names(node.columns));
+
+export function formatViewQuery({ common, operator, terms, orderBy, limit, offset }: ViewQuery): string {
+  const named = common.map((each) => `${formatNamedColumns(each)} AS (${formatViewQuery(each.query)})`);
+  return words(
+    common.length > 0 && `WITH ${named.join(", ")}`,
+    terms.map((term) => (term.kind === "select" ? select(term) : `(${formatViewQuery(term)})`)).join(` ${operator} `),
+    formatOrder(orderBy),
+    limit !== undefined && `LIMIT ${limit}`,
+    offset !== undefined && `OFFSET ${offset}`,
+  );
+}
+
+function select(node: ViewSelect): string {
+  return words(
+    node.distinct ? "SELECT DISTINCT" : "SELECT",
+    node.distinctOn.length > 0 && `DISTINCT ON (${formatExpressions(node.distinctOn)})`,
+    node.items.map(formatSelectItem).join(", "),
+    node.from.length > 0 && `FROM ${node.from.map(table).join(", ")}`,
+    node.where && `WHERE ${formatExpression(node.where)}`,
+    node.groupBy.length > 0 && `GROUP BY ${formatExpressions(node.groupBy)}`,
+    node.having && `HAVING ${formatExpression(node.having)}`,
+  );
+}
+
+function table(node: TableExpression): string {
+  if (node.kind === "name") return formatRelation(node);
+  if (node.kind === "subquery") return `(${formatViewQuery(node.query)}) AS ${formatNamedColumns(node)}`;
+  const right = "left" in node.right ? `(${table(node.right)})` : table(node.right);
+  const condition = node.using ? `USING ${names(node.using)}` : node.on && `ON ${formatExpression(node.on)}`;
+  return words(table(node.left), node.kind, "JOIN", right, condition);
+}
+
+export function formatSelectItem(node: SelectItem): string {
+  switch (node.kind) {
+    case "all":
+      return node.source ? `${name(node.source)}.*` : "*";
+    case "allFields":
+      return `${formatOperand(node.base, Precedence.primary)}->*`;
+    case "expression":
+      return words(formatExpression(node.expression), node.alias && `AS ${name(node.alias)}`);
+  }
+}
+
+export function formatRelation(node: Relation): string {
+  return words(name(node.name), node.alias && `AS ${name(node.alias)}`);
 }

@@ -2,21 +2,20 @@ import type * as Ast from "./ast";
 import {
   formatExpression,
   formatExpressions,
-  formatOperand,
+  formatNamedColumns,
+  formatOrder,
+  formatRelation,
+  formatSelectItem,
   formatTypeNode,
+  formatViewQuery,
   quoteName,
   quoteString,
+  words,
 } from "./format-expression";
-import { Precedence } from "./precedence";
 
 /** The statement on one line, with its semicolon. Parsing the text gives the same tree. */
 export function formatStatement(statement: Ast.Statement): string {
   return `${body(statement)};`;
-}
-
-/** Joins the parts that are present. */
-function words(...parts: (string | false | undefined)[]): string {
-  return parts.filter(Boolean).join(" ");
 }
 
 const name = ({ text }: Ast.Name) => quoteName(text);
@@ -39,10 +38,10 @@ function body(node: Ast.Statement): string {
         node.orReplace && "OR REPLACE",
         "VIEW",
         node.ifNotExists && "IF NOT EXISTS",
-        namedColumns(node),
+        formatNamedColumns(node),
         properties(node.properties),
         "AS",
-        viewQuery(node.query),
+        formatViewQuery(node.query),
       );
     case "insertSelect":
       return words("INSERT INTO", name(node.target), properties(node.properties), query(node.query));
@@ -164,76 +163,23 @@ function row(node: Ast.StatementOf<"insertValues" | "assertValues">, keyword: st
 function query(node: Ast.Query): string {
   return words(
     node.distinct ? "SELECT DISTINCT" : "SELECT",
-    node.select.map(selectItem).join(", "),
-    node.from && `FROM ${relation(node.from)}`,
+    node.select.map(formatSelectItem).join(", "),
+    node.from && `FROM ${formatRelation(node.from)}`,
     node.joins.map(join).join(" "),
     node.window && formatWindow(node.window),
     node.where && `WHERE ${formatExpression(node.where)}`,
     node.groupBy.length > 0 && `GROUP BY ${formatExpressions(node.groupBy)}`,
     node.partitionBy.length > 0 && `PARTITION BY ${formatExpressions(node.partitionBy)}`,
     node.having && `HAVING ${formatExpression(node.having)}`,
-    ordering(node.orderBy),
+    formatOrder(node.orderBy),
     node.emit && `EMIT ${node.emit}`,
     number("LIMIT", node.limit),
     number("OFFSET", node.offset),
   );
 }
 
-const namedColumns = (node: Ast.NamedQuery) => words(name(node.name), list(node.columns, name));
-const ordering = (keys: readonly Ast.SortKey[]) => keys.length > 0 && `ORDER BY ${keys.map(sortKey).join(", ")}`;
-
-function viewQuery({ common, terms, orderBy, limit }: Ast.ViewQuery): string {
-  return words(
-    common.length > 0 &&
-      `WITH ${common.map((each) => `${namedColumns(each)} AS (${viewQuery(each.query)})`).join(", ")}`,
-    terms.map((term) => (term.kind === "select" ? viewSelect(term) : `(${viewQuery(term)})`)).join(" UNION ALL "),
-    ordering(orderBy),
-    number("LIMIT", limit),
-  );
-}
-
-function viewSelect(node: Ast.ViewSelect): string {
-  return words(
-    node.distinct ? "SELECT DISTINCT" : "SELECT",
-    node.items.map(selectItem).join(", "),
-    `FROM ${node.from.map(tableExpression).join(", ")}`,
-    node.where && `WHERE ${formatExpression(node.where)}`,
-    node.groupBy.length > 0 && `GROUP BY ${formatExpressions(node.groupBy)}`,
-    node.having && `HAVING ${formatExpression(node.having)}`,
-  );
-}
-
-function tableExpression(node: Ast.TableExpression): string {
-  if (node.kind === "name") return relation(node);
-  if (node.kind === "subquery") return `(${viewQuery(node.query)}) AS ${namedColumns(node)}`;
-  const right = "left" in node.right ? `(${tableExpression(node.right)})` : tableExpression(node.right);
-  return words(tableExpression(node.left), node.kind, "JOIN", right, node.on && `ON ${formatExpression(node.on)}`);
-}
-
-function selectItem(node: Ast.SelectItem | Ast.RowNumberItem): string {
-  switch (node.kind) {
-    case "rowNumber": {
-      const partitioning = node.partitionBy.length > 0 && `PARTITION BY ${formatExpressions(node.partitionBy)}`;
-      return words(
-        `ROW_NUMBER() OVER (${words(partitioning, ordering(node.orderBy))})`,
-        node.alias && `AS ${name(node.alias)}`,
-      );
-    }
-    case "all":
-      return node.source ? `${name(node.source)}.*` : "*";
-    case "allFields":
-      return `${formatOperand(node.base, Precedence.primary)}->*`;
-    case "expression":
-      return words(formatExpression(node.expression), node.alias && `AS ${name(node.alias)}`);
-  }
-}
-
-function relation(node: Omit<Ast.Relation, "at">): string {
-  return words(name(node.name), node.alias && `AS ${name(node.alias)}`);
-}
-
 function join({ kind, right, within, on }: Ast.Join): string {
-  return words(kind, "JOIN", relation(right), within && formatWithin(within), "ON", formatExpression(on));
+  return words(kind, "JOIN", formatRelation(right), within && formatWithin(within), "ON", formatExpression(on));
 }
 
 export function formatWithin({ before, after, grace }: Ast.Within): string {
@@ -249,8 +195,4 @@ export function formatWindow(node: Ast.Window): string {
     duration("GRACE PERIOD", node.grace),
   ];
   return `WINDOW ${node.kind} (${parts.filter(Boolean).join(", ")})`;
-}
-
-function sortKey({ expression, descending, nulls }: Ast.SortKey): string {
-  return words(formatExpression(expression), descending && "DESC", nulls && `NULLS ${nulls}`);
 }

@@ -8,6 +8,8 @@ export type TokenKind =
   | "decimal"
   | "double"
   | "variable"
+  /** `$1` */
+  | "parameter"
   | "symbol"
   /** A string, quoted name or comment without its end. */
   | "unterminated"
@@ -31,7 +33,8 @@ const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ["integer", /\d+(?![\w@])/y],
   // A name may start with a digit.
   ["word", /\d[\w@]*/y],
-  ["symbol", /<>|!=|<=|>=|::|:=|=>|->|\|\||[-+*/%=<>()[\],.;:]/y],
+  ["symbol", /<>|!=|<=|>=|::|:=|=>|->>?|#>>?|@>|<@|\?[|&]?|!?~\*?|\|\||[-+*/%^=<>()[\],.;:]/y],
+  ["parameter", /\$\d+/y],
   ["variable", /\$\{[\w@]+\}/y],
 ];
 

@@ -1,5 +1,6 @@
 // What users of other SQL dialects write, and what it is called here. These tables only improve error messages.
 import type { Token } from "./lexer";
+import { type Span, SqlError } from "./sql-error";
 
 function equivalents(names: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(names).flatMap(([own, others]) => others.split(" ").map((other) => [other, own])));
@@ -36,13 +37,17 @@ export function needsDuckDb(subject: string): string {
   return `${subject} are not supported. ${USE_DUCKDB}`;
 }
 
+export function notInViews(subject: string, at: Span, remedy: string = USE_DUCKDB): SqlError {
+  return new SqlError(`A view does not support ${subject}. ${remedy}`, at);
+}
+
 /** Aggregate functions that need all values at once. */
 export const ANALYTICAL_FUNCTIONS: ReadonlySet<string> = new Set(
   "MEDIAN MODE PERCENTILE_CONT PERCENTILE_DISC QUANTILE QUANTILE_CONT APPROX_QUANTILE ROLLUP CUBE".split(" "),
 );
 
 /** By the token that the parser did not expect, with the token before it where that matters. */
-const REMEDIES: ReadonlyMap<string, string> = new Map([
+const KSQL_REMEDIES: ReadonlyMap<string, string> = new Map([
   ...["FROM (", "JOIN (", "( SELECT", "( WITH", "EXISTS"].map((key) => [key, needsDuckDb("Subqueries")] as const),
   ...[" WITH", "EXPLAIN WITH", "AS WITH"].map((key) => [key, needsDuckDb("Common table expressions")] as const),
   ...["UNION", "INTERSECT", "EXCEPT"].flatMap((word) =>
@@ -55,6 +60,9 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
   ["DISTINCT ON", needsDuckDb("Queries with DISTINCT ON")],
   ...["USING", "USING ("].map((key) => [key, needsDuckDb("Joins with USING")] as const),
   ["VARCHAR (", "VARCHAR has no length."],
+]);
+
+const REMEDIES: ReadonlyMap<string, string> = new Map([
   ["= =", "Compare with a single =."],
 
   [" UPDATE", "To change a row of a table, insert a row with the same key."],
@@ -64,7 +72,8 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Advice for a syntax error at `token`. */
-export function remedyFor(token: Token, previous: Token | undefined): string | undefined {
+export function remedyFor(token: Token, previous: Token | undefined, isStandard: boolean): string | undefined {
   if (token.kind === "string" || token.kind === "quotedName") return undefined;
-  return REMEDIES.get(`${previous?.value ?? ""} ${token.value}`) ?? REMEDIES.get(token.value);
+  const find = (key: string) => REMEDIES.get(key) ?? (isStandard ? undefined : KSQL_REMEDIES.get(key));
+  return find(`${previous?.value ?? ""} ${token.value}`) ?? find(token.value);
 }

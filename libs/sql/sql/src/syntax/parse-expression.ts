@@ -1,13 +1,32 @@
 // A Pratt parser: `operand` reads what can start an expression, and `extend` applies one operator to its left side.
-import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Literal, Name } from "./ast";
+import type {
+  ArithmeticOperator,
+  Call,
+  CaseBranch,
+  ComparisonOperator,
+  Expression,
+  Name,
+  SortKey,
+  WindowDefinition,
+} from "./ast";
 import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
-import { quoteString } from "./format-expression";
-import { needsDuckDb } from "./other-dialects";
+import type { Token } from "./lexer";
+import { needsDuckDb, notInViews } from "./other-dialects";
 import { acceptInterval, intervalOf } from "./parse-interval";
 import { acceptLiteral, parseTimeUnit } from "./parse-literal";
 import { parseTypeNode } from "./parse-type";
+import { acceptFrame } from "./parse-window";
 import { Precedence } from "./precedence";
 import { SqlError } from "./sql-error";
+import { standardForm } from "./standard-forms";
+import {
+  acceptEscapedString,
+  acceptTypedText,
+  callOf,
+  operatorCall,
+  STANDARD_OPERATORS,
+  stringOf,
+} from "./standard-operators";
 import { childrenOf } from "./traverse";
 
 const OPERATORS: ReadonlyMap<string, number> = new Map([
@@ -36,12 +55,40 @@ const KEYWORD_SEPARATORS: ReadonlyMap<string, readonly string[]> = new Map([
   ["SUBSTRING", ["FROM", "FOR"]],
 ]);
 
-function stringOf({ text, at }: Name): Literal {
-  return { kind: "literal", type: { kind: "STRING" }, value: text, text: quoteString(text), at };
+const TRIM_FUNCTIONS: Readonly<Record<string, string>> = { BOTH: "BTRIM", LEADING: "LTRIM", TRAILING: "RTRIM" };
+
+function negatedIf(isNegated: boolean, operand: Expression): Expression {
+  return isNegated ? { kind: "not", operand, at: operand.at } : operand;
+}
+
+export function startsQuery(token: Token): boolean {
+  return ["SELECT", "WITH", "VALUES"].some((word) => isToken(token, word));
 }
 
 export function parseExpressionAt(cursor: Cursor): Expression {
-  return new ExpressionParser(cursor).expression();
+  const expression = new ExpressionParser(cursor).expression();
+  return cursor.standard ? standardForm(expression) : expression;
+}
+
+export function parseSortKey(cursor: Cursor, parse = parseExpressionAt): SortKey {
+  const expression = parse(cursor);
+  const descending = cursor.acceptOneOf("ASC", "DESC") === "DESC";
+  const nulls = cursor.accept("NULLS") ? cursor.expectOneOf("FIRST", "LAST") : undefined;
+  return { expression, descending, nulls, at: cursor.since(expression.at) };
+}
+
+function acceptOrder(cursor: Cursor, parse: typeof parseExpressionAt): SortKey[] | undefined {
+  return cursor.accept("ORDER", "BY") ? cursor.list(() => parseSortKey(cursor, parse)) : undefined;
+}
+
+export function parseWindowDefinition(cursor: Cursor, parse = parseExpressionAt): WindowDefinition {
+  return cursor.parenthesized(() => {
+    const isNamed =
+      cursor.seesName() && !["PARTITION", "ORDER", "ROWS", "RANGE", "GROUPS"].some((word) => cursor.sees(word));
+    const base = isNamed ? cursor.name() : undefined;
+    const partitionBy = !base && cursor.accept("PARTITION", "BY") ? cursor.list(() => parse(cursor)) : [];
+    return { base, partitionBy, orderBy: acceptOrder(cursor, parse) ?? [], frame: acceptFrame(cursor) };
+  });
 }
 
 class ExpressionParser {
@@ -60,13 +107,22 @@ class ExpressionParser {
       const first = cursor.token;
       let left = this.measured(this.operand());
       for (;;) {
-        const { kind, value } = cursor.token;
-        const precedence = kind === "word" || kind === "symbol" ? OPERATORS.get(value) : undefined;
+        const precedence = this.precedence();
         if (precedence === undefined || precedence <= floor || !this.isOperator()) return left;
         const node = this.extend(left, precedence);
         left = this.measured({ ...node, at: cursor.since(first) });
       }
     });
+  }
+
+  private precedence(): number | undefined {
+    const { cursor } = this;
+    const { kind, value } = cursor.token;
+    if (kind !== "word" && kind !== "symbol") return undefined;
+    if (!cursor.standard) return OPERATORS.get(value);
+    // Before a name, the arrow reads the field of a struct.
+    const isField = value === "->" && ["word", "quotedName"].includes(cursor.peek().kind);
+    return isField ? Precedence.primary : (STANDARD_OPERATORS.get(value)?.precedence ?? OPERATORS.get(value));
   }
 
   /** Whether the next token, which can be an operator, is one here. */
@@ -91,6 +147,8 @@ class ExpressionParser {
     if (precedence === Precedence.predicate) return this.predicate(left);
     const { value: operator } = cursor.token;
     const at = cursor.spanOf(cursor.advance());
+    if (precedence !== Precedence.primary && STANDARD_OPERATORS.has(operator))
+      return operatorCall({ text: operator, at }, left, this.expression(precedence));
     switch (operator) {
       case "AND":
       case "OR": {
@@ -103,6 +161,8 @@ class ExpressionParser {
         return { kind: "call", name: { text: "CONCAT", at }, args: [left, this.expression(precedence)], at };
       case "AT":
         cursor.expect("TIME", "ZONE");
+        if (cursor.standard && cursor.token.kind !== "string")
+          return callOf("TIMEZONE", [this.expression(precedence), left], at);
         return { kind: "atTimeZone", operand: left, zone: cursor.string("a time zone in single quotes").text, at };
       case "[": {
         const index = this.expression();
@@ -128,6 +188,8 @@ class ExpressionParser {
     const side = () => this.expression(Precedence.predicate);
     if (cursor.token.kind === "symbol") {
       const operator = cursor.advance().value.replace("!=", "<>") as ComparisonOperator;
+      if (cursor.standard && ["ANY", "SOME", "ALL"].some((word) => cursor.sees(word, "(")))
+        return this.quantified(operand, operator);
       return { kind: "comparison", operator, left: operand, right: side(), at };
     }
     if (cursor.acceptPhrase("IS")) {
@@ -150,6 +212,7 @@ class ExpressionParser {
         return { kind: "between", negated, operand, low, high: side(), at };
       }
       case "IN": {
+        if (this.seesSubquery()) return negatedIf(negated, this.subquery("IN", operand));
         const list = cursor.parenthesized(() => cursor.list(() => this.expression()));
         return { kind: "in", negated, operand, list, at };
       }
@@ -164,9 +227,48 @@ class ExpressionParser {
     }
   }
 
+  /** `= ANY (…)` and `<> ALL (…)`, of a subquery or an array. */
+  private quantified(operand: Expression, operator: ComparisonOperator): Expression {
+    const { cursor } = this;
+    const word = cursor.advance();
+    const [isAll, at] = [word.value === "ALL", cursor.spanOf(word)];
+    if (operator !== (isAll ? "<>" : "="))
+      throw notInViews(`${operator} ${word.value}`, at, "Use EXISTS, or compare with MIN or MAX.");
+    if (this.seesSubquery()) return negatedIf(isAll, this.subquery("IN", operand));
+    const array = cursor.parenthesized(() => this.expression());
+    if (array.kind === "array" && array.elements.length > 0)
+      return { kind: "in", negated: isAll, operand, list: array.elements, at };
+    return negatedIf(isAll, callOf("EQUALS_ANY", [operand, array], at));
+  }
+
+  private seesSubquery(): boolean {
+    const { cursor } = this;
+    return cursor.standard !== undefined && cursor.sees("(") && startsQuery(cursor.peek());
+  }
+
+  private subquery(use: "VALUE" | "EXISTS" | "IN" | "ARRAY", operand?: Expression): Expression {
+    const { cursor } = this;
+    const first = cursor.token;
+    const query = cursor.parenthesized(() => cursor.standard!.subquery());
+    return { kind: "subquery", use, operand, query, at: cursor.since(first) };
+  }
+
+  private standardOperand(): Expression | undefined {
+    const { cursor } = this;
+    const { token, standard } = cursor;
+    if (token.kind === "parameter") {
+      if (!standard!.parameterOf) throw notInViews("parameters", cursor.spanOf(token), "Write the value.");
+      return standard!.parameterOf(Number(token.value.slice(1)), cursor.spanOf(cursor.advance()));
+    }
+    if (this.seesSubquery()) return this.subquery("VALUE");
+    if (cursor.acceptPhrase("EXISTS")) return this.subquery("EXISTS");
+    if (cursor.sees("ARRAY", "(") && cursor.accept("ARRAY")) return this.subquery("ARRAY");
+    return acceptEscapedString(cursor) ?? acceptTypedText(cursor);
+  }
+
   private operand(): Expression {
     const { cursor } = this;
-    const literal = acceptLiteral(cursor) ?? acceptInterval(cursor);
+    const literal = acceptLiteral(cursor) ?? acceptInterval(cursor) ?? (cursor.standard && this.standardOperand());
     if (literal) return literal;
     const first = cursor.token;
     const at = () => cursor.since(first);
@@ -219,22 +321,66 @@ class ExpressionParser {
     const { cursor } = this;
     if (cursor.acceptPhrase("(")) return this.call({ text: name.text.toUpperCase(), at: name.at });
     if (cursor.acceptPhrase(".")) {
-      return { kind: "column", source: name.text, name: cursor.name("a column name").text, at: cursor.since(name.at) };
+      const next = cursor.label("a column name");
+      const isSchema = cursor.standard && /^(?:PG_CATALOG|PUBLIC)$/i.test(name.text);
+      if (isSchema && (cursor.sees("(") || cursor.sees("."))) return cursor.nested(() => this.named(next));
+      return { kind: "column", source: name.text, name: next.text, at: cursor.since(name.at) };
     }
     return { kind: this.parameters.includes(name.text) ? "parameter" : "column", name: name.text, at: name.at };
   }
 
   /** Reads what follows the opening parenthesis. */
-  private call(name: Name): Call {
+  private call(name: Name): Expression {
     const { cursor } = this;
+    const { standard } = cursor;
+    const parse = () => this.expression();
+    if (standard && name.text === "TRIM" && this.seesTrimmedSide()) return this.trim(name);
     const distinct = cursor.acceptPhrase("DISTINCT") || undefined;
-    const args = !distinct && (cursor.acceptPhrase("*", ")") || cursor.accept(")")) ? [] : this.arguments(name);
+    const isEmpty = !distinct && (cursor.acceptPhrase("*", ")") || cursor.accept(")"));
+    const args = isEmpty ? [] : this.arguments(name);
+    if (!standard && !isEmpty && cursor.sees("ORDER", "BY"))
+      throw cursor.error(needsDuckDb("Aggregates with ORDER BY"));
+    let orderBy = standard && !isEmpty ? acceptOrder(cursor, parse) : undefined;
+    if (!isEmpty) cursor.expect(")");
+    const isWithinGroup = (standard && !orderBy && cursor.acceptPhrase("WITHIN", "GROUP")) || undefined;
+    if (isWithinGroup) orderBy = cursor.parenthesized(() => acceptOrder(cursor, parse) ?? cursor.fail());
     let filter: Expression | undefined;
     if (cursor.acceptPhrase("FILTER", "(", "WHERE")) {
       filter = this.expression();
       cursor.expect(")");
     }
-    return { kind: "call", name, args, distinct, filter, at: cursor.since(name.at) };
+    const call: Call = {
+      kind: "call",
+      name,
+      args,
+      distinct,
+      filter,
+      orderBy,
+      isWithinGroup,
+      at: cursor.since(name.at),
+    };
+    if (!standard || !cursor.acceptPhrase("OVER")) return call;
+    const window = cursor.sees("(")
+      ? parseWindowDefinition(cursor, parse)
+      : { base: cursor.name("the name of a window"), partitionBy: [], orderBy: [] };
+    return { kind: "window", call, ...window, at: cursor.since(name.at) };
+  }
+
+  private seesTrimmedSide(): boolean {
+    const { cursor } = this;
+    const next = cursor.peek();
+    const isSide = cursor.token.kind === "word" && Object.hasOwn(TRIM_FUNCTIONS, cursor.token.value);
+    return isToken(next, "FROM") || (isSide && (next.kind !== "symbol" || isToken(next, "(")));
+  }
+
+  /** `TRIM([BOTH | LEADING | TRAILING] [characters] FROM text)` */
+  private trim({ at }: Name): Call {
+    const { cursor } = this;
+    const side = cursor.acceptOneOf(...Object.keys(TRIM_FUNCTIONS)) ?? "BOTH";
+    const args = cursor.sees("FROM") ? [] : [this.expression()];
+    if (cursor.accept("FROM")) args.unshift(this.expression());
+    cursor.expect(")");
+    return callOf(TRIM_FUNCTIONS[side]!, args, cursor.since(at));
   }
 
   /** Also reads `EXTRACT(a FROM b)`, `POSITION(a IN b)` and `SUBSTRING(a FROM b FOR c)`, which have keywords for commas. */
@@ -252,8 +398,6 @@ class ExpressionParser {
     while (cursor.accept(",") || cursor.acceptPhrase(separators[args.length - 1] ?? ",")) {
       args.push(this.argument(callee, args.length));
     }
-    if (cursor.sees("ORDER", "BY")) throw cursor.error(needsDuckDb("Aggregates with ORDER BY"));
-    cursor.expect(")");
     return args;
   }
 

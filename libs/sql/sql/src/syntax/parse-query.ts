@@ -1,160 +1,145 @@
-import type { Duration, Expression, Join, Name, Query, Relation, SelectItem, SortKey, Window, Within } from "./ast";
-import { type Cursor, isToken } from "./cursor";
-import { needsDuckDb } from "./other-dialects";
+// Queries. In ksqlDB's dialect, a query is one SELECT. The standard dialect combines several with WITH and set operators.
+import type { Join, NamedQuery, Query, Relation, SetOperator, TableExpression, ViewQuery, ViewSelect } from "./ast";
+import { type Cursor, type ParameterOf, requireDistinct } from "./cursor";
+import { notInViews } from "./other-dialects";
 import { parseExpressionAt } from "./parse-expression";
-import { parseDuration } from "./parse-literal";
-import { SqlError } from "./sql-error";
+import { parseColumnNames } from "./parse-from";
+import { bounded, parseEnding, parseSelect } from "./parse-select";
 
-/** For GROUP BY, PARTITION BY and ORDER BY, whose analysis is quadratic. */
-const KEYS_MAX = 1000;
+/** Each level can hold an expression of the greatest depth, and the planner recurses through all of them. */
+const QUERY_DEPTH_MAX = 24;
+
+const USE_TABLE = "Use CREATE TABLE … AS SELECT.";
+
+/** What can follow a query in other dialects, by the words that begin it. */
+const UNSUPPORTED: readonly (readonly [words: string, subject: string, remedy?: string])[] = [
+  ["NATURAL", "NATURAL JOIN", "Name the columns with USING."],
+  ["PARTITION BY", "PARTITION BY", USE_TABLE],
+  ["EMIT", "EMIT", "It is always kept up to date."],
+  ["FOR", "FOR UPDATE and FOR SHARE", "It takes no locks."],
+  ["TABLESAMPLE", "TABLESAMPLE"],
+];
 
 export function parseQuery(cursor: Cursor): Query {
   const first = cursor.token;
-  cursor.expect("SELECT");
-  const distinct = cursor.acceptPhrase("DISTINCT") || undefined;
-  const select = cursor.list(() => parseSelectItem(cursor));
-  const from = acceptFrom(cursor);
+  const { distinct, items, from, window, where, groupBy, partitionBy, having } = parseSelect(cursor);
   const joins: Join[] = [];
-  for (let join = acceptJoin(cursor); join; join = acceptJoin(cursor)) joins.push(join);
-  const window = cursor.accept("WINDOW") ? parseWindow(cursor) : undefined;
-  const where = cursor.accept("WHERE") ? parseExpressionAt(cursor) : undefined;
-  const groupBy = cursor.accept("GROUP", "BY") ? parseKeys(cursor) : [];
-  const partitionBy = cursor.accept("PARTITION", "BY") ? parseKeys(cursor) : [];
-  const having = cursor.accept("HAVING") ? parseExpressionAt(cursor) : undefined;
-  const orderBy = cursor.accept("ORDER", "BY") ? cursor.list(() => parseSortKey(cursor)) : [];
-  const excess = groupBy[KEYS_MAX] ?? partitionBy[KEYS_MAX] ?? orderBy[KEYS_MAX];
-  if (excess) throw new SqlError(`A clause can have at most ${KEYS_MAX} keys.`, excess.at);
-  const emit = cursor.accept("EMIT") ? cursor.expectOneOf("CHANGES", "FINAL") : undefined;
-  const count = (keyword: string) => (cursor.accept(keyword) ? cursor.integer() : undefined);
-  // PostgreSQL accepts LIMIT and OFFSET in either order.
-  const leadingOffset = count("OFFSET");
-  const limit = count("LIMIT");
-  const offset = leadingOffset ?? count("OFFSET");
-  if (!emit && cursor.sees("EMIT")) throw cursor.error("EMIT must come before LIMIT.");
-  const clauses = { from, joins, window, where, groupBy, partitionBy, having, emit, orderBy, limit, offset };
-  return { kind: "query", distinct, select, ...clauses, at: cursor.since(first) };
-}
-
-function acceptFrom(cursor: Cursor): Relation | undefined {
-  if (cursor.token.kind === "end" || [";", "WHERE", "LIMIT"].some((text) => cursor.sees(text))) return undefined;
-  cursor.expect("FROM");
-  const from = parseRelation(cursor);
-  if (cursor.sees(",") || cursor.sees("CROSS", "JOIN")) throw cursor.error(needsDuckDb("Cross joins"));
-  return from;
-}
-
-export function parseSelectItem(cursor: Cursor): SelectItem {
-  const first = cursor.token;
-  if (cursor.accept("*")) return { kind: "all", at: cursor.since(first) };
-  const second = cursor.peek();
-  if (isToken(second, ".") && isToken(cursor.peek(second), "*")) {
-    const source = cursor.name();
-    cursor.expect(".", "*");
-    return { kind: "all", source, at: cursor.since(first) };
+  let table = from[0];
+  for (; table && "left" in table; table = table.left) {
+    const { kind, right, within, on, at } = table;
+    joins.push({ kind: kind as Join["kind"], right: relationOf(right), within, on: on!, at });
   }
-  const expression = parseExpressionAt(cursor);
-  if (cursor.acceptPhrase("->", "*")) return { kind: "allFields", base: expression, at: cursor.since(first) };
-  return { kind: "expression", expression, alias: acceptAlias(cursor), at: cursor.since(first) };
-}
-
-function acceptAlias(cursor: Cursor): Name | undefined {
-  if (cursor.accept("AS")) return cursor.name("an alias");
-  const next = cursor.peek();
-  const startsClause = isToken(next, "BY") || (cursor.sees("OFFSET") && next.kind === "integer");
-  return cursor.seesName() && !startsClause ? cursor.name() : undefined;
-}
-
-/** A name with hyphens or dots, which many topics have. */
-const UNQUOTED_TOPIC = /^\w+(?:[.-]\w+)+/;
-const TOPIC_LENGTH_MAX = 249;
-
-export function parseSourceName(cursor: Cursor): Name {
-  const { source, token } = cursor;
-  const topic = UNQUOTED_TOPIC.exec(source.text.slice(token.start, token.start + TOPIC_LENGTH_MAX))?.[0];
-  if (topic !== undefined) {
-    const at = { source, start: token.start, end: token.start + topic.length };
-    throw new SqlError(`A name with "-" or "." needs backticks. Write \`${topic}\`.`, at);
-  }
-  return cursor.name("the name of a stream, table or topic");
-}
-
-function parseRelation(cursor: Cursor): Relation {
-  const name = parseSourceName(cursor);
-  return { name, alias: acceptAlias(cursor), at: cursor.since(name.at) };
-}
-
-function acceptJoin(cursor: Cursor): Join | undefined {
-  const first = cursor.token;
-  const kind = cursor.acceptOneOf("INNER", "LEFT", "RIGHT", "FULL");
-  if (kind && kind !== "INNER") cursor.accept("OUTER");
-  if (!cursor.accept("JOIN")) return kind && cursor.fail();
-  const right = parseRelation(cursor);
-  const within = cursor.accept("WITHIN") ? parseWithin(cursor) : undefined;
-  if (cursor.token.kind === "end" || cursor.sees(";") || cursor.sees("WHERE"))
-    throw cursor.error(needsDuckDb("Joins without ON"));
-  cursor.expect("ON");
-  return { kind: kind ?? "INNER", right, within, on: parseExpressionAt(cursor), at: cursor.since(first) };
-}
-
-function parseWithin(cursor: Cursor): Within {
-  const first = cursor.token;
-  const isPair = cursor.accept("(");
-  const before = parseDuration(cursor);
-  let after = before;
-  if (isPair) {
-    cursor.expect(",");
-    after = parseDuration(cursor);
-    cursor.expect(")");
-  }
-  const grace = cursor.accept("GRACE", "PERIOD") ? parseDuration(cursor) : undefined;
-  return { before, after, grace, at: cursor.since(first) };
-}
-
-function parseWindow(cursor: Cursor): Window {
-  const first = cursor.token;
-  // A window may have a name, which has no effect.
-  if (cursor.seesName() && cursor.peek().kind === "word") cursor.advance();
-  const kind = cursor.expectOneOf("TUMBLING", "HOPPING", "SESSION");
-  const after = (...tokens: string[]) => {
-    cursor.expect(...tokens);
-    return parseDuration(cursor);
+  const clauses = {
+    from: table && relationOf(table),
+    joins: joins.reverse(),
+    window,
+    where,
+    groupBy,
+    partitionBy,
+    having,
   };
-  const extent =
-    kind === "SESSION"
-      ? { kind, gap: after("(") }
-      : kind === "TUMBLING"
-        ? { kind, size: after("(", "SIZE") }
-        : { kind, size: after("(", "SIZE"), advance: after(",", "ADVANCE", "BY") };
-  let retention: Duration | undefined;
-  let grace: Duration | undefined;
-  while (!(retention && grace) && cursor.accept(",")) {
-    if (!retention && cursor.accept("RETENTION")) retention = parseDuration(cursor);
-    else grace = grace ? cursor.fail() : after("GRACE", "PERIOD");
+  return {
+    kind: "query",
+    distinct: distinct || undefined,
+    select: items,
+    ...clauses,
+    ...parseEnding(cursor),
+    at: cursor.since(first),
+  };
+}
+
+function relationOf(table: TableExpression): Relation {
+  const { name, alias, at } = table as Relation;
+  return { name, alias, at };
+}
+
+/** Reads the rest of the statement in the standard dialect. */
+export function parseStandardQueryAt(cursor: Cursor, parameterOf?: ParameterOf): ViewQuery {
+  let depth = 0;
+  const subquery = (): ViewQuery => {
+    if (++depth > QUERY_DEPTH_MAX) throw cursor.error(`Queries can be nested at most ${QUERY_DEPTH_MAX} levels deep.`);
+    const query = cursor.nested(() => parseCompound(cursor));
+    depth--;
+    return query;
+  };
+  cursor.standard = { subquery, parameterOf };
+  return subquery();
+}
+
+type Term = ViewSelect | ViewQuery;
+
+function parseCompound(cursor: Cursor): ViewQuery {
+  const first = cursor.token;
+  if (cursor.sees("WITH", "RECURSIVE")) throw notInViews("WITH RECURSIVE", cursor.spanOf(first));
+  const common = cursor.accept("WITH")
+    ? bounded(
+        cursor,
+        cursor.list(() => parseCommon(cursor)),
+      )
+    : [];
+  requireDistinct(
+    common.map(({ name }) => name),
+    "name in WITH",
+  );
+  const intersection = (): Term => {
+    const query = parseChain(cursor, ["INTERSECT"], () => parseTerm(cursor));
+    return query.terms.length > 1 ? query : query.terms[0]!;
+  };
+  const body = parseChain(cursor, ["UNION", "EXCEPT"], intersection);
+  const { orderBy, limit, offset } = parseEnding(cursor);
+  const [, subject, remedy] = UNSUPPORTED.find(([words]) => cursor.sees(...words.split(" "))) ?? [];
+  if (subject) throw notInViews(subject, cursor.spanOf(cursor.token), remedy);
+  // A lone INTERSECT or VALUES needs no query around it, so formatting and parsing it again gives the same tree.
+  const [only] = body.terms;
+  const isBare = body.terms.length === 1 && only!.kind === "viewQuery" && only!.at.start === body.at.start;
+  return { ...(isBare ? only! : body), common, orderBy, limit, offset, at: cursor.since(first) } as ViewQuery;
+}
+
+function combined(operator: SetOperator, terms: readonly Term[], at: Term["at"]): ViewQuery {
+  return { kind: "viewQuery", common: [], operator, terms, orderBy: [], limit: undefined, offset: undefined, at };
+}
+
+function parseChain(cursor: Cursor, words: readonly ("UNION" | "EXCEPT" | "INTERSECT")[], term: () => Term): ViewQuery {
+  const first = cursor.token;
+  let [operator, terms, depth] = ["UNION ALL" as SetOperator, [term()], 0];
+  for (let word = cursor.acceptOneOf(...words); word; word = cursor.acceptOneOf(...words)) {
+    const next: SetOperator = cursor.acceptOneOf("ALL", "DISTINCT") === "ALL" ? `${word} ALL` : word;
+    if (next !== operator && terms.length > 1) {
+      if (++depth > QUERY_DEPTH_MAX) throw cursor.tooDeep();
+      terms = [combined(operator, terms, cursor.since(first))];
+    }
+    operator = next;
+    terms.push(term());
   }
-  cursor.expect(")");
-  return { ...extent, retention, grace, at: cursor.since(first) };
+  return combined(operator, bounded(cursor, terms), cursor.since(first));
 }
 
-/** The expressions of GROUP BY or PARTITION BY, which may stand in one pair of parentheses. */
-function parseKeys(cursor: Cursor): Expression[] {
-  const keys = () => cursor.list(() => parseExpressionAt(cursor));
-  return seesParenthesizedList(cursor) ? cursor.parenthesized(keys) : keys();
+function parseTerm(cursor: Cursor): Term {
+  if (cursor.sees("(")) return cursor.parenthesized(() => cursor.standard!.subquery());
+  const first = cursor.token;
+  if (!cursor.acceptPhrase("VALUES")) return parseSelect(cursor);
+  const rows = cursor.list((): ViewSelect => {
+    const items = cursor
+      .parenthesized(() =>
+        bounded(
+          cursor,
+          cursor.list(() => parseExpressionAt(cursor)),
+        ),
+      )
+      .map((expression, index) => {
+        const { at } = expression;
+        return { kind: "expression", expression, alias: { text: `COLUMN${index + 1}`, at }, at } as const;
+      });
+    const clauses = { distinctOn: [], from: [], where: undefined, groupBy: [], having: undefined };
+    return { kind: "select", distinct: false, items, ...clauses, at: cursor.since(first) };
+  });
+  return rows.length > 1 ? combined("UNION ALL", bounded(cursor, rows), cursor.since(first)) : rows[0]!;
 }
 
-function seesParenthesizedList(cursor: Cursor): boolean {
-  if (!cursor.sees("(")) return false;
-  let depth = 1;
-  for (let token = cursor.peek(); depth > 0 && token.kind !== "end"; token = cursor.peek(token)) {
-    if (isToken(token, "(") || isToken(token, "[")) depth++;
-    else if (isToken(token, ")") || isToken(token, "]")) depth--;
-    else if (depth === 1 && isToken(token, ",")) return true;
-  }
-  return false;
-}
-
-export function parseSortKey(cursor: Cursor): SortKey {
-  const expression = parseExpressionAt(cursor);
-  const descending = cursor.acceptOneOf("ASC", "DESC") === "DESC";
-  const nulls = cursor.accept("NULLS") ? cursor.expectOneOf("FIRST", "LAST") : undefined;
-  return { expression, descending, nulls, at: cursor.since(expression.at) };
+function parseCommon(cursor: Cursor): NamedQuery {
+  const [name, columns] = [cursor.name(), parseColumnNames(cursor)];
+  cursor.expect("AS");
+  // This hint to PostgreSQL's planner changes no result.
+  if (!cursor.acceptPhrase("MATERIALIZED")) cursor.acceptPhrase("NOT", "MATERIALIZED");
+  return { name, columns, query: cursor.parenthesized(() => cursor.standard!.subquery()) };
 }

@@ -1,11 +1,11 @@
-import type { ColumnDefinition, CreateSource, Expression, Name, Property, Statement, TypeNode } from "./ast";
-import { Cursor, requireDistinct } from "./cursor";
+import type { ColumnDefinition, CreateSource, Expression, Name, Property, Statement, TypeNode, ViewQuery } from "./ast";
+import { Cursor, type ParameterOf, requireDistinct } from "./cursor";
 import { createConnector, dropConnector, showConnectors } from "./parse-connector";
 import { parseExpressionAt } from "./parse-expression";
+import { parseColumnNames } from "./parse-from";
 import { acceptLiteral, parseDuration } from "./parse-literal";
-import { parseQuery } from "./parse-query";
+import { parseQuery, parseStandardQueryAt } from "./parse-query";
 import { parseTypeNode } from "./parse-type";
-import { parseColumnNames, parseViewQuery } from "./parse-view";
 import { SqlError } from "./sql-error";
 
 /** A statement before its position is known. */
@@ -18,6 +18,15 @@ type Body<S = Statement> = S extends unknown ? Omit<S, "at"> : never;
 export function parseStatement(text: string, firstLine = 1): Statement {
   return whole(new Cursor({ text, firstLine }), (cursor) => {
     const result = statement(cursor);
+    cursor.accept(";");
+    return result;
+  });
+}
+
+/** Parses one query of the standard dialect; the semicolon is optional. @throws SqlError */
+export function parseStandardQuery(text: string, parameterOf?: ParameterOf): ViewQuery {
+  return whole(new Cursor({ text, firstLine: 1 }), (cursor) => {
+    const result = parseStandardQueryAt(cursor, parameterOf);
     cursor.accept(";");
     return result;
   });
@@ -110,7 +119,7 @@ function view(cursor: Cursor, orReplace: boolean): Body {
     orReplace,
     ifNotExists,
     properties,
-    query: parseViewQuery(cursor),
+    query: parseStandardQueryAt(cursor),
   };
 }
 

@@ -1,4 +1,4 @@
-import { type DataType, type PrimitiveKind, Types } from "@moldau/rows";
+import { type DatabaseMeaning, type DataType, type PrimitiveKind, Types } from "@moldau/rows";
 import type { TypeNode } from "./ast";
 import { type Cursor, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
@@ -36,7 +36,35 @@ const POSTGRESQL_TYPES: ReadonlyMap<string, DataType> = new Map<string, DataType
   ["TIMESTAMPTZ", Types.TIMESTAMP],
 ]);
 
+const TEXT_MEANINGS: ReadonlyMap<string, DatabaseMeaning> = new Map([
+  ["CITEXT", "citext"],
+  ["JSON", "json"],
+  ["JSONB", "json"],
+  ["UUID", "uuid"],
+]);
+
 export function parseTypeNode(cursor: Cursor): TypeNode {
+  const first = cursor.token;
+  const type = (cursor.standard && acceptStandardType(cursor)) ?? parseSharedType(cursor);
+  const isArray = cursor.standard && cursor.acceptPhrase("[", "]");
+  return isArray ? { kind: "ARRAY", element: type, at: cursor.since(first) } : type;
+}
+
+function acceptStandardType(cursor: Cursor): TypeNode | undefined {
+  const at = cursor.spanOf(cursor.token);
+  cursor.acceptPhrase("PG_CATALOG", ".");
+  if (cursor.acceptPhrase("TIME", "WITHOUT", "TIME", "ZONE")) return { kind: "TIME", at };
+  if (cursor.sees("DECIMAL") && !cursor.sees("DECIMAL", "(")) {
+    cursor.advance();
+    return { kind: "CUSTOM", name: "NUMERIC", at };
+  }
+  if (!cursor.acceptPhrase("VARCHAR", "(") && !cursor.acceptPhrase("CHARACTER", "VARYING", "(")) return undefined;
+  const length = cursor.acceptPhrase("STRING") ? undefined : cursor.integer();
+  cursor.expect(")");
+  return length === undefined ? { kind: "STRING", at } : { kind: "CUSTOM", name: "VARCHAR", length, at };
+}
+
+function parseSharedType(cursor: Cursor): TypeNode {
   return cursor.nested(() => {
     const first = cursor.token;
     if (cursor.acceptPhrase("ARRAY", "<")) {
@@ -89,7 +117,7 @@ function parseDecimal(cursor: Cursor): TypeNode {
   const first = cursor.advance();
   cursor.expect("(");
   const precision = cursor.integer();
-  const hasScale = first.value === "DECIMAL" || !cursor.sees(")");
+  const hasScale = (first.value === "DECIMAL" && !cursor.standard) || !cursor.sees(")");
   if (hasScale) cursor.expect(",");
   const scale = hasScale ? cursor.integer() : 0;
   cursor.expect(")");
@@ -113,6 +141,8 @@ export function resolveDatabaseType(node: TypeNode, customTypes?: ReadonlyMap<st
   if (node.kind !== "CUSTOM" || customTypes?.has(node.name)) return resolveType(node, customTypes);
   if (node.name === "REAL" || node.name === "FLOAT4") return Types.REAL;
   if (node.name === "NUMERIC") return { ...Types.decimal(60, 20), hasVariableScale: true };
+  const meaning = TEXT_MEANINGS.get(node.name);
+  if (meaning) return { kind: "STRING", meaning };
   if (node.length === undefined) return resolveType(node, customTypes);
   if (node.length >= 1 && node.length <= CHAR_LENGTH_MAX) return { kind: "STRING", paddedTo: node.length };
   throw new SqlError(`The length of a CHAR must be between 1 and ${CHAR_LENGTH_MAX}.`, node.at);

@@ -7,7 +7,8 @@ export const Precedence = {
   concatenation: 5,
   sum: 6,
   product: 7,
-  sign: 8,
-  timeZone: 9,
-  primary: 10,
+  power: 8,
+  sign: 9,
+  timeZone: 10,
+  primary: 11,
 } as const;

@@ -1,8 +1,9 @@
-import type { Call, Expression, Name, TableExpression, ViewQuery, ViewSelect } from "./ast";
+import type { Call, Expression, Name, SortKey, TableExpression, ViewQuery, ViewSelect } from "./ast";
 
 /** A copy of the node with each direct subexpression replaced, in the order of the text. */
 export function mapChildren(node: Expression, map: (child: Expression) => Expression): Expression {
   const each = (nodes: readonly Expression[]) => nodes.map((child) => map(child));
+  const sorted = (keys: readonly SortKey[]) => keys.map((key) => ({ ...key, expression: map(key.expression) }));
   switch (node.kind) {
     case "literal":
     case "column":
@@ -11,7 +12,23 @@ export function mapChildren(node: Expression, map: (child: Expression) => Expres
     case "interval":
       return node;
     case "call":
-      return { ...node, args: each(node.args), ...(node.filter && { filter: map(node.filter) }) };
+      return {
+        ...node,
+        args: each(node.args),
+        ...(node.orderBy && { orderBy: sorted(node.orderBy) }),
+        ...(node.filter && { filter: map(node.filter) }),
+      };
+    // Its call is not a child, because it does not aggregate the rows of the query.
+    case "window":
+      return {
+        ...node,
+        call: mapChildren(node.call, map) as Call,
+        partitionBy: each(node.partitionBy),
+        orderBy: sorted(node.orderBy),
+      };
+    // The expressions of its query have another scope.
+    case "subquery":
+      return node.operand ? { ...node, operand: map(node.operand) } : node;
     case "lambda":
       return { ...node, body: map(node.body) };
     case "field":
@@ -80,6 +97,10 @@ export function isConcatenationOperator(node: Expression): node is Call {
 /** The distinct streams, tables and topics that a query names. */
 export function relationsOf(query: ViewQuery): Name[] {
   const found = new Map<string, Name>();
+  const search = (expressions: readonly (Expression | undefined)[], local: readonly string[]): void => {
+    for (const node of expressions.flatMap((each) => (each ? descendantsOf(each) : [])))
+      if (node.kind === "subquery") visit(node.query, local);
+  };
   const visit = (node: ViewQuery | ViewSelect | TableExpression, local: readonly string[]): void => {
     switch (node.kind) {
       case "viewQuery": {
@@ -88,17 +109,26 @@ export function relationsOf(query: ViewQuery): Name[] {
           visit(inner, names);
           names.push(name.text);
         }
-        return node.terms.forEach((term) => visit(term, names));
+        node.terms.forEach((term) => visit(term, names));
+        return search(
+          node.orderBy.map(({ expression }) => expression),
+          names,
+        );
       }
-      case "select":
-        return node.from.forEach((table) => visit(table, local));
+      case "select": {
+        node.from.forEach((table) => visit(table, local));
+        const items = node.items.map((item) => (item.kind === "expression" ? item.expression : undefined));
+        return search([...node.distinctOn, ...items, node.where, ...node.groupBy, node.having], local);
+      }
       case "subquery":
         return visit(node.query, local);
       case "name":
-        if (!local.includes(node.name.text)) found.set(node.name.text, node.name);
+        if (!local.includes(node.name.text) && !local.includes(node.name.text.toUpperCase()))
+          found.set(node.name.text, node.name);
         return;
       default:
-        return [node.left, node.right].forEach((side) => visit(side, local));
+        [node.left, node.right].forEach((side) => visit(side, local));
+        return search([node.on], local);
     }
   };
   visit(query, []);

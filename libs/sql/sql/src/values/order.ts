@@ -1,6 +1,7 @@
 // The order of a type's values, which is Java's in ksqlDB's dialect, and that of PostgreSQL with the collation "C" in the standard one.
 import type { DataType, Value } from "@moldau/rows";
 import { compareValues } from "./compare";
+import { simpleLowerCase } from "./letter-case";
 import { compareTimeTexts, holdsTimes } from "./time-text";
 
 /** For values that are neither null nor containers. */
@@ -11,6 +12,8 @@ export function orderOf(type: DataType, { isStrict }: { readonly isStrict?: bool
   if (!isStrict) return compareValues;
   if (type.kind === "BYTES") return compareUnsigned as Order;
   if (type.kind !== "STRING") return compareValues;
+  if (type.meaning === "citext")
+    return (a, b) => compareCodePoints(simpleLowerCase(a as string), simpleLowerCase(b as string));
   const rankOf = labelRanks(type);
   return (
     rankOf ? (a: string, b: string) => rankOf(a) - rankOf(b) || compareCodePoints(a, b) : compareCodePoints

@@ -1,7 +1,7 @@
 // CREATE VIEW: a query in standard SQL whose result is kept up to date by applying the changes of its sources.
 import { containsType, Types } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";
-import { claimColumnName, type Column, rowFieldsOf, type Source } from "../catalog";
+import { claimColumnName, type Column, type Source } from "../catalog";
 import type { PlanContext } from "../planner/context";
 import type { QueryTopology } from "../planner/persistent-plan";
 import { parseExpression, quoteName, SqlError, type StatementOf } from "../syntax";
@@ -9,14 +9,11 @@ import { asKeyType } from "../values/time-text";
 import { Binder } from "./logical/bind";
 import { lineOf } from "./logical/format";
 import { aliased } from "./logical/names";
-import { type Computed, nodesOf, renamed, uniqueKeysOf, type ViewNode } from "./logical/nodes";
+import { type Computed, uniqueKeysOf } from "./logical/nodes";
 import { pruned } from "./logical/prune";
-import { aggregate } from "./steps/aggregate";
-import { type Branch, type Changes, mapChanges, ViewSteps } from "./steps/changes";
-import { join } from "./steps/join";
-import { read } from "./steps/read";
+import { ViewSteps } from "./steps/changes";
+import { changesOf } from "./steps/changes-of";
 import { writeResult } from "./steps/result";
-import { top } from "./steps/top";
 
 export interface ViewPlan {
   /** In the order of SELECT. If they have no key, a hidden one follows. */
@@ -36,6 +33,16 @@ export function planView(
     throw new SqlError(
       `A view cannot read topic ${twice.topic} under two names. Use ${quoteName(twice.name)} for both.`,
       query.at,
+    );
+  if (sources.length === 0) throw new SqlError("A view must read a stream, a table or a topic.", query.at);
+  if (
+    query.orderBy.length > 0 &&
+    query.limit === undefined &&
+    !query.offset &&
+    !query.terms.some((term) => term.kind === "select" && term.distinctOn.length > 0)
+  )
+    context.environment.warn?.(
+      "A view has no order, so its final ORDER BY has no effect. Sort in the query that reads the view.",
     );
   const { node, scope } = new Binder(sources, context).query(query);
   const selected = aliased(scope, name, names);
@@ -74,63 +81,11 @@ export function planView(
       const steps = new ViewSteps(context, sink.partitions);
       const materialization = writeResult(
         steps,
-        changesOf(steps, { kind: "project", from, columns: outputs }),
+        changesOf(steps, { kind: "project", from, columns: outputs }, sources[0]!),
         outputs,
         sink,
       );
       return { topology: steps.builder.build(), materialization, logical: lineOf(from) };
     },
   };
-}
-
-function changesOf(steps: ViewSteps, root: ViewNode): Changes {
-  const reads = nodesOf(root).filter((node) => node.kind === "read");
-  /** A topology reads each topic once. */
-  const readers = new Map<Source, Branch>();
-  const visit = (node: ViewNode): Changes => {
-    switch (node.kind) {
-      case "read": {
-        const { source, columns } = node;
-        const used = new Set(
-          reads.flatMap((each) => (each.source === source ? each.columns.map(({ reference }) => reference.name) : [])),
-        );
-        const fields = rowFieldsOf(source).filter(({ name }) => used.has(name));
-        if (!readers.has(source)) readers.set(source, read(steps, source, fields));
-        const all = { layout: columns, branches: [readers.get(source)!] };
-        if (fields.length === columns.length) return all;
-        const indexes = columns.map(({ reference }) => fields.findIndex(({ name }) => name === reference.name));
-        return mapChanges(all, columns, (changes) =>
-          changes.map(({ row, weight }) => ({ row: indexes.map((index) => row[index]!), weight })),
-        );
-      }
-      case "filter": {
-        const input = visit(node.from);
-        const matches = steps.compiler(input.layout).predicate(node.condition);
-        return mapChanges(input, input.layout, (changes) => changes.filter(({ row }) => matches(row)));
-      }
-      case "project": {
-        const { layout, branches } = visit(node.from);
-        const compiler = steps.compiler(layout);
-        const project = compiler.row(node.columns.map(({ expression }) => compiler.value(expression)));
-        const placed = branches.map((branch) => ({
-          ...branch,
-          placedBy: branch.placedBy && renamed(branch.placedBy, node.columns),
-        }));
-        return mapChanges({ layout, branches: placed }, node.columns, (changes) =>
-          changes.map(({ row, weight }) => ({ row: project(row), weight })),
-        );
-      }
-      case "union": {
-        const inputs = node.inputs.map(visit);
-        return { layout: inputs[0]!.layout, branches: inputs.flatMap(({ branches }) => branches) };
-      }
-      case "join":
-        return join(steps, [visit(node.left), visit(node.right)], node);
-      case "aggregate":
-        return aggregate(steps, visit(node.from), node);
-      case "top":
-        return top(steps, visit(node.from), node);
-    }
-  };
-  return visit(root);
 }

@@ -1,6 +1,7 @@
 // Views on the types whose text matters. The random views compare numbers by value, and their database maps only ASCII letters.
 import assert from "node:assert/strict";
 import { SeededRandom } from "@moldau/base";
+import { type Checks, EVERYDAY_FORMS, selects } from "./everyday-forms";
 import { InMemory } from "./in-memory";
 import { createTables, type Database, rowsOf } from "./oracle";
 
@@ -11,8 +12,6 @@ const TABLE = {
 };
 const ROWS = `(1, 'ab', 'ab', 'ab', 0.1, 1.50, 2.5), (2, 'ab ', 'ab', 'x', 1234567.9, 2, 3), (3, 'Straße ΟΔΟΣ İ ﬁ ᾳ ᾀ ᾲ ǆ ŉ', '😀', '', 3.3, 0.125, 0),
   (4, NULL, NULL, NULL, NULL, NULL, NULL)`;
-
-const selects = (list: string) => list.split(";").map((expression) => `SELECT id, ${expression.trim()} AS v FROM t`);
 
 const EQUAL = [
   ...selects(`UPPER(s); LOWER(s); INITCAP(s); (s ILIKE '%οδοσ i%')::TEXT;
@@ -36,31 +35,45 @@ const REJECTED = [
   "SELECT DISTINCT COALESCE(c, d) FROM t",
 ];
 
+const TYPES: Checks = { table: TABLE, rows: ROWS, equal: EQUAL, rejected: REJECTED, reason: /trailing zeros|padding/ };
+
 /** Returns whether each view has PostgreSQL's text, or is rejected as expected. */
 export async function checkExactTypes(database: Database): Promise<boolean> {
+  await database.query("CREATE EXTENSION IF NOT EXISTS citext SCHEMA pg_catalog");
+  return [await run(database, "exact types", TYPES), await run(database, "everyday forms", EVERYDAY_FORMS)].every(
+    Boolean,
+  );
+}
+
+async function run(
+  database: Database,
+  title: string,
+  { table, rows, equal, rejected, reason }: Checks,
+): Promise<boolean> {
   const [[collation] = []] = await rowsOf(
     database,
     "SELECT collname FROM pg_collation WHERE collname ~* '^(C|en_US).utf-?8$'",
   );
   assert.ok(collation, "The system has no locale for UTF-8.");
-  await createTables(database, [TABLE]);
-  await database.query(`ALTER TABLE t ALTER s TYPE TEXT COLLATE "${collation}"; INSERT INTO t VALUES ${ROWS}`);
+  await createTables(database, [table]);
+  await database.query(`ALTER TABLE t ALTER s TYPE TEXT COLLATE "${collation}"; INSERT INTO t VALUES ${rows}`);
   const subject = new InMemory(database, new SeededRandom(1));
-  await subject.capture([TABLE]);
+  await subject.capture([table]);
   const check = async (name: string, select: string): Promise<void> => {
-    if (REJECTED.includes(select)) return assert.rejects(subject.create(name, select, 1), /trailing zeros|padding/);
+    if (rejected.includes(select)) return assert.rejects(subject.create(name, select, 1), reason);
     await subject.create(name, select, 1);
     const [{ results, reports }, expected] = [await subject.observe(name), await rowsOf(database, select)];
-    for (const rows of Object.values(results)) assert.deepEqual([rows.toSorted(), reports], [expected.toSorted(), []]);
+    for (const actual of Object.values(results))
+      assert.deepEqual([actual.toSorted(), reports], [expected.toSorted(), []]);
   };
   let failed = 0;
-  for (const [index, select] of [...EQUAL, ...REJECTED].entries()) {
+  for (const [index, select] of [...equal, ...rejected].entries()) {
     await check(`V${index}`, select).catch(({ message }: Error) => {
       console.log(`${select}\n  ${message}`);
       failed++;
     });
   }
   await subject.close();
-  console.log(`exact types: ${EQUAL.length} views to compare, ${REJECTED.length} to reject, ${failed} failed`);
+  console.log(`${title}: ${equal.length} views to compare, ${rejected.length} to reject, ${failed} failed`);
   return failed === 0;
 }

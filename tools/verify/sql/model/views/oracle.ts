@@ -7,6 +7,8 @@ import type { Observed, Subject, Table, TextRows } from "./subject";
 export type Database = Awaited<ReturnType<PostgresServer["connect"]>>;
 
 const POLL_MS = 500;
+/** Warnings about the form of a statement, which say nothing about its rows. */
+const ADVICE = /^(?:A view has no order|A join has no equality)/;
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 
 export async function createTables(database: Database, tables: readonly Table[]): Promise<void> {
@@ -40,7 +42,8 @@ export function differenceOf({ results, reports }: Observed, expected: TextRows)
     );
     if (wrong.length > 0) return `${name}: of ${expected.length} rows, ${wrong.slice(0, 4).join(", ")}`;
   }
-  return reports[0] && `a report without a cause: ${reports[0]}`;
+  const report = reports.find((each) => !ADVICE.test(each));
+  return report && `a report without a cause: ${report}`;
 }
 
 export async function judge(subject: Subject, name: string, expected: TextRows): Promise<string | undefined> {

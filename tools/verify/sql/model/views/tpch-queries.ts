@@ -1,5 +1,4 @@
-// The 22 questions of TPC-H with their validation parameters, without ORDER BY and LIMIT. They keep the specification's structure, so
-// one that has a subquery in an expression there has it here too.
+// The 22 questions of TPC-H with their validation parameters. They have the structure of the specification, with its subqueries.
 const NET = "l_extendedprice * (1 - l_discount)";
 
 const during = (column: string, start: string, length: string) =>
@@ -19,7 +18,7 @@ function flown({ brand, size, quantity }: Record<"brand" | "size" | "quantity", 
     AND l_shipmode IN ('AIR', 'AIR REG') AND l_shipinstruct = 'DELIVER IN PERSON')`;
 }
 
-export const TPCH_QUERIES: readonly string[] = [
+const SELECTS: readonly string[] = [
   `SELECT l_returnflag, l_linestatus, SUM(l_quantity) AS units, SUM(l_extendedprice) AS gross, SUM(${NET}) AS net,
     SUM(${NET} * (1 + l_tax)) AS taxed, AVG(l_quantity) AS mean_units, AVG(l_extendedprice) AS mean_price,
     AVG(l_discount) AS mean_discount, COUNT(*) FROM lineitem WHERE l_shipdate <= DATE '1998-12-01' - INTERVAL '90' DAY GROUP BY 1, 2`,
@@ -84,3 +83,29 @@ export const TPCH_QUERIES: readonly string[] = [
     AND c_acctbal > (SELECT AVG(c_acctbal) FROM customer WHERE c_acctbal > 0 AND ${HAS_CODE})
     AND NOT EXISTS (SELECT * FROM orders WHERE o_custkey = c_custkey)) idle GROUP BY 1`,
 ];
+
+/** By the number of the query. The others have one row. */
+const ENDINGS: Readonly<Record<number, string>> = {
+  1: "1, 2",
+  2: "1 DESC, 3, 2, 4 LIMIT 100",
+  3: "2 DESC, 3 LIMIT 10",
+  4: "1",
+  5: "2 DESC",
+  7: "1, 2, 3",
+  8: "1",
+  9: "1, 2 DESC",
+  10: "3 DESC LIMIT 20",
+  11: "2 DESC",
+  12: "1",
+  13: "2 DESC, 1 DESC",
+  15: "1",
+  16: "4 DESC, 1, 2, 3",
+  18: "5 DESC, 4 LIMIT 100",
+  20: "1",
+  21: "2 DESC, 1 LIMIT 100",
+  22: "1",
+};
+
+export const TPCH_QUERIES: readonly string[] = SELECTS.map((select, index) =>
+  ENDINGS[index + 1] ? `${select} ORDER BY ${ENDINGS[index + 1]}` : select,
+);

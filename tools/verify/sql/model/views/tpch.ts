@@ -1,4 +1,4 @@
-// npm run verify -- sql-model --tpch: which of TPC-H's queries stay equal to PostgreSQL as views, and what a change costs at two sizes.
+// npm run verify -- sql-model --tpch: whether TPC-H's queries stay equal to PostgreSQL as views, and what a change costs at two sizes.
 import { SeededRandom } from "@moldau/base";
 import { InMemory } from "./in-memory";
 import { createTables, type Database, judge, rowsOf } from "./oracle";
@@ -9,7 +9,7 @@ const ORDERS = [750, 7500];
 const WRITES = 200;
 const BATCH_MAX = 500;
 
-export async function runTpch(database: Database): Promise<void> {
+export async function runTpch(database: Database, queries = TPCH_QUERIES): Promise<void> {
   const report: Record<string, Record<string, number>> = {};
   const problems = new Map<string, string>();
   for (const orders of ORDERS) {
@@ -25,7 +25,7 @@ export async function runTpch(database: Database): Promise<void> {
       .slice(2)
       .flatMap((each) => Array.from({ length: Math.ceil((5 * each.count) / orders) }, () => each));
 
-    for (const [index, select] of TPCH_QUERIES.entries()) {
+    for (const [index, select] of queries.entries()) {
       const name = `Q${index + 1}`;
       await database.query(`EXPLAIN ${select}`);
       await subject.create(name, select, 1).catch(({ message }: Error) => problems.set(name, message.split("\n")[0]!));
@@ -53,7 +53,7 @@ export async function runTpch(database: Database): Promise<void> {
   console.table(report);
   for (const [name, problem] of problems) console.log(`${name}: ${problem}`);
   console.log(
-    `${TPCH_QUERIES.length - problems.size} of ${TPCH_QUERIES.length} queries run as views, and equal PostgreSQL under changes`,
+    `${queries.length - problems.size} of ${queries.length} queries run as views, and equal PostgreSQL under changes`,
   );
-  if ([...problems.values()].some((problem) => !problem.includes("subqueries in expressions"))) process.exitCode = 1;
+  if (problems.size > 0) process.exitCode = 1;
 }

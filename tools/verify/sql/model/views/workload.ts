@@ -1,8 +1,17 @@
 // Three small tables with few distinct values, so that rows collide, and random queries that mean the same in both systems.
 import type { SeededRandom } from "@moldau/base";
+import {
+  collectingCall,
+  type Kind,
+  type Relation,
+  Subqueries,
+  type Term,
+  isNumber,
+  listOf,
+  timeCondition,
+  windowCall,
+} from "./relational-forms";
 import type { Table, Write } from "./subject";
-
-type Kind = "integer" | "decimal" | "double" | "text" | "date" | "timestamp";
 
 const COLUMNS: readonly { name: string; type: string; kind: Kind; values: readonly string[] }[] = [
   { name: "a", type: "INT", kind: "integer", values: ["0", "1", "2", "3", "-4", "-17"] },
@@ -66,19 +75,6 @@ export function drawBurst(random: SeededRandom): Write[] {
   }));
 }
 
-interface Term {
-  readonly text: string;
-  readonly kind: Kind;
-}
-
-export interface Relation {
-  readonly text: string;
-  readonly columns: readonly Term[];
-}
-
-const listOf = (terms: readonly Term[]) => terms.map(({ text }) => text).join(", ");
-const isNumber = ({ kind }: Term) => kind === "integer" || kind === "decimal";
-
 export class ViewQueries {
   private aliases = 0;
   /** Tables, and later also views. The first column of each relation is a number, so any two can be joined. */
@@ -90,7 +86,11 @@ export class ViewQueries {
     ],
   }));
 
-  constructor(private readonly random: SeededRandom) {}
+  private readonly subqueries: Subqueries;
+
+  constructor(private readonly random: SeededRandom) {
+    this.subqueries = new Subqueries(random, () => this.aliased(0));
+  }
 
   /** A quotient has other places in PostgreSQL, so only a query that nothing reads may have one. */
   draw(depth: number, allowsQuotients = false): Relation {
@@ -106,6 +106,10 @@ export class ViewQueries {
       "union",
       "with",
       "lookup",
+      "window",
+      "window",
+      "first",
+      "union",
     ]);
     if (form === "lookup") return this.lookup();
     if (form === "with" && depth > 0) {
@@ -118,6 +122,7 @@ export class ViewQueries {
     }
     const from = this.from(depth);
     const terms = [this.term(from.columns.filter(isNumber)), ...times(random.below(3), () => this.term(from.columns))];
+    if (random.chance(0.25)) terms.push(this.subqueries.term(from.columns));
     const order = () =>
       terms.map(({ text }) => `${text} ${random.pick(["", "DESC", "NULLS FIRST", "DESC NULLS LAST"])}`).join(", ");
     switch (form) {
@@ -128,14 +133,26 @@ export class ViewQueries {
         const calls = times(1 + random.below(3), () => this.aggregate(from.columns, allowsQuotients));
         if (form === "total") return select([{ text: "COUNT(*)", kind: "integer" }, ...calls], from.text);
         const keys = terms.slice(0, 2);
+        const plain = keys.filter(({ text }) => /^r\d+\.\w+$/.test(text));
+        if (plain.some(isNumber) && random.chance(0.3)) calls.push(this.subqueries.term(plain));
         return select(
           [...keys.slice(0, 1 + random.below(3)), ...calls],
-          `${from.text} GROUP BY ${listOf(keys)} ${random.pick(["", "", "HAVING COUNT(*) > 1"])}`,
+          `${from.text} GROUP BY ${listOf(keys)} ${random.pick(["", "", "HAVING COUNT(*) > 1", `HAVING ${this.subqueries.condition([{ text: "COUNT(*)", kind: "integer" }], false)}`])}`,
         );
       }
       // The order includes all selected columns, so a tie cannot change the result.
       case "limit":
-        return select(terms, `${from.text} ORDER BY ${order()} LIMIT ${1 + random.below(5)}`);
+        return select(
+          terms,
+          `${from.text} ORDER BY ${order()} ${random.pick(["", `LIMIT ${1 + random.below(5)}`, "LIMIT 3 OFFSET 2", "OFFSET 1"])}`,
+        );
+      case "first":
+        return select(terms, `${from.text} ORDER BY ${order()}`, `DISTINCT ON (${terms[0]!.text})`);
+      case "window":
+        return select(
+          [...terms, ...times(1 + random.below(3), (index) => windowCall(random, terms, index === 0))],
+          from.text,
+        );
       case "top": {
         const partition = random.pick(from.columns);
         const inner = select(
@@ -154,7 +171,8 @@ export class ViewQueries {
         const partners = terms.map(
           ({ kind }) => other.columns.findLast((each) => each.kind === kind) ?? { text: "NULL", kind },
         );
-        return select(terms, `${from.text} UNION ALL SELECT ${listOf(partners)} FROM ${other.text}`);
+        const operator = `${random.pick(["UNION", "UNION", "EXCEPT", "INTERSECT"])} ${random.pick(["", "ALL"])}`;
+        return select(terms, `${from.text} ${operator} SELECT ${listOf(partners)} FROM ${other.text}`);
       }
       default:
         return select([...from.columns.filter(({ text }) => /\.(?:id|part)$/.test(text)), ...terms], from.text);
@@ -169,19 +187,20 @@ export class ViewQueries {
     return select(terms, `t1 l ${random.pick(["JOIN", "LEFT JOIN"])} t2 r ON l.${key} = r.id`);
   }
 
+  private aliased(depth: number): Relation {
+    const isNested = depth > 0 && this.random.chance(0.4);
+    const [inner, alias] = [isNested ? this.draw(depth - 1) : this.random.pick(this.relations), `r${++this.aliases}`];
+    return {
+      text: `${isNested ? `(${inner.text})` : inner.text} ${alias}`,
+      columns: inner.columns.map(({ text, kind }) => ({ text: `${alias}.${text}`, kind })),
+    };
+  }
+
   private from(depth: number): Relation {
     const { random } = this;
-    const aliased = (): Relation => {
-      const isNested = depth > 0 && random.chance(0.4);
-      const [inner, alias] = [isNested ? this.draw(depth - 1) : random.pick(this.relations), `r${++this.aliases}`];
-      return {
-        text: `${isNested ? `(${inner.text})` : inner.text} ${alias}`,
-        columns: inner.columns.map(({ text, kind }) => ({ text: `${alias}.${text}`, kind })),
-      };
-    };
-    let { text, columns } = aliased();
+    let { text, columns } = this.aliased(depth);
     for (let joins = random.pick([0, 0, 1, 1, 2]); joins > 0; joins--) {
-      const right = aliased();
+      const right = this.aliased(depth);
       const pairs = columns.flatMap((a) =>
         right.columns.flatMap((b) =>
           a.kind === b.kind || (isNumber(a) && isNumber(b)) ? `${a.text} = ${b.text}` : [],
@@ -189,9 +208,18 @@ export class ViewQueries {
       );
       columns = [...columns, ...right.columns];
       const more = random.pick(["", "", "", ` AND ${random.pick(pairs)}`, ` AND ${this.condition(columns)}`]);
-      text += ` ${random.pick(["JOIN", "JOIN", "LEFT JOIN", "LEFT JOIN", "RIGHT JOIN"])} ${right.text} ON ${random.pick(pairs)}${more}`;
+      const own = random.chance(0.1) ? ` AND ${this.subqueries.condition(right.columns)}` : "";
+      text += ` ${random.pick(["JOIN", "JOIN", "LEFT JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN"])} ${right.text} ON ${random.pick(pairs)}${more}${own}`;
     }
-    return { text: random.chance(0.4) ? `${text} WHERE ${this.condition(columns)}` : text, columns };
+    const conditions = [
+      random.chance(0.3) && this.condition(columns),
+      random.chance(0.3) && this.subqueries.condition(columns),
+      random.chance(0.15) && timeCondition(random, columns),
+    ].filter(Boolean);
+    return {
+      text: conditions.length > 0 ? `${text} WHERE ${conditions.join(random.pick([" AND ", " AND ", " OR "]))}` : text,
+      columns,
+    };
   }
 
   private condition(columns: readonly Term[]): string {
@@ -236,6 +264,7 @@ export class ViewQueries {
       date: [
         [`EXTRACT(YEAR FROM ${x})`, "integer"],
         [`${x} + 1`, kind],
+        [`TO_CHAR(${x}, 'IYYY "week" IW, FMDay')`, "text"],
       ],
       timestamp: [
         [`CAST(${x} AS DATE)`, "date"],
@@ -243,6 +272,9 @@ export class ViewQueries {
         [`${x} + INTERVAL '1 month'`, kind],
         [`EXTRACT(SECOND FROM ${x})`, "decimal"],
         [`CAST(${x} AS TEXT)`, "text"],
+        [`DATE(${x})`, "date"],
+        [`TO_CHAR(${x}, 'YYYY-MM-DD HH12:MI:SS.US am')`, "text"],
+        [`EXTRACT(DAY FROM ${x} - TIMESTAMP '2025-03-01 12:00')`, "decimal"],
       ],
     };
     const [text, result] = this.random.chance(0.7) ? [x, kind] : this.random.pick(forms[kind]);
@@ -251,7 +283,8 @@ export class ViewQueries {
 
   private aggregate(columns: readonly Term[], allowsQuotients: boolean): Term {
     const { random } = this;
-    const term = this.term(columns);
+    const term = random.chance(0.05) ? this.subqueries.term(columns) : this.term(columns);
+    if (random.chance(0.2)) return collectingCall(random, term);
     const sums = isNumber(term) || term.kind === "double" ? ["SUM", "SUM", ...(allowsQuotients ? ["AVG"] : [])] : [];
     const name = random.pick(["COUNT", "MIN", "MAX", ...sums]);
     const filter = random.chance(0.2) ? ` FILTER (WHERE ${this.condition(columns)})` : "";

@@ -63,7 +63,11 @@ const PARTS: Units = new Map([
   ["isoyear", (ms) => dateOf(thursdayOf(ms)).year],
 ]);
 
-const unitName = (unit: Value | undefined) => (typeof unit === "string" ? unit.toLowerCase().replace(/s$/, "") : "");
+/** As DATE_PART. */
+export const partOf = (unit: string, ms: number): number => PARTS.get(unit)!(ms);
+
+export const unitName = (unit: Value | undefined) =>
+  typeof unit === "string" ? unit.toLowerCase().replace(/s$/, "") : "";
 const listOf = (units: Units) => [...units.keys()].join(", ");
 
 /** ROWTIME is a BIGINT, and the times in a JSON topic are strings, so both count as timestamps. */

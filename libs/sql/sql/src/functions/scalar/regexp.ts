@@ -124,6 +124,14 @@ function expandBackslashes(replacement: string, matcher: Matcher): string {
   });
 }
 
+/** The operators `~` and `~*`. */
+export function regexpTest(flags: string): Variant<Implementation> {
+  return withPattern("text STRING, pattern STRING", "BOOLEAN", 1, (matches) => (text: string, pattern: string) => {
+    if (/\[:\w+:\]|\\[bB]/.test(pattern)) throw new ValueError("classes such as [:alpha:], and \\b, are not supported");
+    return !matches(`(?${flags})${pattern}`, text).next().done;
+  });
+}
+
 export const standardRegexps: VariantsByName = {
   REGEXP_REPLACE: [
     withPattern(

@@ -1,346 +1,220 @@
-// From the query of a view to its logical plan, with all names resolved and all types checked.
-import { type DataType, formatType, Types } from "@moldau/rows";
-import { callsIn } from "../../analysis/analyze";
+// From a query to its logical plan, with all names resolved and all types checked. This file reads WITH, set operations and FROM.
 import { columnsIn, idOf } from "../../analysis/inputs";
-import { checkKeyType, isSystemColumn, rowFieldsOf, type Source, unknownName } from "../../catalog";
-import { bindAggregate } from "../../expressions";
+import { isSystemColumn, rowFieldsOf, type Source } from "../../catalog";
 import type { QueryContext } from "../../planner/context";
-import { Compiler } from "../../planner/layout";
 import {
+  callOf,
   type Expression,
+  type JoinedTables,
   type Name,
   type NamedQuery,
   notInViews,
   quoteName,
-  rewrite,
-  type SortKey,
-  type Span,
   SqlError,
   type TableExpression,
   VIEW_RELATIONS_MAX,
   type ViewQuery,
   type ViewSelect,
 } from "../../syntax";
-import { typeOfAlternatives } from "../../values/database-types";
-import { conjunctsOf, converted, filtered, innerJoins, leftJoin, widerType } from "./joins";
-import { aliased, defaultNameOf, matchesOf, type Named, resolved } from "./names";
-import {
-  type Computed,
-  coversKey,
-  type NodeOf,
-  nodesOf,
-  outputOf,
-  uniqueKeysOf,
-  type ViewColumn,
-  type ViewNode,
-} from "./nodes";
+import { comparison } from "./build";
+import { CLOCK } from "./clock";
+import { Columns } from "./columns";
+import { correlationOf } from "./correlation";
+import { outerJoin, within } from "./joins";
+import { aliased, type Bound, matchOf, type Named, withName } from "./names";
+import { outputOf, unchanged, type ViewNode } from "./nodes";
+import { type Outer, Resolver } from "./resolver";
+import { conditionsOf, joinedOf, planSelect, type Product, type Selected, selectedBy } from "./select";
+import { setOperation } from "./set-operations";
+import { planSubquery } from "./subqueries";
+import { firstRows, limited } from "./windows";
 
-export interface Bound {
-  readonly node: ViewNode;
-  readonly scope: readonly Named[];
+/** What a query sees apart from its own tables. */
+interface Surroundings {
+  /** The queries of WITH. Each sees only those before it. */
+  readonly common: readonly (NamedQuery & { readonly outer: Outer | undefined })[];
+  readonly outer?: Outer | undefined;
+  readonly isScalar?: boolean;
 }
 
-/** Inner joins whose order is still open. */
-interface Product {
-  readonly inputs: readonly ViewNode[];
-  readonly conditions: readonly Expression[];
-  readonly scope: readonly Named[];
-}
-
-/** The queries of WITH. Each sees only those before it. */
-type Common = readonly NamedQuery[];
-
-interface Item {
-  readonly name: string;
-  readonly expression: Expression;
-}
-
-/** `*` and WITH repeat columns, so the length of a statement does not bound them. */
-const COLUMNS_MAX = 20_000;
-
-const isNull = (expression: Expression) => expression.kind === "literal" && expression.type === null;
+const outOfReach = (outer: Outer | undefined): Outer | undefined => outer && { ...outer, isOutOfReach: true };
 
 export class Binder {
-  private readonly columns = new Map<string, ViewColumn>();
-  /** The columns that select a bare NULL, whose type a UNION ALL chooses. */
-  private readonly untyped = new Set<ViewColumn>();
+  private readonly columns: Columns;
   private relationCount = 0;
 
   constructor(
     private readonly sources: readonly Source[],
-    private readonly context: QueryContext,
-  ) {}
+    context: QueryContext,
+  ) {
+    this.columns = new Columns(context, [CLOCK]);
+  }
 
   /** @throws SqlError */
-  query({ common: own, terms, orderBy, limit, at }: ViewQuery, outer: Common = []): Bound {
-    const common = [...outer, ...own];
-    if (orderBy[0] && limit === undefined)
-      throw notInViews("ORDER BY without LIMIT", orderBy[0].at, "Sort in the query that reads the view.");
-    if (!orderBy[0] && limit !== undefined) throw notInViews("LIMIT without ORDER BY", at, "Add ORDER BY.");
-    const first = terms[0]!;
-    const limited = (node: ViewNode, keys: readonly SortKey[]): ViewNode =>
-      limit === undefined
-        ? node
-        : { kind: "top", from: node, partitionBy: [], orderBy: keys, limit, rank: undefined, at };
-    if (terms.length === 1 && first.kind === "select") {
-      const { node, scope, sortKeys } = this.select(first, orderBy, common);
-      return { node: limited(node, sortKeys), scope };
-    }
-    const { node, scope } = this.union(
-      terms.map((term) => (term.kind === "select" ? this.select(term, [], common) : this.query(term, common))),
-      at,
-    );
-    const items = scope.map(({ name, column }) => ({ name, expression: column.reference }));
+  query(query: ViewQuery, around: Surroundings = { common: [] }): Selected {
+    const selected = this.unlimited(query, around);
+    const keys = selected.correlation.keys.map(({ inner }) => inner);
     return {
-      node: limited(
-        node,
-        orderBy.map((key) => ({
-          ...key,
-          expression: selectedBy(key.expression, items) ?? resolved(key.expression, scope),
-        })),
-      ),
-      scope,
+      ...selected,
+      node: limited(firstRows(selected.node, keys, selected.sortKeys, query.at), query, this.columns),
     };
   }
 
-  private readonly typeOf = (expression: Expression): DataType => this.compilerOf(expression).value(expression).type;
+  /** Without LIMIT and OFFSET. @throws SqlError */
+  unlimited(
+    { common: own, operator, terms, orderBy, limit, offset, at }: ViewQuery,
+    around: Surroundings = { common: [] },
+  ): Selected {
+    const { columns } = this;
+    const common = [...around.common, ...own.map((each) => ({ ...each, outer: outOfReach(around.outer) }))];
+    const first = terms[0]!;
+    const isScalar = around.isScalar && limit === undefined && offset === undefined;
+    if (terms.length === 1 && first.kind === "select")
+      return this.select(first, orderBy, { common, outer: around.outer, isScalar });
+    const inner = { common, outer: outOfReach(around.outer) };
+    const bound = terms.map((term) =>
+      term.kind === "select" ? this.select(term, [], inner) : this.query(term, inner),
+    );
+    const { node, scope } = setOperation(operator, bound, at, columns);
+    const items = scope.map(({ name, column }) => ({ name, expression: column.reference }));
+    const resolver = this.resolverIn(inner);
+    const sortKeys = orderBy.map((key) => ({
+      ...key,
+      expression: selectedBy(key.expression, items, columns) ?? resolver.resolve(key.expression, scope),
+    }));
+    return {
+      node: resolver.provide(
+        node,
+        sortKeys.map(({ expression }) => expression),
+      ),
+      scope,
+      sortKeys: bound.length === 1 && orderBy.length === 0 ? bound[0]!.sortKeys : sortKeys,
+      correlation: correlationOf([]),
+    };
+  }
 
-  private compilerOf(expression: Expression): Compiler {
-    return new Compiler(
-      columnsIn([expression]).map((column) => this.columns.get(idOf(column))!),
-      this.context,
+  private resolverIn({ common, outer }: Surroundings): Resolver {
+    return new Resolver(this.columns, outer, (subquery, around, isCondition) => {
+      this.count(subquery);
+      const query = this.query(subquery.query, { common, outer: around, isScalar: subquery.use === "VALUE" });
+      return planSubquery(subquery, query, isCondition, this.columns);
+    });
+  }
+
+  private count({ at }: Pick<Name, "at">): void {
+    if (++this.relationCount <= VIEW_RELATIONS_MAX) return;
+    throw new SqlError(
+      `A view can read at most ${VIEW_RELATIONS_MAX} tables and subqueries. Split it into several views.`,
+      at,
     );
   }
 
-  /** A name that is taken gets a number, which only EXPLAIN shows. */
-  private declare(source: string | undefined, name: string, type: DataType, at: Span): ViewColumn {
-    const { size } = this.columns;
-    if (size >= COLUMNS_MAX)
-      throw new SqlError(`The view and its subqueries have more than ${COLUMNS_MAX} columns.`, at);
-    let reference = { kind: "column", source, name, at } as const;
-    while (this.columns.has(idOf(reference)))
-      reference = { ...reference, source: `${reference.source ?? "Q"}_${size}` };
-    const column = { id: idOf(reference), type, reference };
-    this.columns.set(column.id, column);
-    return column;
-  }
-
-  private computed<E extends Expression>(name: string, expression: E, type = this.typeOf(expression)): Computed<E> {
-    return { ...this.declare(undefined, name, type, expression.at), expression };
-  }
-
-  private conditions(written: Expression | undefined, scope: readonly Named[]): Expression[] {
-    const condition = written && resolved(written, scope);
-    if (condition) this.compilerOf(condition).predicate(condition);
-    return conjunctsOf(condition);
-  }
-
-  private union(terms: readonly Bound[], at: Span): Bound {
-    const first = terms[0]!;
-    if (terms.length === 1) return first;
-    if (terms.some(({ scope }) => scope.length !== first.scope.length))
-      throw new SqlError("Each query of a UNION ALL must have the same number of columns.", at);
-    const scope = first.scope.map(({ name }, index): Named => {
-      const types = terms
-        .map((term) => term.scope[index]!.column)
-        .filter((column) => !this.untyped.has(column))
-        .map(({ type }) => type);
-      const type = types.reduce<DataType | undefined>((a, b) => a && widerType(a, b), types[0] ?? Types.STRING);
-      if (type) return { name, column: this.declare(undefined, name, typeOfAlternatives(type, types), at) };
-      throw new SqlError(
-        `Column ${quoteName(name)} of a UNION ALL cannot be ${types.map((each) => formatType(each)).join(" and ")}. Use CAST.`,
-        at,
-      );
+  private select(select: ViewSelect, orderBy: ViewQuery["orderBy"], around: Surroundings): Selected {
+    const resolver = this.resolverIn(around);
+    const product = productOf(select.from.map((table) => this.table(table, around, resolver)));
+    return planSelect(select, product, {
+      resolver,
+      columns: this.columns,
+      orderBy,
+      isScalar: around.isScalar ?? false,
     });
-    const inputs = terms.map((term): ViewNode => ({
-      kind: "project",
-      from: term.node,
-      columns: scope.map(({ column }, index) => {
-        const own = term.scope[index]!.column;
-        return { ...column, expression: converted(own.reference, own.type, column.type) };
-      }),
-    }));
-    return { node: { kind: "union", inputs }, scope };
   }
 
-  private relation(name: Name, alias: Name, common: Common): Bound {
-    const index = common.findLastIndex((each) => each.name.text === name.text);
-    if (index >= 0) return this.subquery({ ...common[index]!, name: alias }, common.slice(0, index));
-    const source = this.sources.find((each) => each.name === name.text)!;
+  private relation(name: Name, alias: Name, { common }: Surroundings): Bound {
+    const index = common.findLastIndex((each) => [name.text, name.text.toUpperCase()].includes(each.name.text));
+    const named = common[index];
+    if (named) return this.subquery({ ...named, name: alias }, { common: common.slice(0, index), outer: named.outer });
+    const source = withName(name.text, this.sources, (each) => each.name)[0]!;
     if (source.kind === "TABLE" && source.window)
       throw notInViews("a windowed table, whose rows expire", name.at, "Read the stream that it aggregates.");
     const scope = rowFieldsOf(source).map(({ name: text, type }, position) => ({
       relation: alias.text,
       name: text,
-      column: this.declare(alias.text, text, type, name.at),
+      column: this.columns.declare(alias.text, text, type, name.at),
       isHidden: isSystemColumn(text) || source.columns[position]?.isHidden,
     }));
     return { node: { kind: "read", source, columns: scope.map(({ column }) => column) }, scope };
   }
 
-  private subquery({ name, columns, query }: NamedQuery, common: Common): Bound {
-    const { node, scope } = this.query(query, common);
+  private subquery({ name, columns, query }: NamedQuery, around: Surroundings): Bound {
+    const { node, scope } = this.query(query, around);
     return { node, scope: aliased(scope, name, columns) };
   }
 
-  private table(table: TableExpression, common: Common): Product {
-    const single = ({ node, scope }: Bound): Product => ({ inputs: [node], conditions: [], scope });
-    if (table.kind === "name" || table.kind === "subquery") {
-      if (++this.relationCount > VIEW_RELATIONS_MAX)
-        throw new SqlError(
-          `A view can read at most ${VIEW_RELATIONS_MAX} tables and subqueries. Split it into several views.`,
-          table.name.at,
-        );
-      return single(
-        table.kind === "name"
-          ? this.relation(table.name, table.alias ?? table.name, common)
-          : this.subquery(table, common),
-      );
-    }
-    const sides = [this.table(table.left, common), this.table(table.right, common)];
+  private table(table: TableExpression, around: Surroundings, resolver: Resolver): Product {
+    if (table.kind !== "name" && table.kind !== "subquery") return this.join(table, around, resolver);
+    this.count(table.name);
+    const { node, scope } =
+      table.kind === "name"
+        ? this.relation(table.name, table.alias ?? table.name, around)
+        : this.subquery(table, { common: around.common, outer: outOfReach(around.outer) });
+    return { inputs: [node], conditions: [], scope };
+  }
+
+  private join(
+    { kind, left, right, on, using = [], at }: JoinedTables,
+    around: Surroundings,
+    resolver: Resolver,
+  ): Product {
+    const { columns } = this;
+    const sides = [left, right].map((side) => this.table(side, around, resolver));
     const product = productOf(sides);
-    const conditions = this.conditions(table.on, product.scope);
-    if (table.kind === "INNER" || table.kind === "CROSS")
-      return { ...product, conditions: [...product.conditions, ...conditions] };
-    const [left, right] = (table.kind === "LEFT" ? sides : sides.toReversed()).map((side) =>
-      innerJoins(side.inputs, side.conditions, this.typeOf),
-    );
-    return single({ node: leftJoin({ left: left!, right: right! }, conditions, this.typeOf), scope: product.scope });
-  }
-
-  private select(select: ViewSelect, orderBy: readonly SortKey[], common: Common): Bound & { sortKeys: SortKey[] } {
-    const { inputs, conditions, scope } = productOf(select.from.map((table) => this.table(table, common)));
-    const joined = innerJoins(inputs, [...conditions, ...this.conditions(select.where, scope)], this.typeOf);
-    const { items, numbering } = this.itemsOf(select, scope);
-    const sorted = orderBy.map(({ expression }) => selectedBy(expression, items) ?? resolved(expression, scope));
-    const unselected = sorted.filter((key) => !items.some(({ expression }) => idOf(expression) === idOf(key)));
-    if (select.distinct && unselected[0])
-      throw new SqlError("With SELECT DISTINCT, ORDER BY can only use selected columns.", unselected[0].at);
-    const all = [...items, ...unselected.map((expression) => ({ name: "SORT_KEY", expression }))];
-    const having = select.having && resolved(select.having, scope);
-    const later = [
-      ...[...all, ...(numbering?.orderBy ?? [])].map(({ expression }) => expression),
-      ...(numbering?.partitionBy ?? []),
-      ...(having ? [having] : []),
+    const pairs = using.map((name) => sides.map(({ scope }) => usedColumn(name, scope)) as [Named, Named]);
+    const equalities = pairs.map(([a, b]) => comparison({ ...a.column.reference, at }, "=", b.column.reference));
+    equalities.forEach(columns.typeOf);
+    const conditions = [...conditionsOf(on, product.scope, resolver, columns), ...equalities];
+    const scopeWith = (merged: readonly Named["column"][]): Named[] => [
+      ...pairs.map(([{ name }], index) => ({ name, column: merged[index]! })),
+      ...product.scope.map((each) => (pairs.flat().includes(each) ? { ...each, isMerged: true } : each)),
     ];
-    const [tableFunction] = callsIn(later, "TABLE", this.context.functions);
-    if (tableFunction)
+    const scope = scopeWith(pairs.map((pair) => pair[Number(kind === "RIGHT")]!.column));
+    if (kind === "INNER" || kind === "CROSS")
+      return { ...product, scope, conditions: [...product.conditions, ...conditions] };
+
+    if (resolver.usesOuter([...product.conditions, ...conditions]))
       throw notInViews(
-        `the table function ${tableFunction.name.text}`,
-        tableFunction.at,
-        "Use it in a stream that the view reads.",
-      );
-
-    // A column of a table takes precedence over an alias.
-    const groupBy = select.groupBy.map(
-      (key) =>
-        (key.kind === "column" && matchesOf(key, scope).length > 0 ? undefined : selectedBy(key, items)) ??
-        resolved(key, scope),
-    );
-    const isGrouped = groupBy.length > 0 || having || callsIn(later, "AGGREGATE", this.context.functions).length > 0;
-    const grouped = isGrouped
-      ? this.aggregate(joined, groupBy, later)
-      : { node: joined, lift: (expression: Expression) => expression };
-    const { lift } = grouped;
-    let node = filtered(grouped.node, having ? [lift(having)] : []);
-    if (numbering) {
-      const keys = numbering.orderBy.map((key) => ({ ...key, expression: lift(key.expression) }));
-      node = { ...numbering, from: node, partitionBy: numbering.partitionBy.map(lift), orderBy: keys };
-    }
-    const columns = all.map(({ name, expression }) =>
-      this.computed(name, isNull(expression) ? converted(expression, undefined, Types.STRING) : lift(expression)),
-    );
-    for (const [index, column] of columns.entries()) {
-      if (isNull(all[index]!.expression)) this.untyped.add(column);
-      if (select.distinct) checkKeyType(column, column.expression.at);
-    }
-    return {
-      node: select.distinct
-        ? { kind: "aggregate", from: node, keys: columns, calls: [] }
-        : { kind: "project", from: node, columns },
-      scope: items.map(({ name }, index) => ({ name, column: columns[index]! })),
-      sortKeys: orderBy.map((key, index) => ({
-        ...key,
-        expression: columns[all.findIndex(({ expression }) => idOf(expression) === idOf(sorted[index]!))]!.reference,
-      })),
-    };
-  }
-
-  private itemsOf(
-    select: ViewSelect,
-    scope: readonly Named[],
-  ): { items: Item[]; numbering: Omit<NodeOf<"top">, "from"> | undefined } {
-    let numbering: Omit<NodeOf<"top">, "from"> | undefined;
-    const items = select.items.flatMap((item, index): Item[] => {
-      const { at } = item;
-      if (item.kind === "expression")
-        return [
-          {
-            name: item.alias?.text ?? defaultNameOf(item.expression, index),
-            expression: resolved(item.expression, scope),
-          },
-        ];
-      if (item.kind === "allFields") throw notInViews("->*", at, "Name the fields.");
-      if (item.kind === "all") {
-        const { source } = item;
-        const chosen = scope.filter(({ relation, isHidden }) => !isHidden && (!source || relation === source.text));
-        if (source && chosen.length === 0)
-          throw unknownName(
-            "Table or alias",
-            source,
-            scope.map(({ relation }) => relation!),
-          );
-        return chosen.map(({ name, column }) => ({ name, expression: { ...column.reference, at } }));
-      }
-      if (numbering) throw notInViews("two ROW_NUMBER columns in one SELECT", at);
-      const rank = this.declare(undefined, "ROW_NUMBER", Types.BIGINT, at);
-      const orderBy = item.orderBy.map((key) => ({ ...key, expression: resolved(key.expression, scope) }));
-      numbering = {
-        kind: "top",
-        partitionBy: item.partitionBy.map((key) => resolved(key, scope)),
-        orderBy,
-        limit: Infinity,
-        rank,
+        "columns of an outer query in the conditions of an outer join",
         at,
-      };
-      return [{ name: item.alias?.text ?? "ROW_NUMBER", expression: rank.reference }];
-    });
-    return { items, numbering };
+        "Move the condition to WHERE.",
+      );
+    const nodes = (kind === "RIGHT" ? sides.toReversed() : sides).map((side) => joinedOf(side, resolver, columns));
+    for (const column of columnsIn(conditions).filter((each) => resolver.isDerived(idOf(each)))) {
+      const isOwn = (each: Expression) => !resolver.isDerived(idOf(each)) && idOf(each) !== CLOCK.id;
+      const needs = columnsIn(resolver.expanded([column])).filter(isOwn);
+      const side = nodes.findLastIndex((node) => needs.every(within(node)));
+      if (side < 0)
+        throw notInViews(
+          "a subquery in ON that uses both sides of an outer join",
+          at,
+          "Move it to a subquery in FROM.",
+        );
+      nodes[side] = resolver.provide(nodes[side]!, [column]);
+    }
+    const joined = outerJoin({ left: nodes[0]!, right: nodes[1]!, isFull: kind === "FULL" }, conditions, columns);
+    // The derived columns are NULL in a row without a partner, so later clauses must compute their own.
+    const kept = outputOf(joined).filter(({ id }) => !resolver.isDerived(id));
+    const merged = (kind === "FULL" ? pairs : []).map((pair) =>
+      columns.computed(
+        pair[0].name,
+        callOf(
+          "COALESCE",
+          pair.map(({ column }) => column.reference),
+          at,
+        ),
+      ),
+    );
+    const isWhole = merged.length === 0 && kept.length === outputOf(joined).length;
+    const node: ViewNode = isWhole
+      ? joined
+      : { kind: "project", from: joined, columns: [...unchanged(kept), ...merged] };
+    return { inputs: [node], conditions: [], scope: kind === "FULL" ? scopeWith(merged) : scope };
   }
+}
 
-  /** `lift` turns one of the `later` expressions into one over the groups. */
-  private aggregate(from: ViewNode, groupBy: readonly Expression[], later: readonly Expression[]) {
-    const calls = callsIn(later, "AGGREGATE", this.context.functions).map((call) =>
-      this.computed(call.name.text, call, bindAggregate(call, this.compilerOf(call).scope(call)).type),
-    );
-    const results = new Map<string, Computed>(calls.map((call) => [idOf(call.expression), call]));
-    const keys: Computed[] = [];
-    const keyOf = (expression: Expression): Computed => {
-      const key = this.computed(defaultNameOf(expression, keys.length), expression);
-      checkKeyType(key, expression.at);
-      results.set(idOf(expression), key);
-      keys.push(key);
-      return key;
-    };
-    for (const key of groupBy) if (!keys.some(({ expression }) => idOf(expression) === idOf(key))) keyOf(key);
-    const idsOf = (nodes: readonly ViewNode[]) => new Set(nodes.flatMap(outputOf).map(({ id }) => id));
-    const ungrouped = idsOf([from]);
-    // As in PostgreSQL, a table's primary key in GROUP BY stands for all of its columns.
-    const dependent = idsOf(
-      nodesOf(from).filter((node) => node.kind === "read" && coversKey(groupBy, uniqueKeysOf(node))),
-    );
-    const lift = (expression: Expression) =>
-      rewrite(expression, (node) => {
-        const id = idOf(node);
-        const result =
-          node.kind === "literal" ? undefined : (results.get(id) ?? (dependent.has(id) ? keyOf(node) : undefined));
-        if (!result && node.kind === "column" && ungrouped.has(id))
-          throw new SqlError(`Column ${node.name} must be in GROUP BY or in an aggregate function.`, node.at);
-        return result && { ...result.reference, at: node.at };
-      });
-    later.forEach(lift);
-    return { node: { kind: "aggregate", from, keys, calls } satisfies ViewNode, lift };
-  }
+function usedColumn({ text, at }: Name, scope: readonly Named[]): Named {
+  const match = matchOf({ kind: "column", name: text, at }, scope);
+  if (!match) throw new SqlError(`Column ${quoteName(text)} of USING must exist on both sides of the join.`, at);
+  return match;
 }
 
 function productOf(parts: readonly Product[]): Product {
@@ -349,14 +223,4 @@ function productOf(parts: readonly Product[]): Product {
     conditions: parts.flatMap(({ conditions }) => conditions),
     scope: parts.flatMap(({ scope }) => scope),
   };
-}
-
-/** The selected expression that a position or a name in GROUP BY or ORDER BY stands for. */
-function selectedBy(key: Expression, items: readonly Item[]): Expression | undefined {
-  if (key.kind === "column")
-    return key.source === undefined ? items.find(({ name }) => name === key.name)?.expression : undefined;
-  if (key.kind !== "literal" || key.type?.kind !== "INTEGER") return undefined;
-  const item = items[(key.value as number) - 1];
-  if (!item) throw new SqlError(`A position is from 1 to ${items.length}.`, key.at);
-  return item.expression;
 }

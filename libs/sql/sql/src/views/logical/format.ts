@@ -15,6 +15,12 @@ function textOf(node: ViewNode): string {
         "; columns",
         node.columns.map(({ id }) => id),
       )}]`;
+    case "unit":
+      return "One row";
+    case "window":
+      return `Window ${node.calls.map(definitionOf).join(", ")}`;
+    case "clock":
+      return `As time passes, ${definitionOf(node.column)}`;
     case "filter":
       return `Filter ${idOf(node.condition)}`;
     case "project":
@@ -23,7 +29,7 @@ function textOf(node: ViewNode): string {
       return "Union all";
     case "join": {
       const equalities = node.equalities.map((pair) => pair.map(idOf).join(" = "));
-      return `${node.isLeft ? "Left" : "Inner"} join${clause(" on", equalities, " AND ")}${node.condition ? ` [if ${idOf(node.condition)}]` : ""}`;
+      return `${node.isFull ? "Full" : node.isLeft ? "Left" : "Inner"} join${clause(" on", equalities, " AND ")}${node.condition ? ` [if ${idOf(node.condition)}]` : ""}`;
     }
     case "aggregate":
       return `Aggregate${clause("", node.calls.map(definitionOf))}${clause(" by", node.keys.map(definitionOf))}`;

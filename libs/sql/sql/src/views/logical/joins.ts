@@ -2,13 +2,13 @@
 import { type DataType, formatType, isReal, Types, typesEqual, withMicros } from "@moldau/rows";
 import { columnsIn, idOf } from "../../analysis/inputs";
 import { checkKeyType } from "../../catalog";
-import { type Expression, notInViews, parseType, quoteName } from "../../syntax";
-import { comparableType } from "../../values/common-type";
+import { type Expression, parseType, quoteName, SqlError } from "../../syntax";
+import { comparableType, typeName } from "../../values/common-type";
 import { paddingOf } from "../../values/database-types";
+import { hasLooseEquality, meaningOf } from "../../values/meanings";
 import { holdsTimes } from "../../values/time-text";
+import type { Columns } from "./columns";
 import { coversKey, type NodeOf, outputOf, uniqueKeysOf, type ViewNode } from "./nodes";
-
-export type TypeOf = (expression: Expression) => DataType;
 
 function operandsOf(node: Expression, operator: "AND" | "OR"): Expression[] {
   return node.kind === "logical" && node.operator === operator
@@ -30,7 +30,7 @@ function allOf(operands: readonly Expression[]): Expression | undefined {
 }
 
 /** Whether an expression needs only the columns of these nodes. */
-function within(...nodes: readonly ViewNode[]): (expression: Expression) => boolean {
+export function within(...nodes: readonly ViewNode[]): (expression: Expression) => boolean {
   const ids = new Set(nodes.flatMap(outputOf).map(({ id }) => id));
   return (expression) => columnsIn([expression]).every((column) => ids.has(idOf(column)));
 }
@@ -38,7 +38,7 @@ function within(...nodes: readonly ViewNode[]): (expression: Expression) => bool
 /** Applies each condition before the stores of joins, if that changes no result. */
 export function filtered(node: ViewNode, conditions: readonly Expression[]): ViewNode {
   if (conditions.length === 0) return node;
-  if (node.kind !== "join")
+  if (node.kind !== "join" || node.isFull)
     return { kind: "filter", from: conditions.reduce(withLimit, node), condition: allOf(conditions)! };
   const ofLeft = conditions.filter(within(node.left));
   const ofRight = node.isLeft ? [] : conditions.filter(within(node.right));
@@ -87,10 +87,27 @@ export function converted(operand: Expression, from: DataType | undefined, to: D
   return { kind: "cast", operand, type: parseType(isReal(to) ? "REAL" : formatType(to, quoteName)), at: operand.at };
 }
 
+/** Brings the sides of an equality to one representation. Unless it is exact, the equality must be checked too. */
+export function equalityOf(left: Expression, right: Expression, { typeOf, comparable }: Columns) {
+  const [a, b] = [typeOf(left), typeOf(right)];
+  if (meaningOf(a) && meaningOf(a) === meaningOf(b))
+    return { pair: [comparable(left), comparable(right)] as const, isExact: true };
+  // Times in text meet by their microseconds, and the condition then compares all digits.
+  const areTimes = holdsTimes(a) && holdsTimes(b);
+  const wider = widerType(a, b);
+  if (!wider) throw new SqlError(`Cannot compare ${typeName(a)} to ${typeName(b)}. Use CAST.`, left.at);
+  const type = areTimes ? Types.MICRO_TIMESTAMP : paddingOf(wider) === "mixed" ? Types.STRING : wider;
+  checkKeyType({ type }, left.at);
+  // A cast also removes the meaning of a text that is compared with plain text.
+  const side = (operand: Expression, from: DataType) =>
+    converted(operand, hasLooseEquality(from) ? undefined : from, type);
+  return { pair: [side(left, a), side(right, b)] as const, isExact: !areTimes };
+}
+
 function joinOf(
-  sides: Pick<NodeOf<"join">, "left" | "right" | "isLeft">,
+  sides: Pick<NodeOf<"join">, "left" | "right" | "isLeft" | "isFull">,
   conditions: readonly Expression[],
-  typeOf: TypeOf,
+  columns: Columns,
 ): NodeOf<"join"> {
   const [isLeft, isRight] = [within(sides.left), within(sides.right)];
   const equalities: NodeOf<"join">["equalities"][number][] = [];
@@ -98,47 +115,42 @@ function joinOf(
     if (node.kind !== "comparison" || node.operator !== "=" || isLeft(node) || isRight(node)) return true;
     const [left, right] = isLeft(node.left) ? [node.left, node.right] : [node.right, node.left];
     if (!isLeft(left) || !isRight(right)) return true;
-    // Times in text meet by their microseconds, and the condition then compares all digits.
-    const areTimes = holdsTimes(typeOf(left)) && holdsTimes(typeOf(right));
-    const wider = widerType(typeOf(left), typeOf(right))!;
-    const type = areTimes ? Types.MICRO_TIMESTAMP : paddingOf(wider) === "mixed" ? Types.STRING : wider;
-    checkKeyType({ type }, node.at);
-    equalities.push([converted(left, typeOf(left), type), converted(right, typeOf(right), type)]);
-    return areTimes;
+    const { pair, isExact } = equalityOf(left, right, columns);
+    equalities.push(pair);
+    return !isExact;
   });
   return { kind: "join", ...sides, equalities, condition: allOf(others) };
 }
 
-/** Without an equality, every row has to meet every other, which is bearable only for a side with one row. */
-function isFeasible({ left, right, equalities }: NodeOf<"join">): boolean {
+/** Without an equality, every row has to meet every other, which is cheap only for a side with one row. */
+function isCheap({ left, right, equalities }: NodeOf<"join">): boolean {
   return equalities.length > 0 || [left, right].some((side) => coversKey([], uniqueKeysOf(side)));
 }
 
-function crossJoinError(node: ViewNode): Error {
-  return notInViews(
-    "a cross join, or a join without an equality",
-    outputOf(node)[0]!.reference.at,
-    "Compare a column of each side with =.",
-  );
-}
-
-export function leftJoin(
-  { left, right }: Record<"left" | "right", ViewNode>,
-  conditions: readonly Expression[],
-  typeOf: TypeOf,
-): ViewNode {
-  const isOfRight = within(right);
-  const join = joinOf(
-    { left, right: filtered(right, conditions.filter(isOfRight)), isLeft: true },
-    conditions.filter((each) => !isOfRight(each)),
-    typeOf,
-  );
-  if (!isFeasible(join)) throw crossJoinError(right);
+function withWarning(join: NodeOf<"join">, { context: { environment } }: Columns): NodeOf<"join"> {
+  if (!isCheap(join) && environment.startMs === undefined)
+    environment.warn?.(
+      "A join has no equality between its sides, so one task compares each changed row with all rows of the other side. Keep both sides small.",
+    );
   return join;
 }
 
+export function outerJoin(
+  { left, right, isFull }: Pick<NodeOf<"join">, "left" | "right" | "isFull">,
+  conditions: readonly Expression[],
+  columns: Columns,
+): ViewNode {
+  const isOfRight = isFull ? () => false : within(right);
+  const join = joinOf(
+    { left, right: filtered(right, conditions.filter(isOfRight)), isLeft: true, isFull },
+    conditions.filter((each) => !isOfRight(each)),
+    columns,
+  );
+  return withWarning(join, columns);
+}
+
 /** Keeps the written order where it can, but prefers an input whose key is compared, because that multiplies no rows. */
-export function innerJoins(inputs: readonly ViewNode[], conditions: readonly Expression[], typeOf: TypeOf): ViewNode {
+export function innerJoins(inputs: readonly ViewNode[], conditions: readonly Expression[], columns: Columns): ViewNode {
   let open = conditions;
   const take = (...nodes: ViewNode[]): Expression[] => {
     const applies = within(...nodes);
@@ -150,7 +162,7 @@ export function innerJoins(inputs: readonly ViewNode[], conditions: readonly Exp
   let left = remaining.shift()!;
   while (remaining.length > 0) {
     const joins = remaining.map((right) =>
-      joinOf({ left, right, isLeft: false }, open.filter(within(left, right)), typeOf),
+      joinOf({ left, right, isLeft: false }, open.filter(within(left, right)), columns),
     );
     const keyed = joins.filter(({ equalities }) => equalities.length > 0);
     const join =
@@ -161,8 +173,8 @@ export function innerJoins(inputs: readonly ViewNode[], conditions: readonly Exp
         ),
       ) ??
       keyed[0] ??
-      joins.find(isFeasible);
-    if (!join) throw crossJoinError(remaining[0]!);
+      joins.find(isCheap) ??
+      withWarning(joins[0]!, columns);
     remaining.splice(joins.indexOf(join), 1);
     take(join);
     left = join;

@@ -1,15 +1,7 @@
 // The names in a view's expressions, which follow PostgreSQL's rules.
-import { spellingOf, unknownColumn } from "../../expressions";
-import {
-  type ColumnReference,
-  type Expression,
-  type Name,
-  notInViews,
-  quoteName,
-  rewrite,
-  SqlError,
-} from "../../syntax";
-import type { ViewColumn } from "./nodes";
+import { spellingOf } from "../../expressions";
+import { type ColumnReference, type Expression, type Name, quoteName, SqlError } from "../../syntax";
+import type { ViewColumn, ViewNode } from "./nodes";
 
 export interface Named {
   readonly relation?: string | undefined;
@@ -17,50 +9,47 @@ export interface Named {
   readonly column: ViewColumn;
   /** `*` leaves it out. */
   readonly isHidden?: boolean | undefined;
+  /** USING has merged it with a column of the other side, so it is found only with its relation. */
+  readonly isMerged?: boolean | undefined;
 }
 
-/** A row is taken back by computing it again, which must give the same values. */
-const VOLATILE = /^(?:NOW|CURRENT_DATE|CURRENT_TIMESTAMP|RANDOM|UUID|UNIX_DATE|UNIX_TIMESTAMP)$/;
-
-export function matchesOf({ source, name }: ColumnReference, scope: readonly Named[]): Named[] {
-  const candidates =
-    source === undefined
-      ? scope
-      : scope.filter(({ relation }) => relation === source || relation === source.toUpperCase());
-  const spelled = spellingOf(name, (text) => candidates.some((each) => each.name === text));
-  return candidates.filter((each) => each.name === spelled);
+export interface Bound {
+  readonly node: ViewNode;
+  readonly scope: readonly Named[];
 }
 
-export function resolved(expression: Expression, scope: readonly Named[]): Expression {
-  const checkStable = ({ text, at }: Name): void => {
-    if (VOLATILE.test(text))
-      throw notInViews(
-        `${text}, whose value changes without a change of a row`,
-        at,
-        "Use it in the query that reads the view.",
-      );
-  };
-  return rewrite(expression, (node) => {
-    if (node.kind === "call" && node.args.length === 0) checkStable(node.name);
-    if (node.kind !== "column") return undefined;
-    const [match, other] = matchesOf(node, scope);
-    if (other)
-      throw new SqlError(
-        `Column ${quoteName(node.name)} is ambiguous. Write the alias of its table before it.`,
-        node.at,
-      );
-    if (match) return { ...match.column.reference, at: node.at };
-    if (node.name.startsWith("CURRENT_")) checkStable({ text: node.name, at: node.at });
-    throw unknownColumn(
-      node,
-      scope.map(({ name }) => name),
-    );
-  });
+/** PostgreSQL folds names to lower case and this parser to upper case, so `"total"` and `total` are one name. */
+export function withName<T>(name: string, items: readonly T[], nameOf: (item: T) => string | undefined): T[] {
+  const exists = (text: string) => items.some((each) => nameOf(each) === text);
+  const spelled = spellingOf(name, exists);
+  const found = exists(spelled) || name !== name.toUpperCase() ? spelled : name.toLowerCase();
+  return items.filter((each) => nameOf(each) === found);
+}
+
+export function ofRelation(source: string, scope: readonly Named[]): Named[] {
+  const exact = scope.filter(({ relation }) => relation === source || relation === source.toUpperCase());
+  return exact.length > 0 ? exact : withName(source, scope, ({ relation }) => relation);
+}
+
+/** @throws SqlError if there are several */
+export function matchOf({ source, name, at }: ColumnReference, scope: readonly Named[]): Named | undefined {
+  const candidates = source === undefined ? scope.filter(({ isMerged }) => !isMerged) : ofRelation(source, scope);
+  const [match, other] = withName(name, candidates, (each) => each.name);
+  if (other) throw new SqlError(`Column ${quoteName(name)} is ambiguous. Write the alias of its table before it.`, at);
+  return match;
 }
 
 export function defaultNameOf(expression: Expression, index: number): string {
   if (expression.kind === "cast") return defaultNameOf(expression.operand, index);
   if (expression.kind === "column") return expression.name;
+  if (expression.kind === "window") return expression.call.name.text;
+  if (expression.kind === "subquery" && expression.use === "VALUE") {
+    const [first] = expression.query.terms;
+    const item = first?.kind === "select" ? first.items[0] : undefined;
+    if (item?.kind === "expression") return item.alias?.text ?? defaultNameOf(item.expression, index);
+  }
+  if (expression.kind === "subquery" && (expression.use === "EXISTS" || expression.use === "ARRAY"))
+    return expression.use;
   return expression.kind === "call" || expression.kind === "field" ? expression.name.text : `COLUMN_${index + 1}`;
 }
 

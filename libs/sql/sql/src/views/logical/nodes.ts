@@ -2,7 +2,7 @@
 import { idOf } from "../../analysis/inputs";
 import type { Source } from "../../catalog";
 import type { Slot } from "../../planner/layout";
-import type { Call, ColumnReference, Expression, SortKey, Span } from "../../syntax";
+import type { Call, ColumnReference, Expression, ExpressionOf, SortKey, Span } from "../../syntax";
 
 export interface ViewColumn extends Slot {
   readonly reference: ColumnReference;
@@ -14,8 +14,16 @@ export interface Computed<E extends Expression = Expression> extends ViewColumn 
 
 export type ViewNode =
   | { readonly kind: "read"; readonly source: Source; readonly columns: readonly ViewColumn[] }
+  /** One row without columns. */
+  | { readonly kind: "unit" }
   | { readonly kind: "filter"; readonly from: ViewNode; readonly condition: Expression }
-  | { readonly kind: "project"; readonly from: ViewNode; readonly columns: readonly Computed[] }
+  | {
+      readonly kind: "project";
+      readonly from: ViewNode;
+      readonly columns: readonly Computed[];
+      /** Pruning keeps all columns, so that each copy of `from` chooses the same among rows of equal rank. */
+      readonly isPinned?: boolean;
+    }
   /** All inputs have the same columns. */
   | { readonly kind: "union"; readonly inputs: readonly ViewNode[] }
   | {
@@ -23,6 +31,10 @@ export type ViewNode =
       readonly left: ViewNode;
       readonly right: ViewNode;
       readonly isLeft: boolean;
+      /** A left join that also keeps the right rows without a partner. */
+      readonly isFull?: boolean;
+      /** A left join in which no row has several partners. */
+      readonly isLookup?: boolean;
       /** The sides of an equality have values of one representation. */
       readonly equalities: readonly (readonly [left: Expression, right: Expression])[];
       readonly condition: Expression | undefined;
@@ -42,13 +54,46 @@ export type ViewNode =
       readonly limit: number;
       readonly rank: ViewColumn | undefined;
       readonly at: Span;
+    }
+  /** Appends values that depend on the other rows of a partition. The calls can differ only in their frames. */
+  | {
+      readonly kind: "window";
+      readonly from: ViewNode;
+      readonly partitionBy: readonly Expression[];
+      readonly orderBy: readonly SortKey[];
+      readonly calls: readonly Computed<ExpressionOf<"window">>[];
+    }
+  /** Appends a value that depends on the time. With `range`, it changes for a row only when `bound` passes the row's `by`. */
+  | {
+      readonly kind: "clock";
+      readonly from: ViewNode;
+      readonly column: Computed;
+      readonly range: { readonly by: Expression; readonly bound: Expression } | undefined;
     };
+
+/** The limit of a `top` node. One change can renumber all of its rows. */
+export const TOP_ROWS_MAX = 10_000;
 
 export type NodeOf<Kind extends ViewNode["kind"]> = Extract<ViewNode, { kind: Kind }>;
 
 export function inputsOf(node: ViewNode): readonly ViewNode[] {
   if (node.kind === "join") return [node.left, node.right];
-  return node.kind === "read" ? [] : node.kind === "union" ? node.inputs : [node.from];
+  return node.kind === "union" ? node.inputs : "from" in node ? [node.from] : [];
+}
+
+export function replaced(root: ViewNode, old: ViewNode, replacement: ViewNode): ViewNode {
+  const visit = (node: ViewNode): ViewNode => {
+    if (node === old) return replacement;
+    if (node.kind === "join") return { ...node, left: visit(node.left), right: visit(node.right) };
+    if (node.kind === "union") return { ...node, inputs: node.inputs.map(visit) };
+    return "from" in node ? { ...node, from: visit(node.from) } : node;
+  };
+  return visit(root);
+}
+
+/** Columns for a projection that passes these on. */
+export function unchanged(columns: readonly ViewColumn[]): Computed[] {
+  return columns.map((column) => ({ ...column, expression: column.reference }));
 }
 
 export function nodesOf(root: ViewNode): ViewNode[] {
@@ -60,6 +105,12 @@ export function outputOf(node: ViewNode): readonly ViewColumn[] {
     case "read":
     case "project":
       return node.columns;
+    case "unit":
+      return [];
+    case "window":
+      return [...outputOf(node.from), ...node.calls];
+    case "clock":
+      return [...outputOf(node.from), node.column];
     case "filter":
     case "union":
       return outputOf(inputsOf(node)[0]!);
@@ -94,7 +145,11 @@ export function uniqueKeysOf(node: ViewNode): UniqueKeys {
         ? [columns.flatMap(({ role }, index) => (role === "key" ? node.columns[index]!.id : []))]
         : [];
     }
+    case "unit":
+      return [[]];
     case "filter":
+    case "window":
+    case "clock":
       return uniqueKeysOf(node.from);
     case "project":
       return uniqueKeysOf(node.from)
@@ -110,6 +165,9 @@ export function uniqueKeysOf(node: ViewNode): UniqueKeys {
       return [...own, ...uniqueKeysOf(node.from)];
     }
     case "join": {
+      if (node.isLookup) return uniqueKeysOf(node.left);
+      // A key can be NULL, so a row without a partner on each side can agree in all key columns.
+      if (node.isFull) return [];
       const [left, right] = [uniqueKeysOf(node.left), uniqueKeysOf(node.right)];
       const sideOf = (side: 0 | 1) => node.equalities.map((pair) => pair[side]);
       return [

@@ -1,7 +1,7 @@
 // Limits what a view decodes, sends and stores to the columns that later steps use. A change of another column then ends at its source.
 import { columnsIn, idOf } from "../../analysis/inputs";
-import type { Expression } from "../../syntax";
-import { outputOf, type ViewNode } from "./nodes";
+import { callOf, type Expression } from "../../syntax";
+import { type NodeOf, outputOf, TOP_ROWS_MAX, unchanged, type ViewNode } from "./nodes";
 
 type Ids = ReadonlySet<string>;
 
@@ -14,15 +14,27 @@ export function pruned(node: ViewNode, needed: Ids): ViewNode {
   switch (node.kind) {
     case "read":
       return { ...node, columns: node.columns.filter(({ id }) => needed.has(id)) };
+    case "unit":
+      return node;
     case "filter":
       return { ...node, from: pruned(node.from, idsIn([node.condition], needed)) };
     case "project": {
-      const columns = node.columns.filter(({ id }) => needed.has(id));
+      const columns = node.columns.filter(({ id }) => node.isPinned === true || needed.has(id));
       return { ...node, columns, from: pruned(node.from, idsIn(expressionsOf(columns))) };
     }
     case "union":
       return { ...node, inputs: node.inputs.map((input) => pruned(input, needed)) };
+    case "window": {
+      const calls = node.calls.filter(({ id }) => needed.has(id));
+      if (calls.length === 0) return pruned(node.from, needed);
+      const used = idsIn([...node.partitionBy, ...expressionsOf([...node.orderBy, ...calls])], needed);
+      return { ...node, calls, from: narrowed(node.from, used) };
+    }
+    case "clock":
+      if (!needed.has(node.column.id)) return pruned(node.from, needed);
+      return { ...node, from: narrowed(node.from, idsIn([node.column.expression], needed)) };
     case "join": {
+      if (node.isLookup && !outputOf(node.right).some(({ id }) => needed.has(id))) return pruned(node.left, needed);
       const used = idsIn([...node.equalities.flat(), node.condition], needed);
       return { ...node, left: narrowed(node.left, used), right: narrowed(node.right, used) };
     }
@@ -31,6 +43,7 @@ export function pruned(node: ViewNode, needed: Ids): ViewNode {
       return { ...node, calls, from: narrowed(node.from, idsIn(expressionsOf([...node.keys, ...calls]))) };
     }
     case "top":
+      if (node.rank && node.limit > TOP_ROWS_MAX) return pruned(numbering(node), needed);
       return {
         ...node,
         from: narrowed(node.from, idsIn([...node.partitionBy, ...expressionsOf(node.orderBy)], needed)),
@@ -38,10 +51,16 @@ export function pruned(node: ViewNode, needed: Ids): ViewNode {
   }
 }
 
+/** Numbers all rows. The condition that has set a limit is still above it. */
+function numbering({ from, partitionBy, orderBy, rank, at }: NodeOf<"top">): ViewNode {
+  const expression = { kind: "window", call: callOf("ROW_NUMBER", [], at), partitionBy, orderBy, at } as const;
+  return { kind: "window", from, partitionBy, orderBy, calls: [{ ...rank!, expression }] };
+}
+
 /** For the input of a store, which must not keep what only an earlier condition has used. */
 function narrowed(node: ViewNode, needed: Ids): ViewNode {
   const from = pruned(node, needed);
   const columns = outputOf(from).filter(({ id }) => needed.has(id));
   if (columns.length === outputOf(from).length) return from;
-  return { kind: "project", from, columns: columns.map((column) => ({ ...column, expression: column.reference })) };
+  return { kind: "project", from, columns: unchanged(columns) };
 }

@@ -1,5 +1,5 @@
 // GROUP BY and DISTINCT. The store has the number of rows and the states of each group. The values of MIN, MAX and calls with DISTINCT
-// have entries of their own, so the cost of a change does not grow with its group.
+// have entries of their own, so the cost of a change does not grow with its group, except for the functions that collect values.
 import { type DataType, type Row, Types, type Value, ValueError } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
 import { bindAggregate } from "../../expressions";
@@ -8,6 +8,7 @@ import { BUILT_IN_AGGREGATES } from "../../functions/postgresql";
 import type { Layout } from "../../planner/layout";
 import { abbreviate, type Call, notInViews } from "../../syntax";
 import { canonicalText, isContainer } from "../../values/compare";
+import { compileCollecting, needsAllRows } from "../functions/over-rows";
 import type { NodeOf } from "../logical/nodes";
 import type { Change, Changes, ViewSteps } from "./changes";
 import { orderKeyOf } from "./order-key";
@@ -33,7 +34,22 @@ function withCopies(aggregator: Aggregator, state: Value, args: readonly Value[]
   return total;
 }
 
+/** Each value has an entry, and a change reads all entries of its group. The state is the result. */
+function collected(steps: ViewSteps, layout: Layout, call: Call): Maintained {
+  const compiler = steps.compiler(layout);
+  const { type, entryTypes, entryOf, result } = compileCollecting(call, compiler);
+  const { print, parse } = steps.textOf(entryTypes.map((each) => ({ type: each })));
+  const guarded = compiler.guarded(call, result as (entries: Row) => Value, null);
+  const next: Maintained["next"] = (state, changes, values, prefix) => {
+    const entries = changes.map(({ row, weight }) => ({ entry: entryOf(row), weight })).filter(({ entry }) => entry);
+    for (const { entry, weight } of entries) values.add(prefix, { text: print(entry!), weight });
+    return entries.length > 0 ? guarded(values.copies(prefix, `A group of ${call.name.text}`).map(parse)) : state;
+  };
+  return { type, initial: null, next, result: (state) => state };
+}
+
 function maintained(steps: ViewSteps, layout: Layout, call: Call): Maintained {
+  if (needsAllRows(call)) return collected(steps, layout, call);
   const { name, type, bound, args, filter } = bindAggregate(call, steps.compiler(layout).scope(call));
   const argumentsOf = (changes: readonly Change[]) =>
     changes.flatMap(({ row, weight }) =>

@@ -74,6 +74,8 @@ interface BatchOptions {
   readonly stores?: readonly StoreBuilder<unknown>[];
   /** Whether the empty key is processed once without changes when its task starts. */
   readonly needsStart?: boolean;
+  /** With this interval, the empty key is also processed without changes from then on. */
+  readonly tickMs?: number;
 }
 
 /** An estimate of a change, its row and its slot in a map. */
@@ -161,7 +163,7 @@ export class ViewSteps {
     name: string,
     inputs: readonly KeyedInput[],
     open: Open,
-    { stores = [], needsStart = false }: BatchOptions = {},
+    { stores = [], tickMs, needsStart = tickMs !== undefined }: BatchOptions = {},
   ): ChangeStream {
     const codecs = inputs.map(({ layout, by }) => {
       const compiler = this.compiler(layout);
@@ -219,6 +221,12 @@ export class ViewSteps {
       const flushes = task.shared(flushesOfTask);
       const flushAll = () => flushes.filter((each) => each()).length > 0;
       if (flushes.unshift(flush) === 1) step.onFlush(flushAll);
+      if (isStarting && tickMs !== undefined) {
+        step.schedule(tickMs, "wallClockTime", () => {
+          isStarting = true;
+          flushAll();
+        });
+      }
       if (isStarting) {
         step.track({
           isIdle: true,

@@ -1,7 +1,9 @@
 // Values as hexadecimal digits whose order is that of the values, so that a store keeps them sorted. No result is a prefix of another.
 import { type DataType, type Decimal, isoNanos, type Value } from "@moldau/rows";
-import { type SortKey, SqlError } from "../../syntax";
+import { type SortKey, type Span, SqlError } from "../../syntax";
 import { isContainer } from "../../values/compare";
+import { simpleLowerCase } from "../../values/letter-case";
+import { meaningOf } from "../../values/meanings";
 import { labelRanks, rankOfUnit } from "../../values/order";
 import { holdsTimes } from "../../values/time-text";
 
@@ -42,15 +44,22 @@ const ENCODERS: Partial<Record<DataType["kind"], (value: never) => string>> = {
   BYTES: ofCodes,
 };
 
+/** @throws SqlError */
+export function checkOrdered(type: DataType, at: Span): void {
+  if (isContainer(type)) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", at);
+  if (meaningOf(type) === "json") throw new SqlError("JSON has no order here. Use ->> and CAST.", at);
+}
+
 /** As in PostgreSQL, NULL is the greatest value by default. @throws SqlError */
 export function orderKeyOf(
   type: DataType,
   { descending, nulls = descending ? "FIRST" : "LAST", at }: Omit<SortKey, "expression">,
 ): (value: Value) => string {
-  if (isContainer(type)) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", at);
+  checkOrdered(type, at);
+  const ofCitext = meaningOf(type) === "citext" ? (text: string) => ofText(simpleLowerCase(text)) : undefined;
   const rankOf = labelRanks(type);
   const ofLabel = rankOf && ((text: string) => ofInteger(rankOf(text)) + ofText(text));
-  const encode = (holdsTimes(type) ? ofTimeText : (ofLabel ?? ENCODERS[type.kind] ?? ofInteger)) as (
+  const encode = (holdsTimes(type) ? ofTimeText : (ofCitext ?? ofLabel ?? ENCODERS[type.kind] ?? ofInteger)) as (
     value: Value,
   ) => string;
   return (value) =>

@@ -1,29 +1,18 @@
 // ROW_NUMBER and LIMIT. The store keeps all rows of a partition in order, because a deletion lets the next one in.
 import { idOf } from "../../analysis/inputs";
-import { checkKeyType } from "../../catalog";
 import { notInViews } from "../../syntax";
-import type { NodeOf } from "../logical/nodes";
+import { type NodeOf, TOP_ROWS_MAX } from "../logical/nodes";
 import type { Changes, ViewSteps } from "./changes";
 import { orderKeyOf } from "./order-key";
 import { StoredRows } from "./stored-rows";
-
-/** One change can renumber all of them. */
-const ROWS_MAX = 10_000;
 
 export function top(
   steps: ViewSteps,
   input: Changes,
   { partitionBy, orderBy, limit, rank, at }: NodeOf<"top">,
 ): Changes {
-  if (limit === Infinity)
-    throw notInViews(
-      "ROW_NUMBER without a limit",
-      at,
-      "Put the query in FROM, and add a condition such as WHERE place <= 10.",
-    );
-  if (limit > ROWS_MAX) throw notInViews(`a limit of more than ${ROWS_MAX} rows`, at);
+  if (limit > TOP_ROWS_MAX) throw notInViews(`a limit of more than ${TOP_ROWS_MAX} rows`, at);
   const compiler = steps.compiler(input.layout);
-  for (const key of partitionBy) checkKeyType(compiler.value(key), key.at);
   const parts = orderBy.map((key) => {
     const { type, evaluate } = compiler.value(key.expression);
     return { evaluate, encode: orderKeyOf(type, key) };

@@ -1,0 +1,230 @@
+// Expressions on the types of values/meanings.ts. Each either gets PostgreSQL's result or is rejected. The other rules of the
+// compiler never see these marks: they receive plain operands that compare in the right way.
+import { type DatabaseMeaning, type DataType, Types, type Value } from "@moldau/rows";
+import {
+  type Call,
+  childrenOf,
+  type Expression,
+  type ExpressionOf,
+  intervalOf,
+  resolveDatabaseType,
+  SqlError,
+} from "../syntax";
+import { checkedJson, jsonbText } from "../values/json-text";
+import {
+  commonMeaning,
+  comparableText,
+  hasLooseEquality,
+  isInterval,
+  meaningOf,
+  parseArrayText,
+  uuidText,
+  withMeaning,
+} from "../values/meanings";
+import { standardConverterOf } from "../values/standard-casts";
+import {
+  compileIntervalPart,
+  compileIntervalValues,
+  derived,
+  differenceText,
+  INTERVAL,
+  intervalConstant,
+} from "./intervals";
+import { atCompileTime, constant, type Context, metered, mismatch, type Operand } from "./operand";
+
+type Compile = (node: Expression, context: Context) => Operand;
+
+/** The compilation of one node, whose children are compiled at most once. */
+interface Site {
+  readonly context: Context;
+  operandOf(this: void, child: Expression): Operand;
+  /** Applies the rules that know no meanings. */
+  plain(node: Expression, replaced?: ReadonlyMap<Expression, Operand>): Operand;
+}
+
+/** PostgreSQL's `citext` has variants of these that ignore case. */
+const HAS_CITEXT_VARIANT = /^(?:REGEXP_\w+|REPLACE|SPLIT_PART|STRPOS|TRANSLATE|EQUALS_ANY|GREATEST|LEAST)$/;
+
+const withoutMeaning = (operand: Operand): Operand =>
+  meaningOf(operand.type) ? { ...operand, type: withMeaning(operand.type!, undefined) } : operand;
+
+export function compileWithMeanings(node: Expression, context: Context, compile: Compile): Operand {
+  const compiled = new Map<Expression, Operand>();
+  const operandOf = (child: Expression) =>
+    compiled.get(child) ?? compiled.set(child, context.compile(child, context)).get(child)!;
+  const plain: Site["plain"] = (other, replaced) => {
+    const children = new Set(childrenOf(other));
+    const compileChild = (child: Expression, inner: Context): Operand => {
+      if (!children.has(child)) return context.compile(child, { ...inner, compile: context.compile });
+      const operand = replaced?.get(child) ?? operandOf(child);
+      if (!replaced?.has(child) && isInterval(operand.type))
+        throw new SqlError("An interval cannot be used here. Use EXTRACT(EPOCH FROM …) for its seconds.", operand.at);
+      return withoutMeaning(operand);
+    };
+    return compile(other, { ...context, compile: compileChild });
+  };
+  return special(node, { context, operandOf, plain }) ?? plain(node);
+}
+
+function special(node: Expression, site: Site): Operand | undefined {
+  const { operandOf, plain } = site;
+  const asTheyAre = () => plain(node, new Map(childrenOf(node).map((child) => [child, operandOf(child)])));
+  switch (node.kind) {
+    case "interval":
+      return intervalConstant(node);
+    case "arithmetic":
+      return compileIntervalValues(node, operandOf);
+    case "sign":
+      return isInterval(operandOf(node.operand).type)
+        ? { ...asTheyAre(), type: operandOf(node.operand).type }
+        : undefined;
+    case "isNull":
+    case "array":
+      return asTheyAre();
+    case "comparison":
+    case "between":
+    case "in": {
+      const isOrdered = node.kind === "between" || (node.kind === "comparison" && /^[<>]=?$/.test(node.operator));
+      return plain(node, compared(childrenOf(node), site, isOrdered));
+    }
+    case "like":
+      return meaningOf(operandOf(node.operand).type) === "citext" ? plain({ ...node, ignoresCase: true }) : undefined;
+    case "case": {
+      const { meaning, operands } = unified(
+        [...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])],
+        site,
+      );
+      const tests = node.operand ? compared([node.operand, ...node.branches.map(({ when }) => when)], site, false) : [];
+      return marked(plain(node, new Map([...operands, ...tests])), meaning);
+    }
+    case "cast":
+      return compileCast(node, site);
+    case "call":
+      return compileCall(node, site);
+    default:
+      return undefined;
+  }
+}
+
+function marked(operand: Operand, meaning: DatabaseMeaning | undefined): Operand {
+  return meaning && operand.type ? { ...operand, type: withMeaning(operand.type, meaning) } : operand;
+}
+
+function mapped(operand: Operand, type: DataType, convert: (value: never) => Value): Operand {
+  const { constant: known, at } = operand;
+  if (known === undefined || known === null) return derived(type, [operand], convert, at);
+  return atCompileTime(at, () => constant(type, convert(known as never), at));
+}
+
+const isText = (node: Expression): node is Expression & { value: string } =>
+  node.kind === "literal" && typeof node.value === "string";
+
+/** A literal takes the type of the other operands. */
+function unified(nodes: readonly Expression[], { operandOf }: Site) {
+  const meaning = commonMeaning(
+    nodes.flatMap((node) => (isText(node) ? [] : (operandOf(node).type ?? []))),
+    nodes[0]!.at,
+  );
+  let hasLiteral = false;
+  const read = (node: Expression): Operand => {
+    if (!isText(node) || !meaning || meaning === "citext" || meaning === "storedInterval") return operandOf(node);
+    hasLiteral = true;
+    if (meaning === "uuid") return mapped(operandOf(node), Types.STRING, uuidText);
+    if (meaning === "json")
+      return mapped(operandOf(node), Types.STRING, (text: string) => jsonbText(checkedJson(text)));
+    return intervalConstant(intervalOf(node.value, node.at));
+  };
+  const operands = new Map(nodes.map((node) => [node, read(node)]));
+  return { meaning: hasLiteral && meaning === "difference" ? ("interval" as const) : meaning, operands };
+}
+
+function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { context }: Site): Operand {
+  const isLoose = operand.type !== null && hasLooseEquality(withMeaning(operand.type, meaning));
+  return isLoose
+    ? mapped(metered(operand, context), Types.STRING, (text: string) => comparableText(text, meaning))
+    : operand;
+}
+
+function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean): Map<Expression, Operand> {
+  const { meaning, operands } = unified(nodes, site);
+  if (isOrdered && meaning === "json") throw new SqlError("JSON has no order here. Use ->> and CAST.", nodes[0]!.at);
+  return new Map([...operands].map(([node, operand]) => [node, comparable(operand, meaning, site)]));
+}
+
+function compileCall(node: Call, site: Site): Operand | undefined {
+  const { context, operandOf, plain } = site;
+  const { name, args, at } = node;
+  const [first, second] = args;
+  if (!first || args.some(({ kind }) => kind === "lambda" || kind === "timeUnit")) return undefined;
+  const definition = context.scope.functions.find(name.text);
+  if (definition && definition.kind !== "SCALAR") return undefined;
+  if (!definition && !second && name.text === "DATE")
+    return plain({ kind: "cast", operand: first, type: { kind: "DATE", at }, at });
+  if (name.text === "COMPARABLE_TEXT" && !definition)
+    return withoutMeaning(comparable(operandOf(first), meaningOf(operandOf(first).type), site));
+  if (/^(?:EXTRACT|DATE_PART)$/.test(name.text) && args.length === 2) {
+    const length = operandOf(second!);
+    return length.type?.kind === "BIGINT" && meaningOf(length.type)
+      ? compileIntervalPart(node, operandOf(first), length)
+      : undefined;
+  }
+  if (HAS_CITEXT_VARIANT.test(name.text) && args.some((arg) => hasLooseEquality(operandOf(arg).type)))
+    throw new SqlError(`${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`, at);
+  if (name.text === "TEXTCAT" && args.some((arg) => meaningOf(operandOf(arg).type) === "json"))
+    throw new SqlError("The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
+  if (name.text === "TEXTREGEXEQ" && meaningOf(operandOf(first).type) === "citext")
+    return plain({ ...node, name: { ...name, text: "TEXTICREGEXEQ" } });
+  if (!/^(?:COALESCE|GREATEST|LEAST|NULLIF)$/.test(name.text)) return undefined;
+  const { meaning, operands } = unified(args, site);
+  if (name.text !== "NULLIF" || args.length !== 2 || !hasLooseEquality(withMeaning(Types.STRING, meaning)))
+    return marked(plain(node, operands), meaning);
+  const [value, isEqual] = [
+    operands.get(first)!,
+    special({ kind: "comparison", operator: "=", left: first, right: second!, at }, site)!,
+  ];
+  return {
+    type: withMeaning(Types.STRING, meaning),
+    evaluate: (row) => (isEqual.evaluate(row) ? null : value.evaluate(row)),
+    at,
+  };
+}
+
+function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: Site): Operand | undefined {
+  const { type: written, at } = node;
+  const { customTypes } = context.scope;
+  const operand = operandOf(node.operand);
+  const name = written.kind === "CUSTOM" && !customTypes?.has(written.name) ? written.name : undefined;
+  if (name === "INTERVAL") {
+    if (operand.type === null || isInterval(operand.type)) return { ...operand, type: operand.type ?? INTERVAL };
+    if (typeof operand.constant === "string") return intervalConstant(intervalOf(operand.constant, at));
+    throw new SqlError("Such an interval can only be added to or subtracted from a date or a timestamp.", at);
+  }
+  const asText = (): Operand => {
+    if (meaningOf(operand.type) === "difference") return mapped(operand, Types.STRING, differenceText);
+    return plain({ ...node, type: { kind: "STRING", at } });
+  };
+  if (name === "VARCHAR" && "length" in written) {
+    const length = written.length!;
+    return mapped(asText(), Types.STRING, (text: string) =>
+      Array.from(text.slice(0, 2 * length))
+        .slice(0, length)
+        .join(""),
+    );
+  }
+  const type = resolveDatabaseType(written, customTypes);
+  const meaning = meaningOf(type);
+  if (type.kind === "ARRAY" && operand.type?.kind === "STRING") {
+    const convert = standardConverterOf(Types.STRING, type.element);
+    return convert && mapped(metered(operand, context), type, (text: string) => parseArrayText(text).map(convert));
+  }
+  if (meaning === "citext") return marked(asText(), meaning);
+  if (!meaning) return type.kind === "STRING" && !type.paddedTo && isInterval(operand.type) ? asText() : undefined;
+  if (operand.type !== null && operand.type.kind !== "STRING") throw mismatch(operand, "text");
+  const read =
+    name === "UUID"
+      ? uuidText
+      : name === "JSONB"
+        ? (text: string) => jsonbText(checkedJson(text))
+        : (text: string) => checkedJson(text) && text;
+  return mapped(metered(operand, context), type, read);
+}

@@ -1,0 +1,52 @@
+// The scalar functions that only the standard dialect has. They give way to an operator's own.
+import { type Value, ValueError } from "@moldau/rows";
+import { type List, valuesEqual } from "../../values/compare";
+import { joinBounded } from "../../values/limits";
+import { parseArrayText } from "../../values/meanings";
+import { standardConverterOf } from "../../values/standard-casts";
+import { bound, nullable, strict, type VariantsByName } from "../definition";
+import { regexpTest } from "../scalar/regexp";
+import { jsonFunctions } from "./json";
+import { patternFunctions } from "./time-patterns";
+import { timeZoneVariants } from "./zones";
+
+function equalsAny(value: Value, list: List | null): boolean | null {
+  if (list === null || (value === null && list.length > 0)) return null;
+  return list.some((each) => valuesEqual(each, value)) || (list.includes(null) ? null : false);
+}
+
+const equalsAnyInText = bound("value T, array STRING", "BOOLEAN", ({ types: [type, text] }) => {
+  const convert = standardConverterOf(text!, type!);
+  if (!convert) throw new ValueError("the elements cannot be read from text");
+  return (value: Value, array: string | null) =>
+    equalsAny(value, array === null ? null : parseArrayText(array).map(convert));
+});
+
+function translate(text: string, from: string, to: string): string {
+  const [old, replacements] = [Array.from(from), Array.from(to)];
+  const table = new Map(old.map((character, index) => [character, replacements[index] ?? ""] as const).reverse());
+  return Array.from(text, (character) => table.get(character) ?? character).join("");
+}
+
+const FUNCTIONS: VariantsByName = {
+  ...jsonFunctions,
+  ...patternFunctions,
+  TIMEZONE: timeZoneVariants,
+  TEXTREGEXEQ: [regexpTest("s")],
+  TEXTICREGEXEQ: [regexpTest("si")],
+  EQUALS_ANY: [nullable("value T, array ARRAY<T>", "BOOLEAN", equalsAny), { ...equalsAnyInText, acceptsNull: true }],
+  TRANSLATE: [strict("text STRING, from STRING, to STRING", "STRING", translate)],
+  ARRAY_TO_STRING: [
+    bound("array ARRAY<T>, separator STRING", "STRING", ({ types: [array, text] }) => {
+      const print =
+        array?.kind === "ARRAY" && array.element.kind !== "BOOLEAN" && standardConverterOf(array.element, text!);
+      if (!print) throw new ValueError("the elements must be converted to text first");
+      return (list: List, separator: string) =>
+        joinBounded(list.filter((each) => each !== null).map(print) as string[], separator);
+    }),
+  ],
+};
+
+export function standardFunction(name: string): VariantsByName[string] | undefined {
+  return Object.hasOwn(FUNCTIONS, name) ? FUNCTIONS[name] : undefined;
+}

@@ -1,0 +1,153 @@
+// TO_CHAR, TO_DATE and TO_TIMESTAMP. A pattern of PostgreSQL that is not listed here is rejected.
+import { DAY_MS, daysOf, excerpt, type Int64, joinMicros, splitMicros, Types, ValueError } from "@moldau/rows";
+import { checkedTime, dateOf, modulo } from "../../values/calendar";
+import { converterOf } from "../../values/convert";
+import { bound, strict, type VariantsByName } from "../definition";
+import { partOf } from "../postgresql/dates";
+
+const MONTHS = "January February March April May June July August September October November December".split(" ");
+const DAYS = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");
+
+type Field = (ms: number, micros: number, isPadded: boolean) => string;
+
+const digits =
+  (width: number, unit: string, adjust = (value: number) => value): Field =>
+  (ms, _micros, isPadded) =>
+    String(adjust(partOf(unit, ms))).padStart(isPadded ? width : 0, "0");
+
+const weekOf = (day: number) => Math.ceil(day / 7);
+const hour12 = digits(2, "hour", (hour) => hour % 12 || 12);
+
+const NUMBERS: Readonly<Record<string, Field>> = {
+  YYYY: digits(4, "year"),
+  IYYY: digits(4, "isoyear"),
+  YY: digits(2, "year", (year) => year % 100),
+  Q: digits(1, "quarter"),
+  MM: digits(2, "month"),
+  WW: digits(2, "doy", weekOf),
+  IW: digits(2, "week"),
+  W: digits(1, "day", weekOf),
+  DDD: digits(3, "doy"),
+  DD: digits(2, "day"),
+  ID: digits(1, "isodow"),
+  D: digits(1, "dow", (day) => day + 1),
+  HH24: digits(2, "hour"),
+  HH12: hour12,
+  HH: hour12,
+  MI: digits(2, "minute"),
+  SS: digits(2, "second", Math.floor),
+  MS: (ms) => String(modulo(ms, 1000)).padStart(3, "0"),
+  US: (ms, micros) => String(modulo(ms, 1000) * 1000 + micros).padStart(6, "0"),
+};
+
+const named =
+  (name: (ms: number) => string, length: 3 | 9): Field =>
+  (ms, _micros, isPadded) =>
+    name(ms)
+      .slice(0, length)
+      .padEnd(isPadded ? length : 0);
+const month = (ms: number) => MONTHS[partOf("month", ms) - 1]!;
+const day = (ms: number) => DAYS[partOf("dow", ms)]!;
+const half: Field = (ms) => (partOf("hour", ms) < 12 ? "AM" : "PM");
+
+/** They are printed in the case in which they are written. */
+const WORDS: Readonly<Record<string, Field>> = {
+  Month: named(month, 9),
+  Mon: named(month, 3),
+  Day: named(day, 9),
+  Dy: named(day, 3),
+  AM: half,
+  PM: half,
+};
+
+const FIELDS: ReadonlyMap<string, Field> = new Map(
+  Object.entries({ ...NUMBERS, ...WORDS }).flatMap(([name, field]): [string, Field][] => [
+    [name, field],
+    [name.toUpperCase(), (...args) => field(...args).toUpperCase()],
+    [name.toLowerCase(), (...args) => field(...args).toLowerCase()],
+  ]),
+);
+
+/** These begin like supported patterns. */
+const OTHERS = ["SSSS", "ssss", "IDDD", "iddd"];
+const NAMES = [...OTHERS, ...FIELDS.keys()].sort((a, b) => b.length - a.length);
+
+type Part = string | { readonly name: string; readonly isPadded: boolean };
+
+function partsOf(pattern: string): Part[] {
+  const token = new RegExp(`(FM|fm)?(${NAMES.join("|")})|"([^"\\\\]*)"|[^A-Za-z"\\\\]`, "y");
+  const parts: Part[] = [];
+  while (token.lastIndex < pattern.length) {
+    const rest = token.lastIndex;
+    const [text, fill, name, quoted] = token.exec(pattern) ?? [];
+    if (text === undefined || OTHERS.includes(name!))
+      throw new ValueError(
+        `the pattern is not supported from ${excerpt(pattern.slice(rest))} on; put letters that stand for themselves in double quotes`,
+      );
+    parts.push(name ? { name, isPadded: !fill } : (quoted ?? text));
+  }
+  return parts;
+}
+
+function toChar(type: string) {
+  return bound(`time ${type}, pattern CONST STRING`, "STRING", ({ types, constants }) => {
+    const parts = partsOf((constants[1] as string | null) ?? "");
+    const microsOf = converterOf(types[0]!, Types.MICRO_TIMESTAMP)!;
+    return (time: Int64) => {
+      const { ms, rest } = splitMicros(microsOf(time) as Int64);
+      if (dateOf(checkedTime(ms)).year < 1) throw new ValueError("years before 1 are not supported");
+      const texts = parts.map((part) =>
+        typeof part === "string" ? part : FIELDS.get(part.name)!(ms, rest, part.isPadded),
+      );
+      return parts.length > 0 ? texts.join("") : null;
+    };
+  });
+}
+
+/** @throws ValueError */
+function checkedDays(year: number, month: number, day: number): number {
+  const days = daysOf({ year, month, day });
+  const found = dateOf(checkedTime(days * DAY_MS));
+  if (year < 1 || found.month !== month || found.day !== day)
+    throw new ValueError(`${year}-${month}-${day} is not a date`);
+  return days;
+}
+
+const PARSED = ["YYYY", "MM", "DD", "HH24", "MI", "SS"];
+
+/** Unlike in PostgreSQL, the text must have the separators of the pattern. Text after them is ignored. */
+function parsing(returns: string, fromMs: (ms: number) => Int64) {
+  return bound("text STRING, pattern CONST STRING", returns, ({ constants }) => {
+    const parts = partsOf((constants[1] as string | null) ?? "");
+    const names = parts.flatMap((part) => (typeof part === "string" ? [] : part.name.toUpperCase()));
+    if (!names.includes("YYYY") || new Set(names).size < names.length || names.some((name) => !PARSED.includes(name)))
+      throw new ValueError(`the pattern must have YYYY, and can have ${PARSED.slice(1).join(", ")}`);
+    const sources = parts.map((part, index) => {
+      if (typeof part === "string") return part.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+      const width = part.name.toUpperCase() === "YYYY" ? 4 : 2;
+      return typeof parts[index + 1] === "object" ? `(\\d{${width}})` : `(\\d{1,${width}})(?!\\d)`;
+    });
+    const pattern = new RegExp(`^\\s*${sources.join("")}`);
+    return (text: string) => {
+      const found = pattern.exec(text);
+      const [year, month, day, hour = 0, minute = 0, second = 0] = PARSED.map((name) =>
+        names.includes(name) ? Number(found?.[names.indexOf(name) + 1]) : undefined,
+      );
+      if (!found || hour > 23 || minute > 59 || second > 59)
+        throw new ValueError(`${excerpt(text)} does not match the pattern`);
+      return fromMs(checkedDays(year!, month ?? 1, day ?? 1) * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1000);
+    };
+  });
+}
+
+function ofSeconds(seconds: number): Int64 {
+  const micros = Math.round((seconds - Math.floor(seconds)) * 1e6);
+  return joinMicros(checkedTime(Math.floor(seconds) * 1000 + Math.floor(micros / 1000)), micros % 1000);
+}
+
+export const patternFunctions: VariantsByName = {
+  TO_CHAR: ["TIMESTAMP", "TIMESTAMP(6)", "DATE"].map(toChar),
+  TO_DATE: [parsing("DATE", (ms) => Math.floor(ms / DAY_MS))],
+  TO_TIMESTAMP: [parsing("TIMESTAMP", (ms) => ms), strict("seconds DOUBLE", "TIMESTAMP(6)", ofSeconds)],
+  MAKE_DATE: [strict("year INT, month INT, day INT", "DATE", checkedDays)],
+};

@@ -1,0 +1,125 @@
+// FROM and its joins, in both dialects.
+import type { Name, TableExpression } from "./ast";
+import { type Cursor, isToken } from "./cursor";
+import type { Token } from "./lexer";
+import { needsDuckDb, notInViews } from "./other-dialects";
+import { parseExpressionAt, startsQuery } from "./parse-expression";
+import { parseWithin } from "./parse-window";
+import { SqlError } from "./sql-error";
+
+/** The tables and subqueries of a view. Each can add stores and internal topics. */
+export const VIEW_RELATIONS_MAX = 256;
+
+/** These words are not reserved, but in the standard dialect they cannot be an alias without AS. */
+const CLAUSE_WORDS = "UNION INTERSECT EXCEPT ORDER OFFSET FETCH FOR CROSS NATURAL USING PARTITION TABLESAMPLE".split(
+  " ",
+);
+
+/** A name with hyphens or dots, which many topics have. */
+const UNQUOTED_TOPIC = /^\w+(?:[.-]\w+)+/;
+const TOPIC_LENGTH_MAX = 249;
+
+export function acceptFrom(cursor: Cursor): TableExpression[] {
+  if (cursor.standard) return cursor.accept("FROM") ? cursor.list(() => parseJoined(cursor)) : [];
+  if (cursor.token.kind === "end" || [";", "WHERE", "LIMIT"].some((text) => cursor.sees(text))) return [];
+  cursor.expect("FROM");
+  return [parseJoined(cursor)];
+}
+
+export function acceptAlias(cursor: Cursor): Name | undefined {
+  if (cursor.accept("AS")) return cursor.label("an alias");
+  const next = cursor.peek();
+  const startsClause = cursor.standard
+    ? CLAUSE_WORDS.some((word) => cursor.sees(word))
+    : isToken(next, "BY") || (cursor.sees("OFFSET") && next.kind === "integer");
+  return cursor.seesName() && !startsClause ? cursor.name() : undefined;
+}
+
+export function parseColumnNames(cursor: Cursor): Name[] {
+  return cursor.sees("(") ? cursor.parenthesized(() => cursor.list(() => cursor.name("a column name"))) : [];
+}
+
+function parseJoined(cursor: Cursor): TableExpression {
+  const { standard } = cursor;
+  let left = parseRelation(cursor);
+  if (!standard && (cursor.sees(",") || cursor.sees("CROSS", "JOIN"))) throw cursor.error(needsDuckDb("Cross joins"));
+  for (let count = 0; !standard || count < VIEW_RELATIONS_MAX; count++) {
+    const first = cursor.token;
+    const kind = cursor.acceptOneOf("INNER", "LEFT", "RIGHT", "FULL") ?? (standard && cursor.acceptOneOf("CROSS"));
+    if (kind && kind !== "INNER" && kind !== "CROSS") cursor.accept("OUTER");
+    if (!cursor.accept("JOIN")) return kind ? cursor.fail() : left;
+    const right = parseRelation(cursor);
+    const condition = kind === "CROSS" ? {} : parseJoinCondition(cursor);
+    left = { kind: kind ?? "INNER", left, right, ...condition, at: cursor.since(first) };
+  }
+  throw cursor.error(`A view can read at most ${VIEW_RELATIONS_MAX} tables. Split it into several views.`);
+}
+
+function parseJoinCondition(cursor: Cursor) {
+  const { standard } = cursor;
+  if (standard && cursor.accept("USING"))
+    return { using: cursor.sees("(") ? parseColumnNames(cursor) : cursor.fail('"("') };
+  if (standard && cursor.sees("WITHIN"))
+    throw notInViews("WITHIN", cursor.spanOf(cursor.token), "Use CREATE TABLE … AS SELECT.");
+  const within = !standard && cursor.accept("WITHIN") ? parseWithin(cursor) : undefined;
+  if (!standard && (cursor.token.kind === "end" || cursor.sees(";") || cursor.sees("WHERE")))
+    throw cursor.error(needsDuckDb("Joins without ON"));
+  cursor.expect("ON");
+  return { within, on: parseExpressionAt(cursor) };
+}
+
+function parseRelation(cursor: Cursor): TableExpression {
+  const { standard } = cursor;
+  const at = cursor.spanOf(cursor.token);
+  if (standard && cursor.sees("LATERAL")) throw notInViews("LATERAL", at, "Use a subquery in the select list.");
+  if (!standard || !cursor.sees("(")) return parseTableName(cursor);
+  if (!enclosesQuery(cursor)) return cursor.nested(() => cursor.parenthesized(() => parseJoined(cursor)));
+  const query = cursor.parenthesized(() => standard.subquery());
+  return {
+    kind: "subquery",
+    query,
+    name: acceptAlias(cursor) ?? { text: "SUBQUERY", at },
+    columns: parseColumnNames(cursor),
+  };
+}
+
+/** `public.orders` is the table ORDERS. Any other qualified name is that of a relation with dots in its name. */
+function parseTableName(cursor: Cursor): TableExpression {
+  const { source, token, standard } = cursor;
+  const topic = UNQUOTED_TOPIC.exec(source.text.slice(token.start, token.start + TOPIC_LENGTH_MAX))?.[0];
+  if (topic !== undefined && (!standard || topic.includes("-"))) {
+    const at = { source, start: token.start, end: token.start + topic.length };
+    throw new SqlError(`A name with "-" or "." needs backticks. Write \`${topic}\`.`, at);
+  }
+  const parts = [cursor.name("the name of a stream, table or topic")];
+  while (standard && cursor.acceptPhrase(".")) parts.push(cursor.label("the name of a table"));
+  if (standard && cursor.sees("(")) throw notInViews("functions in FROM", cursor.since(token));
+  if (parts.length === 2 && parts[0]!.text.toUpperCase() === "PUBLIC") parts.shift();
+  const isQualified = parts.length > 1;
+  const name = isQualified
+    ? { text: parts.map(({ text }) => text.toUpperCase()).join("."), at: cursor.since(token) }
+    : parts[0]!;
+  return {
+    kind: "name",
+    name,
+    alias: acceptAlias(cursor) ?? (isQualified ? parts.at(-1) : undefined),
+    at: cursor.since(token),
+  };
+}
+
+/** Tells `((SELECT …) UNION …)` from `((SELECT …) a JOIN …)`, by what follows each inner parenthesis. */
+function enclosesQuery(cursor: Cursor): boolean {
+  let token: Token = cursor.peek();
+  let open = 0;
+  for (; isToken(token, "("); token = cursor.peek(token)) open++;
+  if (!startsQuery(token)) return false;
+  for (let depth = open; open > 0 && token.kind !== "end"; token = cursor.peek(token)) {
+    if (isToken(token, "(")) depth++;
+    if (!isToken(token, ")") || --depth >= open) continue;
+    open--;
+    const next = cursor.peek(token);
+    if (![")", "UNION", "EXCEPT", "INTERSECT", "ORDER", "LIMIT", "OFFSET"].some((word) => isToken(next, word)))
+      return false;
+  }
+  return true;
+}

@@ -1,0 +1,61 @@
+// PostgreSQL's `citext`, `jsonb`, `uuid` and `interval` are marks on STRING and BIGINT. Only the standard dialect heeds them.
+import { type DatabaseMeaning, type DataType, excerpt, ValueError } from "@moldau/rows";
+import { type Span, SqlError } from "../syntax";
+import { checkedJson, jsonbText } from "./json-text";
+import { simpleLowerCase } from "./letter-case";
+
+export function meaningOf(type: DataType | null): DatabaseMeaning | undefined {
+  return type !== null && "meaning" in type ? type.meaning : undefined;
+}
+
+export function withMeaning(type: DataType, meaning: DatabaseMeaning | undefined): DataType {
+  if (meaningOf(type) === meaning || (type.kind !== "STRING" && type.kind !== "BIGINT")) return type;
+  return meaning ? { kind: type.kind, meaning } : { kind: type.kind };
+}
+
+/** A stored interval is not one, because it is also used as a number. */
+export function isInterval(type: DataType | null): boolean {
+  return meaningOf(type) === "interval" || meaningOf(type) === "difference";
+}
+
+/** Whether equal values can have different texts. */
+export function hasLooseEquality(type: DataType | null): boolean {
+  return meaningOf(type) === "citext" || meaningOf(type) === "json";
+}
+
+/** Identical for equal values. @throws ValueError */
+export function comparableText(text: string, meaning: DatabaseMeaning | undefined): string {
+  return meaning === "citext" ? simpleLowerCase(text) : meaning === "json" ? jsonbText(checkedJson(text), false) : text;
+}
+
+/** Of values that are compared or that are alternatives. Beside plain text, a `citext` is plain text too. @throws SqlError */
+export function commonMeaning(types: readonly DataType[], at: Span): DatabaseMeaning | undefined {
+  const meanings = new Set(types.map(meaningOf));
+  if (meanings.size <= 1) return [...meanings][0];
+  if (types.every(isInterval)) return "interval";
+  if (types.some(isInterval))
+    throw new SqlError("An interval cannot be mixed with another type. Use EXTRACT(EPOCH FROM …) for its seconds.", at);
+  return undefined;
+}
+
+/** @throws ValueError */
+export function uuidText(text: string): string {
+  const digits = /^(?:[\da-f]{4}-?){7}[\da-f]{4}$/i.exec(text.replace(/^\{(.*)\}$/, "$1"))?.[0].replaceAll("-", "");
+  if (digits === undefined) throw new ValueError(`${excerpt(text)} is not a UUID`);
+  return digits.toLowerCase().replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+}
+
+/** The elements of an array of one dimension in PostgreSQL's notation, such as `{a,"b c",NULL}`. @throws ValueError */
+export function parseArrayText(text: string): (string | null)[] {
+  const body = text.trim();
+  if (/^\{\s*\}$/.test(body)) return [];
+  const element = /\s*(?:"([^"\\]*(?:\\.[^"\\]*)*)"\s*|([^\s"{},\\][^"{},\\]*))(,|\}$)/sy;
+  const elements: (string | null)[] = [];
+  element.lastIndex = 1;
+  for (let found = body.startsWith("{") && element.exec(body); found; found = element.exec(body)) {
+    const bare = found[2]?.trimEnd();
+    elements.push(bare?.toUpperCase() === "NULL" ? null : (bare ?? found[1]!.replace(/\\(.)/gs, "$1")));
+    if (found[3] === "}") return elements;
+  }
+  throw new ValueError(`${excerpt(text)} is not an array such as {a,b}`);
+}

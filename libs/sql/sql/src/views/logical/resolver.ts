@@ -1,0 +1,146 @@
+// Resolves the expressions of one SELECT. A subquery or a use of the time is replaced with columns that no node has yet; `provide`
+// adds the nodes that compute them, before or after the aggregation, wherever a clause needs them.
+import { columnsIn, idOf } from "../../analysis/inputs";
+import { unknownColumn } from "../../expressions";
+import {
+  callOf,
+  type ColumnReference,
+  type Expression,
+  type ExpressionOf,
+  mapChildren,
+  notInViews,
+  SqlError,
+} from "../../syntax";
+import { clockOf, type Derived, type Lift, withoutClock } from "./clock";
+import type { Columns } from "./columns";
+import { matchOf, type Named, ofRelation } from "./names";
+import { nodesOf, outputOf, type ViewColumn, type ViewNode } from "./nodes";
+
+/** The query around a subquery. */
+export interface Outer {
+  readonly resolver: Resolver;
+  readonly scope: readonly Named[];
+  /** Its names are visible, but a plan cannot use them here. */
+  readonly isOutOfReach?: boolean;
+}
+
+/** `isCondition` tells that NULL and FALSE have the same effect. */
+export type PlanSubquery = (
+  subquery: ExpressionOf<"subquery">,
+  outer: Outer,
+  isCondition: boolean,
+) => { expression: Expression; derived: Derived };
+
+/** A row is taken back by computing it again, which must give the same values. */
+const VOLATILE = /^(?:RANDOM|UUID|UNIX_DATE|UNIX_TIMESTAMP)$/;
+/** A subquery can repeat the plan of its outer query. */
+const NODES_MAX = 2000;
+
+export const asWritten: Lift = (expression) => expression;
+
+export class Resolver {
+  /** The columns of outer queries that this SELECT and its subqueries use, by id. */
+  readonly free = new Map<string, ViewColumn>();
+  private readonly derived = new Map<string, Derived>();
+  /** By their text, so that GROUP BY finds a selected expression again. */
+  private readonly known = new Map<string, Expression>();
+
+  constructor(
+    private readonly columns: Columns,
+    private readonly outer: Outer | undefined,
+    private readonly planSubquery: PlanSubquery,
+  ) {}
+
+  resolve(written: Expression, scope: readonly Named[], isCondition = false): Expression {
+    const { columns } = this;
+    const isOnce = columns.context.environment.startMs !== undefined;
+    const visit = (node: Expression, isTest: boolean): Expression => {
+      if (node.kind === "column") {
+        const found = this.find(node, scope);
+        const bare = node.source === undefined ? clockOf(callOf(node.name, [], node.at), isOnce, true) : undefined;
+        if (found || bare) return found ? { ...found.reference, at: node.at } : bare!;
+        throw unknownColumn(
+          node,
+          scope.map(({ name }) => name),
+        );
+      }
+      if (node.kind === "call" && node.args.length === 0) {
+        if (!isOnce && VOLATILE.test(node.name.text))
+          throw notInViews(
+            `${node.name.text}, whose value changes without a change of a row`,
+            node.at,
+            "Use it in the query that reads the view.",
+          );
+        const time = clockOf(node, isOnce, false);
+        if (time) return time;
+      }
+      if (node.kind === "window" && node.base)
+        throw new SqlError(`Window ${node.base.text} is not defined.`, node.base.at);
+      if (node.kind !== "subquery")
+        return mapChildren(node, (child) => visit(child, isTest && node.kind === "logical"));
+      const subquery = { ...node, operand: node.operand && this.resolve(node.operand, scope) };
+      // The same text can name other tables in each ON.
+      const key = `${isTest} ${scope.length} ${scope[0]?.column.id} ${idOf(subquery)}`;
+      return this.remembered(key, () => this.planSubquery(subquery, { resolver: this, scope }, isTest));
+    };
+    return withoutClock(visit(written, isCondition), columns, (key, plan) => this.remembered(key, plan));
+  }
+
+  private remembered(key: string, plan: () => ReturnType<PlanSubquery>): Expression {
+    if (!this.known.has(key)) {
+      const { expression, derived } = plan();
+      for (const { id } of derived.columns) this.derived.set(id, derived);
+      this.known.set(key, expression);
+    }
+    return this.known.get(key)!;
+  }
+
+  private find(reference: ColumnReference, scope: readonly Named[]): ViewColumn | undefined {
+    const { outer } = this;
+    const own = matchOf(reference, scope)?.column;
+    if (own || !outer || (reference.source !== undefined && ofRelation(reference.source, scope).length > 0)) return own;
+    const column = outer.resolver.find(reference, outer.scope);
+    if (column && outer.isOutOfReach)
+      throw notInViews(
+        "columns of an outer query in a set operation, in WITH or in a subquery in FROM",
+        reference.at,
+        "Move the condition outward.",
+      );
+    if (column) this.free.set(column.id, column);
+    return column;
+  }
+
+  readonly isDerived = (id: string): boolean => this.derived.has(id);
+
+  usesDerived(expression: Expression): boolean {
+    return columnsIn([expression]).map(idOf).some(this.isDerived);
+  }
+
+  /** The expressions, and those that their derived columns are computed from. */
+  expanded(expressions: readonly Expression[]): Expression[] {
+    const derived = new Set(columnsIn(expressions).flatMap((column) => this.derived.get(idOf(column)) ?? []));
+    return [...expressions, ...[...derived].flatMap(({ needs }) => this.expanded(needs))];
+  }
+
+  usesOuter(expressions: readonly Expression[]): boolean {
+    return columnsIn(this.expanded(expressions)).some((column) => this.free.has(idOf(column)));
+  }
+
+  usesOnlyOuter(expression: Expression): boolean {
+    const ids = columnsIn([expression]).map(idOf);
+    return ids.length > 0 && ids.every((id) => this.free.has(id));
+  }
+
+  /** Adds the derived columns that the expressions use and the node lacks. `lift` has been applied to the expressions. */
+  provide(from: ViewNode, expressions: readonly Expression[], lift = asWritten): ViewNode {
+    let node = from;
+    for (const column of columnsIn(expressions)) {
+      const derived = this.derived.get(idOf(column));
+      if (!derived || outputOf(node).some(({ id }) => id === idOf(column))) continue;
+      node = derived.attach(this.provide(node, derived.needs.map(lift), lift), lift);
+      if (nodesOf(node).length > NODES_MAX)
+        throw new SqlError(`The plan has more than ${NODES_MAX} steps. Split the query into several views.`, column.at);
+    }
+    return node;
+  }
+}

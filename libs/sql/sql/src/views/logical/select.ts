@@ -1,0 +1,271 @@
+// The clauses of one SELECT after FROM, in the order in which SQL applies them. Stored views depend on the order of the aggregate calls.
+import { Types } from "@moldau/rows";
+import { callsIn } from "../../analysis/analyze";
+import { idOf } from "../../analysis/inputs";
+import { unknownName } from "../../catalog";
+import {
+  type Call,
+  callOf,
+  childrenOf,
+  type Expression,
+  notInViews,
+  rewrite,
+  type SortKey,
+  SqlError,
+  type ViewSelect,
+} from "../../syntax";
+import { integer, literal } from "./build";
+import type { Lift } from "./clock";
+import type { Columns } from "./columns";
+import { correlate, type Correlation, correlationOf, lookup, withInnerKeys } from "./correlation";
+import { aggregatesIn, aggregation, grouped } from "./grouping";
+import { conjunctsOf, converted, filtered, innerJoins } from "./joins";
+import { type Bound, defaultNameOf, matchOf, type Named, ofRelation, withName } from "./names";
+import type { ViewNode } from "./nodes";
+import { asWritten, type Resolver } from "./resolver";
+import { firstRows, partitionOf, windowsIn, withWindows } from "./windows";
+
+/** Inner joins whose order is still open. */
+export interface Product {
+  readonly inputs: readonly ViewNode[];
+  readonly conditions: readonly Expression[];
+  readonly scope: readonly Named[];
+}
+
+export interface Selected extends Bound {
+  readonly sortKeys: readonly SortKey[];
+  readonly correlation: Correlation;
+  /** The value of a scalar subquery for an outer row that has no row here, unless that is NULL. */
+  readonly fallback?: Expression | undefined;
+}
+
+export interface Item {
+  readonly name: string;
+  readonly expression: Expression;
+}
+
+export interface SelectContext {
+  readonly resolver: Resolver;
+  readonly columns: Columns;
+  readonly orderBy: readonly SortKey[];
+  /** Whether it is a scalar subquery without LIMIT and OFFSET. */
+  readonly isScalar: boolean;
+}
+
+interface Stage {
+  readonly node: ViewNode;
+  readonly lift: Lift;
+  readonly correlation: Correlation;
+  readonly fallback?: Expression | undefined;
+}
+
+const isNull = (expression: Expression) => expression.kind === "literal" && expression.type === null;
+
+export function conditionsOf(
+  written: Expression | undefined,
+  scope: readonly Named[],
+  resolver: Resolver,
+  columns: Columns,
+): Expression[] {
+  const condition = written && resolver.resolve(written, scope, true);
+  if (condition) columns.compilerOf(condition).predicate(condition);
+  return conjunctsOf(condition);
+}
+
+/** The conditions with subqueries or the time come last, so that they store only the rows that the others have passed. */
+export function joinedOf(
+  { inputs, conditions }: Omit<Product, "scope">,
+  resolver: Resolver,
+  columns: Columns,
+): ViewNode {
+  const plain = conditions.filter((each) => !resolver.usesDerived(each));
+  return conditions
+    .filter((each) => !plain.includes(each))
+    .reduce(
+      (node, each) => filtered(resolver.provide(node, [each]), [each]),
+      innerJoins(inputs.length > 0 ? inputs : [{ kind: "unit" }], plain, columns),
+    );
+}
+
+export function planSelect(select: ViewSelect, product: Product, context: SelectContext): Selected {
+  const { resolver, columns, orderBy } = context;
+  const { scope } = product;
+  const where = [...product.conditions, ...conditionsOf(select.where, scope, resolver, columns)];
+  const items = itemsOf(select, scope, resolver);
+  const keyOf = (key: Expression) => selectedBy(key, items, columns) ?? resolver.resolve(key, scope);
+  const [sorted, distinctOn] = [orderBy.map(({ expression }) => keyOf(expression)), select.distinctOn.map(keyOf)];
+  const unselected = [...sorted, ...distinctOn].filter(
+    (key) => !items.some(({ expression }) => idOf(expression) === idOf(key)),
+  );
+  if (select.distinct && unselected[0])
+    throw new SqlError("With SELECT DISTINCT, ORDER BY can only use selected columns.", unselected[0].at);
+  const all = [...items, ...unselected.map((expression) => ({ name: "SORT_KEY", expression }))];
+  const outputs = all.map(({ expression }) => expression);
+  const having = select.having ? [resolver.resolve(select.having, scope, true)] : [];
+  // A column of a table takes precedence over an alias.
+  const groupBy = select.groupBy.map((key) =>
+    key.kind === "column" && matchOf(key, scope) ? resolver.resolve(key, scope) : keyOf(key),
+  );
+
+  const windows = windowsIn(resolver.expanded(outputs));
+  const later = resolver.expanded([
+    ...outputs.map((each) =>
+      rewrite(each, (node) => (node.kind === "window" ? literal(null, null, node.at) : undefined)),
+    ),
+    ...windows.flatMap(({ call, orderBy: keys, partitionBy }) => [
+      ...childrenOf(call),
+      ...keys.map(({ expression }) => expression),
+      ...partitionBy,
+    ]),
+    ...having,
+  ]);
+  const [tableFunction] = callsIn(later, "TABLE", columns.context.functions);
+  if (tableFunction)
+    throw notInViews(
+      `the table function ${tableFunction.name.text}`,
+      tableFunction.at,
+      "Use it in a stream that the view reads.",
+    );
+
+  const { correlation, conditions } = correlate(where, [...later, ...groupBy], resolver, columns);
+  const domain = correlation.isByDomain && correlation.keys.length > 0 ? [correlation.domain] : [];
+  const rows = joinedOf({ inputs: [...domain, ...product.inputs], conditions }, resolver, columns);
+  const calls = aggregatesIn(later, columns.context.functions);
+  const empty = context.isScalar && having.length === 0 ? resultWithoutRows(outputs[0]!, calls) : undefined;
+  const stage: Stage =
+    groupBy.length + having.length + calls.length > 0
+      ? withGroups(rows, { groupBy, calls, later, correlation, empty }, context)
+      : { node: rows, lift: asWritten, correlation };
+  const inner = stage.correlation.keys.map((key) => key.inner);
+  let node = filtered(resolver.provide(stage.node, having.map(stage.lift), stage.lift), having.map(stage.lift));
+
+  const lifted = windows
+    .map((each) => stage.lift(each) as typeof each)
+    .map((each) => ({ ...each, partitionBy: [...inner, ...each.partitionBy] }));
+  const windowed = withWindows(resolver.provide(node, lifted, stage.lift), lifted, columns);
+  const results = new Map(windows.map((each, index) => [idOf(each), windowed.results[index]!.reference]));
+  const lift: Lift = (expression) =>
+    stage.lift(rewrite(expression, (each) => (each.kind === "window" ? results.get(idOf(each)) : undefined)));
+
+  const computed = all.map(({ name, expression }) => {
+    const column = columns.computed(
+      name,
+      isNull(expression) ? converted(expression, undefined, Types.STRING) : lift(expression),
+    );
+    if (isNull(expression)) columns.untyped.add(column);
+    return column;
+  });
+  const keys = inner.map((each) => columns.computed("KEY", each));
+  node = resolver.provide(
+    windowed.node,
+    computed.map(({ expression }) => expression),
+    lift,
+  );
+  node = select.distinct
+    ? grouped(node, [...computed, ...keys], [], columns)
+    : { kind: "project", from: node, columns: [...computed, ...keys] };
+
+  const referenceOf = (key: Expression) => computed[outputs.findIndex((each) => idOf(each) === idOf(key))]!.reference;
+  const sortKeys = orderBy.map((key, index) => ({ ...key, expression: referenceOf(sorted[index]!) }));
+  const references = keys.map(({ reference }) => reference);
+  if (distinctOn.length > 0)
+    node = firstRows(node, [...references, ...partitionOf(distinctOn.map(referenceOf), columns)], sortKeys, select.at);
+  return {
+    node,
+    scope: items.map(({ name }, index) => ({ name, column: computed[index]! })),
+    sortKeys,
+    correlation: withInnerKeys(stage.correlation, (_, index) => references[index]!),
+    fallback: stage.fallback,
+  };
+}
+
+interface Groups {
+  readonly groupBy: readonly Expression[];
+  readonly calls: readonly Call[];
+  readonly later: readonly Expression[];
+  readonly correlation: Correlation;
+  readonly empty: ReturnType<typeof resultWithoutRows>;
+}
+
+function withGroups(
+  rows: ViewNode,
+  { groupBy, calls, later, correlation, empty }: Groups,
+  { resolver, columns }: SelectContext,
+): Stage {
+  const outerCall = calls.find((call) => resolver.usesOnlyOuter(call));
+  if (outerCall)
+    throw notInViews("an aggregate of only the outer query's columns", outerCall.at, "Move it out of the subquery.");
+  const grouping = {
+    groupBy: [...correlation.keys.map(({ inner }) => inner), ...groupBy],
+    calls,
+    later,
+    isDerived: resolver.isDerived,
+  };
+  const { node, lift, keyFor } = aggregation(resolver.provide(rows, [...groupBy, ...calls]), grouping, columns);
+  const byGroups = withInnerKeys(correlation, keyFor);
+  if (groupBy.length > 0 || correlation.keys.length === 0) return { node, lift, correlation: byGroups };
+  if (empty !== undefined)
+    return { node, lift, correlation: byGroups, fallback: empty === 0 ? integer(0, calls[0]!.at) : undefined };
+
+  // Without GROUP BY, each outer row has a result, even if it has no rows here.
+  const counts = new Set(calls.filter(({ name }) => name.text === "COUNT").map(idOf));
+  const results = new Set(calls.map(idOf));
+  return {
+    node: lookup(correlation.domain, node, byGroups, columns),
+    lift: (expression) =>
+      rewrite(expression, (each) => {
+        if (counts.has(idOf(each))) return callOf("COALESCE", [lift(each), integer(0, each.at)], each.at);
+        return results.has(idOf(each)) || (each.kind === "column" && !resolver.free.has(idOf(each)))
+          ? lift(each)
+          : undefined;
+      }),
+    correlation: { ...correlationOf(correlation.free), domain: correlation.domain },
+  };
+}
+
+/** The value of a selected expression if its aggregates have no rows. Undefined if that is not obvious. */
+function resultWithoutRows(expression: Expression, calls: readonly Call[]): 0 | null | undefined {
+  const call = calls.find((each) => idOf(each) === idOf(expression));
+  if (call) return call.name.text === "COUNT" ? 0 : null;
+  const isStrict = expression.kind === "arithmetic" || expression.kind === "cast";
+  return isStrict && childrenOf(expression).some((each) => resultWithoutRows(each, calls) === null) ? null : undefined;
+}
+
+function itemsOf(select: ViewSelect, scope: readonly Named[], resolver: Resolver): Item[] {
+  return select.items.flatMap((item, index): Item[] => {
+    const { at } = item;
+    if (item.kind === "expression")
+      return [
+        {
+          name: item.alias?.text ?? defaultNameOf(item.expression, index),
+          expression: resolver.resolve(item.expression, scope),
+        },
+      ];
+    if (item.kind === "allFields") throw notInViews("->*", at, "Name the fields.");
+    const { source } = item;
+    const chosen = (source ? ofRelation(source.text, scope) : scope.filter(({ isMerged }) => !isMerged)).filter(
+      ({ isHidden }) => !isHidden,
+    );
+    if (source && chosen.length === 0)
+      throw unknownName(
+        "Table or alias",
+        source,
+        scope.flatMap(({ relation }) => relation ?? []),
+      );
+    if (chosen.length === 0) throw new SqlError("SELECT * needs a table in FROM.", at);
+    return chosen.map(({ name, column }) => ({ name, expression: { ...column.reference, at } }));
+  });
+}
+
+/** The selected expression that a position or a name in GROUP BY or ORDER BY stands for. */
+export function selectedBy(key: Expression, items: readonly Item[], { context }: Columns): Expression | undefined {
+  if (key.kind === "column") {
+    if (key.source !== undefined) return undefined;
+    const named = withName(key.name, items, ({ name }) => name)[0];
+    return context.environment.hasFormerMeanings && named?.name !== key.name ? undefined : named?.expression;
+  }
+  if (key.kind !== "literal" || key.type?.kind !== "INTEGER") return undefined;
+  const item = items[(key.value as number) - 1];
+  if (!item) throw new SqlError(`A position is from 1 to ${items.length}.`, key.at);
+  return item.expression;
+}
