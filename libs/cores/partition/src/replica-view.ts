@@ -99,6 +99,16 @@ export abstract class ReplicaView {
   }
 
   /**
+   * Whether this leader's high watermark may be below records that an earlier leader has acknowledged, and is about to reach them.
+   * A new leader starts from the high watermark that it had as a follower (KIP-207). Below `min.insync.replicas` it cannot advance
+   * (KIP-966), so waiting for it would keep consumers from the records that are committed.
+   */
+  get isConfirmingHighWatermark(): boolean {
+    const state = this.current;
+    return state.role === "leader" && this.log.highWatermark < state.epochStartOffset && !this.isUnderMinIsr;
+  }
+
+  /**
    * The smallest log start of leader and in-sync followers: no replica has records below. -1 until every one has reported its
    * own. DeleteRecords waits for it (KIP-107).
    */

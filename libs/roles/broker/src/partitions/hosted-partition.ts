@@ -99,6 +99,8 @@ export class HostedPartition {
   #unreported = 0;
   #onReported: (() => void) | undefined;
   #isMoving = false;
+  /** `isConfirmingHighWatermark` at the last effects. Consumers' reads wait for its end. */
+  #isConfirming = false;
   /** Requests that wait for the low watermark to reach an offset. */
   #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
   readonly #appendWaits = new InFlightMap<number, AppendWaiter>();
@@ -224,7 +226,9 @@ export class HostedPartition {
       waiter?.onWaitOver(error);
     }
     const { readWaits } = this;
-    if (effects.wakeReaders) {
+    const wasConfirming = this.#isConfirming;
+    this.#isConfirming = this.replica.isConfirmingHighWatermark;
+    if (effects.wakeReaders || wasConfirming !== this.#isConfirming) {
       this.changes++;
       for (const wait of readWaits.all()) wait.end();
     } else {

@@ -60,7 +60,7 @@ export class ReadWait {
 
   constructor(options: {
     partitions: readonly Readable[];
-    /** Partitions that the reader gets no records of now: only a change of their role or epoch ends the wait. */
+    /** Partitions that the reader gets no records of now: only a change of their state ends the wait. */
     unreadable: readonly Readable[];
     events: ReadEvents;
     missingBytes: number;

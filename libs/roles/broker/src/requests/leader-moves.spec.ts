@@ -1,7 +1,7 @@
 import { KafkaError, type Uuid } from "@moldau/base";
 import { simulateDelay } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
-import { appendOf, noContext, TestCluster } from "../testing/test-cluster";
+import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 let cluster: TestCluster;
 let topicId: Uuid;
@@ -79,5 +79,40 @@ it("tells by which metadata it is not the leader", async () => {
   expect(await append(1, [0])).toMatchObject({
     partitions: [{ errorCode: KafkaError.NOT_LEADER_OR_FOLLOWER, currentLeaderId: 2 }],
     metadataOffset: cluster.image.offset,
+  });
+});
+
+describe("a consumer of a new leader", () => {
+  const read = async (maxWaitMs: number) =>
+    (await cluster.broker(2).read(readOf(topicId, { maxWaitMs }), noContext)).partitions[0]!;
+
+  /** Broker 2 gets the lead with a record that broker 1, which stays in sync, does not confirm until it is released. */
+  async function electUnconfirmed(): Promise<() => void> {
+    const release = cluster.holdMetadata(1);
+    // A follower learns the high watermark with the next push, so it is behind right after an acknowledgement.
+    expect((await append(1, [0])).partitions[0]).toMatchObject({ errorCode: KafkaError.NONE, baseOffset: 1 });
+    cluster.elect(topicId, 0, 2);
+    return release;
+  }
+
+  it("gets an error instead of a high watermark below acknowledged records", async () => {
+    await electUnconfirmed();
+    expect((await read(0)).errorCode).toBe(KafkaError.NOT_LEADER_OR_FOLLOWER);
+  });
+
+  it("waits until the followers have confirmed the log", async () => {
+    const release = await electUnconfirmed();
+    const reading = read(600_000);
+    await simulateDelay(20);
+    release();
+    expect(await reading).toMatchObject({ errorCode: KafkaError.NONE, highWatermark: 2 });
+  });
+
+  it("still reads the committed records if too few replicas are in sync to confirm the others", async () => {
+    cluster.configure("t", "min.insync.replicas", "2");
+    await electUnconfirmed();
+    const reading = read(600_000);
+    cluster.elect(topicId, 0, 2, [2]);
+    expect(await reading).toMatchObject({ errorCode: KafkaError.NONE, highWatermark: 1 });
   });
 });

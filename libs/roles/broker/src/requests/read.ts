@@ -40,8 +40,8 @@ interface ReadPass {
    * not know.
    */
   urgent: boolean;
-  /** Partitions whose records the replication throttle holds back from this follower. */
-  throttled: HostedPartition[];
+  /** Partitions that this reader must wait for: the replication throttle holds them back, or their leader is new. */
+  withheld: HostedPartition[];
   /** The partitions that were read; the read may wait for more of their records. */
   hosted: HostedPartition[];
   /** By the index of `hosted`: up to which offset it was readable. */
@@ -69,7 +69,7 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
     // Without an `await`, no append can come between a read that finds nothing and its wait.
     const first = readAll(core, request, call);
     let pass = first instanceof Promise ? await first : first;
-    const canWait = pass.hosted.length + pass.throttled.length > 0;
+    const canWait = pass.hosted.length + pass.withheld.length > 0;
     // As in Kafka, a reader that does not wait for new records still waits for a download.
     const lacksDownload = pass.loading.length > 0 && pass.bytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
     const mustWait = lacksDownload || (request.maxWaitMs > 0 && pass.bytes < pass.minBytes && !pass.urgent && canWait);
@@ -105,7 +105,7 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
   return new Promise((resolve) => {
     const wait = new ReadWait({
       partitions: pass.hosted,
-      unreadable: pass.throttled,
+      unreadable: pass.withheld,
       events: readerOf(request).events,
       missingBytes: pass.minBytes - pass.bytes,
       maxWaitMs:
@@ -138,7 +138,7 @@ function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"])
     maxBytes: request.maxBytes,
     minBytes: request.minBytes,
     urgent: false,
-    throttled: [],
+    withheld: [],
     hosted: [],
     bounds: [],
     changes: [],
@@ -200,7 +200,14 @@ function readOne(
   const hosted = core.partitions.get(asked.topicId, asked.partition);
   if (!hosted) return refuse({ core, asked, pass, result }, core.partitions.absence(asked));
   const one: PartitionRead = { core, request, asked, pass, result, hosted };
-  return checkRole(one) ?? checkOffset(one) ?? redirectToRack(one) ?? noteFollower(one) ?? readIfAny(one);
+  return (
+    checkRole(one) ??
+    checkOffset(one) ??
+    redirectToRack(one) ??
+    awaitHighWatermark(one) ??
+    noteFollower(one) ??
+    readIfAny(one)
+  );
 }
 
 function refuse(
@@ -293,6 +300,17 @@ function redirectToRack({ core, request, asked, pass, result, hosted }: Partitio
   return result;
 }
 
+/**
+ * A consumer that reads up to the high watermark must not miss acknowledged records, so it waits until a new leader's followers have
+ * confirmed them. If its time is up before that, it gets the error that every client repeats its fetch after.
+ */
+function awaitHighWatermark({ request, pass, result, hosted }: PartitionRead): StepResult {
+  if (request.replicaId !== -1 || !hosted.replica.isConfirmingHighWatermark) return undefined;
+  result.errorCode = KafkaError.NOT_LEADER_OR_FOLLOWER;
+  pass.withheld.push(hosted);
+  return result;
+}
+
 /** A follower's read also reports how far its log reaches. The replication throttle may hold its records back. */
 function noteFollower(one: PartitionRead): StepResult {
   const { core, request, asked, pass, result, hosted } = one;
@@ -314,7 +332,7 @@ function noteFollower(one: PartitionRead): StepResult {
   const reachable = Math.min(replica.highWatermark, fetchOffset);
   if (asked.highWatermark >= 0 && reachable > asked.highWatermark) pass.urgent = true;
   if (!core.throttles.holdsBackReader(hosted, replicaId)) return undefined;
-  pass.throttled.push(hosted);
+  pass.withheld.push(hosted);
   return result;
 }
 

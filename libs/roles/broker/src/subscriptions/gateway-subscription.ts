@@ -180,6 +180,7 @@ export class GatewaySubscription {
   #mayRead({ hosted, leaderEpoch, fetchOffset }: Subscribed): boolean {
     const { replica } = hosted;
     if ((hosted.isBusy && !hosted.isMoving) || replica.checkOffset(fetchOffset) !== KafkaError.NONE) return false;
+    if (replica.isConfirmingHighWatermark) return false;
     if (this.#rackId === "") return replica.checkLeader(leaderEpoch) === KafkaError.NONE;
     if (replica.checkEpoch(leaderEpoch) !== KafkaError.NONE) return false;
     return !this.#core.readsFromClosest || closestReplica(this.#core, hosted, this.#rackId, fetchOffset) < 0;
