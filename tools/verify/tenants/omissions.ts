@@ -2,9 +2,9 @@
 import type { CallName } from "@moldau/extensions";
 import { apis, type EntityField } from "@moldau/protocol";
 import { servedApis } from "../../../libs/roles/gateway/src/requests/served-apis";
-import { apiRules } from "../../../libs/roles/gateway/src/tenancy/rules/api-rules";
-import { callRules, callsOf } from "../../../libs/roles/gateway/src/tenancy/rules/call-rules";
-import { markedFields } from "../../../libs/roles/gateway/src/tenancy/tenant-call";
+import { apiRules } from "../../../libs/roles/gateway/src/tenants/rules/api-rules";
+import { callRules, callsOf } from "../../../libs/roles/gateway/src/tenants/rules/call-rules";
+import { markedFields } from "../../../libs/roles/gateway/src/tenants/tenant-call";
 import type { Subject } from "./isolation";
 
 export interface Omission {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { apis } from "@moldau/protocol";
 import { servedApis } from "../../../libs/roles/gateway/src/requests/served-apis";
-import { callsOf } from "../../../libs/roles/gateway/src/tenancy/rules/call-rules";
+import { callsOf } from "../../../libs/roles/gateway/src/tenants/rules/call-rules";
 import { argumentsOf, check, includesLong } from "../../support/suites";
 import { Isolation } from "./isolation";
 import { omissions } from "./omissions";

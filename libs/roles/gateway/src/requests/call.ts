@@ -9,7 +9,7 @@ import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
-import type { TenantMapping, TenantUser } from "../tenancy/tenant-user";
+import type { TenantMapping, TenantUser } from "../tenants/tenant-user";
 import type { Fetcher } from "../traces/fetcher";
 import type { TopicWriter } from "../traces/inspection-budget";
 import { type Channel, CloseConnection } from "./channel";

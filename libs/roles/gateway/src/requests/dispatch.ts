@@ -16,7 +16,7 @@ import { shareOf } from "../advertise";
 import type { Gateway } from "../gateway";
 import type { Identity } from "../connections/identity";
 import { countLoad } from "../pools/client-load";
-import { type TenantCall, tenantCallOf } from "../tenancy/tenant-call";
+import { type TenantCall, tenantCallOf } from "../tenants/tenant-call";
 import type { RequestMetrics } from "./request-metrics";
 import { controllerApis } from "./controller-apis";
 import { endFailed, endWithResponse, recordLate } from "./request-trace";
