@@ -41,6 +41,18 @@ it("can tolerate incidents without tolerating a failed connector", () => {
   });
 });
 
+it("gives advice only to the doctor", () => {
+  const findings = ["gateways-uneven", "of-a-later-release"].map((id) => ({
+    id,
+    check: "gateways",
+    level: "warning",
+    message: id,
+  }));
+  const facts = { ...well, pipeline: { findings, counts: {} } } as HealthFacts;
+  expect(assessHealth(facts).warnings).toEqual(["of-a-later-release"]);
+  expect(assessHealth(facts, { advises: true }).warnings).toEqual(["gateways-uneven", "of-a-later-release"]);
+});
+
 it("reports a full disk as unhealthy", () => {
   expect(
     after({

@@ -1,5 +1,5 @@
 import { HEALTH_CHECKS, type HealthCheck, type HealthFinding, type ServiceKind } from "@moldau/extensions";
-import { finding, findingsFor } from "@moldau/problems";
+import { finding, findingsFor, isAdvice } from "@moldau/problems";
 import { balancerFindings } from "./balancer-findings";
 import { type ClusterFigures, figuresOf } from "./cluster-figures";
 import { diskFindings, hiddenTopicFindings, outages, weaknesses } from "./cluster-findings";
@@ -44,9 +44,6 @@ const VERDICTS: Partial<Record<HealthFinding["level"], Health["status"]>> = {
   denied: "unknown",
 };
 
-/** Problems that a cluster with default settings can have while everything works. */
-const ADVICE: ReadonlySet<string | undefined> = new Set(["gateways-uneven"]);
-
 export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): Health {
   const figures = figuresOf(facts);
   const ofCluster = [
@@ -57,7 +54,7 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...unmetExpectations(facts, figures, options),
     ...(facts.gaps ?? []),
   ];
-  const ofPipeline = (facts.pipeline?.findings ?? []).filter(({ id }) => options.advises || !ADVICE.has(id));
+  const ofPipeline = (facts.pipeline?.findings ?? []).filter(({ id }) => options.advises || !isAdvice(id));
   const others = [
     ...diskFindings(facts),
     ...replicaFindings(facts),

@@ -98,6 +98,7 @@ export const CLUSTER_PROBLEMS = {
     checks: ["gateways"],
     level: "warning",
     isSelfContained: true,
+    isAdvice: true,
     text: ({ busiest, lightest }: { subject: string; busiest: Loaded; lightest: Loaded }) =>
       `gateway ${busiest.name} has ${loadRatio(busiest, lightest)}; if your clients retry, run moldau config set broker all moldau.gateway.balance.enable=true`,
     cause:
