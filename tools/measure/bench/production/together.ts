@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { releases } from "../../../verify/releases/releases";
 import { cpuFigures, watchCpuUse } from "../figures/cpu-use";
+import { verdictOnOtherWork, watchOtherWork } from "../figures/other-work";
 import { eventCounts } from "../figures/process";
 import { median } from "../figures/statistics";
 import { COMPILING_SHARE_MAX } from "../figures/steady";
@@ -113,12 +114,14 @@ async function measure(
   round: () => Promise<Figures[]>,
 ): Promise<string[][]> {
   const series = deployments.map((): Series => []);
+  const otherWork = watchOtherWork();
   for (let number = 1; number <= option("rounds", 1); number++) {
     const figures = await round();
     figures.forEach((each, i) => series[i]!.push(each));
     const times = deployments.map(({ system }, i) => `${system.name} ${Math.round(figures[i]!.cpuUs!)}`);
     say(`${title}, round ${number}, CPU µs per ${unit}: ${times.join(", ")}`);
   }
+  verdicts.push(`${title}: ${verdictOnOtherWork(otherWork())}`);
   const [theirs, ...others] = series as [Series, ...Series[]];
   const theirName = deployments[0]!.system.name;
   const share = median(theirs.map(({ compilerShare }) => compilerShare!));
