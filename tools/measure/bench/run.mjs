@@ -19,6 +19,7 @@
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 //   npm run bench -- tenants …        workloads/tenants.ts: a tenant beside one at its limits, and a gateway with 1,000 tenants
+//   npm run bench -- power-loss …     power-loss/run.ts: how long librdkafka waits for a gateway or a Kafka broker that stops responding
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 //   npm run bench -- kafkajs …        kafkajs/run.ts: the same program with moldau/kafkajs and with kafkajs
 //   npm run bench -- inspection …     batch-inspection.ts: CPU time that the search for trace contexts adds to untraced traffic
@@ -55,6 +56,7 @@ const others = {
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
   tenants: "workloads/tenants.ts",
+  "power-loss": "power-loss/run.ts",
   testkit: "workloads/testkit-reset.ts",
   kafkajs: "kafkajs/run.ts",
   inspection: "batch-inspection.ts",
@@ -62,8 +64,8 @@ const others = {
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];
 const path = join(dirname(fileURLToPath(import.meta.url)), script);
-// That benchmark judges each of its rounds itself.
-const otherWork = first === "production" ? undefined : watchOtherWork();
+// These benchmarks judge their measured rounds themselves. Other work does not spoil a warm-up.
+const otherWork = ["production", "together"].includes(first) ? undefined : watchOtherWork();
 const child = spawn(process.execPath, ["--import", "tsx", "--conditions", "@moldau/source", path, ...args], {
   stdio: "inherit",
 });

@@ -36,3 +36,4 @@ export { followController } from "./controller-route";
 export { implementationOf, methodsOf, serviceOf, type Method, type ServiceDefinition } from "./method";
 export { PeerStates } from "./peer-states";
 export { openLocalStream } from "./streams/local-stream";
+export { probeAddress } from "./connections/probe-address";

@@ -10,6 +10,7 @@ import {
   addressAt,
   advertise,
   type AdvertisedEndpoints,
+  type AdvertisedNode,
   type AdvertisePolicy,
   type Anchor,
   HASHED_SHARES,
@@ -91,6 +92,24 @@ export class ClientAddresses {
     if (given === undefined || policy.kind === "self") return false;
     const { host, port } = addressAt(policy.own, this.#placeOf(given.nodeId), policy);
     return given.host !== host || given.port !== port;
+  }
+
+  /** The gateways of `earlier` that have failed since then. One that stops hands over its clients itself. */
+  lostSince(earlier: ClientAddresses): AdvertisedNode[] {
+    const lost = earlier.gatewayIds.filter((id) => this.#nodes.get(id)?.fenced ?? true);
+    return lost.flatMap((id) => earlier.#nodes.get(id) ?? []).filter((node) => !node.inControlledShutdown);
+  }
+
+  /** Whether the client was given an address in `earlier` that no longer holds. */
+  differFrom(earlier: ClientAddresses, origin: Origin): boolean {
+    const now = this.forClient(origin);
+    return earlier
+      .forClient(origin)
+      .all()
+      .some(({ nodeId, host, port }) => {
+        const given = now.of(nodeId);
+        return given !== undefined && (given.host !== host || given.port !== port);
+      });
   }
 
   /** A client of a crowd stays at this gateway, unless it bootstraps or the gateway stops. */

@@ -1,7 +1,8 @@
 import { formatAddress } from "@moldau/base";
 import { type ClientPlan, LOAD_REPORT_INTERVAL_MS } from "@moldau/metadata";
 import type { Connection } from "@moldau/net";
-import { type GatewayPolicy, successorOf } from "../advertise";
+import { probeAddress } from "@moldau/rpc";
+import { type AdvertisedNode, type GatewayPolicy, successorOf } from "../advertise";
 import type { Gateway } from "../gateway";
 import { keepsAddresses } from "../handover/client-families";
 import type { ClientAddresses, Origin } from "./client-addresses";
@@ -17,6 +18,9 @@ const REPEAT_AFTER_MS = [2_000, 6_000, 30_000];
 const CROWD_MOVE = { lastsMs: 5_000, repeatAfterMs: [2_000] };
 /** A controller failover takes fewer attempts, and needs no warning. */
 const FAILURES_BEFORE_WARNING = 10;
+
+/** A machine that runs refuses a connection to a closed port within this time. */
+const PROBE_MS = 300;
 
 const BALANCE = "moldau.gateway.balance.enable";
 
@@ -55,6 +59,7 @@ export class PoolMember {
       after.isElsewhere(origin) && !before.isElsewhere(origin) && this.#addresses.isElsewhere(origin);
     this.#moves.move(() => this.#connections(hasMoved), this.#mayBalance ? REPEAT_AFTER_MS : []);
     if (after.plan.round !== before.plan.round) this.#shed(after.plan);
+    for (const lost of after.lostSince(before)) void this.#announceLoss(lost, before);
   }
 
   stop(): void {
@@ -65,6 +70,18 @@ export class PoolMember {
   /** Otherwise a connection is closed only when a change of the nodes moves its address, and no request is rejected. */
   get #mayBalance(): boolean {
     return this.gateway.config.boolean(BALANCE);
+  }
+
+  /**
+   * A machine that loses power closes no connections, so its clients would wait for their request timeouts. One retriable error on
+   * a connection to this gateway makes them request the new addresses. A killed process has closed its connections already.
+   */
+  async #announceLoss(lost: AdvertisedNode, before: ClientAddresses): Promise<void> {
+    const isConcerned = (origin: Origin) => this.#addresses.differFrom(before, origin);
+    const concerned = this.#connections(isConcerned);
+    const address = concerned[0] && lost.endpoints.get(concerned[0].data.listener);
+    if (address === undefined || (await probeAddress(address, PROBE_MS).catch(() => "unknown")) === "dead") return;
+    for (const { data } of concerned) this.gateway.redirects!.redirectOnce(data.client);
   }
 
   #shed({ sheds, crowdMove }: ClientPlan): void {

@@ -1,0 +1,111 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { ZERO_UUID } from "@moldau/base";
+import { quietPeriod, until } from "@moldau/e2e-support";
+import { imageOf, record } from "@moldau/metadata";
+import { HASHED_SHARES } from "../advertise";
+import type { Gateway } from "../gateway";
+import type { ClientInformation } from "../requests/call";
+import { ClientAddresses } from "./client-addresses";
+import { PoolMember } from "./pool-member";
+
+const HOST = "127.0.0.1";
+const policy = { kind: "ports", listener: "PLAINTEXT", own: { host: HOST, port: 1_000 } } as const;
+/** Accepts connections and never responds, like the gateway of a machine that is suspended. */
+const other = createServer((socket) => socket.on("error", () => undefined));
+let otherPort: number;
+let member: PoolMember | undefined;
+
+beforeEach(async () => {
+  await once(other.listen(0, HOST), "listening");
+  otherPort = (other.address() as AddressInfo).port;
+});
+afterEach(async () => {
+  member?.stop();
+  if (other.listening) await once(other.close(), "close");
+});
+
+type State = { fenced?: boolean; inControlledShutdown?: boolean };
+
+/** Two brokers, this gateway (301), and another one in the given state. */
+function viewWith(state: State) {
+  const node = (
+    brokerId: number,
+    role: string,
+    port: number,
+    { fenced = false, inControlledShutdown = false }: State = {},
+  ) => [
+    record("RegisterBrokerRecord", {
+      brokerId,
+      incarnationId: ZERO_UUID,
+      brokerEpoch: 1,
+      endPoints: [{ name: policy.listener, host: HOST, port, securityProtocol: 0 }],
+      rack: null,
+      fenced,
+      inControlledShutdown,
+      logDirs: [],
+    }),
+    record("NodeRolesRecord", { nodeId: brokerId, roles: [role] }),
+  ];
+  const image = imageOf(
+    [
+      ...node(1, "broker", 1),
+      ...node(2, "broker", 2),
+      ...node(301, "gateway", policy.own.port),
+      ...node(302, "gateway", otherPort, state),
+    ],
+    { offset: 9, epoch: 1 },
+  );
+  return { image, addresses: new ClientAddresses(image, { nodeId: 301, pool: "", policyOf: () => policy }) };
+}
+
+/** Connects one client of each share. Returns the shares that are prompted, and those that use the other gateway. */
+function changeOther(from: State, to: State) {
+  const prompted: number[] = [];
+  const gateway = {
+    ...viewWith(from),
+    context: { nodeId: 301 },
+    clock: { monotonicMs: () => 0 },
+    config: { boolean: () => false, isSet: () => true },
+    redirects: { redirectOnce: ({ share }: ClientInformation) => prompted.push(share!) },
+  };
+  const origins = Array.from({ length: HASHED_SHARES }, (_, share) => ({
+    listener: policy.listener,
+    targetNode: undefined,
+    client: { port: share, share, carriesRecords: true },
+  }));
+  const usingOther = origins
+    .filter((origin) =>
+      gateway.addresses
+        .forClient(origin)
+        .all()
+        .some(({ nodeId, port }) => port === otherPort + nodeId),
+    )
+    .map(({ client }) => client.share);
+  const connections = origins.map((data) => ({ closed: false, leave: () => undefined, data }));
+  member = new PoolMember(gateway as unknown as Gateway, { connections }, [policy]);
+  Object.assign(gateway, viewWith(to));
+  member.follow();
+  return { prompted, usingOther };
+}
+
+it("prompts exactly the clients of a gateway that has stopped responding to request metadata", async () => {
+  const { prompted, usingOther } = changeOther({}, { fenced: true });
+  await until("clients are prompted", () => prompted.length > 0);
+  expect(prompted).toEqual(usingOther);
+  expect(usingOther.length).toBeLessThan(HASHED_SHARES);
+});
+
+it("rejects no request if the gateway was killed, because its clients have lost their connections", async () => {
+  await once(other.close(), "close");
+  const { prompted, usingOther } = changeOther({}, { fenced: true });
+  await quietPeriod(100);
+  expect(usingOther).not.toEqual([]);
+  expect(prompted).toEqual([]);
+});
+
+it("rejects no request if the gateway has handed over its clients", async () => {
+  const { prompted } = changeOther({ inControlledShutdown: true }, { fenced: true });
+  await quietPeriod(100);
+  expect(prompted).toEqual([]);
+});
