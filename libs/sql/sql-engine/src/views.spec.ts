@@ -122,6 +122,13 @@ it("adds and removes rows when their time has come, and writes nothing in betwee
   expect([await after(60), await after(64), await after(65)]).toEqual(["jam,1 | tea,1", "jam,1", ""]);
 });
 
+it("does not report several rows that no outer row meets", async () => {
+  const bench = await shop(
+    `CREATE VIEW v AS SELECT id, (SELECT ARRAY[name] FROM items WHERE price = id + 6) FROM makers; ${ROWS}`,
+  );
+  expect([await contentOf(bench), bench.log]).toEqual(["1,tea | 2,", []]);
+});
+
 const BY_CITY = "VIEW v AS SELECT city, SUM(10 / price) FROM items JOIN makers ON maker = id GROUP BY city;";
 
 it("keeps the names of its stores, on which stored views depend", async () => {

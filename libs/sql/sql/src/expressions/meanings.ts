@@ -43,7 +43,8 @@ interface Site {
 }
 
 /** PostgreSQL's `citext` has variants of these that ignore case. */
-const HAS_CITEXT_VARIANT = /^(?:REGEXP_\w+|REPLACE|SPLIT_PART|STRPOS|TRANSLATE|EQUALS_ANY|GREATEST|LEAST)$/;
+const HAS_CITEXT_VARIANT = /^(?:REGEXP_\w+|REPLACE|SPLIT_PART|STRPOS|TRANSLATE)$/;
+const COMPARES = /^(?:EQUALS_ANY|GREATEST|LEAST)$/;
 
 const withoutMeaning = (operand: Operand): Operand =>
   meaningOf(operand.type) ? { ...operand, type: withMeaning(operand.type!, undefined) } : operand;
@@ -168,9 +169,14 @@ function compileCall(node: Call, site: Site): Operand | undefined {
       ? compileIntervalPart(node, operandOf(first), length)
       : undefined;
   }
-  if (HAS_CITEXT_VARIANT.test(name.text) && args.some((arg) => hasLooseEquality(operandOf(arg).type)))
+  const has = (meaning: DatabaseMeaning) => (arg: Expression) => meaningOf(operandOf(arg).type) === meaning;
+  if (
+    COMPARES.test(name.text)
+      ? args.some(has("citext")) || args.some(has("json"))
+      : HAS_CITEXT_VARIANT.test(name.text) && args.some(has("citext"))
+  )
     throw new SqlError(`${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`, at);
-  if (name.text === "TEXTCAT" && args.some((arg) => meaningOf(operandOf(arg).type) === "json"))
+  if (name.text === "TEXTCAT" && args.some(has("json")) && args.every((arg) => isText(arg) || has("json")(arg)))
     throw new SqlError("The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
   if (name.text === "TEXTREGEXEQ" && meaningOf(operandOf(first).type) === "citext")
     return plain({ ...node, name: { ...name, text: "TEXTICREGEXEQ" } });

@@ -50,6 +50,11 @@ it.each(
     REGEXP_REPLACE('hello', 'l', '$') ==> he$lo
     REGEXP_REPLACE('hello', '(L)', '[\1]', 'gi') ==> he[l][l]o
     CARDINALITY(STRING_TO_ARRAY('', ',')) ==> 0
+    t - TIMESTAMP '2024-01-30 12:00' ==> 1 day 11:59:59.999137
+    EXTRACT(EPOCH FROM (t - t::DATE) / 2) ==> 43199.999568
+    TO_CHAR(t, 'FMDay, DD Mon YYYY HH12:MI pm') ==> Wednesday, 31 Jan 2024 11:59 pm
+    '{"bb": 1e1, "c": [1.0]}'::JSONB ==> {"c": [1.0], "bb": 10}
+    'Ada'::CITEXT = 'ada' AND 'Ada'::CITEXT <> 'ada'::TEXT ==> true
     (ARRAY[1])[-1] ==> null`),
 )("gives %s the result of PostgreSQL in the standard dialect", (text, expected) => {
   expect(evaluate(`(${text})::TEXT`, standard, ROW)).toBe(`${expected}: STRING`);
@@ -64,4 +69,13 @@ it("rejects the text of a decimal whose places vary in PostgreSQL, but not in ks
   expect(evaluate("CONCAT((1.0 / 4)::TEXT, UPPER('ß'), (0.1::REAL * 1)::TEXT)", ksql, ROW)).toBe(
     "0.250000000000SS0.1: STRING",
   );
+});
+
+it("reads an abbreviation as a fixed offset, except in the stored queries of release 0.5", () => {
+  const text = "('2026-07-02 04:30'::TIMESTAMPTZ AT TIME ZONE 'EST')::DATE";
+  const former = { ...standard, environment: { ...standard.environment, hasFormerMeanings: true } };
+  expect([evaluate(text, standard, ROW), evaluate(text, former, ROW)]).toEqual([
+    "2026-07-01: DATE",
+    "2026-07-02: DATE",
+  ]);
 });

@@ -16,6 +16,8 @@ export type ParameterOf = (number: number, at: Span) => Expression;
 export interface StandardDialect {
   subquery(): ViewQuery;
   readonly parameterOf: ParameterOf | undefined;
+  /** How many subqueries in expressions enclose the position. */
+  depth: number;
 }
 
 /** The parser's position in the tokens. It remembers what was tried there, which makes the error message. */

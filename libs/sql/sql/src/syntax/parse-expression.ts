@@ -47,6 +47,9 @@ const OPERATORS: ReadonlyMap<string, number> = new Map([
   ["::", Precedence.primary],
 ]);
 
+/** Each level can hold an expression of the greatest depth, and the planner recurses through all of them. */
+const SUBQUERY_DEPTH_MAX = 8;
+
 const TAKES_TIME_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/;
 
 const KEYWORD_SEPARATORS: ReadonlyMap<string, readonly string[]> = new Map([
@@ -249,7 +252,11 @@ class ExpressionParser {
   private subquery(use: "VALUE" | "EXISTS" | "IN" | "ARRAY", operand?: Expression): Expression {
     const { cursor } = this;
     const first = cursor.token;
-    const query = cursor.parenthesized(() => cursor.standard!.subquery());
+    const standard = cursor.standard!;
+    if (++standard.depth > SUBQUERY_DEPTH_MAX)
+      throw cursor.error(`Subqueries in expressions can be nested at most ${SUBQUERY_DEPTH_MAX} levels deep.`);
+    const query = cursor.parenthesized(() => standard.subquery());
+    standard.depth--;
     return { kind: "subquery", use, operand, query, at: cursor.since(first) };
   }
 

@@ -6,8 +6,8 @@ import { parseExpressionAt } from "./parse-expression";
 import { parseColumnNames } from "./parse-from";
 import { bounded, parseEnding, parseSelect } from "./parse-select";
 
-/** Each level can hold an expression of the greatest depth, and the planner recurses through all of them. */
-const QUERY_DEPTH_MAX = 24;
+/** Each change of the operator nests the query one level deeper. */
+const OPERATOR_CHANGES_MAX = 24;
 
 const USE_TABLE = "Use CREATE TABLE … AS SELECT.";
 
@@ -55,14 +55,8 @@ function relationOf(table: TableExpression): Relation {
 
 /** Reads the rest of the statement in the standard dialect. */
 export function parseStandardQueryAt(cursor: Cursor, parameterOf?: ParameterOf): ViewQuery {
-  let depth = 0;
-  const subquery = (): ViewQuery => {
-    if (++depth > QUERY_DEPTH_MAX) throw cursor.error(`Queries can be nested at most ${QUERY_DEPTH_MAX} levels deep.`);
-    const query = cursor.nested(() => parseCompound(cursor));
-    depth--;
-    return query;
-  };
-  cursor.standard = { subquery, parameterOf };
+  const subquery = (): ViewQuery => cursor.nested(() => parseCompound(cursor));
+  cursor.standard = { subquery, parameterOf, depth: 0 };
   return subquery();
 }
 
@@ -105,7 +99,7 @@ function parseChain(cursor: Cursor, words: readonly ("UNION" | "EXCEPT" | "INTER
   for (let word = cursor.acceptOneOf(...words); word; word = cursor.acceptOneOf(...words)) {
     const next: SetOperator = cursor.acceptOneOf("ALL", "DISTINCT") === "ALL" ? `${word} ALL` : word;
     if (next !== operator && terms.length > 1) {
-      if (++depth > QUERY_DEPTH_MAX) throw cursor.tooDeep();
+      if (++depth > OPERATOR_CHANGES_MAX) throw cursor.tooDeep();
       terms = [combined(operator, terms, cursor.since(first))];
     }
     operator = next;

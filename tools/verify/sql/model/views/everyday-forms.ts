@@ -26,7 +26,7 @@ export const EVERYDAY_FORMS: Checks = {
   table: { name: "t", key: ["id"], columns: "id INT, s TEXT, e CITEXT, j TEXT, a TIMESTAMP(6), b TIMESTAMP(6), n INT" },
   rows: ROWS,
   equal: [
-    ...selects(String.raw`j::JSONB; j::JSON -> 'b'; j::JSONB -> 'b' -> -1; j::JSONB ->> 'aa'; j::JSON ->> 'n'; j::JSONB ->> 'n'; j::JSONB ->> 1;
+    ...selects(String.raw`j::JSONB; j::JSON -> 'b'; j::JSONB -> 'b' -> -2; j::JSONB ->> 'aa'; j::JSON ->> 'n'; j::JSONB ->> 'n'; j::JSONB ->> 1;
       j::JSONB #> '{b,2}'; j::JSONB #>> ARRAY['b', '2', 'c']; JSON_EXTRACT_PATH_TEXT(j::JSON, 'b', '1'); JSONB_TYPEOF(j::JSONB -> 'b');
       CONCAT(j::JSONB @> '{"b": [2.5]}', j::JSONB @> '"aa"', j::JSONB @> '[[2]]', j::JSONB @> '[2]', '{"b": 1}' <@ j::JSONB, j::JSONB = '{"b":1.0}');
       CONCAT(j::JSONB ? 'aa', j::JSONB ?| ARRAY['x', 'n'], j::JSONB ?& '{b,n}');
@@ -44,7 +44,7 @@ export const EVERYDAY_FORMS: Checks = {
       CONCAT(s ~ '^b', s ~* '^b', s !~ 'o', n = ANY('{2,NULL}'), n <> ALL(ARRAY[0, 2]), s = ANY(STRING_TO_ARRAY('a,bob', ',')));
       TRIM(BOTH 'bB' FROM s) || TRIM(LEADING 'a' FROM s); s::VARCHAR(2); TRANSLATE(s, 'abo', 'xy'); E'a\tb\\\x41'; -2 ^ 2 * n;
       ARRAY_TO_STRING(ARRAY(SELECT u.id FROM t u WHERE u.id < t.id ORDER BY u.n DESC), ',');
-      (SELECT s FROM t u WHERE u.id = t.n); (SELECT id FROM t u WHERE u.n = t.n); PERCENT_RANK() OVER (ORDER BY n) + CUME_DIST() OVER (ORDER BY n);
+      (SELECT s FROM t u WHERE u.id = t.n); (SELECT id FROM t u WHERE u.n = t.n); (SELECT e FROM t u WHERE u.id / 2 = t.n * 5); (SELECT j::JSONB FROM t u WHERE u.n = t.n); PERCENT_RANK() OVER (ORDER BY n) + CUME_DIST() OVER (ORDER BY n);
       STRING_AGG(s, '-') OVER (ORDER BY id ROWS 1 PRECEDING)`),
     ...ZONES.map(
       (zone) =>
@@ -62,7 +62,7 @@ export const EVERYDAY_FORMS: Checks = {
     "SELECT t.id, v.name FROM public.t JOIN (VALUES (1, 'one'), (2, NULL), (9, 'nine')) v (id, name) ON v.id = t.id UNION ALL SELECT 0, 'none'",
     "SELECT id, SUM(n) OVER w AS total, LAG(n, 1, 0) OVER (w ROWS 1 PRECEDING) AS previous FROM t WINDOW w AS (ORDER BY id)",
     "SELECT SIGN(n) AS k, SUM(COUNT(*)) OVER () AS total FROM t GROUP BY 1",
-    'SELECT "id" AS "n" FROM "t" ORDER BY n DESC FETCH FIRST 2 ROWS ONLY',
+    'SELECT "id" AS "n" FROM t ORDER BY n DESC FETCH FIRST 2 ROWS ONLY',
     "SELECT id FROM t EXCEPT SELECT n FROM t INTERSECT SELECT 2 UNION ALL SELECT 1",
   ],
   rejected:

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { SeededRandom } from "@moldau/base";
 import { type Checks, EVERYDAY_FORMS, selects } from "./everyday-forms";
 import { InMemory } from "./in-memory";
-import { createTables, type Database, rowsOf } from "./oracle";
+import { ADVICE, createTables, type Database, rowsOf } from "./oracle";
 
 const TABLE = {
   name: "t",
@@ -64,7 +64,7 @@ async function run(
     await subject.create(name, select, 1);
     const [{ results, reports }, expected] = [await subject.observe(name), await rowsOf(database, select)];
     for (const actual of Object.values(results))
-      assert.deepEqual([actual.toSorted(), reports], [expected.toSorted(), []]);
+      assert.deepEqual([actual.toSorted(), reports.filter((each) => !ADVICE.test(each))], [expected.toSorted(), []]);
   };
   let failed = 0;
   for (const [index, select] of [...equal, ...rejected].entries()) {

@@ -8,7 +8,7 @@ export type Database = Awaited<ReturnType<PostgresServer["connect"]>>;
 
 const POLL_MS = 500;
 /** Warnings about the form of a statement, which say nothing about its rows. */
-const ADVICE = /^(?:A view has no order|A join has no equality)/;
+export const ADVICE = /^(?:A view has no order|A join has no equality)/;
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 
 export async function createTables(database: Database, tables: readonly Table[]): Promise<void> {

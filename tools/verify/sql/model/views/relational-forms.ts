@@ -62,7 +62,7 @@ export class Subqueries {
         text: `(SELECT ${value} FROM ${rest} ORDER BY 1 ${random.pick(DIRECTIONS)} LIMIT 1 OFFSET ${random.below(2)})`,
         kind,
       },
-      { text: `(SELECT DISTINCT COUNT(*) OVER () FROM ${rest})`, kind: "integer" },
+      { text: `(SELECT DISTINCT COUNT(*) OVER () FROM ${rest} LIMIT 1)`, kind: "integer" },
       { text: `CAST(${this.condition(outer)} AS INT)`, kind: "integer" },
     ]);
   }

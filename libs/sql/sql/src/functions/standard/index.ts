@@ -28,9 +28,16 @@ function translate(text: string, from: string, to: string): string {
   return Array.from(text, (character) => table.get(character) ?? character).join("");
 }
 
+/** The planner calls it for a subquery that is used as a value. */
+function checkSingleRow(hasSeveral: boolean): false {
+  if (hasSeveral) throw new ValueError("a subquery that is used as a value has more than one row");
+  return false;
+}
+
 const FUNCTIONS: VariantsByName = {
   ...jsonFunctions,
   ...patternFunctions,
+  CHECK_SINGLE_ROW: [strict("several BOOLEAN", "BOOLEAN", checkSingleRow)],
   TIMEZONE: timeZoneVariants,
   TEXTREGEXEQ: [regexpTest("s")],
   TEXTICREGEXEQ: [regexpTest("si")],

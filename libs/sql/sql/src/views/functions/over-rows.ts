@@ -1,5 +1,5 @@
 // The aggregate functions that need all values of a group at once, in order.
-import { type DataType, type Int64, int64, type Row, Types, type Value, ValueError } from "@moldau/rows";
+import { type DataType, type Int64, int64, type Row, Types, type Value } from "@moldau/rows";
 import { compileAggregate } from "../../expressions";
 import type { Compiler } from "../../planner/layout";
 import { type Call, type Expression, SqlError } from "../../syntax";
@@ -33,15 +33,8 @@ const OF_ARGUMENTS: Readonly<Record<string, Define>> = {
       },
     };
   },
-  /** Of a subquery that is used as a value. */
-  ONLY_VALUE: ([type]) =>
-    type && {
-      type,
-      result([first, second]) {
-        if (second) throw new ValueError("a subquery that is used as a value has more than one row");
-        return first?.[0] ?? null;
-      },
-    },
+  /** For a subquery whose value has no order. */
+  ANY_VALUE: ([type]) => type && { type, result: (entries) => entries[0]?.[0] ?? null },
 };
 
 function arrayOf(entries: readonly Row[]): Value {

@@ -2,7 +2,8 @@
 import { type DataType, type Row, Types, type Value } from "@moldau/rows";
 import { compileAggregate } from "../../expressions";
 import type { Compiler } from "../../planner/layout";
-import { type Call, type Expression, type ExpressionOf, type Frame, SqlError } from "../../syntax";
+import { type Call, type Expression, type ExpressionOf, type Frame, notInViews, SqlError } from "../../syntax";
+import { isContainer } from "../../values/compare";
 import type { NodeOf } from "../logical/nodes";
 import { compileOverRows, needsAllRows } from "./over-rows";
 import { comparatorOf } from "./sorting";
@@ -24,6 +25,7 @@ interface WindowFunction {
   valuesOf(this: void, partition: Partition): Value[];
 }
 
+const COLLECTED_MAX = 1_000_000;
 const DEFAULT_FRAME: Frame = { unit: "RANGE", start: -Infinity, end: 0 };
 
 type Ranking = (index: number, partition: Partition) => number;
@@ -158,11 +160,21 @@ function overFrames(call: Call, frame: Frame, compiler: Compiler): WindowFunctio
   if (needsAllRows(call)) {
     const { type, result } = compileOverRows(call, compiler);
     const guarded = compiler.guarded(call, result as (rows: Row) => Value, null);
-    const valuesOf = (partition: Partition) =>
-      oncePerRange(rangesOf(partition), (range) => guarded(partition.rows.slice(...range)));
+    const valuesOf = (partition: Partition) => {
+      // Each frame has a result of its own, whose size grows with the frame.
+      let total = 0;
+      return oncePerRange(rangesOf(partition), ([from, to]) => {
+        if ((total += to - from) > COLLECTED_MAX)
+          throw new SqlError(
+            `The frames of ${call.name.text} in one partition have more than ${COLLECTED_MAX} rows together. Use smaller frames.`,
+          );
+        return guarded(partition.rows.slice(from, to));
+      });
+    };
     return { type, valuesOf };
   }
   const { type, initial, add, undo, result } = compileAggregate(call, compiler.scope(call), { isReversible: true });
+  if (isContainer(type)) throw notInViews(`${call.name.text} as a window function`, call.at, "Use ARRAY_AGG.");
   // Both ends only move forward, so each row enters and leaves the state once.
   const slide = (rows: readonly Row[], ranges: readonly Range[]): Value[] => {
     let [state, low, high] = [initial, 0, 0];

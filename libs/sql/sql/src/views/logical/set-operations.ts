@@ -11,8 +11,13 @@ import type { Bound, Named } from "./names";
 import { unchanged, type ViewColumn, type ViewNode } from "./nodes";
 import { firstRows, partitionOf } from "./windows";
 
+/** Each adds an aggregation after the previous one. */
+const COMPARED_TERMS_MAX = 32;
+
 export function setOperation(operator: SetOperator, terms: readonly Bound[], at: Span, columns: Columns): Bound {
   if (terms.length === 1) return terms[0]!;
+  if (!operator.startsWith("UNION") && terms.length > COMPARED_TERMS_MAX)
+    throw new SqlError(`${operator} can combine at most ${COMPARED_TERMS_MAX} queries.`, at);
   const scope = commonScope(operator, terms, at, columns);
   const outputs = scope.map(({ column }) => column);
   const inputs = terms.map((term): ViewNode => ({

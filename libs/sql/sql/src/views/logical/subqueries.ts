@@ -1,6 +1,7 @@
 // Subqueries in expressions. Each becomes left joins with groups of its rows, so that an outer row has at most one partner.
 import { Types } from "@moldau/rows";
 import { callOf, type Expression, type ExpressionOf, SqlError } from "../../syntax";
+import { isContainer } from "../../values/compare";
 import { boolean, comparison, integer, isNull, literal, logical } from "./build";
 import type { Derived, Lift } from "./clock";
 import type { Columns } from "./columns";
@@ -56,8 +57,16 @@ export function planSubquery(
     case "VALUE": {
       const keys = correlation.keys.map(({ inner }) => inner);
       if (coversKey(keys, uniqueKeysOf(query.node))) return lookedUp(query, value, query.fallback);
-      const only = aggregateCall(callOf("ONLY_VALUE", [value.reference], at), columns);
-      return lookedUp(groups(query, [only], columns), only, query.fallback);
+      // Several rows are an error only for an outer row that meets them.
+      const any = aggregateCall(callOf(isContainer(value.type) ? "ANY_VALUE" : "MIN", [value.reference], at), columns);
+      const rows = count();
+      const isMany = columns.computed("IS_MANY", comparison(rows.reference, ">", integer(1, at)));
+      const right = summarized(groups(query, [any, rows], columns), [...unchanged([any]), isMany]);
+      const branches = [{ when: callOf("CHECK_SINGLE_ROW", [isMany.reference], at), result: literal(null, null, at) }];
+      return {
+        expression: { kind: "case", branches, otherwise: lookedUp(right, any, query.fallback).expression, at },
+        derived: derived([any, isMany], (from, lift) => joined(from, right, lift)),
+      };
     }
     case "ARRAY": {
       const all = aggregateCall({ ...callOf("ARRAY_AGG", [value.reference], at), orderBy: query.sortKeys }, columns);

@@ -8,6 +8,7 @@ import { BUILT_IN_AGGREGATES } from "../../functions/postgresql";
 import type { Layout } from "../../planner/layout";
 import { abbreviate, type Call, notInViews } from "../../syntax";
 import { canonicalText, isContainer } from "../../values/compare";
+import { meaningOf } from "../../values/meanings";
 import { compileCollecting, needsAllRows } from "../functions/over-rows";
 import type { NodeOf } from "../logical/nodes";
 import type { Change, Changes, ViewSteps } from "./changes";
@@ -56,7 +57,10 @@ function maintained(steps: ViewSteps, layout: Layout, call: Call): Maintained {
       filter && !filter(row) ? [] : { row: args.map((evaluate) => evaluate(row)), weight },
     );
   if (name === "MIN" || name === "MAX") {
-    const orderKey = orderKeyOf(type, { descending: name === "MAX", at: call.at });
+    const orderKey = orderKeyOf(meaningOf(type) === "json" ? Types.STRING : type, {
+      descending: name === "MAX",
+      at: call.at,
+    });
     const { print, parse } = steps.textOf([{ type }]);
     const next: Maintained["next"] = (_state, changes, values, prefix) => {
       for (const { row, weight } of argumentsOf(changes))
