@@ -156,6 +156,20 @@ it("drops only the changes that the quorum refused", async () => {
   expect([...metadata.image.features.keys()]).toEqual(["a", "c"]);
 });
 
+it("continues after a registration, if an earlier commit has coincided with a rejection", async () => {
+  const a = decide(feature("a"));
+  await settle();
+  quorum.refusals = 1;
+  const b = decide(feature("b"));
+  quorum.commit();
+  expect([await state(b), await state(a)]).toEqual(["ProposalRefusedError", ""]);
+  void decide(registration(1));
+  const next = decide();
+  await settle();
+  quorum.commit();
+  expect(await state(next)).toBe("a");
+});
+
 it("rejects a decision that throws or contradicts the image, and continues", async () => {
   const thrown = queue.decide(() => {
     throw new Error("a bug");

@@ -1,4 +1,4 @@
-import { type Clock, type Steps, stepsOfATurn } from "@moldau/base";
+import { assert, type Clock, type Steps, stepsOfATurn } from "@moldau/base";
 import { affectsShards, assignShards, type Decision } from "@moldau/control";
 import {
   applyRecords,
@@ -60,6 +60,9 @@ export interface ControllerQueueOptions {
  * - in flight -> held: a node registers. Its epoch is the offset of this entry, which is known only after the commit, so no other decision
  *   is made before. A predicted offset could be wrong, and the wrong epoch would stay in the log.
  * - any -> idle: the leadership has changed. All waiting callers get NotActiveError, and the image is the committed one again.
+ *
+ * Deciding ahead is safe because the quorum commits the proposals of one term in their order: if one is lost, so are
+ * all that were based on it. A proposal that the quorum rejects is withdrawn before the next decision.
  */
 export class ControllerQueue {
   private waiting: Job[] = [];
@@ -168,7 +171,8 @@ export class ControllerQueue {
     const { reply } = change;
     if (change.payload === undefined) return this.answerWithout(job, { reply, offset: undefined, image });
     const { payload, delta, registers } = change;
-    const { generation, ahead: formerImage, last: formerLast, inFlight: formerInFlight } = this;
+    const { generation, ahead: formerImage, last: formerLast } = this;
+    assert(!this.held, "a decision is proposed before the epoch of a registered node is known");
     const proposedMs = clock.monotonicMs();
     if (!registers) metadata.prepare(payload, delta);
     const proposed = quorum.propose(payload);
@@ -178,7 +182,7 @@ export class ControllerQueue {
     this.held = registers;
     proposed.then(
       ({ index: offset }) => {
-        this.committed(generation);
+        this.leaveFlight(generation);
         const tookMs = clock.monotonicMs() - proposedMs;
         this.commitLatencyMs += (tookMs - this.commitLatencyMs) / (this.commitLatencyMs === 0 ? 1 : 16);
         job.resolve({ reply, offset, image });
@@ -188,8 +192,9 @@ export class ControllerQueue {
           // Nothing was written, and no other decision is based on it.
           this.ahead = formerImage;
           this.last = formerLast;
-          this.inFlight = formerInFlight;
           this.held = false;
+          // Earlier proposals may have been committed since this one was made, so their former number is of no use.
+          this.leaveFlight(generation);
           this.wake();
         } else if (this.generation === generation) this.revert();
         job.reject(notActive(error));
@@ -205,8 +210,10 @@ export class ControllerQueue {
     );
   }
 
-  private committed(generation: number): void {
+  /** A proposal is committed, or was rejected. */
+  private leaveFlight(generation: number): void {
     if (this.generation !== generation) return;
+    assert(this.inFlight > 0, "more proposals have ended than were made");
     this.inFlight--;
     if (this.inFlight > 0) return;
     this.ahead = undefined;
