@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import type { FollowerFetch, FollowerProgress } from "./follower-progress";
 import type { EpochEnd } from "./truncation";
 
@@ -45,6 +46,11 @@ export interface BatchRange {
 /**
  * What a leader pushes of one partition to one follower. Only members of the ISR stream, so that truncation, throttles and joining
  * the ISR are decided by fetches alone.
+ *
+ * `StreamState` lists its transitions. A batch is pushed only if it begins at `pushedEnd`, so the follower gets no gap
+ * and no repetition. A push is not an acknowledgement: the follower's log end moves only by its own reports, and a
+ * report beyond `pushedEnd` ends the stream. Every doubt ends it, which is safe because the follower then fetches from
+ * its real log end.
  */
 export class FollowerStream {
   readonly follower: FollowerProgress;
@@ -82,6 +88,7 @@ export class FollowerStream {
   /** Decides about batches that were written or read. After `push`, the driver must send them. */
   offer(range: BatchRange, readableEnd: number, nowMs: number): "push" | "skip" | "window-full" {
     if (this.#state.at === "ended" || range.fromOffset !== this.#pushedEnd) return "skip";
+    assert(this.follower.logEndOffset <= this.#pushedEnd, "a follower counts as having records that were not pushed");
     if (range.sizeBytes > this.roomBytes) return "window-full";
     this.#window.take(range.sizeBytes);
     this.#creditIdleTime(nowMs);
@@ -101,6 +108,7 @@ export class FollowerStream {
   }
 
   end(reason: StreamEndReason, nowMs: number): void {
+    assert(this.#state.at !== "ended", "a stream ends twice");
     this.#creditIdleTime(nowMs);
     this.#state = { at: "ended", reason };
   }

@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { assert, type NodeId } from "@moldau/base";
 import { isCaughtUp, newFollower, type FollowerProgress } from "./follower-progress";
 import { maximalIsr, type ReplicaState } from "./replica-state";
 import type { PartitionSettings } from "./steps";
@@ -41,6 +41,7 @@ export function trackFollowers(
  */
 export function replicatedEnd(leader: LeaderState, view: LeaderView): number {
   const isr = maximalIsr(leader.inSync);
+  assert(isr.size >= leader.inSync.isr.size, "the high watermark ignores a replica that the controller may elect");
   let lowest = view.writtenEnd;
   for (const follower of leader.followers.values()) {
     if (follower.logEndOffset >= lowest) continue;

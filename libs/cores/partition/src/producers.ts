@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { assert, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import { isTransactional, type BatchHeader, type TransactionMarker } from "@moldau/record-batch";
 import { addToSequence, follows, MAX_SEQUENCE } from "./sequence";
 
@@ -81,6 +81,11 @@ const DONE: MarkerVerdict = { kind: "done" };
  * A producer is: unknown (any sequence starts it) -> known at an epoch with its last 5 batches -> known at a higher epoch (which
  * starts at sequence 0) ... -> forgotten after `producer.id.expiration.ms` without activity and without an open transaction.
  * Source: KIP-98, KIP-360; ProducerStateManager, ProducerAppendInfo.
+ *
+ * A retry is never written twice, because a producer has at most 5 batches in flight, and the leader applies each batch
+ * before it checks the next. `apply` rejects nothing: a follower and a recovery must reach the leader's state from
+ * whatever the log contains. A producer with an open transaction is never forgotten, because its first offset holds the
+ * last stable offset back.
  */
 export class Producers {
   #producers = NOBODY;
@@ -198,6 +203,7 @@ export class Producers {
       lastOffset: baseOffset + header.lastOffsetDelta,
       timestamp: header.maxTimestamp,
     });
+    assert(producer.batches.length <= BATCHES_KEPT, "a producer has more batches than may be in flight");
     if (producer.transactionStart >= 0 || !isTransactional(header.attributes)) return undefined;
     producer.transactionStart = baseOffset;
     return baseOffset;

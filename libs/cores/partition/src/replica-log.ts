@@ -16,6 +16,11 @@ import { UncommittedBytes } from "./uncommitted-bytes";
  * - written end: in the page cache, or on disk with durability=fsync. It counts as this replica's own.
  * - readable end: other replicas may read it.
  * - assigned end: decided and being written; the next append goes here.
+ *
+ * A batch passes these offsets from the last to the first. An append with acks=1 succeeds when the written end has
+ * passed it, and one with acks=all when the high watermark has. Nothing else ends a wait with success, so a truncation
+ * or a change of the role can only make a client send its batch again. The last stable offset never exceeds the high
+ * watermark.
  */
 export class ReplicaLog {
   logStartOffset: number;
@@ -69,12 +74,13 @@ export class ReplicaLog {
   /** See PartitionReplica.onReadable. */
   onReadable(upTo: number, bytes: number): void {
     if (upTo <= this.readableEnd) return;
-    assert(upTo <= this.assignedEnd, `readable up to ${upTo}, assigned up to ${this.assignedEnd}`);
+    assert(upTo <= this.assignedEnd, "records become readable before they have offsets");
     this.readableEnd = upTo;
     this.#effects.current.writtenBytes += bytes;
   }
 
   onWritten(upTo: number, bytes: number): void {
+    assert(upTo >= this.writtenEnd, "the written end moves back without a truncation");
     this.onReadable(upTo, bytes);
     this.writtenEnd = upTo;
     this.#complete(this.#writtenWaits, upTo);
@@ -90,6 +96,7 @@ export class ReplicaLog {
     effects.committedBytes += bytes;
     this.#producerState.onHighWatermark(to);
     this.#moveLastStableOffset();
+    assert(this.lastStableOffset <= to, "the last stable offset is above the high watermark");
     this.#complete(this.#committedWaits, to);
   }
 
@@ -160,6 +167,7 @@ export class ReplicaLog {
   }
 
   #fail(waits: AppendWaits, error: KafkaErrorCode): void {
+    assert(error !== KafkaError.NONE, "an append succeeds before it has reached its offset");
     for (let waitId = waits.next(Infinity); waitId !== undefined; waitId = waits.next(Infinity)) {
       this.#effects.current.completed.push({ waitId, error });
     }

@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import type { EndedTransaction } from "./producers";
 
 /** An aborted transaction, as in `.txnindex`. Offsets are inclusive, the last stable offset exclusive. */
@@ -12,6 +13,14 @@ export interface AbortedTransaction {
 /**
  * The transactions that readers of committed data have to wait for: open ones, and ended ones whose marker is not yet below the
  * high watermark. Source: ProducerStateManager.firstUnstableOffset.
+ *
+ * - (none) → open: the first transactional batch of a producer.
+ * - open → ended: its marker is in the log.
+ * - ended → (none): the high watermark has passed the marker.
+ *
+ * A transaction holds readers back until its marker is committed, because a new leader might lack the marker.
+ * Transactions open in the order of their offsets, so the first entry of the map is the oldest. `Producers` reports
+ * each start and end once, whatever the log contains.
  */
 export class Transactions {
   /** Producer id -> first offset, oldest first. */
@@ -21,12 +30,15 @@ export class Transactions {
 
   /** Its first offset must be above those of all open transactions. */
   start(producerId: number, firstOffset: number): void {
-    (this.#open ??= new Map()).set(producerId, firstOffset);
+    this.#open ??= new Map();
+    assert(!this.#open.has(producerId), "a producer has two open transactions in one partition");
+    this.#open.set(producerId, firstOffset);
   }
 
   /** Records the end of a transaction. If it was aborted, returns the entry for the index of aborted transactions. */
   end(transaction: EndedTransaction): AbortedTransaction | undefined {
-    this.#open?.delete(transaction.producerId);
+    const wasOpen = this.#open?.delete(transaction.producerId);
+    assert(wasOpen, "a transaction ends that did not hold the last stable offset back");
     (this.#ended ??= []).push(transaction);
     if (!transaction.aborted) return undefined;
     const { producerId, firstOffset, lastOffset } = transaction;

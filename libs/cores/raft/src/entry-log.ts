@@ -1,12 +1,17 @@
+// A node's Raft log in memory: all entries after `base`, which snapshots move up. Metadata is small enough for that.
+//
+// An entry passes through these states:
+//   appended → persisted   the driver has synced the write that contains it
+//   persisted → compacted  a snapshot on disk covers it
+//   appended, persisted → truncated   a later leader has another entry at its index; this never happens to a committed entry
+//
+// Indexes have no gaps, and `persisted` never exceeds the last one. An entry is acknowledged, counts towards a commit,
+// and is applied only when it is persisted, so a crash cannot take back a promise. A write that ends late marks nothing
+// if its last entry was replaced meanwhile, because an index and a term identify one entry and all before it (Raft
+// 5.3). `raft.ts` has the roles of a node.
 import { assert } from "@moldau/base";
 import type { Entry } from "./messages";
 
-/**
- * The log in memory: all entries after `base`, which snapshots move up. Metadata is small enough for that.
- *
- * The log is known to be on disk up to `persisted`; the driver is writing later entries. An entry is not acknowledged, and does not count
- * towards a commit, before it is on disk.
- */
 export class EntryLog {
   #baseIndex: number;
   #baseTerm: number;

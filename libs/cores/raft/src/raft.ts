@@ -28,7 +28,7 @@
  * Sources: Raft (Ongaro, Ousterhout 2014) and Ongaro's dissertation, chapters 3, 4.1, 6.4, 10; KIP-595, KIP-996;
  * etcd-io/raft for the shape.
  */
-import { NO_NODE, unreachable, type NodeId } from "@moldau/base";
+import { assert, NO_NODE, type NodeId, unreachable } from "@moldau/base";
 import { isVoter } from "./configuration";
 import {
   countVote,
@@ -250,9 +250,19 @@ function finish(state: RaftState): Effects {
   if (state.role.kind === "leader") releaseReads(state, state.role);
   reportLeadership(state);
   closeWrite(state);
+  assertConsistent(state);
   const { effects } = state;
   state.effects = emptyEffects();
   return effects;
+}
+
+/** These hold after every step, whatever the messages and the disk contained. */
+function assertConsistent({ applied, commit, log, role, vote, nodeId }: RaftState): void {
+  assert(applied <= commit, "an entry is applied before it is committed");
+  assert(commit <= log.lastIndex, "a committed entry is missing from the log");
+  assert(log.persisted <= log.lastIndex, "an entry counts as persisted, but is not in the log");
+  if (role.kind === "leader" || role.kind === "candidate")
+    assert(vote === nodeId, "a candidate or leader has voted for another node in its own term");
 }
 
 /** A leader that is not a voter any more steps down when that configuration is committed. */

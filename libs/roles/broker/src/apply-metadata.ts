@@ -90,6 +90,8 @@ export class MetadataApplier {
       nodeId: context.nodeId,
       nowMs: () => context.clock.nowMs(),
       onIsrChangeDue: (due) => isrChanges.note(due),
+      onBroken: ({ name }, err) =>
+        context.telemetry.log.error({ err, partition: name }, "the replica is offline after an internal error"),
       onIsrChanged: (shrinks, expands) => {
         metrics.isrShrinks.value += shrinks;
         metrics.isrExpands.value += expands;

@@ -327,6 +327,10 @@ export class World {
     const atMs = this.time.nowMs;
     const { nodeId } = node;
     this.onLog?.(node, { level, message, fields });
+    // A role survives an assertion that stops only a request, a shard or a replica.
+    const failure = fields["err"];
+    if (failure instanceof Error && failure.name === "InvariantError")
+      this.violation("gave-up", `${node.role} ${nodeId}: ${message}: ${failure.stack ?? failure.message}`);
     if (message === "leading") {
       const { partition, leaderEpoch } = fields as { partition: string; leaderEpoch: number };
       this.history.push({ type: "leader", node: nodeId, partition, leaderEpoch, atMs });

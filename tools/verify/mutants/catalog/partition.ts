@@ -1,6 +1,7 @@
 import type { Mutant } from "../mutant";
 
 const replica = "libs/cores/partition/src/partition-replica.ts";
+const leader = "libs/cores/partition/src/leader-steps.ts";
 const log = "libs/cores/partition/src/replica-log.ts";
 const inSync = "libs/cores/partition/src/in-sync-replicas.ts";
 
@@ -62,7 +63,7 @@ export const partitionMutants: readonly Mutant[] = [
   {
     name: "high-watermark-moves-under-min-isr",
     arena: "cluster",
-    file: replica,
+    file: leader,
     find: 'if (state.role !== "leader" || this.isUnderMinIsr) return;',
     replace: 'if (state.role !== "leader") return;',
     also: [{ find: "if (acks === -1 && this.isUnderMinIsr) {", replace: "if (false) {" }],
@@ -113,7 +114,7 @@ export const partitionMutants: readonly Mutant[] = [
     name: "under-min-isr-answered-as-success",
     arena: "cluster",
     profile: "kill",
-    file: replica,
+    file: leader,
     find: "this.log.failCommits(KafkaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND);",
     replace: "this.log.failCommits(KafkaError.NONE);",
     breaks: ["lost-write", "inconsistent-offsets", "nonmonotonic-send"],

@@ -1,6 +1,7 @@
 import type { Mutant } from "../mutant";
 
 const replica = "libs/cores/partition/src/partition-replica.ts";
+const leader = "libs/cores/partition/src/leader-steps.ts";
 const stream = "libs/cores/partition/src/follower-stream.ts";
 const fromLeader = "libs/roles/broker/src/replication/stream/stream-from-leader.ts";
 const common = { arena: "cluster", profile: "replication" } as const;
@@ -20,10 +21,9 @@ export const replicationMutants: readonly Mutant[] = [
   {
     ...common,
     name: "join-skips-the-backlog",
-    file: replica,
+    file: leader,
     find: "if (this.onFollowerFetch(fetch, nowMs) !== KafkaError.NONE) return undefined;",
     replace: "this.onFollowerFetch({ ...fetch, fetchOffset: this.log.readableEnd }, nowMs);",
-    also: [{ find: " && this.log.assignedEnd === offset", replace: "" }],
     breaks: ["log-prefix", "lost-write"],
     direct: "a follower that joins before the end of the log gets the missing batches first",
     why: "batches that are appended between a follower's last fetch and its join would be missing in its log",
@@ -50,7 +50,7 @@ export const replicationMutants: readonly Mutant[] = [
     ...common,
     name: "stream-outlives-leader-epoch",
     file: replica,
-    find: 'this.nodeId) this.#endStreams("leader-epoch-changed", nowMs);',
+    find: 'this.nodeId) this.endStreams("leader-epoch-changed", nowMs);',
     replace: "this.nodeId) void 0;",
     breaks: ["lost-write", "log-prefix"],
     direct: "a stream ends with its leader epoch",
@@ -59,8 +59,8 @@ export const replicationMutants: readonly Mutant[] = [
   {
     ...common,
     name: "stream-outlives-isr-membership",
-    file: replica,
-    find: 'this.#endStreams("left-isr", nowMs, ({ follower }) => !isr.has(follower.replicaId));',
+    file: leader,
+    find: 'this.endStreams("left-isr", nowMs, ({ follower }) => !isr.has(follower.replicaId));',
     replace: "",
     breaks: ["unseen-after-heal"],
     direct: "a stream ends when its follower leaves the ISR",
@@ -69,8 +69,8 @@ export const replicationMutants: readonly Mutant[] = [
   {
     ...common,
     name: "delayed-fetch-leaves-stream-open",
-    file: replica,
-    find: 'this.#endStreams("follower-fetched", nowMs, (stream) => stream.follower === follower);',
+    file: leader,
+    find: 'this.endStreams("follower-fetched", nowMs, (stream) => stream.follower === follower);',
     replace: "",
     breaks: ["unseen-after-heal"],
     direct: "a delayed fetch ends the stream",
@@ -79,7 +79,7 @@ export const replicationMutants: readonly Mutant[] = [
   {
     ...common,
     name: "diverged-follower-joins",
-    file: replica,
+    file: leader,
     find: "if (divergence({ lastFetchedEpoch, fetchOffset }, join.epochEnd)) return undefined;",
     replace: "",
     breaks: ["log-prefix"],

@@ -30,7 +30,7 @@ export const transactionMutants: readonly Mutant[] = [
     profile,
     file: "libs/roles/coordinator/src/transactions/marker-sender.ts",
     find: "else this.retryLater(marker, kafkaErrorName(errorCode));",
-    replace: "else this.settle(errand);",
+    replace: "else this.settle(marker);",
     breaks: ["unseen-after-heal", "torn-transaction"],
     why: "a partition whose leader was changing would never get its marker",
   },

@@ -1,4 +1,4 @@
-import type { NodeId } from "@moldau/base";
+import { assert, type NodeId } from "@moldau/base";
 import { entryBytes } from "../entry-log";
 import { reachedByQuorum } from "./members";
 import type { Entry, EntryType } from "../messages";
@@ -79,6 +79,7 @@ export function advanceCommit(state: RaftState, leader: Leader): void {
   const { log } = state;
   const index = reachedByQuorum(state, leader, log.persisted, (progress) => progress.match);
   if (index <= state.commit || log.termAt(index) !== state.term) return;
+  assert(index >= leader.firstIndex, "a leader commits an entry of an earlier term by counting replicas");
   for (let i = Math.max(state.commit + 1, leader.firstIndex); i <= index; i++) {
     leader.uncommittedBytes -= entryBytes(log.entryAt(i)!);
   }

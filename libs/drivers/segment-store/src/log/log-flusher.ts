@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import type { LogInventory } from "../damage/log-inventory";
 import { Coalesced } from "../coalesced";
 import type { Environment, LogHome } from "../environment";
@@ -18,7 +19,17 @@ export interface FlushedLog {
   readonly inventory: LogInventory;
 }
 
-/** Syncs a log to the disk, and keeps the recovery point. Callers during a flush share the next one. */
+/**
+ * Syncs a log to the disk, and keeps the recovery point. Callers during a flush share the next one.
+ *
+ * A flush has these steps, and only one runs at a time:
+ * 1. It notes the written offset.
+ * 2. It stores the leader epochs, and syncs the segments and then the directories that have new names.
+ * 3. It raises the recovery point to the noted offset, or to the log's end if that is lower by now.
+ *
+ * Batches that are written during a flush may miss its sync, so they never count for it, and their callers wait for the
+ * next one.
+ */
 export class LogFlusher {
   /** Exclusive: everything below is certainly on the disk. */
   recoveryPoint: number;
@@ -27,6 +38,7 @@ export class LogFlusher {
   directoryDirty: boolean;
   /** The log's directory is new, and its name not synced yet. */
   #isNew: boolean;
+  #truncations = 0;
   readonly #environment: Environment;
   readonly #home: LogHome;
   readonly #io: LogIo;
@@ -60,7 +72,13 @@ export class LogFlusher {
   async flushUpTo(offset: number): Promise<void> {
     this.#io.throwIfRefused();
     await this.#log.writer.whenWritten(Math.min(offset, this.#log.bounds.logEndOffset));
+    const truncations = this.#truncations;
+    const promisedOffset = Math.min(offset, this.#log.writer.writtenOffset);
     if (this.isDue(offset) || this.#log.inventory.isDue) await this.run();
+    assert(
+      this.recoveryPoint >= promisedOffset || this.#truncations !== truncations,
+      "a flush has ended before its records were synced",
+    );
   }
 
   /** Resolves when everything that was written before this call is on the disk. */
@@ -74,6 +92,7 @@ export class LogFlusher {
 
   /** The log was truncated. */
   onTruncated(endOffset: number): void {
+    this.#truncations++;
     this.recoveryPoint = Math.min(this.recoveryPoint, endOffset);
   }
 

@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import type { Environment } from "../environment";
 import type { Segment } from "../segment/segment";
 
@@ -30,6 +31,13 @@ export interface WriterOwner {
  * Writes a log's batches in order, one write at a time. While the disk accepts synchronous writes (`Disk.writeNow`), a batch is written
  * before `write` returns. Otherwise a loop in the background takes over, so that a slow disk does not stall the process, and batches that
  * arrive during one of its writes share the next writev. Different logs are written in parallel.
+ *
+ * - idle → running: the disk or the file is not ready for a synchronous write.
+ * - running → idle: the queue is empty. After a failed write it is emptied, all waiters are rejected, and the log
+ *   accepts no further batch.
+ *
+ * `writtenOffset` moves only when a write has returned, and only one write is in progress. So everything below it is in
+ * the file, without holes, and a waiter is never resolved before an earlier one's batch is written.
  */
 export class LogWriter {
   readonly #environment: Environment;
@@ -95,6 +103,7 @@ export class LogWriter {
 
   /** Call this after a truncation, while nothing is queued. */
   reset(writtenOffset: number): void {
+    assert(this.#queue.length === 0, "a log is truncated while batches wait for their write");
     this.#writtenOffset = writtenOffset;
   }
 
@@ -159,6 +168,7 @@ export class LogWriter {
   #written(count: number): void {
     const queue = this.#queue;
     const { segment, position, bytes, endOffset } = queue[count - 1]!;
+    assert(endOffset > this.#writtenOffset, "batches are written out of order");
     segment.writtenBytes = position + bytes.length;
     this.#queuedBytes -= segment.writtenBytes - queue[0]!.position;
     this.#writtenOffset = endOffset;

@@ -1,3 +1,14 @@
+// The log of one partition.
+//
+//   open ⇄ exclusive   a truncation, a rebuild of the transaction indexes or the close waits for all earlier I/O, and then runs alone
+//   any → ended        it is closed or deleted, or an I/O error has taken its directory offline; later calls fail
+//
+// A batch is accepted (`logEndOffset`), then written (`writtenOffset`), and then synced (`recoveryPoint`). These
+// offsets are in descending order, and only an exclusive operation lowers them. The caller must not append until such
+// an operation has ended.
+//
+// Readers get only written batches. After a crash, recovery trusts what lies below the recovery point and verifies the
+// rest. A truncation removes the last segment first, so a crash during it leaves a shorter log without a gap.
 import { assert, type Uuid } from "@moldau/base";
 import type { WriteKind } from "@moldau/disk";
 import type { CleaningRound, CleaningStats } from "../cleaner/clean-log";
@@ -28,11 +39,6 @@ import { openLog, type LoadedLog, type OpenLog } from "./open-log";
 import { setAsideLastSegment } from "./set-aside";
 import type { SetAsideFile } from "./set-aside-file";
 
-/**
- * The log of one partition. Appends are ordered, and may complete later. Truncating, closing and deleting wait for the writes before them, and
- * the caller must not append until they are done. An I/O error takes the whole log directory offline; all later calls fail with
- * KAFKA_STORAGE_ERROR.
- */
 export class PartitionLog {
   readonly topic: string;
   readonly partition: number;
@@ -182,6 +188,7 @@ export class PartitionLog {
     for (const part of parts) this.#appends.accept(part, nowMs);
     writer.write();
     const endOffset = bounds.logEndOffset;
+    assert(writer.writtenOffset <= endOffset, "records count as written that the log has not accepted");
     const { flushMessages } = this.config;
     if (flushMessages === Infinity) return writer.writtenOffset < endOffset ? writer.whenWritten(endOffset) : undefined;
     return writer.whenWritten(endOffset).then(() => {
@@ -520,6 +527,7 @@ export class PartitionLog {
       try {
         await this.#idle();
         this.#log.io.throwIfRefused();
+        assert(this.#log.writer.queuedBytes === 0, "an exclusive operation overlaps a write");
         await this.#log.io.run(doing, this.#log.path, work);
       } finally {
         this.#exclusive -= 1;

@@ -1,4 +1,15 @@
-import { InFlightMap, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
+// A replica on this broker: its state machine (`replica`), its log, and the requests that wait on it.
+//
+//   idle ⇄ busy          a step changes the role, truncates, repairs or moves the log; steps run one after another
+//   any → offline        the disk or a step has failed, or the replica is removed; this is final
+//
+// `replica` and the log must agree on their offsets. An append changes both in one synchronous call. A truncation
+// changes the log first, and `replica` only after an `await`, so it runs as a step, during which callers neither append
+// nor fetch. It also raises `generation`, so that a write from before it cannot report offsets that now belong to other
+// records.
+//
+// After each call of `replica`, `settle` carries out its effects. Only there does a waiting append get its result.
+import { assert, InFlightMap, InvariantError, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
 import { type Effects, PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
 import { AppendQueue } from "./append-queue";
@@ -48,6 +59,8 @@ export interface PartitionHost {
   /** The ISR may have to change. */
   onIsrChangeDue: (partition: HostedPartition) => void;
   onIsrChanged: (shrinks: number, expands: number) => void;
+  /** A step has broken an invariant, and the replica goes offline. */
+  onBroken: (partition: HostedPartition, error: InvariantError) => void;
 }
 
 export interface HostedPartitionOptions {
@@ -60,7 +73,6 @@ export interface HostedPartitionOptions {
   isNew?: boolean;
 }
 
-/** A replica on this broker: its state machine (`replica`), its log, and the requests that wait on it. */
 export class HostedPartition {
   readonly topicId: Uuid;
   readonly topic: string;
@@ -165,6 +177,7 @@ export class HostedPartition {
 
   /** Call it before the append's write is reported, which may end the wait at once. */
   addAppendWait(waitId: number, waiter: AppendWaiter): void {
+    assert(waitId > 0, "an append waits although it is complete");
     this.#appendWaits.set(waitId, waiter);
   }
 
@@ -261,7 +274,11 @@ export class HostedPartition {
 
   #follow(work: Promise<void>): void {
     const step = work
-      .catch(() => this.fail())
+      .catch((error: unknown) => {
+        // The store reports its own failures.
+        if (error instanceof InvariantError) this.#host.onBroken(this, error);
+        this.fail();
+      })
       .then(() => {
         if (this.#step === step) this.#step = undefined;
       });
@@ -297,6 +314,7 @@ export class HostedPartition {
 
   /** Call this only within `whileMoving`. */
   replaceLog(log: PartitionLog): void {
+    assert(this.#isMoving, "a log is replaced while appends may be running");
     this.#log = log;
     log.config = this.settings.log;
     log.highWatermark = this.replica.highWatermark;
@@ -311,16 +329,18 @@ export class HostedPartition {
   noteAppend(): () => void {
     this.#unreported++;
     return () => {
+      assert(this.#unreported > 0, "an append is reported twice");
       if (--this.#unreported > 0) return;
       this.#onReported?.();
       this.#onReported = undefined;
     };
   }
 
-  /** Truncates the log and loads the producers' state for the rest of it. Call this only within `step`. */
+  /** Truncates the log and loads the producers' state for the rest of it. Call this only within `step`, or while offline. */
   async truncate(cut: (log: PartitionLog) => Promise<void>): Promise<void> {
     const before = this.log.logEndOffset;
     await cut(this.log);
+    this.#assertExclusive();
     const end = this.log.logEndOffset;
     // Only an epoch without batches was removed.
     if (end === before) return;
@@ -334,12 +354,18 @@ export class HostedPartition {
   /** Empties the log, which continues at `offset` with this state of the producers. Call this only within `step`. */
   async restartAt(offset: number, producers: readonly ProducerSnapshotEntry[]): Promise<void> {
     await this.log.truncateFullyAndStartAt(offset, producers);
+    this.#assertExclusive();
     this.generation++;
     this.sampled = undefined;
     this.replica.onTruncated(offset);
     await loadProducers(this, this.#host.nowMs());
     this.replica.onLogStartOffset(offset);
     this.settle();
+  }
+
+  /** Before its first assignment, a replica is offline, and so has no appends either. */
+  #assertExclusive(): void {
+    assert(this.isBusy || this.replica.state.role === "offline", "a log is truncated while appends may be running");
   }
 
   /** The disk failed. */

@@ -1,3 +1,14 @@
+// Writes what Raft wants on disk, in order. Writes that arrive during another write share the next one; no timer delays
+// the first.
+//
+//   idle → writing   `flush` finds work
+//   writing → idle   nothing is left, or a write has failed
+//   any → stopped    its owner has failed, and no further round begins
+//
+// A round syncs the writes, reads a received snapshot back, deletes the entries that a snapshot covers, and only then
+// reports the writes. Raft sends votes and acknowledgements after that report, and takes it to cover all earlier
+// writes. That is safe because only one round runs at a time, and it takes the writes in the order of their sequence
+// numbers.
 import { assert } from "@moldau/base";
 import type { SnapshotMetadata, Write } from "@moldau/raft";
 import type { StoredSnapshot } from "./snapshot-files";
@@ -10,15 +21,12 @@ export interface LogWriterOptions {
   failed(error: Error): void;
 }
 
-/**
- * Writes what raft wants on disk, in order. Writes that arrive during another write are combined in the next one (group commit); no
- * timer delays the first.
- */
 export class LogWriter {
   readonly #options: LogWriterOptions;
   #writes: Write[] = [];
   #compactTo = 0;
   #writing: Promise<void> | undefined;
+  #lastSequence = 0;
   #stopped = false;
   /** A snapshot from the leader. It is read back from disk before raft is told that it was written. */
   #received: StoredSnapshot | undefined;
@@ -28,7 +36,11 @@ export class LogWriter {
   }
 
   add(write: Write | undefined, compactTo: number | undefined): void {
-    if (write !== undefined) this.#writes.push(write);
+    if (write !== undefined) {
+      assert(write.sequence > this.#lastSequence, "the writes of the quorum are out of order");
+      this.#lastSequence = write.sequence;
+      this.#writes.push(write);
+    }
     if (compactTo !== undefined) this.#compactTo = compactTo;
   }
 
