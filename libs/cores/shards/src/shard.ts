@@ -43,7 +43,8 @@ type PendingOutput<Reply, Event> =
  *   that owns the shard again creates a new `Shard`.
  *
  * Reads see the newest state and are answered once that state is committed. So a client never sees changes that are rolled
- * back later, and a read after a write sees the write.
+ * back later, and a read after a write sees the write. A former owner cannot commit, because the partition's leader rejects the
+ * appends of every claim but the latest.
  * Source: Kafka's `CoordinatorRuntime` (states, batching). There the coordinator is the partition's leader; here it claims the
  * partition.
  */
@@ -181,6 +182,7 @@ export class Shard<Request, Reply, Entry, Event> {
       this.release(item);
     }
     this.held.splice(0, released);
+    assert(this.waiting.length > 0 || this.held.length === 0, "a reply is held although everything is committed");
     this.appendNext();
     return this.takeEffects();
   }
@@ -260,6 +262,7 @@ export class Shard<Request, Reply, Entry, Event> {
   }
 
   private beginStep(): void {
+    assert(this.phaseNow === "active", "a shard decides before it has replayed its log");
     this.step++;
     this.timeline.snapshot(this.epoch);
   }
@@ -324,6 +327,8 @@ export class Shard<Request, Reply, Entry, Event> {
   }
 
   private release(item: PendingOutput<Reply, Event>): void {
+    const firstUncommitted = this.appending[0] ?? this.waiting[0];
+    assert(item.epoch < (firstUncommitted?.epoch ?? Infinity), "a reply depends on entries that are not committed");
     if ("event" in item) this.effects.push({ do: "report", event: item.event });
     else if (this.calls.delete(item.call)) this.effects.push({ do: "reply", call: item.call, reply: item.reply });
   }

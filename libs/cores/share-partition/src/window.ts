@@ -1,4 +1,4 @@
-import { InFlightMap } from "@moldau/base";
+import { assert, InFlightMap } from "@moldau/base";
 import { indexFrom } from "./log-page";
 import { isTimed, newRange, noRecords, type Range, type RecordState, sizeOf } from "./range";
 import { RangeBlock } from "./range-block";
@@ -12,6 +12,14 @@ const EXPIRED_BLOCKS_MAX = 128;
 /**
  * The unfinished records below `endOffset`, as ascending ranges. An offset between two ranges is finished and takes no memory, so a
  * slow record costs one range, however far the other records have advanced. A range object is valid until the next `compact`.
+ *
+ * - (new) → unfinished: `extend` adds the offsets at `endOffset`.
+ * - unfinished → unfinished: `set` changes a range's state. `Transitions` decides which, and `range.ts` lists them.
+ * - unfinished → finished: `remove`. Nothing adds an offset below `endOffset` again.
+ *
+ * A record is thus finished by its absence, so removing a wrong range would lose it. Ranges never overlap, and each has
+ * one state and at most one holder, so no record is acquired twice. `counts` must equal the sizes of the ranges,
+ * because searches skip the blocks that count no record in a state.
  */
 export class Window {
   readonly counts = noRecords();
@@ -139,8 +147,10 @@ export class Window {
     const index = indexFrom(this.#blocks, range.firstOffset);
     const block = this.#blocks[index]!;
     const ranges = block.ranges();
+    const position = indexFrom(ranges, range.firstOffset);
+    assert(ranges[position]?.firstOffset === range.firstOffset, "a range is finished that the window does not have");
     this.#count(block, range, -1);
-    ranges.splice(indexFrom(ranges, range.firstOffset), 1);
+    ranges.splice(position, 1);
     if (ranges.length === 0) this.#removeBlock(index);
   }
 
@@ -204,8 +214,10 @@ export class Window {
     const records = sign * sizeOf(range);
     this.counts[range.state] += records;
     block.counts[range.state] += records;
+    assert(this.counts[range.state] >= 0, "records leave a state in which they were not counted");
     if (range.state !== "acquired") return;
     const held = this.heldBy(range.holder) + records;
+    assert(held >= 0, "a member gives up records that it does not hold");
     if (held === 0) this.#held.delete(range.holder);
     else this.#held.set(range.holder, held);
   }

@@ -1,6 +1,7 @@
+import { assert } from "@moldau/base";
 import type { Step } from "./step";
 import { timeoutKey } from "./timer-key";
-import { currentProducer, nextValue, nextEpoch, type Transaction } from "./transaction";
+import { currentProducer, isPrepared, nextValue, nextEpoch, type Transaction } from "./transaction";
 import type { TransactionEvent } from "./transaction-event";
 import type { TransactionValue } from "./transaction-record";
 import type { TransactionState } from "./transaction-state";
@@ -23,6 +24,8 @@ export function prepare(
   step: Step,
 ): TransactionValue {
   const { transactionalId } = transaction;
+  assert(!isPrepared(transaction.value), "the outcome of a transaction is decided twice");
+  assert(!commit || transaction.value.status === "Ongoing", "a transaction is committed that is not open");
   const status = commit ? "PrepareCommit" : "PrepareAbort";
   // Different for each transaction of an id: see `decidedMs` of the event.
   const decidedMs = Math.max(step.nowMs, transaction.value.lastUpdateMs + 1);
@@ -41,6 +44,7 @@ export function complete(
   prepared: TransactionValue,
   step: Step,
 ): void {
+  assert(isPrepared(prepared), "a transaction is completed before its outcome is decided");
   const commit = prepared.status === "PrepareCommit";
   const value = nextValue(prepared, state.config, step.nowMs, {
     status: commit ? "CompleteCommit" : "CompleteAbort",

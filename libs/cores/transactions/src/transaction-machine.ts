@@ -19,6 +19,15 @@ import { TransactionState } from "./transaction-state";
 /**
  * One shard of transactional ids: passes each call and timer to the function that implements it. `Transaction` lists the transitions
  * of an id.
+ *
+ * A transaction ends in three steps:
+ * 1. A record decides the outcome. The decision is final, and the shard reports it only when that record is committed.
+ * 2. The coordinator writes a marker to each partition.
+ * 3. A record completes the transaction. Until then, the id can begin no other one.
+ *
+ * So all partitions get the same outcome, also across a crash: the next owner finds the decision in the log, and writes
+ * the markers again. A new producer gets a higher epoch, and only after the open transaction has ended, so its
+ * predecessor can neither write nor commit.
  */
 export class TransactionMachine implements ShardMachine<
   TransactionRequest,

@@ -4,8 +4,13 @@
  * - claiming: the cluster has no claim yet, because it is new or has just enabled tiered storage.
  * - held: the bucket has newer metadata than the disks. The controller makes no decisions, and stops.
  * - uploading: until the term ends.
+ *
+ * A bucket belongs to one cluster. A new cluster claims only an unused one, and commits the claim to its metadata
+ * first, so that a successor recognizes it. Each term commits a record before it uploads, which a deposed controller
+ * cannot do. A cluster on older disks is held, because its metadata would replace newer ones, and its brokers would
+ * delete the topics that it does not know.
  */
-import { type Clock, type Random, randomUuid } from "@moldau/base";
+import { assert, type Clock, type Random, randomUuid } from "@moldau/base";
 import {
   type BucketClaim,
   bucketClaimOf,
@@ -140,6 +145,8 @@ export class BucketKeeper {
   }
 
   private startUploads(claim: BucketClaim, signal: AbortSignal): void {
+    assert(!this.isHeld, "outdated metadata would be uploaded to the bucket");
+    assert(this.uploads === undefined, "the uploads of an earlier term are still running");
     const { store, settings, controller, sweepIntervalMs, clock, log } = this.options;
     const { encryptionKey, acceptsEmpty, taskIntervalMs } = settings;
     let heartbeats: Promise<void> | undefined;

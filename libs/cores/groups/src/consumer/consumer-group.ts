@@ -38,6 +38,11 @@ const NO_TOPICS: ReadonlyMap<string, SubscribedTopic> = new Map();
  * - Assigning: `epoch` is above `targetEpoch`.
  * - Reconciling: some members have not reached their target.
  * - Stable: all members have.
+ *
+ * A partition changes its owner in two records, see `reconcile`: the first shows that its former owner has revoked it
+ * or has left, and the second gives it to the next. `owned` follows the members' records, and also counts partitions
+ * that are still being revoked. So the coordinator never gives a partition to two members, and a new coordinator
+ * reaches the same conclusion from the log.
  */
 export class ConsumerGroup {
   readonly members: TimelineMap<string, ConsumerMember>;

@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import { type Assignment, compareLists, mergeLists, overlaps } from "./assignment";
 import type { ConsumerGroup } from "./consumer-group";
 import { type ConsumerMember, isReconciledTo, type MemberProgress } from "./consumer-member";
@@ -62,6 +63,7 @@ function advance(
       pendingRevocation: revoked,
     };
   }
+  assertOnlyFreeAreAdded(group, member, assigned);
   return {
     memberEpoch: group.targetEpoch,
     previousMemberEpoch,
@@ -69,6 +71,14 @@ function advance(
     assigned,
     pendingRevocation: new Map(),
   };
+}
+
+function assertOnlyFreeAreAdded(group: ConsumerGroup, member: ConsumerMember, assigned: Assignment): void {
+  for (const [topicId, partitions] of assigned) {
+    const before = new Set(member.assigned.get(topicId));
+    for (const partition of partitions)
+      assert(before.has(partition) || !group.isOwned(topicId, partition), "a partition is given to a second member");
+  }
 }
 
 /** A member that does not report its partitions may own any. */

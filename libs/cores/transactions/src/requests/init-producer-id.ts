@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
+import { assert, KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { CallId } from "@moldau/shards";
 import { fence } from "../end-transaction";
 import { errorForVersion } from "./fenced-error";
@@ -102,6 +102,8 @@ function renew(
     if (ask.newProducerId === undefined) return { needsProducerId: true };
     next = { producerId: ask.newProducerId, producerEpoch: 0 };
   }
+  assert(isIdle(value), "a new producer takes over a transaction that has not ended");
+  assert(!isSame(next, value), "a new producer does not fence its predecessor");
   const lastProducerEpoch = ask.self?.producerEpoch ?? -1;
   const change = { ...empty(ask.timeoutMs), ...next, lastProducerEpoch };
   return initialized(transactionalId, nextValue(value, state.config, step.nowMs, change), step);

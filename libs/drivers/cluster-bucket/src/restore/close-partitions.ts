@@ -56,6 +56,17 @@ export interface ClosingOptions extends CallOptions {
 type Positions = Omit<Corrections, "records">;
 type Correct = (log: AsyncIterable<readonly LoggedRecord[]>) => Promise<Corrections>;
 
+interface Review {
+  readonly lostEndOf: LostEndFinder;
+  /** Set for a coordinator's partition, whose positions may lie beyond the restored ends. */
+  readonly correct: Correct | undefined;
+}
+
+interface Outcome {
+  readonly partition: ClosedPartition;
+  readonly positions?: Positions;
+}
+
 const PARTITIONS_AT_ONCE = 32;
 /** A coordinator's partition is read whole, and its latest records are kept in memory. */
 const SHARDS_AT_ONCE = 4;
@@ -99,45 +110,13 @@ export async function closePartitions(
     ],
   ]);
 
-  async function close(place: PartitionPlace, attempt = 1): Promise<void> {
+  const closeOne = options.generation === undefined ? previewPartition : restorePartition;
+  async function close(place: PartitionPlace): Promise<void> {
     const { topic, partition } = place;
-    let stored: StoredPartition | undefined;
-    let closed: ClosedPartition;
-    try {
-      stored = await open(place, options);
-      await stored?.takeTail({ writes: options.generation !== undefined, nowMs });
-      const index = await stored?.lastIndex();
-      let problem = stored?.loss();
-      // The leader of a copy has to download all of it, whereas a tiered partition serves its other segments.
-      if (problem !== undefined && stored?.manifest.mode === "copy") throw new DamagedPartition(problem);
-      const lostEnd = lostEndOf(bucketPartitionOf({ topicId: topic.id, partition }), stored?.manifest.endOffset ?? 0, {
-        withTail: true,
-      });
-      problem ??= stored?.tailLoss();
-      problem ??= lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`;
-      const correct = corrections.get(topic.name);
-      const { report, found, hasTransactions } = describe(place, stored?.manifest, index);
-      closed = { report: problem === undefined ? report : { ...report, problem }, found, hasTransactions };
-      if (stored && index && correct) {
-        const corrected = await appendCorrections(stored, { index, correct }, options);
-        positions.push(corrected);
-        closed = { commits: corrected.commits, ...closed };
-      }
-    } catch (error) {
-      if (!(error instanceof DamagedPartition)) throw error;
-      const { report, found } = describe(place, stored?.manifest, undefined);
-      closed = {
-        report: { ...report, source: "damaged", problem: error.message },
-        found: { ...found, hasRecords: true },
-      };
-    }
-    const mayBeOutdated = options.generation === undefined && closed.report.problem !== undefined;
-    if (mayBeOutdated && attempt < PREVIEW_ATTEMPTS) return close(place, attempt + 1);
-    if (options.hasOverlay && options.generation !== undefined) {
-      // The owner's later uploads would look like segments that the restored manifest has lost.
-      await pinListing(store, objectsPrefix(bucketPartitionOf({ topicId: topic.id, partition })), { signal });
-    }
-    byTopic.get(topic.id)![partition] = closed;
+    const correct = corrections.get(topic.name);
+    const closed = await closeOne(place, { lostEndOf, correct }, options);
+    byTopic.get(topic.id)![partition] = closed.partition;
+    if (closed.positions) positions.push(closed.positions);
   }
 
   const isCompacted = ({ name }: TopicImage) => isCopied(name, image.configs(ConfigResourceType.TOPIC, name));
@@ -170,6 +149,68 @@ export async function closePartitions(
     groups: new Set(positions.flatMap(({ groups }) => [...groups])).size,
     cutOffsets: positions.flatMap(({ cutOffsets }) => cutOffsets).sort(byName),
   };
+}
+
+/** Only reads the bucket. A problem may come from a leader that is still running, so it counts only if it lasts. */
+async function previewPartition(place: PartitionPlace, review: Review, options: ClosingOptions): Promise<Outcome> {
+  for (let attempt = 1; ; attempt++) {
+    const outcome = await examine(place, review, options);
+    if (outcome.partition.report.problem === undefined || attempt === PREVIEW_ATTEMPTS) return outcome;
+  }
+}
+
+/** Fences the partition, and writes its tail and its corrections. */
+async function restorePartition(place: PartitionPlace, review: Review, options: ClosingOptions): Promise<Outcome> {
+  const outcome = await examine(place, review, options);
+  if (options.hasOverlay) {
+    const { store, topic, partition, signal } = place;
+    // The owner's later uploads would look like segments that the restored manifest has lost.
+    await pinListing(store, objectsPrefix(bucketPartitionOf({ topicId: topic.id, partition })), { signal });
+  }
+  return outcome;
+}
+
+/** The steps that a preview shares with a restore, so that both report the same. They write only with a generation. */
+async function examine(
+  place: PartitionPlace,
+  { lostEndOf, correct }: Review,
+  options: ClosingOptions,
+): Promise<Outcome> {
+  let stored: StoredPartition | undefined;
+  try {
+    stored = await open(place, options);
+    await stored?.takeTail({ writes: options.generation !== undefined, nowMs: options.nowMs });
+    const index = await stored?.lastIndex();
+    const problem = findLoss(place, stored, lostEndOf);
+    const { report, found, hasTransactions } = describe(place, stored?.manifest, index);
+    const partition = { report: problem === undefined ? report : { ...report, problem }, found, hasTransactions };
+    if (!stored || !index || !correct) return { partition };
+    const positions = await appendCorrections(stored, { index, correct }, options);
+    return { partition: { commits: positions.commits, ...partition }, positions };
+  } catch (error) {
+    if (!(error instanceof DamagedPartition)) throw error;
+    const { report, found } = describe(place, stored?.manifest, undefined);
+    return {
+      partition: {
+        report: { ...report, source: "damaged", problem: error.message },
+        found: { ...found, hasRecords: true },
+      },
+    };
+  }
+}
+
+/** Names the first loss that the partition can be restored with. @throws DamagedPartition for any other */
+function findLoss(
+  { store, topic, partition }: PartitionPlace,
+  stored: StoredPartition | undefined,
+  lostEndOf: LostEndFinder,
+): string | undefined {
+  const loss = stored?.loss();
+  // The leader of a copy has to download all of it, whereas a tiered partition serves its other segments.
+  if (loss !== undefined && stored?.manifest.mode === "copy") throw new DamagedPartition(loss);
+  const keys = bucketPartitionOf({ topicId: topic.id, partition });
+  const lostEnd = lostEndOf(keys, stored?.manifest.endOffset ?? 0, { withTail: true });
+  return loss ?? stored?.tailLoss() ?? (lostEnd && `${nameOf(store, lostEnd.key)} ${lostEnd.defect}`);
 }
 
 async function open(

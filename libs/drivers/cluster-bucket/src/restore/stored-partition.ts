@@ -1,4 +1,15 @@
 // One partition's manifest and segments, as a restore reads and changes them.
+//
+// A restore has these steps for each partition:
+// 1. `fence` claims the manifest for the new generation, with a conditional write. The former cluster's leaders cannot
+//    change it afterwards, so its end is final.
+// 2. `takeTail` and `append` add segments. Each stores its objects first, and then lists them with another conditional
+//    write.
+//
+// A restore that is interrupted leaves a valid manifest and at most some orphans, so it can be repeated. It gives up if
+// it finds a later generation. A preview uses `read` instead of `fence`, and takes the tail only in memory. Its
+// manifest then lists a segment that does not exist, and must never be written.
+import { assert } from "@moldau/base";
 import type { TopicImage } from "@moldau/metadata";
 import { type Body, type CallOptions, type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { crc32c } from "@moldau/record-batch";
@@ -94,6 +105,7 @@ export class StoredPartition {
       // The new cluster's metadata log begins again at offset 0.
       const claimant = { generation, leaderEpoch, metadataOffset: 0, logStartOffset: 0, nowMs };
       const manifest = claimed(found, { topic: topic.name, partition, mode, ...claimant });
+      assert(mode === "disabled" || manifest.endOffset === found?.endOffset, "fencing a partition drops its segments");
       const expected = stored?.version ?? null;
       const version = await store.swap(manifestKey(keysOf(place)), encodeManifest(manifest), { expected, signal });
       if (version !== undefined) return new StoredPartition(place, manifest, version, stored?.checked);
@@ -207,6 +219,7 @@ export class StoredPartition {
   }
 
   private async extend(before: Manifest, indexed: IndexedSegment, batches: Body): Promise<void> {
+    assert(this.unwritten === undefined, "the manifest of a preview would be written to the bucket");
     const { store, signal } = this.place;
     const keys = keysOf(this.place);
     const { name } = indexed.segment;

@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName } from "@moldau/base";
+import { assert, KafkaError, kafkaErrorName } from "@moldau/base";
 import type { SharePartitionId } from "@moldau/metadata";
 import type { Now, Rejection, SharePartition, StateWrite } from "@moldau/share-partition";
 import { isCoordinatorUnavailable, type Outcome, type StateUpdate } from "./persister";
@@ -57,6 +57,17 @@ export interface DurableRecordsOptions {
 /**
  * The records of a share-partition in one state epoch, and the writes that make their changes durable. One write is in progress at a
  * time, and the next one has all changes that were made meanwhile.
+ *
+ * - durable → writing: the records have changed, or the lease needs a renewal.
+ * - writing → writing: the coordinator is unavailable, so the same write is repeated; or there are further parts or
+ *   changes.
+ * - writing → durable: the coordinator has committed everything.
+ * - any → closed: the owner closes it, for example because the coordinator has rejected a write. Waiting callers get
+ *   the rejection.
+ *
+ * An acknowledgement is confirmed only when its write is committed, so the next leader does not deliver that record
+ * again. A lost write can only cause another delivery. The coordinator rejects the writes of an earlier leader or state
+ * epoch, and `LEASE_MS` explains why a former leader stops delivering in time.
  */
 export class DurableRecords {
   readonly records: SharePartition;
@@ -152,6 +163,7 @@ export class DurableRecords {
     this.#part.from = this.#part.to;
     if (this.#part.from < this.#write!.batches.length) return;
     this.#part.from = 0;
+    assert(this.#write!.number === this.records.confirmedWrite + 1, "the writes of a share-partition have a gap");
     this.records.onWritten(this.#write!);
     this.#write = undefined;
     this.#failingSinceMs = undefined;
@@ -184,6 +196,10 @@ export class DurableRecords {
   }
 
   #resolveWaits(upToNumber: number, rejection: Rejection | undefined): void {
+    assert(
+      rejection !== undefined || upToNumber <= this.records.confirmedWrite,
+      "an acknowledgement is confirmed before its write",
+    );
     const waits = this.#waits;
     this.#waits = waits.filter(({ writeNumber }) => writeNumber > upToNumber);
     for (const { writeNumber, resolve } of waits) if (writeNumber <= upToNumber) resolve(rejection);

@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import {
   isOrphan,
   latestTail,
@@ -16,7 +17,18 @@ import type { Inventory, Repairs } from "./repairs";
 /** Verifying a long log must not hold up its uploads. */
 const VERIFYING_MS_MAX = 5_000;
 
-/** A leader's deletions. An object is deleted only after a manifest without it has been written, unless the store is full. */
+/**
+ * A leader's deletions. An object is deleted only after a manifest without it has been written, unless the store is full.
+ *
+ * Each deletion waits for the step that makes it safe:
+ * - A local segment: the manifest lists its records, and their objects are found intact; or the log start offset has
+ *   passed it.
+ * - An expired segment: a manifest with the higher log start offset is committed. A crash before the deletion leaves
+ *   only an orphan.
+ * - An orphan: the manifest does not reference it, no upload is running, and it is not from a later claim, which would
+ *   be another leader's.
+ * - In a full store, which accepts no manifest: the manifest is read again, and shows that this leader is not fenced.
+ */
 export class Expiry {
   readonly #led: LedPartition;
   readonly #repairs: Repairs;
@@ -37,11 +49,13 @@ export class Expiry {
     const { clock, config } = shared.context;
     await raiseLocalStart(this.#led, Math.min(writer.logStartOffset, hosted.replica.highWatermark));
     const log = await localLogOf(hosted);
-    const to = localStartAfterRetention(writer.manifest!, log, {
+    const manifest = writer.manifest!;
+    const to = localStartAfterRetention(manifest, log, {
       limits: hosted.settings.tier.local,
       nowMs: clock.nowMs(),
     });
     if (to <= log.logStartOffset) return false;
+    assert(to <= manifest.endOffset, "local retention would delete records that are not in the bucket");
     const pauseMs = clock.monotonicMs() + VERIFYING_MS_MAX;
     const readsRecords = config.boolean("moldau.remote.storage.verify.before.delete");
     const depthOf = ({ baseOffset }: RemoteSegment) => (readsRecords && baseOffset < freshOffset ? "records" : "list");
@@ -66,6 +80,7 @@ export class Expiry {
   async raiseLogStart(startOffset: number): Promise<void> {
     const commit = () => this.#led.writer.commit((current) => this.#withLogStart(current, startOffset));
     const { before, after } = await this.#repairs.around(commit);
+    assert(after.logStartOffset >= startOffset, "segments would be deleted that the manifest still lists");
     if (after !== before) this.#dropped.push({ manifest: before, startOffset });
     await raiseLocalStart(this.#led, startOffset);
   }

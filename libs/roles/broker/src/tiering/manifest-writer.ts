@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import { Semaphore } from "@moldau/disk";
 import { type Claimant, claimed, fencingOf, type Manifest } from "@moldau/tiering";
 import { BucketAhead, Fenced, type PartitionObjects, repairCode } from "./partition-objects";
@@ -22,6 +23,14 @@ interface Found {
  *
  * A write that has failed may still take effect, at any later time. So any failure ends the claim: the next claim reads
  * the manifest again, and its own write settles the matter. A claim also replaces a manifest that is lost, corrupt or outdated.
+ *
+ * - unclaimed → claimed: the claim's write has succeeded. A manifest of a later generation or leader epoch is never
+ *   claimed.
+ * - claimed → unclaimed: a write begins, or `confirmClaim` finds another version. A write that succeeds restores the
+ *   claim.
+ *
+ * Writes run one at a time, and each names the version that it replaces. Of two leaders, only the one that has claimed
+ * last can therefore change the manifest, and it has seen all that the other has committed.
  */
 export class ManifestWriter {
   readonly #shared: SharedTiering;
@@ -87,7 +96,9 @@ export class ManifestWriter {
       const before = await this.#claim();
       const changed = await change(before);
       if (changed === before) return { before, after: before };
-      return { before, after: await this.#write({ ...changed, revision: before.revision + 1 }, this.#version!) };
+      assert(this.#version !== undefined, "a manifest is written without a claim");
+      assert(changed.claim.number >= before.claim.number, "a change of a manifest returns to an earlier claim");
+      return { before, after: await this.#write({ ...changed, revision: before.revision + 1 }, this.#version) };
     });
   }
 

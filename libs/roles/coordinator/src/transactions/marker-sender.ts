@@ -1,4 +1,4 @@
-import { backoffMs, KafkaError, kafkaErrorName, type NodeId, offAbort, onAbort, type Uuid } from "@moldau/base";
+import { assert, backoffMs, KafkaError, kafkaErrorName, type NodeId, offAbort, onAbort, type Uuid } from "@moldau/base";
 import type { TransactionMarker, WriteMarkersReply, WriteMarkersRequest } from "@moldau/contracts";
 import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
 import type { Peers } from "@moldau/rpc";
@@ -72,6 +72,16 @@ const settled: ReadonlySet<number> = new Set([
  * Writes the markers of decided transactions into all of their partitions, retrying until it succeeds. There is one request at a time
  * per node; markers that are added meanwhile are combined in the next. Partitions of deleted topics need none.
  * Source: Kafka's TransactionMarkerChannelManager.
+ *
+ * Each marker is in one place at a time:
+ * - queued → sent: its node has no other request in progress.
+ * - sent → pausing → queued: the request has failed, or its outcome is unknown. The marker is routed again with the
+ *   latest metadata.
+ * - sent → settled: it is written, or the partition has seen a later epoch.
+ * - queued → settled: the topic was deleted.
+ *
+ * A transaction is complete only when all its markers are settled, so none is left open in a partition. Repeating a
+ * marker is harmless while the transaction is not complete, because its producer cannot begin another one.
  */
 export class MarkerSender {
   private readonly queues = new Map<string, MarkerQueue>();
@@ -122,6 +132,7 @@ export class MarkerSender {
       const pending = queue.waiting.splice(0, MARKERS_PER_REQUEST).filter((marker) => !this.isOver(marker));
       if (pending.length > 0) await this.send(queue, pending);
     }
+    assert(this.queues.get(key) === queue, "a node has two queues of markers");
     queue.underWay = false;
     this.queues.delete(key);
   }
@@ -182,6 +193,7 @@ export class MarkerSender {
   }
 
   private settle(marker: PendingMarker): void {
+    assert(marker.of.left > 0, "more markers are settled than the transaction has partitions");
     if (--marker.of.left === 0) marker.of.done();
   }
 
