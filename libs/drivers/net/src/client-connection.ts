@@ -1,8 +1,27 @@
+// One client's connection. It has four independent states:
+//
+//   life     opening → open         the owner has created its data; no request is taken before
+//            opening, open → closed the socket is gone, or is destroyed
+//   login    pending → done         the owner reports it, unless the listener has no SASL. Until then, requests are small, and
+//                                   the connection has a deadline.
+//   mute     see `ConnectionMute`
+//   ending   see `ConnectionEnd`
+//
+// A request is read, waits in `ready` if it may not run yet, and then has a slot until its response is written. It
+// starts when the previous one has its response; only the requests that `pipeline` groups run concurrently. So no
+// request runs beside the authentication before it. Responses leave in the order of the slots, as Kafka's clients
+// require.
+//
+// Memory is bounded because at most one request waits, and the socket is read only while the requests in flight are
+// below their limits, the process's budget has room, and the client reads its responses. A slot's memory is given back
+// only when both the handler and the socket are done with it, so no client gets another's bytes.
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { atLeastMs, type BufferPool, FileRange, InFlightSet, type Piece, timerMs } from "@moldau/base";
+import { assert, type BufferPool, FileRange, InFlightSet, type Piece } from "@moldau/base";
 import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { ConnectionEnd } from "./connection-end";
+import { ConnectionMute } from "./connection-mute";
+import { ConnectionTurn } from "./connection-turn";
 import { type Arrived, feed, framed, FrameError, FrameReader } from "./frame-reader";
 import type { GatheredRequests } from "./gathered-requests";
 import type { Limits } from "./limits";
@@ -40,20 +59,15 @@ export interface ConnectionOptions<D> {
 
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 const STALL_KEY = "moldau.connection.stall.ms";
-/** After this many requests of one connection, other connections get their turn. */
-const TURN_REQUESTS = 64;
 /** A connection that holds more than this while its request is answered counts as a holder of memory. */
 const HOLDER_BYTES_MIN = 4 * 1024;
 
-/** A request that comes so soon after a mute has waited for its end. */
-const AFTER_MUTE_MS = 20;
+/** `leave`: a request to leave that waits for the end of the authentication. */
+type LoginState = { readonly at: "pending"; readonly leave?: () => void } | { readonly at: "done" };
 
-/**
- * One connection. Requests go to the handler in order of arrival, each when the one before it is answered; only those that
- * `pipeline` groups run concurrently. Answers leave in the order of the requests. The socket is read only while the requests in
- * flight are below their limits (count, bytes), the process's memory budget has room, the client reads its answers, and the
- * connection is neither muted nor closing.
- */
+const LOGIN_PENDING: LoginState = { at: "pending" };
+const LOGIN_DONE: LoginState = { at: "done" };
+
 export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   readonly id: number;
   readonly remoteAddress: string;
@@ -67,7 +81,6 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   data: D;
   bytesIn = 0;
   bytesOut = 0;
-  closed = false;
   heldBytes = 0;
   isNeeded: (() => boolean) | undefined;
 
@@ -76,10 +89,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private lastReadMs: number;
   /** When bytes were last sent, or when there was last nothing to send. */
   private lastWrittenMs: number;
-  isLoggedIn: boolean;
-  private leaveAfterLogin: (() => void) | undefined;
-  /** False until the owner has its state for the connection. */
-  private isOpen = false;
+  private life: "opening" | "open" | "closed" = "opening";
+  private login: LoginState;
   private reading = true;
   private readSinceMs: number;
   /** The next request, while it has to wait. */
@@ -92,19 +103,13 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   /** Answers in the socket's buffers whose memory is lent. */
   private readonly lentSlots = new InFlightSet<Slot>();
   private inFlightBytes = 0;
-  /** Requests handed over in turn `turnNumber` of the event loop. */
-  private takenInTurn = 0;
-  private turnNumber = -1;
-  private waitsForTurn = false;
   private waitsForBudget = false;
   private waitsForDrain = false;
   private isCorked = false;
-  private muteTimer: NodeJS.Timeout | undefined;
-  private mutedUntilMs = 0;
-  private muteStartedMs = 0;
-  private muteEndedMs = -Infinity;
   heldSinceMs = 0;
   private readonly ending: ConnectionEnd;
+  private readonly muting: ConnectionMute;
+  private readonly turn: ConnectionTurn;
   private abort: AbortController | undefined;
   private readonly maxAgeMs: number;
   private readonly progress = new ProgressCheck();
@@ -113,6 +118,9 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   constructor(private readonly options: ConnectionOptions<D>) {
     const { accepted } = options;
     this.ending = new ConnectionEnd(this, options.nowMs);
+    const pump = (): void => this.pump();
+    this.muting = new ConnectionMute(options.nowMs, pump);
+    this.turn = new ConnectionTurn(options.turn, pump);
     this.id = options.id;
     this.remoteAddress = options.client.address;
     this.remotePort = options.client.port;
@@ -125,7 +133,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     }
     this.lastReadMs = this.lastWrittenMs = this.readSinceMs = options.nowMs();
     this.openedAtMs = options.acceptedMs;
-    this.isLoggedIn = options.maxLoginBytes === undefined;
+    this.login = options.maxLoginBytes === undefined ? LOGIN_DONE : LOGIN_PENDING;
     // Between 80 and 120 %, evenly spread: clients that came together do not leave together.
     this.maxAgeMs = options.limits.maxAgeMs * (0.8 + 0.4 * ((options.id * GOLDEN_RATIO) % 1));
     this.reader = new FrameReader({
@@ -133,10 +141,10 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       onFrame: (frame) => this.arrived(frame),
       memory: options.memory,
       ahead: options.budget,
-      wantsMore: () => this.ready === undefined && this.isOpen && !this.closed,
+      wantsMore: () => this.ready === undefined && this.life === "open",
     });
     if (options.maxLoginBytes !== undefined) this.reader.limitTo(options.maxLoginBytes, "sasl.server.max.receive.size");
-    // Who accepted the connection may have looked at its first bytes.
+    // The listener may already have looked at its first bytes.
     const early = accepted.readableLength > 0 ? (accepted.read() as Buffer) : undefined;
     if (early !== undefined) this.reader.push(early);
     this.socket = readInto(accepted, this.reader, (arrived) => this.read(arrived));
@@ -153,8 +161,16 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       this.pump();
     });
     this.data = options.open(this);
-    this.isOpen = true;
+    if (!this.closed) this.life = "open";
     if (early !== undefined) queueMicrotask(() => this.pump());
+  }
+
+  get closed(): boolean {
+    return this.life === "closed";
+  }
+
+  get isLoggedIn(): boolean {
+    return this.login.at === "done";
   }
 
   get inFlight(): number {
@@ -181,24 +197,13 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   }
 
   mute(ms: number): void {
-    const untilMs = this.options.nowMs() + ms;
-    if (this.closed || ms <= 0 || (this.muteTimer !== undefined && untilMs <= this.mutedUntilMs)) return;
-    this.mutedUntilMs = untilMs;
-    if (this.muteTimer === undefined) this.muteStartedMs = this.options.nowMs();
-    clearTimeout(this.muteTimer);
-    this.muteTimer = setTimeout(
-      () => {
-        this.muteTimer = undefined;
-        this.muteEndedMs = this.options.nowMs();
-        this.pump();
-      },
-      timerMs(atLeastMs(ms)),
-    );
+    if (!this.closed) this.muting.extend(ms);
   }
 
   loggedIn(): void {
-    this.isLoggedIn = true;
-    this.leaveAfterLogin?.();
+    const before = this.login;
+    this.login = LOGIN_DONE;
+    if (before.at === "pending") before.leave?.();
     this.reader.limitTo(this.options.limits.maxFrameBytes, "socket.request.max.bytes");
   }
 
@@ -217,8 +222,9 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
 
   leave(reason: string, endedBy: EndedBy = "moved"): void {
     // Clients such as kafkajs take a connection that closes during the login for a refusal, and do not try again.
-    if (this.isLoggedIn || endedBy === "refused_login") this.ending.leave(reason, endedBy);
-    else this.leaveAfterLogin ??= () => this.ending.leave(reason, endedBy);
+    if (this.login.at === "done" || endedBy === "refused_login") this.ending.leave(reason, endedBy);
+    else if (this.login.leave === undefined)
+      this.login = { at: "pending", leave: () => this.ending.leave(reason, endedBy) };
   }
 
   get isLeaving(): boolean {
@@ -324,6 +330,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private arrived(frame: Uint8Array): void {
     this.bytesIn += frame.length + 4;
     if (this.closed || this.ending.isEnding) return;
+    assert(this.ready === undefined, "a request overtakes the one that waits");
     if (this.mayTake(frame)) return this.take(frame);
     this.ready = frame;
   }
@@ -354,42 +361,22 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   }
 
   private mayTake(frame: Uint8Array): boolean {
-    if (this.closed || this.muteTimer !== undefined || this.waitsForDrain) return false;
+    if (this.closed || this.muting.isMuted || this.waitsForDrain) return false;
     const pipeline = this.options.pipeline?.(frame);
     if (this.slots.length === 0) this.pipeline = pipeline;
     else if (pipeline === undefined || pipeline !== this.pipeline) return false;
-    return this.slots.length < this.options.limits.maxInFlight && !this.givesWay();
-  }
-
-  /** Whether other connections get their turn first. If so, this one continues after them. */
-  private givesWay(): boolean {
-    const { turn } = this.options;
-    if (turn.followsPause(this.lastReadMs)) return false;
-    if (this.turnNumber !== turn.number) {
-      this.turnNumber = turn.number;
-      this.takenInTurn = 0;
-    }
-    const hasHadTurn = this.takenInTurn >= TURN_REQUESTS || (this.takenInTurn > 0 && turn.isLong);
-    if (!hasHadTurn && !turn.isForArrivals) return false;
-    if (!this.waitsForTurn) {
-      this.waitsForTurn = true;
-      setImmediate(() => {
-        this.waitsForTurn = false;
-        this.pump();
-      });
-    }
-    return true;
+    return this.slots.length < this.options.limits.maxInFlight && !this.turn.givesWay(this.lastReadMs);
   }
 
   private take(frame: Uint8Array): void {
+    assert(this.life === "open", "a request is taken from a connection that is not open");
+    assert(this.slots.length === 0 || this.pipeline !== undefined, "a request runs beside one that must run alone");
     const nowMs = this.options.nowMs();
     const slot = new Slot(frame, nowMs, this.sendsFiles);
-    // A muted connection is not read, so the next request has been waiting in the socket, or at the client.
-    const heldSinceMs = nowMs - this.muteEndedMs < AFTER_MUTE_MS ? this.muteStartedMs : 0;
-    this.muteEndedMs = -Infinity;
+    const heldSinceMs = this.muting.takeRequest(nowMs);
     this.slots.push(slot);
     this.inFlightBytes += frame.length;
-    this.takenInTurn++;
+    this.turn.noteTaken();
     if (this.pipeline !== undefined && this.options.gathered.takes(frame.length)) this.gather(slot, heldSinceMs);
     else this.start(slot, heldSinceMs);
   }
@@ -437,6 +424,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     if (sent === 1) this.slots.shift();
     else this.slots.splice(0, sent);
     this.inFlightBytes -= freed;
+    assert(this.inFlightBytes >= 0, "the memory of a request is released twice");
     this.waitsForDrain = this.isFull();
     this.ending.afterAnswer();
     if (!this.ending.isEnding) this.pump();
@@ -520,7 +508,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     const wants =
       !this.ending.isEnding &&
       this.ready === undefined &&
-      this.muteTimer === undefined &&
+      !this.muting.isMuted &&
       !this.waitsForDrain &&
       // Behind a request that must run alone, only a small one is read ahead. Reading on is how a disconnect is noticed.
       (this.slots.length === 0 || this.pipeline !== undefined || frameLength <= SMALL_REQUEST_BYTES) &&
@@ -540,8 +528,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     // The handler gets the accepted requests before it hears of the end.
     if (this.slots.length > 0) this.options.gathered.startAll();
     if (this.closed) return;
-    this.closed = true;
-    clearTimeout(this.muteTimer);
+    this.life = "closed";
+    this.muting.stop();
     this.inFlightBytes = 0;
     this.ready = undefined;
     this.reader.close();

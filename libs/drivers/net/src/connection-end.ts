@@ -1,3 +1,8 @@
+// How a connection ends in an orderly way. In any state, the socket can also close suddenly.
+//
+//   serving → leaving            it should move; requests are still served until there is a moment without one
+//   serving, leaving → ending    no further request is accepted
+//   ending → lingering           all responses are written; the client has yet to close its side
 import type { Socket } from "node:net";
 import type { EndedBy } from "./connection";
 
@@ -27,19 +32,23 @@ interface Reason {
   readonly endedBy: EndedBy;
 }
 
-/**
- * How a connection comes to its end, apart from a sudden one: it *leaves* as soon as there is a moment without a request, it is
- * *ended* when the requests under way are answered, and then it *lingers* until its client has closed its side.
- */
+type State =
+  | { readonly at: "serving" }
+  | { readonly at: "leaving"; readonly why: Reason; readonly untilMs: number }
+  | {
+      readonly at: "ending" | "lingering";
+      readonly why: Reason;
+      readonly wasLeaving: boolean;
+      readonly closed: Promise<void>;
+    };
+
+const SERVING: State = { at: "serving" };
+
 export class ConnectionEnd {
+  private state = SERVING;
   private why: Reason | undefined;
-  private leaving: (Reason & { untilMs: number }) | undefined;
-  private ending: Reason | undefined;
-  private ended: Promise<void> | undefined;
   private resolve: (() => void) | undefined;
   private lingerTimer: NodeJS.Timeout | undefined;
-  /** Everything is answered; the client has not closed its side yet. */
-  lingers = false;
 
   constructor(
     private readonly connection: EndingConnection,
@@ -48,11 +57,16 @@ export class ConnectionEnd {
 
   /** Whether no further request is accepted. */
   get isEnding(): boolean {
-    return this.ending !== undefined;
+    return this.state.at === "ending" || this.state.at === "lingering";
   }
 
   get isLeaving(): boolean {
-    return this.leaving !== undefined;
+    const { state } = this;
+    return state.at === "leaving" || (state.at !== "serving" && state.wasLeaving);
+  }
+
+  get lingers(): boolean {
+    return this.state.at === "lingering";
   }
 
   /** Notes why the connection ends. The first reason counts. */
@@ -67,14 +81,14 @@ export class ConnectionEnd {
     return this.why!;
   }
 
-  /** Everybody knows that the connection is gone. */
+  /** Resolves the promise of `end`, once the owner has been told of the close. */
   settle(): void {
     this.resolve?.();
   }
 
   leave(reason: string, endedBy: EndedBy): void {
-    if (this.leaving !== undefined || this.isEnding || this.connection.closed) return;
-    this.leaving = { reason, endedBy, untilMs: this.nowMs() + LEAVE_MS };
+    if (this.state.at !== "serving" || this.connection.closed) return;
+    this.state = { at: "leaving", why: { reason, endedBy }, untilMs: this.nowMs() + LEAVE_MS };
     // A request may have arrived that the event loop has not read yet.
     setImmediate(() => this.leaveIfIdle());
   }
@@ -82,23 +96,24 @@ export class ConnectionEnd {
   /** Accepts no further request; resolves when those in flight are answered and the connection is closed. */
   end(reason: string, endedBy: EndedBy): Promise<void> {
     if (this.connection.closed) return Promise.resolve();
-    if (this.ended !== undefined) return this.ended;
-    this.ended = new Promise((resolve) => (this.resolve = resolve));
-    this.ending = { reason, endedBy };
+    const { state } = this;
+    if (state.at === "ending" || state.at === "lingering") return state.closed;
+    const closed = new Promise<void>((resolve) => (this.resolve = resolve));
+    this.state = { at: "ending", why: { reason, endedBy }, wasLeaving: state.at === "leaving", closed };
     this.connection.refuseMore();
     this.afterAnswer();
-    return this.ended;
+    return closed;
   }
 
   /** An answer has left. */
   afterAnswer(): void {
     this.leaveIfIdle();
-    const { connection, ending } = this;
-    if (ending === undefined || !connection.isAnswered || connection.closed || this.lingers) return;
-    this.because(ending.reason, ending.endedBy);
+    const { connection, state } = this;
+    if (state.at !== "ending" || !connection.isAnswered || connection.closed) return;
+    this.because(state.why.reason, state.why.endedBy);
     // Requests that are on their way are read and dropped: closing a socket with unread bytes resets the connection, and the
     // client could lose answers that it has not read yet.
-    this.lingers = true;
+    this.state = { ...state, at: "lingering" };
     const { socket } = connection;
     socket.resume();
     // After what is still to be sent. The caller's grace period cuts off a client that does not read.
@@ -109,18 +124,21 @@ export class ConnectionEnd {
     );
   }
 
-  /** A request from before `leave` is only slow: its answer brings the moment, and reading on shows whether its client is still there. */
+  /**
+   * Ends a leaving connection whose client sends without a pause. If the oldest request is from before `leave`, the connection waits:
+   * that response will bring a moment without a request, and reading on until then shows whether the client is still there.
+   */
   sweep(nowMs: number): void {
-    const { leaving } = this;
-    if (leaving === undefined || nowMs < leaving.untilMs || this.connection.isNeeded?.() === true) return;
+    const { state } = this;
+    if (state.at !== "leaving" || nowMs < state.untilMs || this.connection.isNeeded?.() === true) return;
     const oldestMs = this.connection.oldestMs ?? nowMs;
-    if (oldestMs >= leaving.untilMs - LEAVE_MS) void this.end(leaving.reason, leaving.endedBy);
+    if (oldestMs >= state.untilMs - LEAVE_MS) void this.end(state.why.reason, state.why.endedBy);
   }
 
   private leaveIfIdle(): void {
-    const { leaving, connection } = this;
-    if (leaving === undefined || this.isEnding || connection.closed || !connection.isIdle) return;
+    const { state, connection } = this;
+    if (state.at !== "leaving" || connection.closed || !connection.isIdle) return;
     if (connection.isNeeded?.() === true) return;
-    void this.end(leaving.reason, leaving.endedBy);
+    void this.end(state.why.reason, state.why.endedBy);
   }
 }

@@ -1,0 +1,56 @@
+// The pause that a quota imposes on a connection (KIP-219).
+//
+//   open, lifted → muted   a response has a throttle time; a later end replaces an earlier one
+//   muted → lifted         the time has passed
+//   lifted → open          the next request is taken
+import { assert, atLeastMs, timerMs } from "@moldau/base";
+
+/** A request that comes so soon after a mute has waited for its end. */
+const AFTER_MUTE_MS = 20;
+
+type State =
+  | { readonly at: "open" }
+  | { readonly at: "muted"; readonly startedMs: number; readonly untilMs: number; readonly timer: NodeJS.Timeout }
+  | { readonly at: "lifted"; readonly startedMs: number; readonly endedMs: number };
+
+const OPEN: State = { at: "open" };
+
+export class ConnectionMute {
+  private state = OPEN;
+
+  constructor(
+    private readonly nowMs: () => number,
+    private readonly onLifted: () => void,
+  ) {}
+
+  get isMuted(): boolean {
+    return this.state.at === "muted";
+  }
+
+  extend(ms: number): void {
+    const { state } = this;
+    const nowMs = this.nowMs();
+    const untilMs = nowMs + ms;
+    if (ms <= 0 || (state.at === "muted" && untilMs <= state.untilMs)) return;
+    this.stop();
+    const startedMs = state.at === "muted" ? state.startedMs : nowMs;
+    const lift = (): void => {
+      this.state = { at: "lifted", startedMs, endedMs: this.nowMs() };
+      this.onLifted();
+    };
+    this.state = { at: "muted", startedMs, untilMs, timer: setTimeout(lift, timerMs(atLeastMs(ms))) };
+  }
+
+  /** Returns since when the mute has kept this request in the socket or at the client; 0 if it has not. */
+  takeRequest(nowMs: number): number {
+    const { state } = this;
+    assert(state.at !== "muted", "a request of a muted connection is taken");
+    this.state = OPEN;
+    return state.at === "lifted" && nowMs - state.endedMs < AFTER_MUTE_MS ? state.startedMs : 0;
+  }
+
+  /** Cancels the timer. */
+  stop(): void {
+    if (this.state.at === "muted") clearTimeout(this.state.timer);
+  }
+}
