@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { assert, KafkaError } from "@moldau/base";
 
 /** One partition of a fetch request. */
 export interface WantedPartition {
@@ -58,6 +58,7 @@ class Session {
   partitions(): WantedPartition[] {
     const all: SessionPartition[] = [];
     for (const partitions of this.#topics.values()) for (const partition of partitions.values()) all.push(partition);
+    assert(all.length === this.size, "a fetch session has lost count of its partitions");
     return all.sort((a, b) => a.rank - b.rank).map(({ wanted }) => wanted);
   }
 
@@ -162,6 +163,14 @@ export interface FetchSessionRequest {
  * Incremental fetch sessions (KIP-227): a consumer names a partition once, and then only changes. Sessions are a cache: a gateway
  * that does not know one answers FETCH_SESSION_ID_NOT_FOUND, and the client starts again with a full fetch. Source:
  * kafka.server.FetchSession.
+ *
+ * - (none) → open: a request with epoch 0, if the cache has room.
+ * - open → open: a request with the next epoch adds, changes and removes partitions.
+ * - open → (none): a request with epoch 0 or -1, an eviction, or a first response that is empty.
+ *
+ * A response omits a partition only if the client has its offsets from the previous one. A client that has missed a
+ * response repeats an epoch, is rejected, and starts again. A session holds no permissions and no records, and another
+ * tenant can neither use nor close it.
  */
 export class FetchSessions {
   /** The least recently used comes first. */
@@ -212,6 +221,7 @@ export class FetchSessions {
     if (!this.makeRoom(nowMs)) return new FetchContext(request, undefined);
     const session = new Session(this.newId(), request.usesTopicIds, nowMs, tenant);
     for (const wanted of request.wanted) session.want(wanted);
+    assert(!this.sessions.has(session.id), "a fetch session replaces that of another client");
     this.sessions.set(session.id, session);
     return new FetchContext(request, session, () => this.sessions.delete(session.id));
   }

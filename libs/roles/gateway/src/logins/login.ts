@@ -1,13 +1,17 @@
-/**
- * The logins of one connection. Until it is in, its requests come here and nowhere else, and only three APIs are decoded.
- *
- *     new --ApiVersions--> versions told --SaslHandshake--> tokens --SaslAuthenticate, or raw tokens--> in
- *     new --SaslHandshake--> tokens
- *     in --SaslHandshake, if the session has an end--> tokens        (re-authentication, KIP-368)
- *
- * Anything else ends the connection. KIP-43, KIP-152; source: SaslServerAuthenticator.
- */
-import { KafkaError, type NodeId } from "@moldau/base";
+// The SASL authentication of one connection. Until it has succeeded, all requests come here, and only three APIs are
+// decoded.
+//
+//   new → versions told          ApiVersions
+//   new, versions told → tokens  SaslHandshake
+//   tokens → in                  the mechanism accepts a token, from SaslAuthenticate or without a header
+//   in → tokens                  SaslHandshake, if the session expires (re-authentication, KIP-368)
+//   any → over                   a rejected token, or a request that the state does not allow; the connection is closed
+//
+// Only the state `in` admits a request, and only until its session expires. Only the mechanism's verdict leads there,
+// and one token is examined at a time, so a second request cannot change the state during the wait. A re-authentication
+// must keep the mechanism and the user, so a connection never changes its principal. KIP-43, KIP-152; source:
+// SaslServerAuthenticator.
+import { assert, KafkaError, type NodeId } from "@moldau/base";
 import {
   apis,
   ApiKey,
@@ -85,13 +89,13 @@ type State =
 
 /** Sessions are at least this long: a token that is only valid because clocks differ would otherwise end with its first request. */
 const SESSION_MS_MIN = 10_000;
-/** Whoever logs in again sooner is refused. Source: KafkaChannel.MIN_REAUTH_INTERVAL_ONE_SECOND_NANOS. */
+/** An earlier re-authentication is rejected. Source: KafkaChannel.MIN_REAUTH_INTERVAL_ONE_SECOND_NANOS. */
 const AGAIN_MS_MIN = 1_000;
 
 export class Login {
   private state: State = { at: "new" };
   private isBusy = false;
-  /** The operator knows of the refusal; its client still has to acknowledge it. */
+  /** The failure is logged already, but the client still has to acknowledge it (RFC 7628). */
   private isRefused = false;
 
   constructor(
@@ -228,8 +232,12 @@ export class Login {
     return refused(reason, step.account.user);
   }
 
-  private enter(account: Account, { mechanism, startedMs, before }: Tokens, knowsSessions: boolean) {
+  private enter(account: Account, tokens: Tokens, knowsSessions: boolean) {
     const { rules } = this;
+    const { mechanism, startedMs, before } = tokens;
+    assert(this.state === tokens, "a client is admitted by an exchange that has ended");
+    assert(!this.isRefused, "a client is admitted after its credentials were rejected");
+    assert(before === undefined || before.account.user === account.user, "a re-authentication changes the user");
     const nowMs = rules.monotonicMs();
     const leftMs =
       account.expiresAtMs === undefined ? Infinity : Math.max(SESSION_MS_MIN, account.expiresAtMs - rules.nowMs());

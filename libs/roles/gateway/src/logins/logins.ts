@@ -11,12 +11,13 @@ import type { Gateway } from "../gateway";
 import type { ResponseFrame, ClientInformation } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
 import { Accounts } from "./accounts";
+import { AuthenticationPostponed } from "./authentication-postponed";
 import { javaProperty, readLoginFile } from "./java-options";
 import { ListenerLogins } from "./listener-logins";
 import { Login, type LoginRules, SessionEnded, UnexpectedRequest } from "./login";
 import { LoginRecords } from "./login-records";
 import { LoginSettings } from "./login-settings";
-import { PasswordHashing, HashingOverloaded } from "./password-hashing";
+import { PasswordHashing } from "./password-hashing";
 import { Revocations } from "./revocations";
 import { keyUrl, TokenKeys } from "./token-keys";
 
@@ -139,7 +140,7 @@ export class Logins {
   private recorded(error: unknown, connection: Connection<Session>): unknown {
     if (error instanceof SessionEnded) this.records.expired(connection);
     if (error instanceof UnexpectedRequest) this.records.refused(connection, refused(error.message));
-    return error instanceof HashingOverloaded
+    return error instanceof AuthenticationPostponed
       ? new CloseConnection(`authentication is postponed: ${error.message}`)
       : error;
   }

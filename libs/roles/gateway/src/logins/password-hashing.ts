@@ -1,6 +1,7 @@
 import { pbkdf2 } from "node:crypto";
 import { promisify } from "node:util";
 import { hashOf, keyLengthOf, type ScramMechanism } from "@moldau/sasl";
+import { AuthenticationPostponed } from "./authentication-postponed";
 
 const derive = promisify(pbkdf2);
 
@@ -8,11 +9,6 @@ const derive = promisify(pbkdf2);
 const WAITING_MAX = 200;
 /** The share of the queue that one address may take. */
 const WAITING_MAX_OF_HOST = 50;
-
-/** A login cannot be decided now. Its client may try again, so this is not told as a wrong password. */
-export class HashingOverloaded extends Error {
-  override name = "HashingOverloaded";
-}
 
 /**
  * Hashes passwords outside the event loop. One at a time: the access to files uses the same threads, and each takes milliseconds.
@@ -23,7 +19,7 @@ export class PasswordHashing {
   private waiting = 0;
   private readonly waitingOf = new Map<string, number>();
 
-  /** @throws HashingOverloaded if too many wait already */
+  /** @throws AuthenticationPostponed if too many wait already */
   async salt(
     host: string,
     password: string,
@@ -31,7 +27,7 @@ export class PasswordHashing {
   ): Promise<Uint8Array> {
     const ofHost = this.waitingOf.get(host) ?? 0;
     if (this.waiting >= WAITING_MAX || ofHost >= WAITING_MAX_OF_HOST) {
-      throw new HashingOverloaded(
+      throw new AuthenticationPostponed(
         "too many clients are authenticating with passwords at once; SCRAM costs less CPU than PLAIN",
       );
     }

@@ -4,7 +4,7 @@ import { ConfigError } from "@moldau/config";
 import { within } from "@moldau/host";
 import { checkSignature, readKeySet, type SignedToken, type VerificationKey } from "@moldau/sasl";
 import type { RateLimitedLog } from "@moldau/telemetry";
-import { HashingOverloaded } from "./password-hashing";
+import { AuthenticationPostponed } from "./authentication-postponed";
 
 export interface TokenKeysOptions {
   readonly url: URL;
@@ -43,8 +43,8 @@ export class TokenKeys {
 
   /**
    * Whether one of the keys has signed the token.
-   * @throws HashingOverloaded if no keys could be fetched yet, or the token names a key that a pending or failed fetch may
-   * have
+   * @throws AuthenticationPostponed if no keys could be fetched yet, or the token names a key that a pending or failed
+   * fetch may have
    */
   async hasSigned(token: SignedToken): Promise<boolean> {
     if (this.keys === undefined) await this.waitFor(this.firstKeys);
@@ -56,7 +56,7 @@ export class TokenKeys {
       found = await this.check(token);
     }
     if (found === "unknown key" && (this.fetching !== undefined || this.failures > 0)) {
-      throw new HashingOverloaded(
+      throw new AuthenticationPostponed(
         "the token names a new key, and the provider's current keys could not be fetched yet",
       );
     }
@@ -69,7 +69,8 @@ export class TokenKeys {
   }
 
   private check(token: SignedToken): ReturnType<typeof checkSignature> {
-    if (this.keys === undefined) throw new HashingOverloaded("the keys that sign tokens could not be fetched yet");
+    if (this.keys === undefined)
+      throw new AuthenticationPostponed("the keys that sign tokens could not be fetched yet");
     return checkSignature(token, this.keys);
   }
 

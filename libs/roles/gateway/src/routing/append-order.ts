@@ -8,8 +8,14 @@
  *
  * So a batch follows its predecessor only to the same leader, waits while the predecessor is elsewhere, and is rejected if the
  * client has to send the predecessor again.
+ *
+ * - entered → sent: it need not wait. Calls to one leader keep their order, so it cannot overtake a predecessor that
+ *   went there.
+ * - sent → sent: the leader has changed, and the gateway sends it again under the same rule.
+ * - entered, sent → complete: the client's response is decided. This happens once, and after any resend, because
+ *   successors rely on it.
  */
-import { isRetriable, KafkaError } from "@moldau/base";
+import { assert, isRetriable, KafkaError } from "@moldau/base";
 import { HEADER_BYTES, Layout, readInt32, readInt64 } from "@moldau/record-batch";
 
 /** A connection that has written to more partitions forgets its completed batches, the failed ones last. */
@@ -83,7 +89,14 @@ export class SequencedBatch {
     );
   }
 
+  noteSent(leaderEpoch: number): void {
+    assert(!this.isComplete, "a batch is sent after its response was decided");
+    assert(!this.mustWait(leaderEpoch), "a batch may overtake its predecessor");
+    this.sentInEpoch = leaderEpoch;
+  }
+
   complete(errorCode: number): void {
+    assert(!this.isComplete, "the response for a batch is decided twice");
     this.#outcome = errorCode;
     this.#predecessor = undefined;
   }

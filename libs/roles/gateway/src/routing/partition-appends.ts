@@ -132,7 +132,7 @@ export class PartitionAppends<T> {
       if (item.result === undefined) {
         const earlierError = item.sequenced?.predecessor?.retriableError;
         if (earlierError !== undefined || item.leaderId < 0) item.result = this.#retryLater(item, earlierError);
-        else if (item.sequenced !== undefined) item.sequenced.sentInEpoch = item.leaderEpoch;
+        else item.sequenced?.noteSent(item.leaderEpoch);
       }
       haveOneLeader &&= item.result === undefined && item.leaderId === items[0]!.leaderId && !isForwarded(item);
     }

@@ -1,3 +1,4 @@
+import { assert } from "@moldau/base";
 import { newReadResult, type NewRecords, type ReadResult, type SubscribedPartition } from "@moldau/contracts";
 
 /** Older records are read from the broker, which bounds how outdated a gateway's copy can be. */
@@ -19,7 +20,14 @@ export interface TailReader {
   onChange(tail: PartitionTail): void;
 }
 
-/** A gateway's copy of the latest records of one partition, in one leader epoch and isolation level. */
+/**
+ * A gateway's copy of the latest records of one partition, in one leader epoch and isolation level.
+ *
+ * It is live until its subscription removes it, and has then ended for good. Each update continues at the end of the
+ * previous one, and only the oldest are dropped, so the copy has no gaps. A read is served only from the first offset
+ * of an update, or at the end. Any other read goes to the broker, which is always correct, so dropping records or the
+ * whole copy is safe at any time.
+ */
 export class PartitionTail {
   readonly readers = new Set<TailReader>();
   /** What consumers have received since the last report to the broker. */
@@ -51,6 +59,7 @@ export class PartitionTail {
 
   /** Copies the records of an update, which continue the tail up to `endOffset`. */
   append(update: NewRecords, endOffset: number, nowMs: number): void {
+    assert(!this.hasEnded, "a copy of a partition gets records after its end");
     this.noteOffsets(update);
     this.dropOlderThan(nowMs - TAIL_AGE_MS);
     if (endOffset > this.#endOffset) {
