@@ -43,15 +43,19 @@ export function planWorkloads(
 
     const hasOffsets = record.groups.some((id) => groups.has(prefix + id));
     const hasState = copiesOf(record.stateTopics).length > 0;
-    // The offsets of a query or connector are of no use without its service.
-    const continues = hasState || copiesOf(record.outputs).length > 0 || (hasOffsets && record.service === undefined);
+    // A workload can continue in the restored cluster if its state or an output was restored. Offsets alone suffice for an
+    // application, but not for a query or connector, which also needs the definition that its service has stored.
+    const canContinue = hasState || copiesOf(record.outputs).length > 0 || (hasOffsets && record.service === undefined);
     const incidents = earlier.flatMap((each) => {
       const affected = each.topics ?? record.outputs;
       const copies = copiesOf(withDerivedTopics(affected, workloads));
-      const applies = copies.length > 0 || hasState || (continues && affected.length === 0);
-      return applies ? { ...each, topics: copies } : [];
+      // An incident says that data is wrong, so it follows that data: into a restored topic that it affects, and into the state,
+      // from which wrong results would follow. One that affects no topic concerns only the workload itself.
+      const concernsRestoredData = copies.length > 0 || hasState || (canContinue && affected.length === 0);
+      return concernsRestoredData ? { ...each, topics: copies } : [];
     });
-    if (continues && prefix === "") return { ...record, incidents: [...incidents, ...gaps] };
+    if (canContinue && prefix === "") return { ...record, incidents: [...incidents, ...gaps] };
+    // Under a prefix, or without its data, the workload does not run here. An ended record still warns the readers of the copies.
     const open = incidents.filter(({ isAcknowledged }) => !isAcknowledged);
     return open.length > 0 ? endedCopy({ ...record, name: prefix + record.name, incidents: open }) : [];
   });

@@ -36,25 +36,30 @@ export async function openUploadWindow(
     return found.error ? uploadedEnd : found.offset + 1;
   }
 
-  return async ({ bytes, records }, { isLast }) => {
-    // Otherwise each of many partitions could leave a whole window on the disks.
-    const windowBytes = isLast ? segmentsBytes : Math.max(WINDOW_BYTES_MIN, segmentsBytes);
-    waiting.push({ bytes, endOffset: (endOffset += records) });
-    for (
-      waitingBytes += bytes;
-      waitingBytes - waiting[0]!.bytes >= windowBytes;
-      waitingBytes -= waiting.shift()!.bytes
-    ) {
-      const deadlineMs = performance.now() + STALL_MS;
-      const wanted = waiting[0]!.endOffset;
-      while (uploadedEnd < wanted && (uploadedEnd = await readUploadedEnd()) < wanted) {
-        if (performance.now() > deadlineMs) {
-          throw new BackupError(
-            `${nameOf(at)} is not uploaded to tiered storage; see moldau cluster health, and run the same command again`,
-          );
-        }
-        await delay(POLL_MS, undefined, { signal });
+  async function awaitUpload(wantedEnd: number): Promise<void> {
+    const deadlineMs = performance.now() + STALL_MS;
+    while (uploadedEnd < wantedEnd) {
+      uploadedEnd = await readUploadedEnd();
+      if (uploadedEnd >= wantedEnd) return;
+      if (performance.now() > deadlineMs) {
+        throw new BackupError(
+          `${nameOf(at)} is not uploaded to tiered storage; see moldau cluster health, and run the same command again`,
+        );
       }
+      await delay(POLL_MS, undefined, { signal });
+    }
+  }
+
+  return async ({ bytes, records }, { isLast }) => {
+    // The last file gets the smallest window, or each of many partitions could leave a whole one on the disks.
+    const windowBytes = isLast ? segmentsBytes : Math.max(WINDOW_BYTES_MIN, segmentsBytes);
+    endOffset += records;
+    waiting.push({ bytes, endOffset });
+    waitingBytes += bytes;
+    // The oldest file is awaited only once the later ones fill the window, because only then is its segment certainly closed.
+    while (waitingBytes - waiting[0]!.bytes >= windowBytes) {
+      await awaitUpload(waiting[0]!.endOffset);
+      waitingBytes -= waiting.shift()!.bytes;
     }
   };
 }

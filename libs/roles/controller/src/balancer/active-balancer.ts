@@ -113,7 +113,8 @@ export class ActiveBalancer {
     for (const { id: topicId, kind, partitions } of topics.values()) {
       if (kind === "deleted") this.memory.load.forgetTopic(topicId);
       if (kind !== "changed") continue;
-      // The rest after an operator's reassignment counts from its end.
+      // The balancer leaves a partition alone for moldau.balancer.rest.ms after an operator has moved it. That time must begin when
+      // the reassignment ends, so each change of a partition that was being reassigned restarts it.
       for (const partition of partitions) {
         const former = before.partition(topicId, partition);
         if (former === undefined || !isReassigning(former)) continue;
