@@ -1,5 +1,5 @@
 // The two ways in which a source's offsets are stored: after its records, or in one transaction with them (KIP-618).
-import { timerMs } from "@moldau/base";
+import { assert, timerMs } from "@moldau/base";
 import { createProducer, createTransactionalProducer } from "@moldau/client";
 import { formatJson, type OffsetState, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
 import { boundaryIntervalMs, type Connector } from "../connector/connector";
@@ -142,6 +142,11 @@ const POLL_INTERVAL_MS = 100;
  *   closed → open         the first item
  *   open → committing     the interval is over, and the last item is a boundary
  *   committing → closed   the commit has succeeded; after a failure, the state stays `committing`
+ *
+ * A transaction is committed only at a boundary, where its offsets describe exactly its records. So a successor that
+ * reads the committed offsets neither skips nor repeats a record, if the source gives an offset for each boundary.
+ * `start` fences the predecessor first, which aborts its open transaction. No record is written while a commit is in
+ * progress, because `before` waits for it.
  */
 export class TransactionalCommits implements Commits {
   readonly writer: SourceWriter;
@@ -224,6 +229,7 @@ export class TransactionalCommits implements Commits {
 
   private async begin(): Promise<void> {
     await this.committed;
+    assert(this.state === "closed", "a transaction of a source begins before the previous one has ended");
     await this.producer.beginTransaction();
     this.state = "open";
     this.isDue = false;
@@ -235,6 +241,8 @@ export class TransactionalCommits implements Commits {
   }
 
   private commit(): Promise<void> {
+    assert(this.state === "open", "a source commits without an open transaction");
+    assert(this.isAtBoundary, "a source commits records that its offsets do not cover");
     this.state = "committing";
     const offsets = this.pending.take();
     this.committed = (async () => {

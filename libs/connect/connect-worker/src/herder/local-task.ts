@@ -1,4 +1,13 @@
-// A task that is assigned to this worker: announced → running ⇄ (stopped for a new generation) → released.
+// A task that is assigned to this worker.
+//
+//   waiting → running    its status names this worker, and the configurations that were read after that still have its generation
+//   running → waiting    it has stopped, because its generation has changed or it was revoked
+//   waiting → released   it is no longer assigned, or no longer exists; this is final
+//
+// Two instances of a task must not run at once. Here, the steps run one at a time, and each awaits the stop of the
+// former instance. Among workers, the task is announced before it starts, and is released only after it has stopped. An
+// exactly-once source also waits until the producers of its former generation are fenced (KIP-618).
+import { assert } from "@moldau/base";
 import type { RunningTask, TaskStatistics } from "@moldau/connect-tasks";
 import type { StoredConnector } from "../state/config-state";
 import { type State, StatusKey, tablesStatusOf } from "../state/status-state";
@@ -90,6 +99,7 @@ export class LocalTask {
     if (connector.needsFencing && runtime.isExactlyOnce && plugin?.kind === "source") return;
 
     const isPaused = connector.targetState !== "STARTED";
+    assert(this.running === undefined, "a task starts while its former instance runs");
     const task = runtime.startTask({
       connectorName: this.connector,
       taskId: this.task,
@@ -126,6 +136,7 @@ export class LocalTask {
   }
 
   private release(): void {
+    assert(this.running === undefined, "a task is released while it runs");
     const { services } = this;
     const { store, statusWriter, settings } = services;
     const key = StatusKey.task(this.id);

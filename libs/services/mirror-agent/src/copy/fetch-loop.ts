@@ -1,4 +1,4 @@
-import { KafkaError, kafkaErrorName, ZERO_UUID } from "@moldau/base";
+import { assert, KafkaError, kafkaErrorName, ZERO_UUID } from "@moldau/base";
 import type { MirrorStop } from "@moldau/extensions";
 import { mirroredTopicOf } from "@moldau/metadata";
 import {
@@ -54,7 +54,20 @@ type Result = FetchResponse["responses"][number]["partitions"][number];
 type Asked = ReadonlyMap<Cursor, FetchPosition>;
 type CursorPiece = PartitionPiece & { cursor: Cursor };
 
-/** Fetches some partitions from one broker of the source, on its own connection. A fetch overlaps the previous append. */
+/**
+ * Fetches some partitions from one broker of the source, on its own connection. A fetch overlaps the previous append.
+ *
+ * A round has these steps:
+ * 1. It fetches from the position of each cursor that is due.
+ * 2. It waits for the previous append, and ignores the result for a cursor whose position was replaced meanwhile.
+ * 3. `fetch-position.ts` decides whether the batches continue the local log. The position moves at once, and the append
+ *    begins.
+ *
+ * The position is thus ahead of the log, which is safe because the log is the only checkpoint. Each append names the
+ * end that it continues, and the leader rejects any other, so neither a failure nor a second gateway can cause a gap or
+ * a repetition. A failed append drops the position. After that, and after a failed fetch or a new leader at the source,
+ * the last batch is compared with the source's before the copy continues.
+ */
 export class FetchLoop {
   /** Those that have waited longest for records come first (KIP-74). */
   readonly cursors = new Set<Cursor>();
@@ -172,6 +185,10 @@ export class FetchLoop {
     if (endOffset === 0) cursor.completeMs = this.#nowMs;
     const missed = outcome.hasGaps ? missedDeletions(this.owner.session.local, cursor) : undefined;
     if (missed) return void this.owner.stop(cursor, missed, endOffset);
+    if (outcome.pieces.length > 0) {
+      assert(outcome.position.step === "copy", "batches are copied before the logs were compared");
+      assert(outcome.pieces[0]!.expectedEndOffset === endOffset, "copied batches do not continue the local log");
+    }
     const { topicId, partition } = cursor;
     for (const piece of outcome.pieces) pieces.push({ ...piece, topicId, partition, cursor });
     cursor.appending += outcome.pieces.length;
@@ -228,6 +245,7 @@ export class FetchLoop {
     const failed = new Set<Cursor>();
     for (const [i, { cursor, expectedEndOffset }] of pieces.entries()) {
       const { errorCode, errorMessage } = results[i]!;
+      assert(cursor.appending > 0, "more appends of a mirror have ended than were begun");
       cursor.appending--;
       if (failed.has(cursor)) continue;
       cursor.localProblem = errorMessage;
