@@ -8,6 +8,7 @@ import { eventually } from "@moldau/e2e-support";
 import { tlsSettingsOf } from "@moldau/services-kit";
 import type { QueryGraph, RunningSqlServer } from "@moldau/sql-server";
 import { createAuthority, issueCertificate } from "@moldau/tls";
+import { Client, type ClientConfig } from "pg";
 import { Fixture, SqlCaller } from "./testing/fixture";
 
 // Two servers with HTTPS, whose own user has only the ACLs that the manual lists. Requests go to the follower.
@@ -46,6 +47,15 @@ function allow(
   return { principal: `User:${user}`, operation, resourceType, host: "*", permission: "allow", ...pattern };
 }
 
+function tokenOfAlice(lifeSeconds: number): string {
+  const now = Math.floor(Date.now() / 1000);
+  const claims = { iss: "spec", aud: "kafka", sub: "alice", iat: now - 7200, exp: now + lifeSeconds };
+  const parts = [{ alg: "ES256", kid: "k" }, claims];
+  const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+  const signature = sign("sha256", Buffer.from(signed), { key: privateKey, dsaEncoding: "ieee-p1363" });
+  return `${signed}.${signature.toString("base64url")}`;
+}
+
 const aliceReadsOrders = allow("alice", "read", "orders");
 const TOTALS = "SELECT id, total FROM totals ORDER BY id;";
 const insertOrders = (amount: number) =>
@@ -76,7 +86,12 @@ beforeAll(async () => {
   const client = { ...fixture.client, sasl: saslOf("sql") };
   for (const name of ["a", "b"]) {
     servers.push(
-      await fixture.start(name, { client, tls: tlsSettingsOf((name) => ssl[name]), aclCheckIntervalMs: 100 }),
+      await fixture.start(name, {
+        client,
+        tls: tlsSettingsOf((name) => ssl[name]),
+        aclCheckIntervalMs: 100,
+        postgres: { host: "127.0.0.1", port: 0 },
+      }),
     );
   }
   await as("admin").run(`
@@ -93,6 +108,35 @@ it("shares the tasks of a query between the servers, and forwards pull queries",
   expect(await as("alice").writerOf("TOTALS")).toMatchObject({ statusCount: { RUNNING: 2 } });
   const { clusterStatus } = (await as("bob").request<{ clusterStatus: object }>("GET /clusterStatus")).body;
   expect(Object.values(clusterStatus)).toMatchObject([{ hostAlive: true }, { hostAlive: true }]);
+});
+
+it("serves PostgreSQL's clients with TLS, the cluster's users and their ACLs", async () => {
+  const query = async (config: ClientConfig, text: string) => {
+    const client = new Client({
+      host: "127.0.0.1",
+      port: servers[1]!.postgresPort,
+      password: "secret",
+      ssl: { ca },
+      ...config,
+    });
+    try {
+      await client.connect();
+      return (await client.query({ text, rowMode: "array" })).rows;
+    } catch (error) {
+      return (error as { code: string }).code;
+    } finally {
+      await client.end();
+    }
+  };
+  const join = "SELECT t.id, total FROM totals t JOIN orders o ON o.id = t.id WHERE t.id IN (0, 1, 2, 3) ORDER BY 1";
+  expect(await query({ user: "alice" }, join)).toEqual([0, 1, 2, 3].map((id) => [id, 1]));
+  expect(await query({ user: "alice" }, "SELECT relname FROM pg_class ORDER BY 1")).toEqual([["orders"], ["totals"]]);
+  expect(await query({ user: "bob" }, "SELECT attname FROM pg_attribute")).toEqual([]);
+  expect(await query({ user: "bob" }, join)).toBe("42501");
+  expect(await query({ user: "alice" }, "SELECT (SELECT max(amount) FROM salaries)")).toBe("42501");
+  expect(await query({ user: "alice", password: tokenOfAlice(3600) }, join)).toHaveLength(4);
+  expect(await query({ user: "alice", password: "wrong" }, join)).toBe("28P01");
+  expect(await query({ user: "alice", ssl: false }, join)).toBe("28000");
 });
 
 it("requires authentication, except for probes", async () => {
@@ -136,12 +180,7 @@ it("shows callers only what they may describe", async () => {
 
 it("accepts a token, also for forwarded statements and pull queries", async () => {
   const withToken = (lifeSeconds: number, line: string, ksql: string) => {
-    const now = Math.floor(Date.now() / 1000);
-    const claims = { iss: "spec", aud: "kafka", sub: "alice", iat: now - 7200, exp: now + lifeSeconds };
-    const parts = [{ alg: "ES256", kid: "k" }, claims];
-    const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
-    const signature = sign("sha256", Buffer.from(signed), { key: privateKey, dsaEncoding: "ieee-p1363" });
-    const authorization = `Bearer ${signed}.${signature.toString("base64url")}`;
+    const authorization = `Bearer ${tokenOfAlice(lifeSeconds)}`;
     return new SqlCaller(servers[1]!.url, { ca }).request(line, { ksql }, { authorization });
   };
   expect((await withToken(3600, "POST /query", TOTALS)).body).toHaveLength(5);

@@ -231,6 +231,8 @@ sql:
   clientSecret: ""
   # With a size, such as {size: 20Gi}, the state of queries is on a volume, and a restart need not read whole changelogs.
   storage: {}
+  # Whether the servers also listen for PostgreSQL's clients, on port 5432.
+  postgres: false
   # Keys of docs/sql/server.md.
   config: {}
 

@@ -9,7 +9,7 @@ exports.longSpecs = [
   "/apps/mirror-e2e/src/(access|diverged-storage|groups|notes|replaced-topics|restored-source|schemas|secrets|services|standby)\\.spec",
   "/apps/rest-e2e/src/(?!rest-proxy\\.spec)",
   "/apps/security-e2e/src/(tenant-life|topic-policies)\\.spec",
-  "/apps/sql-e2e/src/(?!queries\\.spec)",
+  "/apps/sql-e2e/src/(?!(queries|postgres)\\.spec)",
   "/apps/streams-e2e/src/(?!runtime\\.spec)",
   // They check the repository's own tools.
   "/tools/(build|generate|measure)/",

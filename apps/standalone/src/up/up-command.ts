@@ -181,7 +181,11 @@ export async function upCommand(args: readonly string[]): Promise<void> {
             writeStandard(2, `console: http://${admin.host}:${admin.port}/console/\n`);
           services.announce();
           const adminUrl = `http://${admin.host}:${admin.port}`;
-          writeAddresses(options.dataDir, { bootstrap, admin: adminUrl, services: services.urls });
+          writeAddresses(options.dataDir, {
+            bootstrap,
+            admin: adminUrl,
+            services: { ...services.urls, postgres: services.postgresUrl },
+          });
           writeStandard(1, `${READY_LINE} bootstrap=${bootstrap} admin=${adminUrl}\n`);
           services.resume();
           cluster.refused.catch((error: Error) => life.fatal(error));

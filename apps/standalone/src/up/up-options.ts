@@ -111,6 +111,11 @@ export function upDefinition(): Command {
       "port of the SQL server: 8088, or a free port if --port is changed",
       wholeNumber(0, 65535),
     )
+    .option(
+      "--postgres-port <p>",
+      "port of the SQL server for psql and other PostgreSQL clients: none",
+      wholeNumber(0, 65535),
+    )
     .option("--sql-functions <dir>", "folder with SQL functions in TypeScript or JavaScript", existingPath)
     .option(
       "--sql-memory <MiB>",
@@ -162,6 +167,7 @@ Examples:
   moldau up                                      one process, bootstrap 127.0.0.1:9092, data in ./data
   moldau up --detach                             in the background, until moldau down
   moldau up --secure                             TLS, an administrator, and client files in ./data/security/admin
+  moldau up --postgres-port 5432                 psql and Grafana can query SQL views
   moldau up --split --brokers 3 --gateways 2     each role in a separate process
   moldau up --brokers auto                       one broker process for each core
   moldau up --port 19092 -o num.partitions=6     another port, six partitions for new topics`,
@@ -191,6 +197,7 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
     restPort?: number;
     sql: boolean;
     sqlPort?: number;
+    postgresPort?: number;
     sqlFunctions?: string;
     sqlMemory?: number;
     connect: boolean;
@@ -215,6 +222,8 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
   if ((given.readOnly || given.force) && !given.restore)
     throw new UsageError(`${given.force ? "--force" : "--read-only"} needs --restore`);
   if (given.readOnly && given.force) throw new UsageError("--read-only never takes the bucket; remove --force");
+  if (given.postgresPort !== undefined && !given.sql)
+    throw new UsageError("--postgres-port needs the SQL server; remove --no-sql");
   const isAuto = given.brokers === "auto";
   const dataDir = resolve(inHomeDirectory(given.data));
   const stored = storedNodeCounts(dataDir);
@@ -251,9 +260,10 @@ export function parseUpArguments(args: readonly string[]): UpArguments | undefin
       registry: given.registry && given.registryPort,
       rest: given.rest && given.restPort,
       sql: given.sql && given.sqlPort,
+      needsSql: given.postgresPort !== undefined,
       connect: given.connect && given.connectPort,
     },
-    sql: { functionsDir: given.sqlFunctions, memoryMb: given.sqlMemory },
+    sql: { functionsDir: given.sqlFunctions, memoryMb: given.sqlMemory, postgresPort: given.postgresPort },
     connect: { allowedPaths: given.connectAllow, pluginPaths: given.connectPlugins, configFile: given.connectConfig },
     advertise: given.advertise ?? ((split && !isAuto) || given.gateways > 1 ? "ports" : "self"),
     racks: given.racks?.split(",").filter(Boolean) ?? [],

@@ -5,7 +5,7 @@ Ports and node ids. Clients reach node n at a bootstrap port + n, so the ids of 
 ranges below the admin port and the system's ephemeral ports.
 */}}
 {{- define "moldau.layout" -}}
-ports: { internal: 9092, admin: 9644, mutual: 10092, rpc: 19092, external: 29092, registry: 8081, rest: 8082, connect: 8083, sql: 8088 }
+ports: { internal: 9092, admin: 9644, mutual: 10092, rpc: 19092, external: 29092, registry: 8081, rest: 8082, connect: 8083, sql: 8088, postgres: 5432 }
 firstId: { broker: 1, coordinator: 401, controller: 1001, gateway: 2001 }
 span: 500
 {{- end }}

@@ -182,6 +182,9 @@ spec:
         - { name: admin, containerPort: {{ include "moldau.port" "admin" }} }
         {{- else }}
         - { name: http, containerPort: {{ include "moldau.port" $role }} }
+        {{- if and (eq $role "sql") $.Values.sql.postgres }}
+        - { name: postgres, containerPort: {{ include "moldau.port" "postgres" }} }
+        {{- end }}
         {{- end }}
       startupProbe:
         httpGet: { path: /livez, {{ $probe }} }

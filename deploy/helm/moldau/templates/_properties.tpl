@@ -139,6 +139,9 @@ ksql.schema.registry.url: {{ include "moldau.url" (list $ "registry") }}
 {{- if and $isSql $.Values.connect.enabled }}
 ksql.connect.url: {{ include "moldau.url" (list $ "connect") }}
 {{- end }}
+{{- if and $isSql $.Values.sql.postgres }}
+moldau.postgres.listener: ":{{ include "moldau.port" "postgres" }}"
+{{- end }}
 {{- if and $isSql $.Values.sql.storage }}
 ksql.streams.state.dir: /var/lib/moldau/sql
 {{- end }}

@@ -85,6 +85,10 @@ spec:
   ingress:
     - ports: [{ port: {{ include "moldau.port" $role }} }]
       {{- include "moldau.clients" $ }}
+    {{- if and (eq $role "sql") $.Values.sql.postgres }}
+    - ports: [{ port: {{ include "moldau.port" "postgres" }} }]
+      {{- include "moldau.clients" $ }}
+    {{- end }}
     {{- if and $.Values.podMonitor.enabled $.Values.networkPolicy.clientsFrom $.Values.networkPolicy.adminFrom (has $role (list "sql" "connect")) }}
     - ports: [{ port: {{ include "moldau.port" $role }} }]
       from: {{- toYaml $.Values.networkPolicy.adminFrom | nindent 8 }}

@@ -73,4 +73,7 @@ spec:
   selector: {{- include "moldau.roleLabels" (list $ $role) | nindent 4 }}
   ports:
     - { name: {{ ternary "https" "http" $.Values.security.enabled }}, port: {{ include "moldau.port" $role }}, targetPort: http }
+    {{- if and (eq $role "sql") $.Values.sql.postgres }}
+    - { name: postgres, port: {{ include "moldau.port" "postgres" }}, targetPort: postgres }
+    {{- end }}
 {{- end }}

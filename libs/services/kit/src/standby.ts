@@ -92,6 +92,7 @@ export async function openUnlessStandby(
           .setHeader("content-type", "application/json")
           .end(JSON.stringify({ status: "standby", message: reason }));
     },
+    accept: async (socket) => (service ? service.accept?.(socket) : Promise.reject(new Error(reason))),
     joined: async () => service?.joined?.(),
     async stop() {
       life.abort();

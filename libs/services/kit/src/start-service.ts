@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { ClientOptions } from "@moldau/client";
 import { HttpError } from "./http-error";
 import { listen, type Listener, type ServerOptions } from "./listen";
@@ -38,6 +39,8 @@ export interface RunningService {
 
 export interface OpenService {
   readonly handle: Handler;
+  /** Takes a paused connection of the service's second protocol. Rejects with the reason if it cannot. */
+  accept?(socket: Socket): Promise<void>;
   readonly failed?: Promise<never>;
   /** For a service that must serve other nodes before it is ready. */
   joined?(): Promise<void>;

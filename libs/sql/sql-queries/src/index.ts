@@ -4,3 +4,4 @@ export { LIMIT_KEYS } from "./settings";
 export { isHttp2, writeFrames } from "./http/frames";
 export { DELIMITED } from "./http/result-formats";
 export { drained } from "./http/result-stream";
+export { type Input, type ResultSink, StandardQuery } from "./standard/standard-query";

@@ -27,7 +27,7 @@ import {
   withWarnings,
 } from "./http/result-formats";
 import { addWarningHeader, ResultStream } from "./http/result-stream";
-import type { PreparedQuery, Services } from "./prepared-query";
+import type { PreparedQuery, QueryRequest, Services } from "./prepared-query";
 import { preparePrint, printedTopic } from "./print-topic";
 import { ExpiredWindows } from "./pull/expired-windows";
 import { PeerClient, TABLE_ROWS_PATH } from "./pull/peer-client";
@@ -44,6 +44,7 @@ import { RecordErrors } from "./running/record-errors";
 import { QueryClosed, type QueryInfo, RunningQueries } from "./running/running-queries";
 import { TimeSlices } from "./running/time-slices";
 import { limitsOf, querySettingsOf } from "./settings";
+import type { ResultSink, StandardQuery } from "./standard/standard-query";
 
 /** An estimate of the syntax tree and the plan that a running query keeps. */
 const BYTES_PER_CHARACTER = 32;
@@ -53,6 +54,12 @@ interface Execution extends Omit<QueryInfo, "id" | "kind"> {
   readonly limit?: number | undefined;
   readonly errors?: RecordErrors;
   formatOf(id: string): ResultFormat;
+}
+
+interface StandardRequest extends Pick<QueryRequest, "caller" | "authorization" | "session"> {
+  readonly sql: string;
+  readonly sink: ResultSink;
+  readonly control: AbortController;
 }
 
 /** The queries that return rows to a caller, and the inserts. They keep nothing in the cluster or on disk. */
@@ -118,6 +125,41 @@ export class TransientQueries {
     await this.host.authorize(caller, "WRITE", [sourceOf(session.catalog, statement.target).topic]);
     await this.host.send(caller, await recordOfValues(statement, session));
     return [...warnings];
+  }
+
+  /** Runs a query whose caller may read its sources. Aborting `control` makes it reject with the reason. */
+  async runStandard(query: StandardQuery, { sql, sink, control, ...given }: StandardRequest): Promise<void> {
+    const { host } = this;
+    const { sources } = query;
+    const topics = sources.map(({ topic }) => topic);
+    for (const text of new Set(sources.flatMap((source) => host.checkFreshness(source, true)))) sink.warn(text);
+    const id = `QUERY_${this.instance}_${this.queryCount++}`;
+    const info = {
+      id,
+      kind: "pull",
+      sql,
+      caller: given.caller,
+      topics,
+      sources: sources.map(({ name }) => name),
+    } as const;
+    const { memory, release } = this.running.admit(info, control);
+    const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));
+    try {
+      memory.charge(BYTES_PER_CHARACTER * sql.length);
+      const properties = { ...given.session.properties, "moldau.sql.dialect": "standard" };
+      const request = {
+        ...given,
+        session: { ...given.session, properties },
+        settings: querySettingsOf(properties),
+        sources,
+      };
+      const run = new QueryRun(sink, query.limit, memory, control.signal, this.slices, errors);
+      if (query.limit > 0) await query.execute(request, this.services, run);
+      const warning = errors.takeWarning();
+      if (warning !== undefined) sink.warn(warning);
+    } finally {
+      release();
+    }
   }
 
   /** The caller's push queries on this server. */

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
 import {
   createAuthenticator,
   createForwarder,
@@ -10,7 +11,8 @@ import {
   type Route,
   tracesRoute,
 } from "@moldau/services-kit";
-import { TransientQueries } from "@moldau/sql-queries";
+import type { PostgresServer } from "@moldau/sql-postgres";
+import { type QueryHost, TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime } from "@moldau/streams";
 import { CommandStore } from "./commands/command-store";
 import { ConnectClient } from "./connectors/connect-client";
@@ -38,6 +40,8 @@ import { defineProcessingLog } from "./statements/run-command";
 export interface OpenSqlServer {
   readonly handle: Handler;
   readonly routes: readonly Route[];
+  /** Takes a connection of a PostgreSQL client. */
+  accept(socket: Socket): Promise<void>;
   /** Rejects when the server cannot continue. */
   readonly failed: Promise<never>;
   stop(): Promise<void>;
@@ -69,7 +73,9 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
 
   const metrics = createMetrics(node);
   const statements = new StatementRoutes(node, () => transient);
-  const transient: TransientQueries = new TransientQueries(queryHostOf(node, metrics, () => statements.caughtUp));
+  const host = queryHostOf(node, metrics, () => statements.caughtUp);
+  const transient: TransientQueries = new TransientQueries(host);
+  let postgres: Promise<PostgresServer> | undefined;
   const runtimeFailed = runtime.stopped.then((error) => new Promise<never>((_, reject) => error && reject(error)));
   const failed = Promise.race([store.failed, runtimeFailed]);
   let failure: Error | undefined;
@@ -78,6 +84,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   let stopped: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     cleaner.close();
+    (await postgres?.catch(() => undefined))?.close();
     await Promise.all([endReports(), node.sharedIncidents.close(), transient.close(), runner.close()]);
     await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
     node.forwarder.close();
@@ -104,9 +111,27 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
       errorBodyOf,
       onCompleted: metrics.onCompleted,
     }),
+    async accept(socket) {
+      if (failure !== undefined || stopped !== undefined) throw new Error("This server has stopped.");
+      (await (postgres ??= openPostgres(node, host, transient))).accept(socket);
+    },
     failed,
     stop: () => (stopped ??= stop()),
   };
+}
+
+async function openPostgres(node: SqlNode, host: QueryHost, queries: TransientQueries): Promise<PostgresServer> {
+  const { PostgresServer } = await import("@moldau/sql-postgres");
+  return PostgresServer.open({
+    tls: host.tls,
+    log: host.log,
+    authenticator: node.authenticator,
+    session: (caller, needs) => host.session(caller, needs),
+    authorize: (caller, operation, topics) => host.authorize(caller, operation, topics),
+    visible: (caller, sources) => node.authorizer.visible(caller, sources, ({ topic }) => [topic]),
+    queries,
+    httpErrorOf,
+  });
 }
 
 async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtime: StreamsRuntime }> {

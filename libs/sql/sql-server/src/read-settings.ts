@@ -7,6 +7,7 @@ import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import {
   clientOf,
+  endpointOf,
   exactKeys,
   exposedPasswords,
   listenersOf,
@@ -55,6 +56,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   if (url !== undefined && !(/^https?:\/\//.test(url) && URL.canParse(url))) {
     throw new Error(`ksql.advertised.listener=${url}: expected http://host:port or https://host:port`);
   }
+  const postgres = postgresOf(text("moldau.postgres.listener"));
   const functionsDir = text("ksql.extension.dir");
   if (functionsDir !== undefined && !existsSync(functionsDir)) {
     throw new Error(`ksql.extension.dir=${functionsDir}: the folder does not exist`);
@@ -66,6 +68,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   const options: SqlServerOptions = {
     ...own,
     alsoAt: listeners.filter((listener) => listener !== own),
+    postgres,
     url,
     names: declared.get("moldau.host.names"),
     checksAllHosts: declared.get("moldau.host.check") === "all",
@@ -98,8 +101,16 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   const warnings = properties.withoutEffect(exactKeys(SERVER_KEYS));
   if (!createsLogTopic)
     warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
-  if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
+  if (requiresAuthentication)
+    warnings.push(...exposedPasswords([...listeners, ...(postgres ? [{ ...own, ...postgres }] : [])]));
   return { options, telemetryKeys, warnings };
+}
+
+function postgresOf(listener: string | undefined): SqlServerOptions["postgres"] {
+  if (listener === undefined) return undefined;
+  const endpoint = endpointOf(listener);
+  if (endpoint) return endpoint;
+  throw new Error(`moldau.postgres.listener=${listener}: expected host:port`);
 }
 
 function runtimeOf(properties: Properties): RuntimeOptions {

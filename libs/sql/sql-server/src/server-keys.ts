@@ -19,6 +19,12 @@ export const SERVER_KEYS = {
     defaultText: "`127.0.0.1:8088`",
     documentation: "One or more addresses. An `https` listener uses `ssl.keystore.*`.",
   },
+  "moldau.postgres.listener": {
+    type: "string",
+    defaultText: "None",
+    documentation:
+      "`HOST:PORT` for [PostgreSQL's clients](postgres-clients.md). With an `https` listener, it requires TLS.",
+  },
   "ksql.advertised.listener": {
     type: "string",
     defaultText: "The listener",

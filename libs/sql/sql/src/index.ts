@@ -13,3 +13,4 @@ export { type Converter, converterOf } from "./values/convert";
 export { textOf } from "./values/text";
 export { budgetOf } from "./values/row-budget";
 export { planView } from "./views/view-plan";
+export * from "./views/once";

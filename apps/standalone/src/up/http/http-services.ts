@@ -1,4 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
+import type { AddressInfo, Server } from "node:net";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
@@ -15,12 +16,14 @@ import { within } from "@moldau/timers";
 import type { TlsSettings } from "@moldau/tls";
 import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
+import { listenForPostgres } from "./postgres-port";
 import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
 import { isRestoreUnfinished, StoredWork } from "./stored-work";
 
 export interface SqlFlags {
   readonly functionsDir: string | undefined;
   readonly memoryMb: number | undefined;
+  readonly postgresPort?: number | undefined;
 }
 
 export interface ServiceEnvironment {
@@ -57,11 +60,13 @@ interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
 export class HttpServices {
   /** Of those that listen; also in `DATA/run/NAME.url`. */
   readonly urls: Partial<Record<ServiceName, string>> = {};
+  postgresUrl: string | undefined;
   /** Defined if the next start gives the registry the same address. */
   lastingRegistryUrl: string | undefined;
   private readonly ports: ServicePort[] = [];
   /** The services that are not kept open yet, each with a check for stored work. */
   private readonly dormant = new Map<ServicePort, () => boolean>();
+  private postgresPort: Server | undefined;
   private workChecks: NodeJS.Timeout | undefined;
   private readonly launches: Record<ServiceName, Launch> = {
     registry: { open: () => this.openRegistry() },
@@ -100,6 +105,10 @@ export class HttpServices {
       this.urls[name] = `${secure ? "https" : "http"}://${reachable}:${bound}`;
       if (name === "registry" && bound === plan.port) this.lastingRegistryUrl = this.urls[name];
       writeFileSync(this.fileOf(name), `${this.urls[name]}\n`);
+      const postgresPort = name === "sql" ? this.around.sql?.postgresPort : undefined;
+      if (postgresPort === undefined) continue;
+      this.postgresPort = await listenForPostgres({ host, port: postgresPort }, port, onProblem);
+      this.postgresUrl = `postgresql://${reachable}:${(this.postgresPort.address() as AddressInfo).port}/moldau`;
     }
   }
 
@@ -126,10 +135,12 @@ export class HttpServices {
       const names = serviceNames.filter((name) => name in this.urls && services[name].isOptional === isOptional);
       if (names.length > 0) writeStandard(2, `http: ${names.map((name) => `${name}=${this.urls[name]}`).join(" ")}\n`);
     }
+    if (this.postgresUrl) writeStandard(2, `postgres: ${this.postgresUrl}\n`);
   }
 
   async stop(): Promise<void> {
     clearInterval(this.workChecks);
+    this.postgresPort?.close();
     this.removeFiles();
     await within(STOP_MS, Promise.all(this.ports.map((port) => port.close())), 0);
   }

@@ -19,6 +19,8 @@ export const serviceNames = Object.keys(services) as ServiceName[];
 /** What the command line says. A port is undefined for the default, and false for a service that is switched off. */
 export interface ServiceFlags extends Record<ServiceName, number | false | undefined> {
   readonly host: string;
+  /** Another option depends on the SQL server, so it is not optional. */
+  readonly needsSql?: boolean;
 }
 
 export interface ServicePlan {
@@ -51,10 +53,11 @@ export function planServices(
       ? []
       : [{ name, host, port: wish ?? (isUsual ? services[name].port : 0), isNamed: wish !== undefined }];
   });
-  const required = plans.filter(({ name, isNamed }) => isNamed || !services[name].isOptional);
+  const isWanted = ({ name, isNamed }: ServicePlan) => isNamed || (name === "sql" && wishes.needsSql === true);
+  const required = plans.filter((plan) => isWanted(plan) || !services[plan.name].isOptional);
   const expected = isSecure ? "SASL_SSL" : "PLAINTEXT";
   if (listeners.some(({ name }) => listenerSecurity(gateway, name).protocol !== expected)) {
-    const name = required.find(({ isNamed }) => isNamed || !isLocal(host))?.name;
+    const name = required.find((plan) => isWanted(plan) || !isLocal(host))?.name;
     if (name === undefined) return [];
     throw new UsageError(
       "this cluster has custom security settings, so its HTTP services must be " +

@@ -8,6 +8,8 @@ const REOPEN_MS = 5_000;
 
 export interface Service {
   readonly handle: Handler;
+  /** Takes a paused connection of the service's second protocol. */
+  accept?(socket: Socket): Promise<void>;
   /** Rejects when the service cannot go on. */
   readonly failed?: Promise<never>;
   stop(): Promise<void>;
@@ -42,6 +44,11 @@ export class ServicePort {
     const open = (): void => void (this.service ??= this.openService());
     this.reopening ??= setInterval(open, REOPEN_MS).unref();
     open();
+  }
+
+  /** Opens the service for a connection of its second protocol. Rejects if the service cannot take it. */
+  async pass(socket: Socket): Promise<void> {
+    await (await (this.service ??= this.openService())).accept?.(socket);
   }
 
   /** Never rejects. */

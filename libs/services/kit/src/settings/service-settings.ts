@@ -94,13 +94,22 @@ export function listenersOf(properties: Properties, usualPort: number): Endpoint
   const declared = properties.declared(HTTP_KEYS);
   const given = declared.get("listeners");
   return (given.length > 0 ? given : [`127.0.0.1:${declared.get("port") ?? usualPort}`]).map((listener) => {
-    const [, scheme, v6, host, port] = /^(?:(https?):\/\/)?(?:\[([^\]]+)\]|([^:/]*)):(\d+)\/?$/i.exec(listener) ?? [];
-    if (port === undefined || Number(port) > 65_535) {
+    const [, scheme, address] = /^(?:(https?):\/\/)?(.*?)\/?$/is.exec(listener)!;
+    const endpoint = endpointOf(address!);
+    if (endpoint === undefined) {
       throw new Error(`cannot listen at ${listener}: expected host:port, http://host:port or https://host:port`);
     }
     const isSecure = scheme === undefined ? tls.keystore !== undefined : scheme.toLowerCase() === "https";
-    return { host: v6 ?? (host || everyAddress()), port: Number(port), tls: isSecure ? tls : undefined };
+    return { ...endpoint, tls: isSecure ? tls : undefined };
   });
+}
+
+/** Reads `host:port`, where an empty host stands for every address. Undefined for anything else. */
+export function endpointOf(address: string): Pick<Endpoint, "host" | "port"> | undefined {
+  const [, v6, host, port] = /^(?:\[([^\]]+)\]|([^:/]*)):(\d+)$/.exec(address) ?? [];
+  return port === undefined || Number(port) > 65_535
+    ? undefined
+    : { host: v6 ?? (host || everyAddress()), port: Number(port) };
 }
 
 /** `::` accepts IPv4 connections too, but cannot be bound on a machine without IPv6. */

@@ -79,7 +79,13 @@ function visitAll(rows: readonly Row[], run: QueryRun, visit: RowVisitor): Retur
   return rows.length === 1 ? visit(rows[0]!) : run.forEach(rows, visit);
 }
 
-async function readRows(scan: RowScan, request: QueryRequest, services: Services, run: QueryRun, visit: RowVisitor) {
+export async function readRows(
+  scan: RowScan,
+  request: QueryRequest,
+  services: Services,
+  run: QueryRun,
+  visit: RowVisitor,
+) {
   const { source, access, matches, used } = scan;
   const { host, reader, tables } = services;
   if (source.kind === "TABLE") {

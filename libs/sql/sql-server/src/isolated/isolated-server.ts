@@ -1,18 +1,11 @@
 // A server in a child process, for a host that also runs brokers. The host keeps the port, and restarts the process.
+import type { Socket } from "node:net";
 import { totalmem } from "node:os";
 import { backoffMs, timerMs } from "@moldau/base";
-import {
-  createHandler,
-  type Exchange,
-  type Handler,
-  HttpError,
-  type Log,
-  type RunningService,
-  sendError,
-} from "@moldau/services-kit";
+import { createHandler, type Exchange, type Handler, HttpError, type Log, sendError } from "@moldau/services-kit";
 import { errorBodyOf } from "../http/errors";
 import type { NodeOptions } from "../options";
-import { listenFor, type SqlServerOptions } from "../start-server";
+import { listenFor, type RunningSqlServer, type SqlServerOptions } from "../start-server";
 import { CrashHistory } from "./crash-history";
 import type { PortableOptions } from "./messages";
 import { relay } from "./relay";
@@ -27,6 +20,8 @@ export interface IsolationOptions extends Pick<NodeOptions, "log" | "tracing" | 
 
 export interface IsolatedServer {
   readonly handle: Handler;
+  /** Takes a paused connection of a PostgreSQL client. */
+  accept(socket: Socket): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -50,7 +45,7 @@ export async function openIsolatedSqlServer(
 export function startIsolatedSqlServer(
   options: Omit<SqlServerOptions, keyof IsolationOptions | "probation">,
   isolation: IsolationOptions,
-): Promise<RunningService> {
+): Promise<RunningSqlServer> {
   return listenFor(options, (url) => openIsolatedSqlServer(() => Promise.resolve({ ...options, url }), isolation));
 }
 
@@ -77,6 +72,11 @@ class Supervisor implements IsolatedServer {
       ({ message }: Error) =>
         sendError(response, new HttpError(503, `The SQL server cannot start: ${message}`), undefined, errorBodyOf),
     );
+
+  async accept(socket: Socket): Promise<void> {
+    await this.open();
+    await this.process!.adopt(socket);
+  }
 
   open(): Promise<Handler> {
     clearTimeout(this.restarting);

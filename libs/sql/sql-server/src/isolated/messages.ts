@@ -17,6 +17,8 @@ export type HostMessage =
       readonly probation: Pick<Probation, "culprit"> | undefined;
     }
   | { readonly kind: "watch"; readonly isWatched: boolean }
+  /** It comes with the socket of a PostgreSQL client. */
+  | { readonly kind: "connection" }
   | { readonly kind: "stop" };
 
 export type ServerMessage =

@@ -3,9 +3,10 @@ import { timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import type { FinishedSpan } from "@moldau/services-kit";
 import { openSqlServer, type OpenSqlServer } from "../open-server";
+import { rejectPostgres } from "../postgres-port";
 import { tuneHeap } from "../tune-heap";
 import { HEARTBEAT_MS, type HostMessage, RELAY_HEADER, type ServerMessage } from "./messages";
 
@@ -47,6 +48,13 @@ function adoptCaller({ headers, socket }: IncomingMessage, secret: string): bool
   return true;
 }
 
+/** The socket is missing if the client has closed it meanwhile. */
+function accept(socket: Socket | undefined): void {
+  if (socket === undefined) return;
+  socket.pause().on("error", () => undefined);
+  server!.accept(socket).catch(({ message }: Error) => rejectPostgres(socket, message));
+}
+
 async function stop(status: number): Promise<void> {
   try {
     await server?.stop();
@@ -69,8 +77,9 @@ export function runServerProcess(): void {
   for (const signal of ["SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   process.on("SIGTERM", () => void stop(0));
   process.on("disconnect", () => process.exit(1));
-  process.on("message", (message: HostMessage) => {
+  process.on("message", (message: HostMessage, handle) => {
     if (message.kind === "watch") querySpans.isWatched = message.isWatched;
+    else if (message.kind === "connection") accept(handle as Socket | undefined);
     else void (message.kind === "start" ? start(message).catch(fail) : stop(0));
   });
 }

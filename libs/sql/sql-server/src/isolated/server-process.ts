@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { Agent } from "node:http";
+import type { Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Log, RecordSpans } from "@moldau/services-kit";
@@ -81,6 +82,14 @@ export class ServerProcess {
     const late = setTimeout(() => this.child.kill("SIGKILL"), STOP_MS);
     await this.ended;
     clearTimeout(late);
+  }
+
+  /** Passes the connection of a PostgreSQL client to the process, which must be ready. */
+  adopt(socket: Socket): Promise<void> {
+    const message: HostMessage = { kind: "connection" };
+    return new Promise((resolve, reject) =>
+      this.child.send(message, socket, (error) => (error ? reject(error) : resolve())),
+    );
   }
 
   private send(message: HostMessage): void {

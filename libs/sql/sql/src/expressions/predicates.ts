@@ -60,10 +60,12 @@ function comparisonType(
   { scope }: Context,
 ): DataType {
   const types = operands.map(({ type }) => type).filter((type) => type !== null);
-  if (types.length === 0 || (types.length < operands.length && !operator.startsWith("IS"))) {
+  const { isStrict, startMs } = scope.environment;
+  // Drivers write NULL for a parameter of a query that ends.
+  const allowsNull = operator.startsWith("IS") || (isStrict === true && startMs !== undefined);
+  if (types.length === 0 || (types.length < operands.length && !allowsNull)) {
     throw new SqlError("Comparison with NULL is not supported. Use IS NULL or IS NOT NULL.", at);
   }
-  const { isStrict } = scope.environment;
   const type =
     types.slice(1).reduce<DataType | undefined>((a, b) => a && comparableType(a, b), types[0]) ??
     (isStrict ? unifyWithLiterals(operands) : undefined);

@@ -1,0 +1,172 @@
+import { once } from "node:events";
+import { connect } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { eventually } from "@moldau/e2e-support";
+import { Client, type ClientConfig } from "pg";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+// PostgreSQL's protocol with node-postgres. secured.spec.ts covers TLS and ACLs, and a suite compares further clients with PostgreSQL.
+
+const fixture = new Fixture({ direct: true });
+const clients: Client[] = [];
+const DIGITS = "(VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9))";
+/** It has ten billion rows. */
+const ENDLESS = `FROM ${[..."abcdefghij"].map((name) => `${DIGITS} ${name} (n)`).join(", ")}`;
+let port: number;
+let sql: SqlCaller;
+let client: Client;
+
+async function open(config: ClientConfig = {}): Promise<Client> {
+  const opened = new Client({ host: "127.0.0.1", port, user: "ada", database: "shop", ...config }).on(
+    "error",
+    () => undefined,
+  );
+  clients.push(opened);
+  await opened.connect();
+  return opened;
+}
+
+const rows = async (text: string, ...values: unknown[]) =>
+  (await client.query({ text, values, rowMode: "array" })).rows;
+
+async function gauge(name: string): Promise<number> {
+  return Number(new RegExp(`^\\w*${name} (\\d+)`, "m").exec((await sql.request("GET /metrics")).text)![1]);
+}
+
+function packet(type: string, ...parts: (string | number)[]): Buffer {
+  const int32 = (value: number) => Buffer.of(value >> 24, value >> 16, value >> 8, value);
+  const body = Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(`${part}\0`) : int32(part))));
+  return Buffer.concat([Buffer.from(type), int32(body.length + 4), body]);
+}
+
+const STARTUP = packet("", 3 << 16, "user", "ada", "");
+const raw = (...packets: Buffer[]) => {
+  const socket = connect(port, "127.0.0.1");
+  socket.write(Buffer.concat(packets));
+  return socket;
+};
+
+beforeAll(async () => {
+  const limits = { "moldau.sql.transient.query.max.bytes": "1000000" };
+  const server = await fixture.start("a", {
+    limits,
+    postgres: { host: "127.0.0.1", port: 0 },
+    createsProcessingLogStream: false,
+  });
+  [port, sql] = [server.postgresPort!, new SqlCaller(server.url)];
+  await sql.run(`
+    CREATE TABLE customers (id INT PRIMARY KEY, name STRING, address STRUCT<city STRING>) WITH (kafka_topic='customers', partitions=1, format='JSON');
+    CREATE STREAM orders (customer INT, total DECIMAL(8, 2), placed TIMESTAMP) WITH (kafka_topic='orders', partitions=1, format='JSON');
+    INSERT INTO customers VALUES (1, 'Ada', STRUCT(city := 'London'));
+    INSERT INTO customers VALUES (2, 'Bob', NULL);
+    INSERT INTO orders VALUES (1, 10.50, '2024-03-01T10:00:00');
+    INSERT INTO orders VALUES (1, 2.00, '2024-03-02T10:00:00');
+    CREATE VIEW revenue AS SELECT customer, SUM(total) AS total, COUNT(*) AS "Orders" FROM orders GROUP BY customer;`);
+  client = await open();
+  await eventually(async () => expect(await rows("SELECT total FROM revenue")).toEqual([["12.50"]]));
+});
+afterAll(() => Promise.all(clients.map((each) => each.end())));
+
+it("joins a view and a table, with parameters, and with PostgreSQL's names and types", async () => {
+  const result = await client.query(
+    `SELECT c.name, r.total * $1 AS doubled, r."Orders", c.address, 1 + 1
+     FROM public.customers c LEFT JOIN revenue r ON r.customer = c."id" WHERE c.id = ANY($2) AND name <> $3 ORDER BY id LIMIT $4`,
+    [2, [1, 2], "' OR TRUE --", 5],
+  );
+  expect(result.fields.map(({ dataTypeID }) => dataTypeID)).toEqual([25, 1700, 20, 114, 23]);
+  expect(result.rows).toEqual([
+    { name: "Ada", doubled: "25.00", Orders: "2", address: { city: "London" }, "?column?": 2 },
+    { name: "Bob", doubled: null, Orders: null, address: null, "?column?": 2 },
+  ]);
+  expect(await rows("SELECT placed FROM orders WHERE placed > $1", new Date("2024-03-02"))).toEqual([
+    [new Date("2024-03-02T10:00Z")],
+  ]);
+});
+
+it("lists the relations and their columns", async () => {
+  expect(await rows("SELECT table_catalog, table_name, table_type FROM information_schema.tables ORDER BY 2")).toEqual([
+    ["shop", "customers", "BASE TABLE"],
+    ["shop", "orders", "BASE TABLE"],
+    ["shop", "revenue", "VIEW"],
+  ]);
+  const columns =
+    "SELECT attname, format_type(atttypid, atttypmod) FROM pg_catalog.pg_attribute WHERE attrelid = 'orders'::regclass";
+  expect(await rows(columns)).toEqual([
+    ["customer", "integer"],
+    ["total", "numeric(8,2)"],
+    ["placed", "timestamp with time zone"],
+  ]);
+});
+
+it.each([
+  ["SELECT nme FROM customers", { code: "42703", position: "8" }],
+  ["SELECT ';'; SELECT\n1 +", { code: "42601" }],
+  ["SELECT * FROM nothing", { code: "42P01" }],
+  ["SELECT 1 / (id - 1) FROM customers", { code: "22012" }],
+  ["SELECT $1", { code: "42P02" }],
+  ["DELETE FROM customers", { code: "25006" }],
+  ["SET TIME ZONE 'Europe/Prague'", { code: "22023" }],
+  ["BEGIN ISOLATION LEVEL SERIALIZABLE", { code: "22023" }],
+  [
+    `SELECT a.n ${ENDLESS} ORDER BY 1`,
+    { code: "54000", message: expect.stringContaining("query.max.bytes") as string },
+  ],
+])("rejects statement %#, and continues", async (text, error) => {
+  await expect(client.query(text)).rejects.toMatchObject(error);
+  expect(await rows("SELECT $1::int", 1)).toEqual([[1]]);
+});
+
+it("pages through a cursor, which ends with its transaction", async () => {
+  await client.query(`BEGIN; DECLARE page CURSOR FOR SELECT j.n ${ENDLESS}`);
+  expect([await rows("FETCH 2 FROM page"), await rows("FETCH page")]).toEqual([[[0], [1]], [[2]]]);
+  await expect(client.query("SELECT nothing")).rejects.toThrow();
+  await expect(client.query("SELECT 1")).rejects.toMatchObject({ code: "25P02" });
+  expect(await client.query("COMMIT")).toMatchObject({ command: "ROLLBACK" });
+  await expect(client.query("FETCH page")).rejects.toMatchObject({ code: "34000" });
+  await eventually(async () => expect(await gauge("pull_queries")).toBe(0));
+});
+
+it("waits for a client that does not read, and ends its query when it disconnects", async () => {
+  const socket = raw(STARTUP, packet("Q", `SELECT repeat('x', 10000) ${ENDLESS}`));
+  await eventually(async () => expect(await gauge("pull_queries")).toBe(1));
+  const before = process.memoryUsage().arrayBuffers;
+  for (let round = 0; round < 20; round++) expect(await gauge("pull_queries")).toBe(1);
+  expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(20e6);
+  socket.destroy();
+  await eventually(async () => expect(await gauge("pull_queries")).toBe(0));
+});
+
+it("cancels a query for the holder of its key, and after statement_timeout", async () => {
+  const { processID, secretKey } = client as unknown as { processID: number; secretKey: number };
+  const cancel = (key: number) => once(raw(packet("", 80877102, processID, key)).resume(), "close");
+  const canceled = client.query(`SELECT count(*) ${ENDLESS}`).catch((error: unknown) => error);
+  await eventually(async () => expect(await gauge("pull_queries")).toBe(1));
+  await cancel(secretKey ^ 1);
+  expect(await gauge("pull_queries")).toBe(1);
+  await cancel(secretKey);
+  expect(await canceled).toMatchObject({ code: "57014" });
+  const limited = await open({ statement_timeout: 20 });
+  await expect(limited.query(`SELECT count(*) ${ENDLESS}`)).rejects.toThrow("statement_timeout");
+});
+
+it.each([
+  ["HTTP", [Buffer.from("GET / HTTP/1.1\r\n\r\n")], "only version 3"],
+  ["a huge message", [STARTUP, Buffer.from("Q\x7f\0\0\0")], "the limit is"],
+  ["an unknown message", [STARTUP, packet("F")], "messages of type"],
+  ["a cut message", [STARTUP, packet("B", ""), packet("S"), packet("X")], "ends before its last field"],
+])("reports %s", async (_, packets, message) => {
+  expect(String(await buffer(raw(...packets)))).toContain(message);
+});
+
+it("sends a notice for a view that is out of date, and tells a prepared statement that its view has changed", async () => {
+  const notices: unknown[] = [];
+  client.on("notice", ({ severity, message }) => notices.push([severity, message]));
+  await sql.run("CREATE VIEW shares AS SELECT id, 1 / (id - 1) AS share FROM customers;");
+  const prepared = { name: "shares", text: "SELECT * FROM shares" };
+  await eventually(async () => {
+    await client.query(prepared);
+    expect(notices).toContainEqual(["WARNING", expect.stringContaining("could not be computed")]);
+  });
+  await sql.run("DROP VIEW shares; CREATE VIEW shares WITH (kafka_topic='other') AS SELECT id, name FROM customers;");
+  await expect(client.query(prepared)).rejects.toMatchObject({ code: "0A000", routine: "RevalidateCachedQuery" });
+});

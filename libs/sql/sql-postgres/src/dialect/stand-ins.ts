@@ -1,0 +1,53 @@
+// A statement is planned before its parameters have values, to find their types and those of its result. NULL stands in for
+// a value, except where the planner needs a constant or a type.
+import type { Expression, Span } from "@moldau/sql";
+import { type PostgresType, typeOfName } from "../types/postgres-types";
+import { constantOf } from "./parameters";
+
+interface StandIn {
+  /** Matches the text around the parameter, which is written as `$`. */
+  readonly context: RegExp;
+  readonly type: string;
+  readonly value: string;
+}
+
+const STAND_INS: readonly StandIn[] = [
+  { context: /\b(?:LIMIT|OFFSET|FIRST|NEXT) \$/i, type: "int8", value: "1" },
+  { context: /\bdate_(?:trunc|part) ?\( ?\$/i, type: "text", value: "day" },
+  { context: /\bTIME ZONE \$/i, type: "text", value: "UTC" },
+  {
+    context: /\$ ?:: ?interval\b|\b(?:now\(\)|current_timestamp) ?[-+] ?\$(?! ?[*:])/i,
+    type: "interval",
+    value: "1 day",
+  },
+];
+const OPERAND = /[-+*/%] ?\$(?! ?::)|\$ ?[-+*/%]/;
+const CONTEXT_LENGTH = 40;
+
+function contextOf({ source: { text }, start, end }: Span): string {
+  const part = (from: number, to: number) => text.slice(Math.max(0, from), to).replaceAll("$", "").replace(/\s+/g, " ");
+  return `${part(start - CONTEXT_LENGTH, start)}$${part(end, end + CONTEXT_LENGTH)}`;
+}
+
+function standInAt(at: Span): StandIn | undefined {
+  const text = contextOf(at);
+  return STAND_INS.find(({ context }) => context.test(text));
+}
+
+/** `certain` follows from the syntax. `likely` applies if the plan does not tell the type. */
+export function typesAt(at: Span): { certain: PostgresType | undefined; likely: PostgresType } {
+  const certain = standInAt(at)?.type;
+  return {
+    certain: certain === undefined ? undefined : typeOfName(certain),
+    likely: typeOfName(OPERAND.test(contextOf(at)) ? "numeric" : "text")!,
+  };
+}
+
+export function standInFor(type: PostgresType | undefined, at: Span): Expression {
+  if (type === undefined)
+    return OPERAND.test(contextOf(at))
+      ? constantOf("1", typeOfName("int4")!, at)
+      : { kind: "literal", type: null, value: null, text: "NULL", at };
+  const text = type.category === "S" ? standInAt(at)?.value : undefined;
+  return constantOf(type.category === "N" ? "1" : type.name === "interval" ? "1 day" : (text ?? null), type, at);
+}

@@ -1,0 +1,18 @@
+import type { Authenticator, Caller, HttpError, Log, TlsSettings } from "@moldau/services-kit";
+import type { Source } from "@moldau/sql";
+import type { QueryHost, TransientQueries } from "@moldau/sql-queries";
+
+/** What the protocol needs from the SQL server. */
+export interface PostgresHost {
+  /** With it, every session must use TLS. */
+  readonly tls: TlsSettings | undefined;
+  readonly log: Log;
+  readonly authenticator: Authenticator;
+  readonly session: QueryHost["session"];
+  readonly authorize: QueryHost["authorize"];
+  /** The sources that the caller may describe. */
+  visible(caller: Caller, sources: Iterable<Source>): Promise<Source[]>;
+  readonly queries: Pick<TransientQueries, "runStandard">;
+  /** Undefined for an error that indicates a defect. */
+  httpErrorOf(this: void, error: unknown): HttpError | undefined;
+}

@@ -1,0 +1,116 @@
+// The kinds of statements. Queries go to the SQL parser; the others concern only the session, and are parsed here.
+import { abbreviate } from "@moldau/sql";
+import { type StatementText, valueOf } from "../dialect/statement-text";
+import { PostgresError } from "../errors";
+
+/** A `name` that is undefined stands for ALL. */
+export type Command =
+  | { readonly kind: "empty" | "discard" }
+  | { readonly kind: "query"; readonly text: StatementText }
+  | { readonly kind: "begin" | "characteristics"; readonly isolation: string | undefined; readonly tag: string }
+  | { readonly kind: "commit" | "rollback" }
+  | { readonly kind: "savepoint"; readonly tag: "SAVEPOINT" | "RELEASE" | "ROLLBACK" }
+  | { readonly kind: "set"; readonly name: string; readonly value: string | undefined; readonly isLocal: boolean }
+  | { readonly kind: "reset" | "show" | "deallocate" | "close"; readonly name: string | undefined }
+  | { readonly kind: "declare"; readonly name: string; readonly isHeld: boolean; readonly text: StatementText }
+  | { readonly kind: "fetch"; readonly name: string; readonly count: number };
+
+const NAME = String.raw`([\w.]+|"\d+")`;
+const QUERY = /^[\s(]*(?:SELECT|WITH|VALUES)\b/i;
+const DECLARE = new RegExp(
+  String.raw`^\s*DECLARE\s+${NAME}\s+(?:(?:ASENSITIVE|INSENSITIVE|NO\s+SCROLL)\s+)*CURSOR\s+(?:(WITH|WITHOUT)\s+HOLD\s+)?FOR\b`,
+  "i",
+);
+const MODES =
+  "((?:,? ?(?:ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE READ|READ \\w+)|READ ONLY|READ WRITE|(?:NOT )?DEFERRABLE))*)";
+const PHRASES: Readonly<Record<string, string>> = {
+  "TIME ZONE": "timezone",
+  NAMES: "client_encoding",
+  SCHEMA: "search_path",
+  "TRANSACTION ISOLATION LEVEL": "transaction_isolation",
+};
+const PHRASE = `(${Object.keys(PHRASES).join("|")})`;
+/** The statements for the session are short. */
+const LENGTH_MAX = 1000;
+
+/** @throws PostgresError */
+export function commandOf(text: StatementText): Command {
+  const { masked } = text;
+  if (QUERY.test(masked)) return { kind: "query", text };
+  const [head, cursor, hold] = DECLARE.exec(masked) ?? [];
+  if (head !== undefined) {
+    const query = { ...text, masked: " ".repeat(head.length) + masked.slice(head.length) };
+    return { kind: "declare", name: valueOf(cursor!, text), isHeld: hold?.toUpperCase() === "WITH", text: query };
+  }
+  const words = masked.trim().replace(/\s+/g, " ");
+  const command = words.length > LENGTH_MAX ? undefined : sessionCommandOf(words, text);
+  if (command) return command;
+  const verb = abbreviate(words.split(" ", 1)[0]!.toUpperCase());
+  if (/^(?:CREATE|DROP|ALTER|INSERT|UPDATE|DELETE|TRUNCATE|MERGE|GRANT|REVOKE)$/.test(verb))
+    throw new PostgresError(
+      "read_only_sql_transaction",
+      `This port only reads. Run ${verb} with moldau sql, or in the database that has the table.`,
+    );
+  throw new PostgresError(
+    /^(?:BEGIN|START|SET|SHOW|DECLARE|FETCH|MOVE|COPY|EXPLAIN|PREPARE|EXECUTE|LISTEN|CALL|DO|TABLE)$/.test(verb)
+      ? "feature_not_supported"
+      : "syntax_error",
+    `This ${verb} statement is not supported. This port runs SELECT, transactions, SET, SHOW and cursors that move forward.`,
+  );
+}
+
+function sessionCommandOf(words: string, text: StatementText): Command | undefined {
+  const nameOf = (token: string) =>
+    /^ALL$/i.test(token) ? undefined : (PHRASES[token.toUpperCase()] ?? valueOf(token, text));
+  const isolationOf = (modes: string) => /LEVEL (SERIALIZABLE|\w+ \w+)/i.exec(modes)?.[1];
+  const set = (scope: string | undefined, name: string, values: string): Command => ({
+    kind: "set",
+    name: nameOf(name) ?? name,
+    value: /^(?:DEFAULT|LOCAL)$/i.test(values)
+      ? undefined
+      : values
+          .split(/ ?, ?/)
+          .map((token) => (/^(?:'\d+'|"\d+"|\w+)$/.test(token) ? valueOf(token, text) : token))
+          .join(", "),
+    isLocal: scope?.toUpperCase() === "LOCAL",
+  });
+  const forms: Readonly<Record<string, (...groups: string[]) => Command>> = {
+    [`BEGIN(?: WORK| TRANSACTION)?${MODES}`]: (modes) => ({
+      kind: "begin",
+      isolation: isolationOf(modes),
+      tag: "BEGIN",
+    }),
+    [`START TRANSACTION${MODES}`]: (modes) => ({
+      kind: "begin",
+      isolation: isolationOf(modes),
+      tag: "START TRANSACTION",
+    }),
+    [`SET (?:SESSION CHARACTERISTICS AS )?TRANSACTION${MODES}`]: (modes) => ({
+      kind: "characteristics",
+      isolation: isolationOf(modes),
+      tag: "SET",
+    }),
+    "(?:COMMIT|END)(?: WORK| TRANSACTION)?": () => ({ kind: "commit" }),
+    "(?:ROLLBACK|ABORT)(?: WORK| TRANSACTION)?": () => ({ kind: "rollback" }),
+    [`SAVEPOINT ${NAME}`]: () => ({ kind: "savepoint", tag: "SAVEPOINT" }),
+    [`RELEASE(?: SAVEPOINT)? ${NAME}`]: () => ({ kind: "savepoint", tag: "RELEASE" }),
+    [`ROLLBACK(?: WORK| TRANSACTION)? TO(?: SAVEPOINT)? ${NAME}`]: () => ({ kind: "savepoint", tag: "ROLLBACK" }),
+    [`SET (?:(SESSION|LOCAL) )?${NAME}(?: TO | ?= ?)(.+)`]: set,
+    [`SET (?:(SESSION|LOCAL) )?${PHRASE} (.+)`]: set,
+    [`RESET (${PHRASE}|${NAME})`]: (name) => ({ kind: "reset", name: nameOf(name) }),
+    [`SHOW (${PHRASE}|${NAME})`]: (name) => ({ kind: "show", name: nameOf(name) }),
+    "DISCARD ALL": () => ({ kind: "discard" }),
+    [`DEALLOCATE(?: PREPARE)? ${NAME}`]: (name) => ({ kind: "deallocate", name: nameOf(name) }),
+    [`CLOSE ${NAME}`]: (name) => ({ kind: "close", name: nameOf(name) }),
+    [`FETCH(?: NEXT| FORWARD)?(?: (\\d+|ALL))?(?: FROM| IN)? ${NAME}`]: (count = "1", name = "") => ({
+      kind: "fetch",
+      name: valueOf(name, text),
+      count: /^ALL$/i.test(count) ? Infinity : Number(count),
+    }),
+  };
+  for (const [source, build] of Object.entries(forms)) {
+    const match = new RegExp(`^${source}$`, "i").exec(words);
+    if (match) return build(...match.slice(1));
+  }
+  return undefined;
+}

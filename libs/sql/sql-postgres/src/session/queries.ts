@@ -1,0 +1,158 @@
+// Plans the queries of one session. A prepared statement keeps only its text, because views can change between executions.
+import {
+  type Expression,
+  type FunctionRegistry,
+  type Name,
+  parseStandardQuery,
+  pullContext,
+  type Source,
+  sourceNamesOf,
+  type Span,
+  SqlError,
+} from "@moldau/sql";
+import { contextOf, type Session } from "@moldau/sql-engine";
+import { type Input, StandardQuery } from "@moldau/sql-queries";
+import { type Database, findSource, type Relation, relationOf, respelled } from "../catalog/database";
+import { CATALOG_TYPES, SessionFunctions } from "../catalog/functions";
+import { sourceOfTable, systemTableOf } from "../catalog/tables";
+import { resultFieldOf, withColumnNames } from "../dialect/column-names";
+import { swapCase } from "../dialect/names";
+import { type Argument, constantOf } from "../dialect/parameters";
+import { standInFor, typesAt } from "../dialect/stand-ins";
+import type { StatementText } from "../dialect/statement-text";
+import { translate } from "../dialect/translate";
+import { PostgresError, statementErrorOf, valueErrorOf } from "../errors";
+import type { PostgresHost } from "../host";
+import { postgresTypeOf, type PostgresType, typeOfName } from "../types/postgres-types";
+import type { Result } from "./portal";
+import type { Settings } from "./settings";
+import type { Identity } from "./startup";
+
+export interface Client extends Identity {
+  readonly user: string;
+  readonly database: string;
+  readonly processId: number;
+}
+
+export interface Parameters {
+  readonly types: readonly PostgresType[];
+  /** Absent if the query is only described. */
+  readonly values?: readonly Argument[];
+}
+
+interface Planned {
+  readonly plan: StandardQuery;
+  readonly session: Session;
+  readonly sql: string;
+}
+
+type ParameterOf = (number: number, at: Span) => Expression;
+
+/** In the simple protocol, the JDBC driver writes a date with a zone, which PostgreSQL ignores. */
+const ZONED_DATE = /^('\d{4}-\d\d-\d\d) [+-][\d:]+'$/;
+/** The functions that look up relations. */
+const NEEDS_RELATIONS = /to_regclass|pg_get_viewdef/i;
+
+export class Queries {
+  private readonly database: Database & { relations: readonly Relation[] };
+  private functions: FunctionRegistry | undefined;
+
+  constructor(
+    private readonly host: PostgresHost,
+    private readonly client: Client,
+    settings: Settings,
+  ) {
+    this.database = { name: client.database, user: client.user, processId: client.processId, relations: [], settings };
+  }
+
+  /** Gives each parameter without a type that of what it is compared or combined with, and otherwise text. */
+  async inferTypes(text: StatementText, given: readonly (PostgresType | undefined)[]): Promise<PostgresType[]> {
+    if (!given.includes(undefined)) return given as PostgresType[];
+    const [types, likely] = [[...given], [...given]];
+    /** The indexes of the parameters without a type, by their positions in the text. */
+    const open = new Map<number, number>();
+    const standIn: ParameterOf = (number, at) => {
+      const known = typesAt(at);
+      likely[number - 1] ??= known.likely;
+      const type = (types[number - 1] ??= known.certain);
+      if (!type) open.set(at.start, number - 1);
+      return standInFor(type, at);
+    };
+    // A query that cannot be planned like this may be valid with its values. If it is not, Bind reports the error.
+    const planned = await this.planWith(text, standIn).catch(() => undefined);
+    const isOpen = (node: Expression) => node.kind === "literal" && open.has(node.at.start);
+    for (const { at, type } of planned?.plan.expectedTypes(isOpen) ?? [])
+      types[open.get(at.start)!] ??= postgresTypeOf(type);
+    return types.map((type, index) => type ?? likely[index] ?? typeOfName("text")!);
+  }
+
+  async plan(text: StatementText, { types, values }: Parameters): Promise<Result> {
+    const { plan, session, sql } = await this.planWith(text, (number, at) => {
+      const type = types[number - 1];
+      if (type) return values ? constantOf(values[number - 1]!, type, at) : standInFor(type, at);
+      throw new PostgresError("undefined_parameter", `There is no parameter $${number}.`);
+    });
+    const { caller, authorization } = this.client;
+    return {
+      columns: plan.columns.map(resultFieldOf),
+      produce: (sink, control) =>
+        this.host.queries.runStandard(plan, { caller, authorization, session, sql, sink, control }),
+    };
+  }
+
+  private async planWith(statement: StatementText, parameterOf: ParameterOf): Promise<Planned> {
+    const { host, database } = this;
+    const { caller } = this.client;
+    const { text: sql, keepsPositions } = translate(statement);
+    try {
+      const query = withColumnNames(parseStandardQuery(sql, parameterOf));
+      const names = sourceNamesOf(query);
+      const stored = names.filter(({ text }) => !systemTableOf(swapCase(text)));
+      await caller.confirm();
+      const session = await host.session(caller, { names: stored.map(({ text }) => text) });
+      const { sources, types } = session.catalog;
+      if (stored.length < names.length || NEEDS_RELATIONS.test(sql))
+        database.relations = (await host.visible(caller, sources.values())).map((each) => relationOf(each, sources));
+      const inputs = names.map((name) => this.inputOf(name, sources));
+      await host.authorize(
+        caller,
+        "READ",
+        inputs.flatMap((input) => ("stored" in input ? input.stored.topic : [])),
+      );
+      const context = contextOf(
+        {
+          ...session,
+          functions: (this.functions ??= new SessionFunctions(session.functions, database)),
+          catalog: { ...session.catalog, types: new Map([...CATALOG_TYPES, ...types]) },
+          // As in PostgreSQL, an expression that fails ends the query.
+          log({ message }) {
+            throw valueErrorOf(message);
+          },
+        },
+        "standard",
+      );
+      return { plan: new StandardQuery(query, inputs, pullContext(context)), session, sql };
+    } catch (error) {
+      const isZoned = (part: string) => ZONED_DATE.test(part) && (error as SqlError).reason.includes(part.slice(1, -1));
+      if (error instanceof SqlError && statement.parts.some(isZoned)) {
+        const parts = statement.parts.map((part) => (isZoned(part) ? part.replace(ZONED_DATE, "$1'") : part));
+        return this.planWith({ ...statement, parts }, parameterOf);
+      }
+      if (!(error instanceof SqlError) || !error.position || !keepsPositions) throw error;
+      const { line, column } = error.position;
+      const before = sql.split("\n", line - 1).reduce((sum, each) => sum + each.length + 1, statement.offset);
+      throw statementErrorOf(error, before + column);
+    }
+  }
+
+  private inputOf({ text }: Name, sources: ReadonlyMap<string, Source>): Input {
+    const table = systemTableOf(swapCase(text));
+    if (table) return { source: sourceOfTable(text, table), rows: table.rowsOf(this.database) };
+    const stored = findSource(text, sources);
+    if (stored) return { source: respelled(stored, text), stored };
+    throw new PostgresError(
+      "undefined_table",
+      `The relation "${swapCase(text)}" does not exist. Create views, tables and streams with moldau sql.`,
+    );
+  }
+}

@@ -1,0 +1,176 @@
+// The state of a session, and the statements that change it. Nothing is written, so a transaction only limits the life of
+// portals and settings, and rejects statements after an error.
+import { type Field, type Row, Types } from "@moldau/rows";
+import { PostgresError } from "../errors";
+import type { PostgresType } from "../types/postgres-types";
+import type { Channel } from "../wire/channel";
+import { type TransactionStatus, warning } from "../wire/messages";
+import type { Command } from "./commands";
+import { NamedObjects } from "./named-objects";
+import { Portal } from "./portal";
+import type { Parameters, Queries } from "./queries";
+import type { Settings } from "./settings";
+
+export interface Prepared {
+  readonly command: Command;
+  readonly types: readonly PostgresType[];
+  readonly bytes: number;
+  /** The types of the result, once the client has been told them. */
+  described?: string;
+}
+
+/** A statement with its parameters and the formats of its result. */
+export interface Bound {
+  readonly command: Command;
+  /** Of a statement that returns rows. That of FETCH belongs to its cursor. */
+  readonly portal: Portal | undefined;
+  readonly formats: readonly number[];
+  readonly bytes: number;
+  /** A cursor WITH HOLD. */
+  readonly isHeld?: boolean;
+}
+
+const STATEMENTS_MAX = 2_000;
+/** Each can hold one of the server's pull queries. */
+const PORTALS_MAX = 32;
+
+export class Session {
+  status: TransactionStatus = "I";
+  readonly statements: NamedObjects<Prepared>;
+  readonly portals: NamedObjects<Bound>;
+
+  constructor(
+    private readonly channel: Channel,
+    private readonly queries: Queries,
+    private readonly settings: Settings,
+    kept: { bytes: number },
+  ) {
+    this.statements = new NamedObjects({ noun: "prepared statement", countMax: STATEMENTS_MAX, kept });
+    this.portals = new NamedObjects({ noun: "cursor", countMax: PORTALS_MAX, kept, onRemoved: release });
+  }
+
+  /** @throws PostgresError in a failed transaction, unless the command ends it */
+  requireUsable(command: Command): void {
+    const recovers =
+      command.kind === "savepoint" ? command.tag === "ROLLBACK" : /^(?:commit|rollback|empty)$/.test(command.kind);
+    if (this.status !== "E" || recovers) return;
+    throw new PostgresError(
+      "in_failed_sql_transaction",
+      "The transaction has failed. Statements are ignored until ROLLBACK.",
+    );
+  }
+
+  async portalOf(command: Command, parameters: Parameters): Promise<Portal | undefined> {
+    this.requireUsable(command);
+    if ("text" in command) return new Portal(await this.queries.plan(command.text, parameters));
+    if (command.kind === "fetch") return this.portals.get(command.name).portal;
+    if (command.kind !== "show") return undefined;
+    const { settings } = this;
+    if (command.name === undefined) return portalOver(["name", "setting"], settings.all());
+    return portalOver([settings.nameOf(command.name)], [[settings.get(command.name)]]);
+  }
+
+  /** Sends up to `limit` rows. Resolves with the tag of the statement, or with undefined if rows may remain. */
+  async execute(bound: Bound, limit: number): Promise<string | undefined> {
+    const { command, portal, formats } = bound;
+    this.requireUsable(command);
+    switch (command.kind) {
+      case "query":
+      case "show": {
+        const count = await portal!.fetch(this.channel, limit, formats);
+        return count === limit ? undefined : command.kind === "show" ? "SHOW" : `SELECT ${count}`;
+      }
+      case "fetch":
+        if (limit < command.count)
+          throw new PostgresError("feature_not_supported", "FETCH cannot have a second limit of rows.");
+        return `FETCH ${await portal!.fetch(this.channel, command.count, formats)}`;
+      case "declare": {
+        const { name, text, isHeld } = command;
+        if (!isHeld) this.requireTransaction("DECLARE CURSOR");
+        this.portals.add(name, { ...bound, command: { kind: "query", text }, isHeld });
+        return "DECLARE CURSOR";
+      }
+      default:
+        return this.change(command);
+    }
+  }
+
+  /** After each simple query and each Sync. */
+  endImplicitTransaction(): void {
+    if (this.status === "I") this.portals.removeAll(({ isHeld }) => !isHeld);
+  }
+
+  close(): void {
+    this.portals.removeAll();
+    this.statements.removeAll();
+  }
+
+  private change(command: Command): string {
+    const { settings } = this;
+    switch (command.kind) {
+      case "begin":
+      case "characteristics":
+        if (command.isolation) settings.set("transaction_isolation", command.isolation);
+        if (command.kind === "characteristics") return command.tag;
+        if (this.status === "T") this.channel.send(warning("There is already a transaction in progress."));
+        this.status = "T";
+        settings.begin();
+        return command.tag;
+      case "commit":
+      case "rollback": {
+        const outcome = this.status === "E" ? "rollback" : command.kind;
+        if (this.status === "I") this.channel.send(warning("There is no transaction in progress."));
+        this.status = "I";
+        settings.end(outcome);
+        this.endImplicitTransaction();
+        return outcome.toUpperCase();
+      }
+      case "savepoint":
+        this.requireTransaction("A savepoint");
+        this.status = "T";
+        return command.tag;
+      case "set":
+        settings.set(command.name, command.value, command.isLocal);
+        return "SET";
+      case "reset":
+        if (command.name === undefined) settings.resetAll();
+        else settings.set(command.name, undefined);
+        return "RESET";
+      case "discard":
+        this.close();
+        settings.resetAll();
+        return "DISCARD ALL";
+      case "deallocate":
+      case "close": {
+        const objects = command.kind === "close" ? this.portals : this.statements;
+        if (command.name === undefined) objects.removeAll();
+        else if (objects.get(command.name)) objects.remove(command.name);
+        return `${command.kind === "close" ? "CLOSE CURSOR" : "DEALLOCATE"}${command.name === undefined ? " ALL" : ""}`;
+      }
+      default:
+        return "";
+    }
+  }
+
+  private requireTransaction(subject: string): void {
+    if (this.status !== "I") return;
+    throw new PostgresError("no_active_sql_transaction", `${subject} needs a transaction. Run BEGIN first.`);
+  }
+}
+
+/** Undefined for a statement that returns no rows. */
+export function columnsOf({ command, portal }: Pick<Bound, "command" | "portal">): readonly Field[] | undefined {
+  return command.kind === "declare" ? undefined : portal?.columns;
+}
+
+/** Ends the query of a portal. That of DECLARE or FETCH belongs to its cursor. */
+export function release({ command, portal }: Bound): void {
+  if (command.kind === "query") portal?.abort(new PostgresError("invalid_cursor_name", "The cursor has been closed."));
+}
+
+function portalOver(names: readonly string[], rows: readonly Row[]): Portal {
+  return new Portal({
+    columns: names.map((name) => ({ name, type: Types.STRING })),
+    produce: (sink) => Promise.resolve(rows.forEach((row) => sink.add(row, false))),
+  });
+}

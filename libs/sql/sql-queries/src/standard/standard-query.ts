@@ -1,0 +1,84 @@
+// A query of the standard dialect that ends, with joins, subqueries and everything else that a view can have.
+import type { Field, Row } from "@moldau/rows";
+import {
+  type Expression,
+  outputOf,
+  planRelations,
+  type QueryContext,
+  type Source,
+  SqlError,
+  type ViewNode,
+  type ViewQuery,
+} from "@moldau/sql";
+import type { QueryRequest, Services } from "../prepared-query";
+import { readRows } from "../pull/pull-query";
+import type { QueryRun, RowSink } from "../running/query-run";
+import { type ExpectedType, expectedTypes } from "./expected-types";
+import { type Execution, type Operator, operatorOf, sort } from "./operators";
+import { positionsOf, storedScanOf } from "./stored-scan";
+
+/** What a name of a query stands for. `source` has the names that the query uses. */
+export type Input =
+  | { readonly source: Source; readonly stored: Source }
+  | { readonly source: Source; readonly rows: readonly Row[] };
+
+export interface ResultSink extends RowSink {
+  warn(text: string): void;
+}
+
+export class StandardQuery {
+  readonly columns: readonly Field[];
+  readonly limit: number;
+  /** The views, tables and streams that it reads. */
+  readonly sources: readonly Source[];
+  private readonly root: ViewNode;
+  private readonly offset: number;
+  private readonly operator: Operator;
+  private readonly positions: readonly number[];
+
+  /** `context` has the standard dialect and a start time. @throws SqlError */
+  constructor(
+    query: ViewQuery,
+    private readonly inputs: readonly Input[],
+    private readonly context: QueryContext,
+  ) {
+    const sources = inputs.map(({ source }) => source);
+    const { node, columns, orderBy, limit = Infinity, offset = 0 } = planRelations(query, sources, context);
+    [this.root, this.limit, this.offset] = [node, limit, offset];
+    this.columns = columns.map(({ name, column }) => ({ name, type: column.type }));
+    this.sources = [...new Set(inputs.flatMap((input) => ("stored" in input ? input.stored : [])))];
+    const ids = outputOf(node).map(({ id }) => id);
+    this.positions = columns.map(({ column }) => ids.indexOf(column.id));
+    this.operator =
+      orderBy.length === 0
+        ? operatorOf(node, context)
+        : sort({ from: node, partitionBy: [], orderBy, limit: offset + limit, rank: undefined }, context);
+  }
+
+  expectedTypes(isOpen: (node: Expression) => boolean): ExpectedType[] {
+    return expectedTypes(this.root, this.context, isOpen);
+  }
+
+  async execute(request: QueryRequest, services: Services, run: QueryRun): Promise<void> {
+    const scan: Execution["scan"] = (node, condition, visit) => {
+      const input = this.inputs.find(({ source }) => source.name === node.source.name)!;
+      const positions = positionsOf(node);
+      const narrowed = (row: Row) => visit(positions.map((position) => row[position] ?? null));
+      if ("rows" in input) return run.forEach(input.rows, narrowed);
+      const stored = storedScanOf(node, input.stored, condition, this.context);
+      if (
+        input.stored.kind === "STREAM"
+          ? !request.settings.allowsStreams
+          : !stored.access.keys && !request.settings.allowsTableScan
+      ) {
+        const feature = input.stored.kind === "STREAM" ? "stream" : "table.scan";
+        throw new SqlError(`A scan of ${input.stored.name} is disabled by ksql.query.pull.${feature}.enabled=false.`);
+      }
+      return readRows(stored, request, services, run, narrowed);
+    };
+    let skipped = 0;
+    await this.operator({ run, scan }, (row) => {
+      if (skipped++ >= this.offset) run.emit(this.positions.map((position) => row[position]!));
+    });
+  }
+}
