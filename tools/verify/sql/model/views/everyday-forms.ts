@@ -53,6 +53,7 @@ export const EVERYDAY_FORMS: Checks = {
     "SELECT COUNT(DISTINCT e) AS n, COUNT(DISTINCT j::JSONB) AS m, LOWER(MAX(e)) AS last FROM t",
     "SELECT LOWER(e) AS e, n FROM (SELECT e, COUNT(*) AS n FROM t GROUP BY e) g",
     "SELECT COUNT(*) AS n FROM (SELECT e FROM t UNION SELECT s::CITEXT FROM t) u",
+    "SELECT COUNT(*) AS n FROM (SELECT e FROM t UNION SELECT 'BOB') u WHERE 'ZOE' IN (SELECT e FROM t)",
     "SELECT t.id, u.id AS other FROM t JOIN t u ON t.e = u.e",
     "SELECT t.id, u.id AS other FROM t JOIN t u ON t.e = u.s",
     "SELECT EXTRACT(EPOCH FROM SUM(b - a)) AS s, EXTRACT(EPOCH FROM AVG(b - a)) AS mean, MAX(b - a)::TEXT AS high FROM t",

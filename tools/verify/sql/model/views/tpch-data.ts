@@ -5,6 +5,9 @@ import type { Table, Write } from "./subject";
 
 const between = (low: number, high: number) => `(${low} + floor(random() * ${high - low + 1})::int)`;
 const listed = (values: string, index: string) => `(string_to_array('${values}', ','))[${index}]`;
+/** Gives queries 17 and 18 some rows in small tables. */
+const rarely = (number: string, rare: string, usual: string) =>
+  `CASE WHEN ${number} % 25 = 7 THEN ${rare} ELSE ${usual} END`;
 const oneOf = (values: string) => listed(values, between(1, values.split(",").length));
 const often = (value: string, otherwise: string) => `CASE WHEN random() < 0.3 THEN ${value} ELSE ${otherwise} END`;
 const words = (...lists: string[]) => lists.map(oneOf).join(" || ' ' || ");
@@ -102,7 +105,7 @@ export function tpchTables(orders: number): ReturnType<typeof generated>[] {
         partkey: int("i"),
         name: text(words("forest,ivory,navy,plum", "green,khaki,linen,peach,snow,tan")),
         mfgr: text(`'Manufacturer#' || ${between(1, 5)}`),
-        brand: text(often("'Brand#34'", `'Brand#' || ${between(1, 5)} || ${between(1, 5)}`)),
+        brand: text(rarely("i", "'Brand#23'", often("'Brand#34'", `'Brand#' || ${between(1, 5)} || ${between(1, 5)}`))),
         type: text(
           often(
             "'ECONOMY ANODIZED STEEL'",
@@ -114,7 +117,13 @@ export function tpchTables(orders: number): ReturnType<typeof generated>[] {
           ),
         ),
         size: int(often("15", between(1, 50))),
-        container: text(often("'LG BOX'", words("SM,LG,MED,JUMBO,WRAP", "CASE,BOX,BAG,JAR,PKG,PACK,CAN,DRUM"))),
+        container: text(
+          rarely(
+            "i",
+            "'MED BOX'",
+            often("'LG BOX'", words("SM,LG,MED,JUMBO,WRAP", "CASE,BOX,BAG,JAR,PKG,PACK,CAN,DRUM")),
+          ),
+        ),
       },
     ),
     generated(
@@ -153,7 +162,7 @@ export function tpchTables(orders: number): ReturnType<typeof generated>[] {
         linenumber: int("i % 4 + 1"),
         partkey: int(partOfLine),
         suppkey: supplierOf(partOfLine, between(0, 3)),
-        quantity: ["NUMERIC(15, 2)", between(1, 50)],
+        quantity: ["NUMERIC(15, 2)", rarely("i / 4", between(50, 100), between(1, 50))],
         extendedprice: cents(90_000, 10_000_000),
         discount: cents(0, 10),
         tax: cents(0, 8),

@@ -15,6 +15,9 @@ export class Columns {
   /** The columns that select a bare NULL, whose type a set operation chooses. */
   readonly untyped = new Set<ViewColumn>();
 
+  /** The columns that select a string literal, which a set operation with a `citext` reads as one. */
+  readonly literals = new Set<ViewColumn>();
+
   /** `constants` are columns that no node has. */
   constructor(
     readonly context: QueryContext,

@@ -153,6 +153,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
       isNull(expression) ? converted(expression, undefined, Types.STRING) : lift(expression),
     );
     if (isNull(expression)) columns.untyped.add(column);
+    else if (expression.kind === "literal" && typeof expression.value === "string") columns.literals.add(column);
     return column;
   });
   const keys = inner.map((each) => columns.computed("KEY", each));

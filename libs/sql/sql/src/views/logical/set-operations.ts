@@ -2,7 +2,7 @@
 import { type DataType, formatType, Types } from "@moldau/rows";
 import { callOf, quoteName, type SetOperator, type Span, SqlError } from "../../syntax";
 import { typeOfAlternatives } from "../../values/database-types";
-import { commonMeaning, withMeaning } from "../../values/meanings";
+import { commonMeaning, meaningOf, withMeaning } from "../../values/meanings";
 import { comparison, integer, logical } from "./build";
 import type { Columns } from "./columns";
 import { aggregateCall, grouped } from "./grouping";
@@ -39,10 +39,9 @@ function commonScope(operator: SetOperator, terms: readonly Bound[], at: Span, c
   if (terms.some(({ scope }) => scope.length !== first.scope.length))
     throw new SqlError(`Each query of ${operator} must have the same number of columns.`, at);
   return first.scope.map(({ name }, index): Named => {
-    const types = terms
-      .map((term) => term.scope[index]!.column)
-      .filter((column) => !columns.untyped.has(column))
-      .map(({ type }) => type);
+    const typed = terms.map((term) => term.scope[index]!.column).filter((column) => !columns.untyped.has(column));
+    const hasCitext = typed.some(({ type }) => meaningOf(type) === "citext");
+    const types = typed.filter((column) => !hasCitext || !columns.literals.has(column)).map(({ type }) => type);
     const type = types.reduce<DataType | undefined>((a, b) => a && widerType(a, b), types[0] ?? Types.STRING);
     if (!type)
       throw new SqlError(

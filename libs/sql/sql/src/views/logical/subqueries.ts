@@ -1,6 +1,6 @@
 // Subqueries in expressions. Each becomes left joins with groups of its rows, so that an outer row has at most one partner.
-import { Types } from "@moldau/rows";
-import { callOf, type Expression, type ExpressionOf, SqlError } from "../../syntax";
+import { type DataType, Types } from "@moldau/rows";
+import { callOf, type Expression, type ExpressionOf, parseType, SqlError } from "../../syntax";
 import { isContainer } from "../../values/compare";
 import { boolean, comparison, integer, isNull, literal, logical } from "./build";
 import type { Derived, Lift } from "./clock";
@@ -81,7 +81,7 @@ export function planSubquery(
       const source = isCondition ? query : { ...query, node: repeatable(query.node) };
       const found = columns.computed("FOUND", boolean(true, at));
       const withMatch = (from: ViewNode, lift: Lift): ViewNode => {
-        const own = lift(operand!);
+        const own = asTypeOf(lift(operand!), value.type);
         columns.typeOf(comparison(own, "=", value.reference));
         const { pair } = equalityOf(own, value.reference, columns);
         const key = columns.computed("VALUE", pair[1]);
@@ -107,6 +107,13 @@ export function planSubquery(
       };
     }
   }
+}
+
+/** A literal takes the type of the values that it is compared with. */
+function asTypeOf(operand: Expression, type: DataType): Expression {
+  const meaning = type.kind === "STRING" ? type.meaning : undefined;
+  if (!meaning || operand.kind !== "literal") return operand;
+  return { kind: "cast", operand, type: parseType(meaning), at: operand.at };
 }
 
 /** The keys are compared as they are, so they are grouped as they are too. */
