@@ -1,32 +1,25 @@
 // A Pratt parser: `operand` reads what can start an expression, and `extend` applies one operator to its left side.
-import type {
-  ArithmeticOperator,
-  Call,
-  CaseBranch,
-  ComparisonOperator,
-  Expression,
-  Name,
-  SortKey,
-  WindowDefinition,
-} from "./ast";
+import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
 import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
-import type { Token } from "./lexer";
-import { needsDuckDb, notInViews } from "./other-dialects";
+import { needsDuckDb } from "./other-dialects";
+import {
+  acceptOrder,
+  acceptStandardOperand,
+  negatedIf,
+  parseQuantified,
+  parseSubquery,
+  parseTrim,
+  parseWindowDefinition,
+  seesSubquery,
+  seesTrimmedSide,
+} from "./parse-expression-parts";
 import { acceptInterval, intervalOf } from "./parse-interval";
 import { acceptLiteral, parseTimeUnit } from "./parse-literal";
 import { parseTypeNode } from "./parse-type";
-import { acceptFrame } from "./parse-window";
 import { Precedence } from "./precedence";
 import { SqlError } from "./sql-error";
 import { standardForm } from "./standard-forms";
-import {
-  acceptEscapedString,
-  acceptTypedText,
-  callOf,
-  operatorCall,
-  STANDARD_OPERATORS,
-  stringOf,
-} from "./standard-operators";
+import { callOf, operatorCall, STANDARD_OPERATORS, stringOf } from "./standard-operators";
 import { childrenOf } from "./traverse";
 
 const OPERATORS: ReadonlyMap<string, number> = new Map([
@@ -47,9 +40,6 @@ const OPERATORS: ReadonlyMap<string, number> = new Map([
   ["::", Precedence.primary],
 ]);
 
-/** Each level can hold an expression of the greatest depth, and the planner recurses through all of them. */
-const SUBQUERY_DEPTH_MAX = 8;
-
 const TAKES_TIME_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/;
 
 const KEYWORD_SEPARATORS: ReadonlyMap<string, readonly string[]> = new Map([
@@ -58,40 +48,9 @@ const KEYWORD_SEPARATORS: ReadonlyMap<string, readonly string[]> = new Map([
   ["SUBSTRING", ["FROM", "FOR"]],
 ]);
 
-const TRIM_FUNCTIONS: Readonly<Record<string, string>> = { BOTH: "BTRIM", LEADING: "LTRIM", TRAILING: "RTRIM" };
-
-function negatedIf(isNegated: boolean, operand: Expression): Expression {
-  return isNegated ? { kind: "not", operand, at: operand.at } : operand;
-}
-
-export function startsQuery(token: Token): boolean {
-  return ["SELECT", "WITH", "VALUES"].some((word) => isToken(token, word));
-}
-
 export function parseExpressionAt(cursor: Cursor): Expression {
   const expression = new ExpressionParser(cursor).expression();
   return cursor.standard ? standardForm(expression) : expression;
-}
-
-export function parseSortKey(cursor: Cursor, parse = parseExpressionAt): SortKey {
-  const expression = parse(cursor);
-  const descending = cursor.acceptOneOf("ASC", "DESC") === "DESC";
-  const nulls = cursor.accept("NULLS") ? cursor.expectOneOf("FIRST", "LAST") : undefined;
-  return { expression, descending, nulls, at: cursor.since(expression.at) };
-}
-
-function acceptOrder(cursor: Cursor, parse: typeof parseExpressionAt): SortKey[] | undefined {
-  return cursor.accept("ORDER", "BY") ? cursor.list(() => parseSortKey(cursor, parse)) : undefined;
-}
-
-export function parseWindowDefinition(cursor: Cursor, parse = parseExpressionAt): WindowDefinition {
-  return cursor.parenthesized(() => {
-    const isNamed =
-      cursor.seesName() && !["PARTITION", "ORDER", "ROWS", "RANGE", "GROUPS"].some((word) => cursor.sees(word));
-    const base = isNamed ? cursor.name() : undefined;
-    const partitionBy = !base && cursor.accept("PARTITION", "BY") ? cursor.list(() => parse(cursor)) : [];
-    return { base, partitionBy, orderBy: acceptOrder(cursor, parse) ?? [], frame: acceptFrame(cursor) };
-  });
 }
 
 class ExpressionParser {
@@ -192,7 +151,7 @@ class ExpressionParser {
     if (cursor.token.kind === "symbol") {
       const operator = cursor.advance().value.replace("!=", "<>") as ComparisonOperator;
       if (cursor.standard && ["ANY", "SOME", "ALL"].some((word) => cursor.sees(word, "(")))
-        return this.quantified(operand, operator);
+        return parseQuantified(cursor, () => this.expression(), operand, operator);
       return { kind: "comparison", operator, left: operand, right: side(), at };
     }
     if (cursor.acceptPhrase("IS")) {
@@ -215,7 +174,7 @@ class ExpressionParser {
         return { kind: "between", negated, operand, low, high: side(), at };
       }
       case "IN": {
-        if (this.seesSubquery()) return negatedIf(negated, this.subquery("IN", operand));
+        if (seesSubquery(cursor)) return negatedIf(negated, parseSubquery(cursor, "IN", operand));
         const list = cursor.parenthesized(() => cursor.list(() => this.expression()));
         return { kind: "in", negated, operand, list, at };
       }
@@ -230,52 +189,10 @@ class ExpressionParser {
     }
   }
 
-  /** `= ANY (…)` and `<> ALL (…)`, of a subquery or an array. */
-  private quantified(operand: Expression, operator: ComparisonOperator): Expression {
-    const { cursor } = this;
-    const word = cursor.advance();
-    const [isAll, at] = [word.value === "ALL", cursor.spanOf(word)];
-    if (operator !== (isAll ? "<>" : "="))
-      throw notInViews(`${operator} ${word.value}`, at, "Use EXISTS, or compare with MIN or MAX.");
-    if (this.seesSubquery()) return negatedIf(isAll, this.subquery("IN", operand));
-    const array = cursor.parenthesized(() => this.expression());
-    if (array.kind === "array" && array.elements.length > 0)
-      return { kind: "in", negated: isAll, operand, list: array.elements, at };
-    return negatedIf(isAll, callOf("EQUALS_ANY", [operand, array], at));
-  }
-
-  private seesSubquery(): boolean {
-    const { cursor } = this;
-    return cursor.standard !== undefined && cursor.sees("(") && startsQuery(cursor.peek());
-  }
-
-  private subquery(use: "VALUE" | "EXISTS" | "IN" | "ARRAY", operand?: Expression): Expression {
-    const { cursor } = this;
-    const first = cursor.token;
-    const standard = cursor.standard!;
-    if (++standard.depth > SUBQUERY_DEPTH_MAX)
-      throw cursor.error(`Subqueries in expressions can be nested at most ${SUBQUERY_DEPTH_MAX} levels deep.`);
-    const query = cursor.parenthesized(() => standard.subquery());
-    standard.depth--;
-    return { kind: "subquery", use, operand, query, at: cursor.since(first) };
-  }
-
-  private standardOperand(): Expression | undefined {
-    const { cursor } = this;
-    const { token, standard } = cursor;
-    if (token.kind === "parameter") {
-      if (!standard!.parameterOf) throw notInViews("parameters", cursor.spanOf(token), "Write the value.");
-      return standard!.parameterOf(Number(token.value.slice(1)), cursor.spanOf(cursor.advance()));
-    }
-    if (this.seesSubquery()) return this.subquery("VALUE");
-    if (cursor.acceptPhrase("EXISTS")) return this.subquery("EXISTS");
-    if (cursor.sees("ARRAY", "(") && cursor.accept("ARRAY")) return this.subquery("ARRAY");
-    return acceptEscapedString(cursor) ?? acceptTypedText(cursor);
-  }
-
   private operand(): Expression {
     const { cursor } = this;
-    const literal = acceptLiteral(cursor) ?? acceptInterval(cursor) ?? (cursor.standard && this.standardOperand());
+    const literal =
+      acceptLiteral(cursor) ?? acceptInterval(cursor) ?? (cursor.standard && acceptStandardOperand(cursor));
     if (literal) return literal;
     const first = cursor.token;
     const at = () => cursor.since(first);
@@ -341,7 +258,8 @@ class ExpressionParser {
     const { cursor } = this;
     const { standard } = cursor;
     const parse = () => this.expression();
-    if (standard && name.text === "TRIM" && this.seesTrimmedSide()) return this.trim(name);
+    if (standard && name.text === "TRIM" && seesTrimmedSide(cursor))
+      return parseTrim(cursor, () => this.expression(), name);
     const distinct = cursor.acceptPhrase("DISTINCT") || undefined;
     const isEmpty = !distinct && (cursor.acceptPhrase("*", ")") || cursor.accept(")"));
     const args = isEmpty ? [] : this.arguments(name);
@@ -371,23 +289,6 @@ class ExpressionParser {
       ? parseWindowDefinition(cursor, parse)
       : { base: cursor.name("the name of a window"), partitionBy: [], orderBy: [] };
     return { kind: "window", call, ...window, at: cursor.since(name.at) };
-  }
-
-  private seesTrimmedSide(): boolean {
-    const { cursor } = this;
-    const next = cursor.peek();
-    const isSide = cursor.token.kind === "word" && Object.hasOwn(TRIM_FUNCTIONS, cursor.token.value);
-    return isToken(next, "FROM") || (isSide && (next.kind !== "symbol" || isToken(next, "(")));
-  }
-
-  /** `TRIM([BOTH | LEADING | TRAILING] [characters] FROM text)` */
-  private trim({ at }: Name): Call {
-    const { cursor } = this;
-    const side = cursor.acceptOneOf(...Object.keys(TRIM_FUNCTIONS)) ?? "BOTH";
-    const args = cursor.sees("FROM") ? [] : [this.expression()];
-    if (cursor.accept("FROM")) args.unshift(this.expression());
-    cursor.expect(")");
-    return callOf(TRIM_FUNCTIONS[side]!, args, cursor.since(at));
   }
 
   /** Also reads `EXTRACT(a FROM b)`, `POSITION(a IN b)` and `SUBSTRING(a FROM b FOR c)`, which have keywords for commas. */

@@ -3,7 +3,8 @@ import type { Name, TableExpression } from "./ast";
 import { type Cursor, isToken } from "./cursor";
 import type { Token } from "./lexer";
 import { needsDuckDb, notInViews } from "./other-dialects";
-import { parseExpressionAt, startsQuery } from "./parse-expression";
+import { parseExpressionAt } from "./parse-expression";
+import { startsQuery } from "./parse-expression-parts";
 import { parseWithin } from "./parse-window";
 import { SqlError } from "./sql-error";
 

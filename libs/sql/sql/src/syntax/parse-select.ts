@@ -2,7 +2,8 @@
 import type { Expression, Name, Query, SelectItem, SortKey, ViewSelect, WindowDefinition } from "./ast";
 import { type Cursor, isToken } from "./cursor";
 import { notInViews } from "./other-dialects";
-import { parseExpressionAt, parseSortKey, parseWindowDefinition } from "./parse-expression";
+import { parseExpressionAt } from "./parse-expression";
+import { parseSortKey, parseWindowDefinition } from "./parse-expression-parts";
 import { acceptAlias, acceptFrom } from "./parse-from";
 import { parseWindow } from "./parse-window";
 import { SqlError } from "./sql-error";
@@ -44,7 +45,7 @@ export function parseEnding(
   const orderBy: SortKey[] = cursor.accept("ORDER", "BY")
     ? bounded(
         cursor,
-        cursor.list(() => parseSortKey(cursor)),
+        cursor.list(() => parseSortKey(cursor, parseExpressionAt)),
       )
     : [];
   const emit = !standard && cursor.accept("EMIT") ? cursor.expectOneOf("CHANGES", "FINAL") : undefined;
@@ -107,7 +108,7 @@ function withNamedWindows(cursor: Cursor, items: readonly SelectItem[]): readonl
   cursor.list(() => {
     const { text } = cursor.name("the name of a window");
     cursor.expect("AS");
-    named.set(text, completed(parseWindowDefinition(cursor)));
+    named.set(text, completed(parseWindowDefinition(cursor, parseExpressionAt)));
   });
   const visit = (node: Expression): Expression => (node.kind === "window" ? completed(node) : mapChildren(node, visit));
   return items.map((item) => (item.kind === "expression" ? { ...item, expression: visit(item.expression) } : item));
