@@ -13,6 +13,7 @@
 //   npm run bench -- clients …        node-clients/run.ts: moldau/client beside other clients for Node
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
+//   npm run bench -- copy …           connect/copy.ts: copying and verifying a table
 //   npm run bench -- connect …        connect/run.ts: change capture beside Debezium
 //   npm run bench -- queues …         queues/members-run.ts: a share group of Java members, beside Apache Kafka
 //   npm run bench -- worker …         queues/worker-run.ts: the worker of moldau/client beside BullMQ
@@ -47,6 +48,7 @@ const others = {
   "--streams": "streams/run.ts",
   sql: "sql/run.ts",
   "--sql": "sql/run.ts",
+  copy: "connect/copy.ts",
   connect: "connect/run.ts",
   "--connect": "connect/run.ts",
   queues: "queues/members-run.ts",

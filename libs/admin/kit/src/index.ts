@@ -1,3 +1,5 @@
+export * from "./capture/database-url";
+export * from "./capture/source-keys";
 export * from "./connection/client-file";
 export * from "./connection/mirror-source";
 export * from "./connection/profiles";

@@ -1,5 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { asUtf8, CliError, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import { isCapture, remainingSlotWarning } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { type ConnectorFile, parseConnectorFile } from "./connector-file";
 import { optional, problemsOf, runVerification } from "./requests";
@@ -116,7 +117,17 @@ export async function show({ session, api, argument }: Invocation): Promise<void
 export const pause = (call: Invocation) => act(call, "PUT /pause", "Pausing");
 export const resume = (call: Invocation) => act(call, "PUT /resume", "Resuming");
 export const stop = (call: Invocation) => act(call, "PUT /stop", "Stopping");
-export const remove = (call: Invocation) => act(call, "DELETE ", "Deleted");
+
+export async function remove(call: Invocation): Promise<void> {
+  // The caller may be allowed to delete the connector, but not to see it.
+  const config = await call.api
+    .call<Record<string, string>>("GET", `${connectorPath(call.argument)}/config`)
+    .catch(() => ({}));
+  await act(call, "DELETE ", "Deleted");
+  const slot = remainingSlotWarning(config);
+  const next = isCapture(config) ? "; next time, moldau capture remove does that too" : "";
+  if (slot) await call.session.terminal.notes.write(`warning: ${printable(slot)}${next}\n`);
+}
 
 export function restart(call: Invocation): Promise<void> {
   const { task, onlyFailed = false } = call.options;

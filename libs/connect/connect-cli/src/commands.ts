@@ -1,12 +1,12 @@
 import { type Command, Option } from "commander";
 import { collect, examples, type Session } from "@moldau/admin-kit";
 import * as actions from "./actions";
+import { formatOption, SOURCE_HELP } from "./capture/commands";
 import { copy, type CopyOptions } from "./copy/copy";
-import { WorkerApi } from "./worker-api";
+import { URL_HELP, WorkerApi } from "./worker-api";
 
 type Examples = Parameters<typeof examples>[0];
 
-const URL_HELP = "address of a worker; env MOLDAU_CONNECT, else the profile's connect.url, else http://127.0.0.1:8083";
 const FILE_HELP = "the configuration as JSON, YAML or .properties; - for standard input";
 
 /** Adds `moldau connect`, and returns it. */
@@ -62,7 +62,7 @@ export function connectCommands(program: Command, session: Session): Command {
   ])
     .option("--only-failed", "restart only what has failed")
     .addOption(new Option("--task <id>", "restart one task").conflicts("onlyFailed"));
-  add("delete <name>", "remove", "delete a connector; its offsets and topics stay", [
+  add("delete <name>", "remove", "delete a connector; its offsets, topics and replication slot stay", [
     ["delete orders", "stops its tasks"],
   ]);
   withConfig(
@@ -101,14 +101,12 @@ export function connectCommands(program: Command, session: Session): Command {
   connect
     .command("copy")
     .description("copy a database into another, verify it, and keep it up to date")
-    .argument(
-      "<source-url>",
-      "postgresql://USER:PASSWORD@HOST:PORT/DATABASE, or mysql:// or mariadb://; env MOLDAU_SOURCE_PASSWORD",
-    )
+    .argument("<source-url>", SOURCE_HELP)
     .argument("<target-url>", "the same for the copy; env MOLDAU_TARGET_PASSWORD")
     .option("--url <url>", URL_HELP)
     .option("--name <name>", "the prefix of the connectors and topics; the default is SOURCE-to-TARGET")
     .option("--table <name>", "copy only this table; repeat it", collect)
+    .addOption(formatOption())
     .option("--source-config <key=value>", "sets a key of the source connector; repeat it", collect)
     .option("--sink-config <key=value>", "sets a key of the sink connector; repeat it", collect)
     .option(

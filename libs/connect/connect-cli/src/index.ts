@@ -1,1 +1,2 @@
 export { connectCommands } from "./commands";
+export { captureCommands } from "./capture/commands";

@@ -10,16 +10,28 @@ type Outcome = { state: "FAILED"; message: string } | ({ state: "COMPLETE" } & V
 const POLL_MS = 200;
 const POLLS_PER_PROGRESS = 5;
 
+interface ValidatedValue {
+  readonly name: string;
+  readonly value: string | null;
+  readonly errors: readonly string[];
+  readonly warnings?: readonly string[];
+}
+
+/** The worker's verdict on each key, with the values that it would add. */
+export async function validatedValues(api: WorkerApi, config: ConnectorFile["config"]): Promise<ValidatedValue[]> {
+  if (!config["connector.class"]) throw usageError("the configuration has no connector.class");
+  const path = `/connector-plugins/${encodeURIComponent(config["connector.class"])}/config/validate`;
+  const { configs } = await api.call<{ configs: { value: ValidatedValue | null }[] }>("PUT", path, config);
+  return configs.flatMap(({ value }) => value ?? []);
+}
+
 export async function problemsOf(
   api: WorkerApi,
   config: ConnectorFile["config"],
 ): Promise<Record<"errors" | "warnings", { key: string; message: string }[]>> {
-  if (!config["connector.class"]) throw usageError("the configuration has no connector.class");
-  const path = `/connector-plugins/${encodeURIComponent(config["connector.class"])}/config/validate`;
-  type Value = { name: string; errors: string[]; warnings?: string[] };
-  const { configs } = await api.call<{ configs: { value: Value | null }[] }>("PUT", path, config);
+  const values = await validatedValues(api, config);
   const problems = (kind: "errors" | "warnings") =>
-    configs.flatMap(({ value }) => value?.[kind]?.map((message) => ({ key: value.name, message })) ?? []);
+    values.flatMap((value) => value[kind]?.map((message) => ({ key: value.name, message })) ?? []);
   return { errors: problems("errors"), warnings: problems("warnings") };
 }
 

@@ -22,6 +22,8 @@ export interface Status {
   /** Of change capture. */
   readonly tables?: readonly TableStatus[];
   readonly table_count?: number;
+  /** The tables are those of a task with an earlier configuration. */
+  readonly tables_outdated?: boolean;
 }
 
 export interface RecordError {
@@ -106,14 +108,18 @@ export async function showText({ status, info, statistics }: Overview): Promise<
   });
   const head = ["TASK", "STATE", "WORKER", "RECORDS", "RECORDS/S", "LAG-SECONDS", "DEAD-LETTERS", "RESTARTS"];
   const config = Object.entries(info.config).map(([key, value]) => printable(`${key}=${value}`));
-  const tables = status.tables?.map(({ name, state, rows, detail }) => [
+  const captured = status.tables ? [await tablesText(status.tables)] : [];
+  return [summary, await table(head, rows), ...captured, config.sort().join("\n")].join("\n\n");
+}
+
+export function tablesText(tables: readonly TableStatus[]): Promise<string> {
+  const rows = tables.map(({ name, state, rows, detail }) => [
     printable(name),
     stateText(state),
     rows,
     detail && printable(detail),
   ]);
-  const captured = tables ? [await table(["TABLE", "STATE", "ROWS-READ", "DETAIL"], tables)] : [];
-  return [summary, await table(head, rows), ...captured, config.sort().join("\n")].join("\n\n");
+  return table(["TABLE", "STATE", "ROWS-READ", "DETAIL"], rows);
 }
 
 export function errorText({ message, timestamp, record }: RecordError): string {

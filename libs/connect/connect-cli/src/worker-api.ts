@@ -4,6 +4,9 @@ import { authorizationHeader, ServiceApi, type ServiceFailure } from "@moldau/ht
 /** Kafka's limit for a request. Validation connects to other systems, which can take longer than `--timeout`. */
 const TIMEOUT_MS_MIN = 90_000;
 
+export const URL_HELP =
+  "address of a worker; env MOLDAU_CONNECT, else the profile's connect.url, else http://127.0.0.1:8083";
+
 export class ResponseError extends CliError {
   constructor(
     readonly status: number,

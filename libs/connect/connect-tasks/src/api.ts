@@ -1,4 +1,5 @@
 // What the cluster side of a worker uses. Nothing here knows of the worker group or of the configuration and status topics.
+import type { CaptureFormat } from "@moldau/extensions";
 import type { ClientOptions } from "@moldau/client";
 import type { KeyDefinition, Position, Properties, SinkConnector, TableStatus } from "@moldau/connect";
 import type { ServiceTracing } from "@moldau/telemetry";
@@ -162,6 +163,21 @@ export interface SnapshotRequest {
   readonly stop: boolean;
 }
 
+export interface RemovalRequest {
+  readonly keepsTopics: boolean;
+  /** Whether the removal goes on if the database cannot be reached. */
+  readonly isForced: boolean;
+  /** The topics that the connector has written, also those of tables that it no longer captures. */
+  readonly usedTopics: readonly string[];
+}
+
+export interface CaptureRemoval {
+  /** A phrase for each object that was removed from the database. */
+  readonly released: readonly string[];
+  readonly topics: readonly string[];
+  readonly warnings: readonly string[];
+}
+
 export interface VerifyRequest {
   readonly table: string;
   /** The connector whose table is the copy. Without it, the topic is. */
@@ -226,6 +242,10 @@ export interface TaskRuntime {
   snapshot(config: ResolvedConfig, request: SnapshotRequest): Promise<void>;
   /** Compares a table of a source with its copy, while both connectors run. */
   verify(config: ResolvedConfig, request: VerifyRequest): Promise<Verification>;
+  /** The format of the records that exist under a capture's prefix, if there are any. */
+  formatInTopics(config: ResolvedConfig): Promise<CaptureFormat | undefined>;
+  /** Removes all that a stopped capture owns, except for its connector. */
+  removeCapture(config: ResolvedConfig, request: RemovalRequest): Promise<CaptureRemoval>;
   /** Stops all tasks and threads. */
   close(): Promise<void>;
 }

@@ -2,11 +2,14 @@
 import type { ClientOptions, SaslOptions } from "@moldau/client";
 import type { ErrorKind, Properties, TableStatus } from "@moldau/connect";
 import type { FinishedSpan } from "@moldau/telemetry";
+import type { CaptureFormat } from "@moldau/extensions";
 import type {
+  CaptureRemoval,
   ConnectorOffset,
   DryRun,
   LogLevel,
   PluginInfo,
+  RemovalRequest,
   Replay,
   SnapshotRequest,
   TaskError,
@@ -47,6 +50,8 @@ export interface Jobs {
   resetOffsets(input: null): void;
   replay(input: null): Replay;
   snapshot(request: SnapshotRequest): void;
+  formatInTopics(input: null): CaptureFormat | undefined;
+  removeCapture(request: RemovalRequest): CaptureRemoval;
   /** The caller removes the directory. */
   verify(input: {
     table: string;

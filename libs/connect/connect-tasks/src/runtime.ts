@@ -4,10 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaClientError } from "@moldau/client";
 import { ConfigError, type Properties } from "@moldau/connect";
+import type { CaptureFormat } from "@moldau/extensions";
 import type {
+  CaptureRemoval,
   ConnectorOffset,
   DryRun,
   PluginInfo,
+  RemovalRequest,
   Replay,
   ResolvedConfig,
   RunningTask,
@@ -145,6 +148,14 @@ class Runtime implements TaskRuntime {
 
   snapshot(config: ResolvedConfig, request: SnapshotRequest): Promise<void> {
     return this.run("snapshot", config, request);
+  }
+
+  formatInTopics(config: ResolvedConfig): Promise<CaptureFormat | undefined> {
+    return this.run("formatInTopics", config, null);
+  }
+
+  removeCapture(config: ResolvedConfig, request: RemovalRequest): Promise<CaptureRemoval> {
+    return this.run("removeCapture", config, request);
   }
 
   /** It can take hours, so it has a thread outside the pool's limits. */

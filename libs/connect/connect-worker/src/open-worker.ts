@@ -16,6 +16,7 @@ import type { WorkerRoute } from "./http/call";
 import { Dispatcher } from "./http/dispatcher";
 import type { Logger } from "./loggers";
 import { createWorkerMetrics } from "./metrics";
+import { captureRoutes } from "./routes/captures";
 import { connectorRoutes } from "./routes/connectors";
 import { lifecycleRoutes } from "./routes/lifecycle";
 import { loggerRoutes } from "./routes/loggers";
@@ -72,6 +73,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
       handle: () => ({ version: API_VERSION, commit: "moldau", kafka_cluster_id: clusterId }),
     },
     ...connectorRoutes,
+    ...captureRoutes,
     ...lifecycleRoutes,
     ...offsetRoutes,
     ...pluginRoutes,

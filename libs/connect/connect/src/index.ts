@@ -20,5 +20,6 @@ export * from "./plugins/put-isolating";
 export * from "./plugins/sink";
 export * from "./plugins/source";
 export * from "./plugins/source-state";
+export type * from "./plugins/table-topics";
 export * from "./plugins/tables";
 export * from "./plugins/transform";

@@ -13,7 +13,8 @@ import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
 import { adjustFieldName, adjustSchemaName, tableTopic, topicName } from "./names";
 import { eventTime } from "./source-info";
-import { type StatesContext, TableStates } from "./states/table-states";
+import type { StatesContext } from "./states/table-entries";
+import { TableStates } from "./states/table-states";
 import { namesOf, qualifiedName, type Table, type TableId } from "./table";
 import { type ColumnField, TableEvents } from "./table-events";
 import { Transaction, transactionBlockSchema, transactionKeySchema, transactionValueSchema } from "./transactions";
@@ -164,7 +165,8 @@ export class ChangeCapture {
 
   /** A TRUNCATE is an incident unless it has an event, or the user has chosen to skip it. */
   noteTruncated(table: TableId): void {
-    if (this.options.properties["skipped.operations"] === undefined) this.states.noteTruncated(table);
+    if (this.states.repairs || this.options.properties["skipped.operations"] === undefined)
+      this.states.noteTruncated(table);
   }
 
   /** The statement that the user has configured for the table's snapshot. */
@@ -226,7 +228,13 @@ export class ChangeCapture {
             table,
             table.columns.map((column) => column.name),
           ),
+        onFirstEvent: () =>
+          this.states.repairs?.noteKeySchema(
+            table,
+            JSON.stringify(keySchema, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value)),
+          ),
         tombstones: config["tombstones.on.delete"],
+        namesOrigin: config.capture,
         skipUnchanged: config["skip.messages.without.change"],
         placeholder: this.placeholder,
         now: () => this.now(),

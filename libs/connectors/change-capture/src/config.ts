@@ -184,6 +184,12 @@ export const changeCaptureConfig = {
     importance: "low",
     documentation: "The most rows that an incremental snapshot reads at once.",
   },
+  capture: {
+    type: "boolean",
+    default: false,
+    documentation:
+      "Whether the connector is a capture, which keeps its topics equal to its tables. `moldau capture create` and `adopt` set it.",
+  },
   "stale.rows.handling.mode": {
     type: "string",
     values: ["report", "snapshot"],

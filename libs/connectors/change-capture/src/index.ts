@@ -11,4 +11,5 @@ export type { TableEvents } from "./table-events";
 export * from "./temporal-types";
 export { transactionBlockSchema } from "./transactions";
 export { reportMissedChanges, snapshotCommand } from "./states/incidents";
-export type { StatesContext, Suspicion, TableStates } from "./states/table-states";
+export type { StatesContext, Suspicion } from "./states/table-entries";
+export type { TableStates } from "./states/table-states";

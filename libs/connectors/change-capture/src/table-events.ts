@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { literalHeader } from "@moldau/connect";
 import type { Field, Header, Position, SourceItem, Struct, StructSchema, Value } from "@moldau/connect";
-import type { Placeholder } from "@moldau/connectors-kit";
+import { originHeader, type Placeholder } from "@moldau/connectors-kit";
 import type { EventTime } from "./source-info";
 import type { Row } from "./table";
 
@@ -27,9 +27,12 @@ export interface EventOptions {
   readonly sourcePartition: Position;
   readonly skipped: ReadonlySet<string>;
   readonly tombstones: boolean;
+  /** Whether tombstones name their table. */
+  readonly namesOrigin: boolean;
   readonly skipUnchanged: boolean;
   readonly placeholder: Placeholder;
   onFirstRow(): void;
+  onFirstEvent(): void;
   now(): EventTime;
   /** Counts an event in the current transaction, and returns its `transaction` field. */
   transaction(): Struct | null;
@@ -47,6 +50,8 @@ export class TableEvents {
   /** The fields whose types have a placeholder. */
   private readonly ambiguousFields: readonly ColumnField[];
   private hasRows = false;
+  private hasEvents = false;
+  private origin: Header | undefined;
 
   constructor(
     readonly layout: TableLayout,
@@ -132,10 +137,16 @@ export class TableEvents {
   ): void {
     const { tombstones } = this.options;
     this.append(out, key, this.envelope("d", before, null, source), tombstones ? undefined : offset, headers);
-    if (tombstones) this.append(out, key, null, offset, headers);
+    if (!tombstones) return;
+    const all = this.options.namesOrigin ? [...(headers ?? []), (this.origin ??= originHeader(source))] : headers;
+    this.append(out, key, null, offset, all);
   }
 
   private envelope(op: Operation, before: Struct | null, after: Struct | null, source: Struct): Struct {
+    if (!this.hasEvents) {
+      this.hasEvents = true;
+      this.options.onFirstEvent();
+    }
     if (!this.hasRows && after !== null) {
       this.hasRows = true;
       this.options.onFirstRow();

@@ -7,6 +7,7 @@ export * from "./former-defaults";
 export * from "./logical-values";
 export * from "./sockets";
 export * from "./tls";
+export * from "./tombstone-origin";
 export * from "./topic-rows";
 export * from "./unavailable-values";
 export * from "./without-placeholders";

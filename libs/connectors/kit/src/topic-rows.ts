@@ -73,6 +73,11 @@ export class TopicRows {
     return others.length === 0 ? first : UNKNOWN;
   }
 
+  /** As `settle`, but also for the readers that take a missing field as null, whatever the column's default is. */
+  settleForAllReaders(cell: Cell, index: number): Cell {
+    return cell === OLDER && this.settle(cell, index) !== null ? UNKNOWN : this.settle(cell, index);
+  }
+
   /** Without a schema, the table's says which texts are JSON or times. MySQL spells them differently in a snapshot. */
   private cellOf(record: ConnectRecord, name: string): Cell {
     const value = rowOf(record)![name] ?? null;

@@ -20,6 +20,8 @@ function defineConnector(flavor: Flavor, name: string, product: string): SourceC
     async openTable(context, name) {
       return (await import("./snapshot/table-chunks.js")).openTable(context, flavor, name);
     },
+    // The server keeps nothing for a reader of its binlog.
+    release: () => Promise.resolve([]),
     async *read(context) {
       yield* (await import("./read-changes.js")).readChanges(context, flavor);
     },

@@ -29,12 +29,22 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
     const tables = await chunks.tables();
     if (offset === undefined) selection.capture.states.noteFirstStart();
     selection.capture.states.list(tables);
+    // The worker must know which tables have no key before it creates their topics.
+    for (const id of context.tableTopics ? tables : []) {
+      const definition = await server.catalog.table(id);
+      if (definition) selection.table(definition, "binlog");
+    }
     for (const warning of await unloggedChanges(server, tables)) context.log.warn(warning);
     const task = { ...server, snapshots: new IncrementalSnapshots(context, selection.capture, chunks) };
     await task.snapshots.listen();
     try {
       yield* readFrom(task, offset);
     } catch (error) {
+      if (error instanceof PositionLostError && context.tableTopics) {
+        context.log.warn(`The tables are compared with their topics, and repaired. ${error.message}`);
+        selection.capture.states.repairs!.suspectAll("The capture has missed a part of the database's log");
+        return yield* readFrom(task, yield* startWithoutRows(task));
+      }
       if (!(error instanceof PositionLostError) || context.config["snapshot.mode"] !== "when_needed") throw error;
       reportMissedChanges(
         context.log,

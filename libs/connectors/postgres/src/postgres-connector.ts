@@ -25,6 +25,12 @@ export const postgresConnector = defineSource({
     const { openTable } = await import("./snapshot/table-chunks.js");
     return openTable(context, name);
   },
+
+  async release(context) {
+    const { release } = await import("./release.js");
+    return release(context);
+  },
+
   alterOffsets(_context, offsets) {
     for (const { offset } of offsets) if (offset) parseOffset(offset);
   },

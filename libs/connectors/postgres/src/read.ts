@@ -1,9 +1,10 @@
 // The life of a task: publication, slot, catch-up, snapshot and stream.
 import { ConfigError, type SourceContext, type SourceItem } from "@moldau/connect";
 import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
+import { findPublication } from "./catalog/publication";
 import { ensurePublication, readAddedTables } from "./catalog/publication-review";
 import { checkServer } from "./catalog/server";
-import { createSlot, createTemporarySlot, dropSlot, findSlot, slotConflict } from "./catalog/slot";
+import { createSlot, createTemporarySlot, dropSlot, dropUnusedSlot, findSlot, slotConflict } from "./catalog/slot";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
 import { taskError } from "./connection/remedies";
@@ -11,7 +12,7 @@ import { yieldingToShutdown } from "./connection/shutdown-watch";
 import { createScope } from "./events/capture";
 import type { TaskScope } from "./events/task-scope";
 import { formatLsn, type Lsn } from "./lsn";
-import { type Offset, parseOffset } from "./offsets";
+import { commitOffset, type Offset, parseOffset } from "./offsets";
 import { catchUpFilter } from "./snapshot/catch-up";
 import { Snapshot } from "./snapshot/snapshot";
 import { TableChunks } from "./snapshot/table-chunks";
@@ -53,6 +54,9 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
   const scope = { ...task, side, snapshots };
   await snapshots.listen();
   const { slot, plan } = await Connection.use(context, "sql", async (connection) => {
+    // The server decodes with the catalog of each change's time, so a new publication would not make the slot usable again.
+    if (config.capture && stored && !(await findPublication(connection, config)))
+      await dropUnusedSlot(connection, config);
     const slot = await findSlot(connection, config);
     // A new connector must not change the publication of the connector that owns the slot.
     const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
@@ -63,7 +67,10 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
     if (!isNew) readAddedTables(scope, added, snapshots);
     return { slot, plan };
   });
-  if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
+  if (plan.warning && config.capture) {
+    context.log.warn(`${plan.warning} The tables are compared with their topics, and repaired.`);
+    capture.states.repairs?.suspectAll("The capture has missed a part of the database's log");
+  } else if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
 
   const resumed = plan.kind === "continue" ? plan.from : undefined;
   if (resumed && !plan.takesSnapshot) {
@@ -93,6 +100,9 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
     await snapshot?.close();
   }
   context.log.info(`Streaming starts at ${formatLsn(lsn)}.`);
+  // The old offset must not be taken for a position in the new slot.
+  if (plan.warning && config.capture)
+    yield [{ sourcePartition: capture.sourcePartition, sourceOffset: commitOffset(lsn), isBarrier: true }];
   yield* streamChanges(scope, { from: { lsn } });
 }
 

@@ -12,7 +12,9 @@ export type StartPlan =
   | { readonly kind: "continue"; readonly takesSnapshot: boolean; readonly from: Offset; readonly warning?: string };
 
 export interface StartState {
-  readonly config: Pick<PostgresConfig, "snapshot.mode" | "slot.name" | "offset.mismatch.strategy">;
+  readonly config: Pick<PostgresConfig, "snapshot.mode" | "slot.name" | "offset.mismatch.strategy"> & {
+    readonly capture?: boolean;
+  };
   readonly stored: Offset | undefined;
   readonly slot: Slot | undefined;
   /** The end of the server's WAL. */
@@ -35,6 +37,8 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
   const gap = (cause: string, otherRemedy = ""): StartPlan => {
     const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;
     const hasNoProgress = allowsSnapshot && stored.snapshot?.tableOid === 0;
+    // It compares its tables with their topics, which also finds the rows that were deleted meanwhile.
+    if (config.capture) return { kind: "create-slot", takesSnapshot: false, warning: problem };
     if (mode === "when_needed" || mode === "always" || (hasNoProgress && (slot?.isInvalidated ?? true))) {
       return { kind: "create-slot", takesSnapshot: true, warning: `${problem} A new snapshot starts.` };
     }
@@ -52,7 +56,7 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
   if (slot.confirmedLsn <= stored.lsn) return { kind: "continue", takesSnapshot, from: { ...stored, snapshot } };
 
   const ahead = `the replication slot ${name} is at ${formatLsn(slot.confirmedLsn)}`;
-  if (config["offset.mismatch.strategy"] === "trust_offset") {
+  if (config["offset.mismatch.strategy"] === "trust_offset" || config.capture) {
     const skip = " To skip these changes, set offset.mismatch.strategy to trust_slot.";
     return gap(`${ahead}, so it was recreated or another client has read from it`, skip);
   }

@@ -1,5 +1,5 @@
 // The marks with which a capture tells its readers where the database's commits end. They are stored as JSON, so they may
-// only gain optional fields. docs/connect/captures.md describes them.
+// only gain optional fields. docs/connect/copies-reference.md describes them.
 
 export interface CommitMark {
   /** The name of the capture. */

@@ -8,6 +8,7 @@ import { ConnectApi } from "../../../support/connect/connect-api";
 import { findMysql, MysqlServer } from "../../../support/connect/mysql-server";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { describeUnless } from "../../../support/suites";
+import { readTopic } from "../model/life/new-reader";
 
 const SCHEMA = `CREATE TABLE users (id int PRIMARY KEY, login varchar(9) UNIQUE, zip int, note varchar(9) NOT NULL);
   CREATE TABLE orders (id int PRIMARY KEY, owner int, total decimal(6, 2), due date, FOREIGN KEY (owner) REFERENCES users (id) ON DELETE CASCADE);
@@ -26,9 +27,9 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
   beforeAll(async () => {
     const port = await freePort();
     api = new ConnectApi((url = `http://127.0.0.1:${port}`));
-    const args = ["--connect-port", String(port), "--registry-port", String(await freePort())];
+    const args = ["--connect-port", String(port), "--registry-port", String(await freePort()), "--sql-port", "0"];
     [cluster, postgres, mariadb] = await Promise.all([
-      startLocalCluster({ args, config: { "group.initial.rebalance.delay.ms": 0 } }),
+      startLocalCluster({ args, config: { "group.initial.rebalance.delay.ms": 0, "log.cleaner.backoff.ms": 500 } }),
       PostgresServer.start(),
       MysqlServer.start("mariadb", ["--binlog-row-metadata=MINIMAL"]),
     ]);
@@ -46,8 +47,10 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     };
   }
 
-  async function copy(status: number, ...words: string[]): Promise<string> {
-    const program = Program.node([launcher, "connect", "copy", ...words, "--url", url]);
+  const copy = (status: number, ...words: string[]) => moldau(status, "connect", "copy", ...words, "--url", url);
+
+  async function moldau(status: number, ...words: string[]): Promise<string> {
+    const program = Program.node([launcher, ...words]);
     assert.equal(await program.ended, status, program.output);
     return program.output;
   }
@@ -200,9 +203,11 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     const [from, to, sink] = [await database(mariadb, "tree"), await database(mariadb, "twin"), "tree-to-twin-sink"];
     await from.query(`CREATE TABLE nodes (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES nodes (id) ON DELETE CASCADE);
       INSERT INTO nodes VALUES (1, NULL), (2, 1), (3, 2), (4, NULL)`);
-    await copy(0, from.url, to.url);
+    // A capture's topic has the deletes that the cascade has made.
+    const copyPlainly = (status: number) => copy(status, from.url, to.url, "--source-config", "capture=false");
+    await copyPlainly(0);
     await from.query("DELETE FROM nodes WHERE id = 1");
-    await copy(0, from.url, to.url);
+    await copyPlainly(0);
     const rewindTo = async (offset: number): Promise<void> => {
       await api.stop(sink);
       const offsets = (await api.offsets(sink)).map(({ partition }) => ({
@@ -214,10 +219,10 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
       await api.untilRunning(sink);
     };
     await rewindTo(0);
-    await copy(0, from.url, to.url);
+    await copyPlainly(0);
     assert.deepEqual(await incidentsOf("tree"), []);
     await rewindTo(2);
-    assert.match(await copy(1, from.url, to.url), /1 extra/);
+    assert.match(await copyPlainly(1), /1 extra/);
     assert.deepEqual(await incidentsOf("tree"), ["rewound-cascade:nodes"]);
   });
 
@@ -285,6 +290,61 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
       CREATE TABLE marks (id int PRIMARY KEY, lsn pg_lsn); INSERT INTO notes VALUES (1); INSERT INTO marks VALUES (1, '0/1')`);
     await until("a column without a mapping is an incident", async () => (await incidentsOf("app")).length > 0, WAIT);
     assert.deepEqual(await incidentsOf("app"), ["omitted-columns:public.marks"]);
+  });
+
+  test("a capture is created, changed, declared in SQL and removed", async () => {
+    const from = await database(postgres, "store_front");
+    await from.query(`${SCHEMA}; ${ROWS}; ALTER TABLE users ADD "größe in cm" int`);
+    const capture = (status: number, ...words: string[]) => moldau(status, "capture", ...words, "--url", url);
+    const sql = async (text: string) => moldau(0, "sql", "--server", await cluster.serviceUrl("sql"), "-e", text);
+    assert.match(await capture(0, "create", "front", from.url, "--table", "orders"), /public\.orders +in sync/);
+    assert.match(await capture(1, "create", "front", from.url), /exists with another table\.include\.list/);
+    assert.match(await capture(1, "alter", "front", "-c", "skipped.operations=d"), /would not equal its table/);
+    assert.match(await capture(0, "alter", "front", "--all-tables"), /public\.users +in sync/);
+    assert.match(await capture(0, "show", "front"), /Slot:? +moldau_front.*Format:? +Avro/s);
+    await capture(0, "restart", "front");
+    assert.match(await sql("CREATE TABLES FROM CAPTURE front;"), /Declared the tables ORDERS, TAGS, USERS/);
+    await from.query("TRUNCATE orders; ALTER TABLE users ADD tier int NOT NULL DEFAULT 7");
+    const hasRepaired = async () =>
+      /\b14\b/.test(
+        await sql("CREATE OR REPLACE TABLES FROM CAPTURE front; SELECT SUM(tier) FROM users;").catch(String),
+      );
+    await until("the older rows have the default", hasRepaired, WAIT);
+    await from.query("INSERT INTO orders (id, total) VALUES (5, 'NaN'); INSERT INTO tags VALUES (77)");
+    await until("a bad row makes its table stale", async () => (await statesOf("front")).orders === "STALE", WAIT);
+    await until("the other tables go on", async () => /77/.test(await sql("SELECT id FROM tags;")), WAIT);
+    assert.deepEqual(await incidentsOf("front"), ["stale-rows:public.orders"]);
+    await from.query("UPDATE orders SET total = 1");
+    await capture(0, "restart", "front");
+    await until("the incident ends", async () => (await incidentsOf("front")).length === 0, WAIT);
+    assert.match(
+      await capture(0, "remove", "front"),
+      /replication slot moldau_front, the publication moldau_front.* 4 topics/,
+    );
+    assert.match(await capture(1, "show", "front"), /there is no capture front/);
+  });
+
+  test("a copy keeps names that Avro rejects, and a sink that is far behind deletes with tombstones alone", async () => {
+    const [from, to] = [await database(postgres, "odd"), await database(postgres, "even")];
+    await from.query(`CREATE TABLE "a-b" ("é 1" int PRIMARY KEY); INSERT INTO "a-b" VALUES (1), (2), (3)`);
+    await copy(0, from.url, to.url);
+    await api.stop("odd-to-even-sink");
+    const admin = createAdmin({ bootstrap: cluster.bootstrap });
+    const eager = { "min.compaction.lag.ms": "0", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
+    await admin.alterConfigs({ type: "topic", name: "odd-to-even.public.a-b" }, eager).finally(() => admin.close());
+    await from.query(`DELETE FROM "a-b" WHERE "é 1" = 2`);
+    const isCompacted = async () => {
+      await from.query(`UPDATE "a-b" SET "é 1" = 3 WHERE "é 1" = 3`);
+      const records = await readTopic({ bootstrap: cluster.bootstrap, admin: watcher }, "odd-to-even.public.a-b");
+      return records.some(({ value }) => value === null) && !records.some(({ offset }) => offset === 3);
+    };
+    const watcher = createAdmin({ bootstrap: cluster.bootstrap });
+    await until("the delete event is gone", isCompacted, WAIT).finally(() => watcher.close());
+    await api.call("PUT", "/connectors/odd-to-even-sink/resume");
+    await api.untilRunning("odd-to-even-sink");
+    assert.match(await copy(0, from.url, to.url), /public\.a-b +2 +equal/);
+    assert.deepEqual(await to.query(`SELECT * FROM "a-b" ORDER BY 1`), [{ "é 1": 1 }, { "é 1": 3 }]);
+    assert.match(await moldau(0, "capture", "remove", "odd-to-even", "--url", url), /the connector odd-to-even-sink/);
   });
 
   test("paused connectors let their databases shut down", async () => {

@@ -6,6 +6,7 @@ import { captureMutants } from "../../mutants/change-capture";
 import { mutate } from "../../mutants/mutate";
 import { checkConstraints } from "./constraints";
 import { FOCUSES } from "./focuses";
+import { runLives } from "./life/run-lives";
 import { loadSubject } from "./load-subject";
 import { startMysql } from "./mysql";
 import { startPostgres } from "./postgres";
@@ -27,6 +28,8 @@ const { values, positionals } = parseArgs({
     first: { type: "string", default: "1" },
     mutants: { type: "boolean" },
     constraints: { type: "boolean" },
+    life: { type: "boolean" },
+    "exactly-once": { type: "boolean" },
     focus: { type: "string" },
     only: { type: "string", default: "" },
     release: { type: "string" },
@@ -76,6 +79,14 @@ async function runSeeds(server: string, options: Options): Promise<boolean> {
   return passed === seeds.length;
 }
 
+function live(server: string, options: Options): Promise<boolean> {
+  return runLives(server, options, {
+    seeds,
+    isExactlyOnce: Boolean(values["exactly-once"]),
+    traces: Boolean(values.trace),
+  });
+}
+
 async function huntMutants(server: string, options: Options): Promise<boolean> {
   let survivors = 0;
   for (const mutant of captureMutants.filter((each) => each.server === server && each.name.match(values.only))) {
@@ -108,9 +119,11 @@ async function main(): Promise<void> {
     const dialect = await servers[server]!();
     if (dialect === undefined) console.log(`SKIPPED: ${server} is not installed.`);
     else if (
-      !(await (values.mutants ? huntMutants : runSeeds)(server, { dialect, subject, release }).finally(() =>
-        dialect.stop(),
-      ))
+      !(await (values.life ? live : values.mutants ? huntMutants : runSeeds)(server, {
+        dialect,
+        subject,
+        release,
+      }).finally(() => dialect.stop()))
     )
       process.exitCode = 1;
   };

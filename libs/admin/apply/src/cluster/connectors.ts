@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { JavaPattern } from "@moldau/base";
+import { isCapture, remainingSlotWarning } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { shownInPlan, withoutSecrets } from "../planner/redact";
 import { type Change, type Fields, fieldsFrom, HIDDEN, STATE } from "../planner/resource";
@@ -49,6 +50,17 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
   const changesConfig = ({ differences, action }: Change) =>
     action !== "delete" && differences.some(({ key }) => key !== STATE);
 
+  /** Topics are data, which the removal of a file does not delete. A new capture with this name repairs them. */
+  async function remove(change: Change): Promise<void> {
+    const config = change.observed?.fields ?? {};
+    const path = `/captures/${encodeURIComponent(change.name)}?keepTopics=true&force=true`;
+    const removal = isCapture(config)
+      ? await api().call<{ warnings: string[] }>("DELETE", path).catch(unlessNotFound)
+      : undefined;
+    if (removal === undefined) await api().call("DELETE", connectorPath(change.name));
+    for (const text of removal?.warnings ?? [remainingSlotWarning(config)]) if (text) warn(about(change, text));
+  }
+
   return {
     list: () => api().call("GET", "/connectors"),
 
@@ -92,7 +104,7 @@ export function connectorDriver(api: () => JsonApi, warn: Warn): Driver {
 
     async write(change) {
       const { name, action } = change;
-      if (action === "delete") return api().call<undefined>("DELETE", connectorPath(name)).catch(unlessNotFound);
+      if (action === "delete") return remove(change).catch(unlessNotFound);
       const [config, state] = [configOf(change), newValues(change)[STATE]];
       if (action === "create")
         return send("POST", "/connectors", config, { name, config, initial_state: state?.toUpperCase() });

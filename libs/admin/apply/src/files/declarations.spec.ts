@@ -82,3 +82,21 @@ test("with failures, an invalid document stops only what may depend on it, and e
   expect(failures.excludes({ ...change, declared: undefined })).toBe(true);
   expect(() => failures.throwIfAny()).toThrow("did you mean partitions");
 });
+
+test("a capture is a connector with the keys of moldau capture create, and an error does not repeat its URL", () => {
+  const capture = (spec: string) =>
+    read(`{ apiVersion: moldau/v1, kind: KafkaCapture, metadata: { name: shop }, spec: ${spec} }`);
+  expect(capture('{ source: "postgresql://app@db/shop", password: "${env:P}", tables: [orders] }')).toMatchObject([
+    {
+      type: "connector",
+      name: "shop",
+      fields: {
+        capture: "true",
+        "slot.name": "moldau_shop",
+        "database.password": "${env:P}",
+        "table.include.list": "public\\.orders",
+      },
+    },
+  ]);
+  expect(() => capture('{ source: "oracle://app:secret@db/shop" }')).toThrow(/^(?!.*secret).*must have the form/);
+});

@@ -49,7 +49,8 @@ export function readDeclarations(
       const document = validated(kind, raw);
       const { labels = {}, annotations = {} } = document.value.metadata;
       // A connector's label names its Connect cluster.
-      if (kind !== "KafkaConnector" && labels["strimzi.io/cluster"]) clusters.add(labels["strimzi.io/cluster"]);
+      if (kind !== "KafkaConnector" && kind !== "KafkaCapture" && labels["strimzi.io/cluster"])
+        clusters.add(labels["strimzi.io/cluster"]);
       const isExcluded = isPaused(annotations);
       const name = `${kind} ${document.value.metadata.name}`;
       if (isExcluded) paused.push(name);

@@ -1,7 +1,7 @@
 // The resources that a document of each kind declares.
-import { parsePolicyRule } from "@moldau/admin-kit";
+import { isCaptureName, parseDatabaseUrl, parsePolicyRule, sourceKeys } from "@moldau/admin-kit";
 import { topicNameProblem } from "@moldau/base";
-import { isServiceTopic, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
+import { asCapture, convertersOf, isServiceTopic, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
 import type { Acl, QuotaEntity } from "@moldau/client";
 import { aclName, entityName, memberName } from "../planner/names";
 import { policyFields } from "../planner/policy-fields";
@@ -151,15 +151,34 @@ const expanders: Expanders = {
       }),
     };
     const state = spec.state ?? (spec.pause === undefined ? undefined : spec.pause ? "paused" : "running");
-    const fields = fieldsFrom({ ...config, [STATE]: state });
-    const secret = JSON.stringify(
-      Object.keys(config)
-        .sort()
-        .map((key) => [key, config[key]]),
-    );
-    return [{ type: "connector", name: metadata.name, fields, secret, at: at(), lines: linesOf(given, at) }];
+    return [{ ...connectorOf(metadata.name, config, state), at: at(), lines: linesOf(given, at) }];
+  },
+
+  KafkaCapture({ value: { metadata, spec }, at }) {
+    const { name } = metadata;
+    if (!isCaptureName(name))
+      throw errorAt(at("metadata", "name"), "the name must have 1 to 50 letters, digits, hyphens and underscores");
+    let keys: Fields;
+    try {
+      const source = parseDatabaseUrl(spec.source, "source", { MOLDAU_SOURCE_PASSWORD: spec.password });
+      keys = asCapture(sourceKeys(source, { name, tables: spec.tables ?? [] }));
+    } catch (error) {
+      throw errorAt(at("spec", "source"), (error as Error).message);
+    }
+    const given = textValues(spec.config);
+    const config = { ...keys, ...(spec.format && convertersOf(spec.format)), ...given };
+    return [{ ...connectorOf(name, config, spec.state), at: at(), lines: linesOf(given, at) }];
   },
 };
+
+function connectorOf(name: string, config: Fields, state: string | undefined): Omit<Resource, "at"> {
+  const secret = JSON.stringify(
+    Object.keys(config)
+      .sort()
+      .map((key) => [key, config[key]]),
+  );
+  return { type: "connector", name, fields: fieldsFrom({ ...config, [STATE]: state }), secret };
+}
 
 export function expand<K extends Kind>(
   kind: K,

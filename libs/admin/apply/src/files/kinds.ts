@@ -236,6 +236,14 @@ export const KINDS = {
     listOffsets: ignored,
     alterOffsets: ignored,
   }),
+  KafkaCapture: kind([MOLDAU_API], {
+    source: Type.String({ description: "postgresql://USER@HOST:PORT/DATABASE, or the same with mysql or mariadb." }),
+    password: optional(text, "A reference such as ${env:NAME}, which the worker resolves."),
+    tables: optional(Type.Array(text), "The default is all tables."),
+    format: optional(stringEnum(["avro", "json"]), "The default is avro if the worker has a schema registry."),
+    config: optional(config, "Further keys of the connector."),
+    state: optional(stringEnum(["running", "paused", "stopped"]), "Without it, a capture keeps its state."),
+  }),
 };
 
 /** The kinds that the operator has custom resources for. Tenants and policies govern the whole cluster, and are not among them. */

@@ -1,5 +1,5 @@
+import { parseDatabaseUrl } from "@moldau/admin-kit";
 import { parseConnectorFile } from "../connector-file";
-import { parseDatabaseUrl } from "./database-url";
 import { planCopy, resourceOf } from "./plan";
 
 const env = { MOLDAU_TARGET_PASSWORD: "007" };

@@ -1,6 +1,12 @@
-// The two connectors of a copy. docs/connect/copies.md explains their settings.
-import { usageError } from "@moldau/admin-kit";
-import type { DatabaseUrl } from "./database-url";
+// The two connectors of a copy. docs/connect/copies-reference.md explains their settings.
+import {
+  type DatabaseUrl,
+  isCaptureName,
+  namespaceOf,
+  qualifiedTables,
+  sourceKeys,
+  usageError,
+} from "@moldau/admin-kit";
 
 export type Config = Readonly<Record<string, string>> & { readonly name: string };
 type Keys = Record<string, string>;
@@ -12,44 +18,26 @@ export interface CopyRequest {
   readonly tables: readonly string[];
 }
 
-/** They need no registry. Compression removes most of the repeated schemas. */
-const CONVERTERS = {
-  "key.converter": "org.apache.kafka.connect.json.JsonConverter",
-  "value.converter": "org.apache.kafka.connect.json.JsonConverter",
-};
-const MYSQL_TLS_MODES: Readonly<Keys> = { prefer: "preferred", require: "required" };
-
-const escaped = (name: string): string => name.replace(/[$()*+,.?[\\\]^{|}]/g, "\\$&");
-
+/** The source is as release 0.5 made it, which `asCapture` completes. Both lack their converters. */
 export function planCopy(request: CopyRequest): Record<"source" | "sink", Config> {
   const { source, target } = request;
   const name = request.name ?? `${source.database}-to-${target.database}`.replace(/[^\w-]/g, "_").slice(0, 50);
-  if (!/^[\w-]{1,50}$/.test(name))
-    throw usageError("--name must have 1 to 50 letters, digits, hyphens and underscores");
+  if (!isCaptureName(name)) throw usageError("--name must have 1 to 50 letters, digits, hyphens and underscores");
   const placeOf = ({ host, port, database }: DatabaseUrl) =>
     [host.replace(/^(127\.0\.0\.1|\[::1\])$/, "localhost"), port, database].join();
   if (placeOf(source) === placeOf(target)) throw usageError("the source and the target are the same database");
 
   const isPostgres = source.kind === "postgresql";
   const keepsSchemas = isPostgres && target.kind === "postgresql" && !target.parameters.has("currentSchema");
-  const namespace = isPostgres ? (source.parameters.get("currentSchema") ?? "public") : source.database;
-  const tables = request.tables.map((table) => (table.includes(".") ? table : `${namespace}.${table}`));
+  const tables = qualifiedTables(request.tables, namespaceOf(source));
   if (!keepsSchemas && new Set(tables.map((table) => table.split(".")[1])).size < new Set(tables).size)
     throw usageError("two of the tables have the same name, and the target has only one schema");
-  const hasOneSchema = tables.length === 0 && (!keepsSchemas || source.parameters.has("currentSchema"));
   const query = String(target.parameters);
   return {
     source: {
       name: `${name}-source`,
-      ...(isPostgres ? postgresKeys(source, name) : mysqlKeys(source, name)),
-      "database.hostname": source.host.replace(/^\[|\]$/g, ""),
-      "database.port": source.port,
-      "database.user": source.user,
-      ...(source.password !== undefined && { "database.password": source.password }),
-      ...tlsKeys(source),
-      "topic.prefix": name,
-      ...(isPostgres && hasOneSchema && { "schema.include.list": escaped(namespace) }),
-      ...(tables.length > 0 && { "table.include.list": tables.map(escaped).join() }),
+      ...sourceKeys(source, { name, tables, hasOneSchema: !keepsSchemas }),
+      ...(!isPostgres && cascadeKeys(name)),
       "stale.rows.handling.mode": "snapshot",
       "incompatible.schema.handling.mode": "relax",
       "skip.tables.without.key": "true",
@@ -57,8 +45,6 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
       "tombstones.on.delete": "false",
       "topic.creation.default.partitions": "1",
       "topic.creation.default.replication.factor": "-1",
-      "producer.override.compression.type": "lz4",
-      ...CONVERTERS,
     },
     sink: {
       name: `${name}-sink`,
@@ -75,56 +61,19 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
       "truncate.enabled": "true",
       "schema.evolution": "basic",
       "constraint.handling.mode": "source",
-      ...CONVERTERS,
     },
   };
 }
 
-function postgresKeys({ database }: DatabaseUrl, name: string): Keys {
-  const slot = `moldau_${name.toLowerCase().replaceAll("-", "_")}`;
-  return {
-    "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
-    "database.dbname": database,
-    "slot.name": slot,
-    "publication.name": slot,
-    "publication.autocreate.mode": "filtered",
-    "publish.via.partition.root": "true",
-    "interval.handling.mode": "string",
-    "varbit.handling.mode": "string",
-    "timetz.handling.mode": "offset",
-    "include.unknown.datatypes": "true",
-    "status.update.interval.ms": "2000",
-  };
-}
-
 /** One topic keeps the actions of foreign keys in order with the changes of other tables. */
-function mysqlKeys({ kind, database }: DatabaseUrl, name: string): Keys {
+function cascadeKeys(name: string): Keys {
   return {
-    "connector.class": `io.debezium.connector.${kind === "mysql" ? "mysql.MySql" : "mariadb.MariaDb"}Connector`,
-    "database.include.list": escaped(database),
-    "include.schema.changes": "false",
     "provide.cascade.metadata": "true",
-    "bigint.unsigned.handling.mode": "precise",
-    "enable.time.adjuster": "false",
     transforms: "route",
     "transforms.route.type": "org.apache.kafka.connect.transforms.RegexRouter",
     "transforms.route.regex": `${name}\\..+`,
     "transforms.route.replacement": `${name}.changes`,
   };
-}
-
-function tlsKeys({ kind, parameters }: DatabaseUrl): Keys {
-  const isPostgres = kind === "postgresql";
-  const keys: Keys = {};
-  for (const [name, value] of parameters) {
-    if (isPostgres && /^ssl(mode|rootcert|cert|key|password)$/.test(name)) keys[`database.${name}`] = value;
-    else if (!isPostgres && /^ssl-?mode$/i.test(name)) keys["database.ssl.mode"] = MYSQL_TLS_MODES[value] ?? value;
-    else if (!isPostgres && name === "sslrootcert") keys["database.ssl.truststore"] = value;
-    else if (!isPostgres && name === "allowPublicKeyRetrieval") keys[`database.${name}`] = value;
-    else if (!isPostgres || name !== "currentSchema")
-      throw usageError(`the source's parameter ${name} is not supported; set the connector's key with --source-config`);
-  }
-  return keys;
 }
 
 /** A file for `moldau apply`. */

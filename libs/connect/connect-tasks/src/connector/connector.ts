@@ -4,6 +4,7 @@ import { type Admin, createAdmin } from "@moldau/client";
 import { ConfigError } from "@moldau/connect";
 import type { ApplyTransform, ConfigDefinition, ConfigOf, Context, Properties } from "@moldau/connect";
 import type { SinkConnector, SourceConnector } from "@moldau/connect";
+import { asCapture, isCapture, rejectedByCapture, replacedByCapture } from "@moldau/extensions";
 import { type CommonConfig, commonDefinition, connectorKeys, sinkKeys, sourceKeys } from "../keys/common-keys";
 import { parseSection } from "../keys/sections";
 import { readTopicGroups, type TopicGroup } from "../source/topic-groups";
@@ -27,6 +28,7 @@ export interface Connector<P extends ConnectorPlugin = ConnectorPlugin> {
   readonly admin: Admin;
   readonly topicGroups: readonly TopicGroup[];
   readonly scope: Scope;
+  readonly isCapture: boolean;
 }
 
 export interface Assembly {
@@ -52,12 +54,16 @@ export async function openConnector(properties: Properties, scope: Scope): Promi
   return connector;
 }
 
-export async function assemble(properties: Properties, scope: Scope): Promise<Assembly> {
+export async function assemble(given: Properties, scope: Scope): Promise<Assembly> {
   const { worker, log, signal } = scope;
   const findings = new Findings();
-  const className = properties["connector.class"]?.trim();
+  const className = given["connector.class"]?.trim();
   const find = async () => (await worker.catalog).find(className!, ["source", "sink"]) as ConnectorPlugin;
   const plugin = className ? await findings.attempt({ key: "connector.class" }, find) : undefined;
+  // A custom connector may have a key of that name too.
+  const capturesTables = plugin?.kind === "source" && plugin.release !== undefined && isCapture(given);
+  if (capturesTables) checkCapture(given, findings);
+  const properties = capturesTables ? asCapture(given) : given;
   const definition = commonDefinition(plugin?.kind);
   findings.parse({ config: definition }, properties, { isForeign: () => true });
   if (plugin === undefined) return { findings };
@@ -93,8 +99,27 @@ export async function assemble(properties: Properties, scope: Scope): Promise<As
   const { name } = common;
   const context = { connectorName: name, config, properties, signal, log, access: worker.access };
   const admin = scope.own(createAdmin(clients.admin));
-  const connector = { name, plugin, context, common, transform, codec, clients, admin, topicGroups, scope };
+  const connector = {
+    name,
+    plugin,
+    context,
+    common,
+    transform,
+    codec,
+    clients,
+    admin,
+    topicGroups,
+    scope,
+    isCapture: capturesTables,
+  };
   return { findings, plugin, connector };
+}
+
+function checkCapture(given: Properties, findings: Findings): void {
+  for (const key of [...replacedByCapture(given), ...rejectedByCapture(given)]) {
+    const message = `With this value of ${key}, a topic would not equal its table. Remove the key, or set capture to false.`;
+    findings.errors.push({ key, message });
+  }
 }
 
 function checkDeadLetters(common: CommonConfig, findings: Findings): void {

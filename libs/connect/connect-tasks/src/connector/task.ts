@@ -19,8 +19,10 @@ const CLIENT_ATTEMPTS_UNREPORTED = 4;
 export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
   counters = zeroCounters();
   lag: () => Pick<Report, "lagSeconds" | "lagRecords"> = () => ({});
-  tables: (() => readonly TableStatus[]) | undefined;
+  tables: (() => readonly TableStatus[] | undefined) | undefined;
   tracer: Tracer | undefined;
+  /** A capture goes on after a bad row of one of its tables. Returns whether the record is such a row. */
+  onBadRecord: ((error: BadRecord) => boolean) | undefined;
   readonly deadLetters: DeadLetterQueue | undefined;
   /** A commit waits for it, because the task does not meet the cause of an incident again afterwards. */
   readonly incidents: Pick<WorkloadReporter, "flush">;
@@ -43,7 +45,7 @@ export class Task<P extends ConnectorPlugin = ConnectorPlugin> {
 
   /** Sends a record to the dead-letter topic, if there is one. It throws the error unless errors are tolerated. */
   skip(error: BadRecord, letter: () => Letter): void {
-    if (!this.isTolerant) throw error;
+    if (!this.onBadRecord?.(error) && !this.isTolerant) throw error;
     const { common, scope } = this.connector;
     const { message, record } = error;
     this.counters.skipped++;

@@ -1,5 +1,6 @@
 import { getHeapStatistics } from "node:v8";
 import type { Properties, SinkConnector, SourceConnector } from "@moldau/connect";
+import { formatInTopics, removeCapture } from "../capture/capture-jobs";
 import { type Connector, isSource, openConnector } from "../connector/connector";
 import { Task } from "../connector/task";
 import { Tracer } from "../connector/tracer";
@@ -37,6 +38,8 @@ const runners: { readonly [N in JobName]: Runner<N> } = {
   resetOffsets: withConnector(resetOffsets),
   snapshot: withConnector(snapshot),
   verify: withConnector(verify),
+  formatInTopics: withConnector(formatInTopics),
+  removeCapture: withConnector(removeCapture),
   replay,
   fence: withConnector(async (connector, taskCount: number) => {
     const ids = Array.from({ length: taskCount }, (_, taskId) => transactionalIdOf(connector, taskId));

@@ -24,6 +24,8 @@ export interface Commits {
   after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined;
   /** The source has returned, so no offset will follow for its last records. */
   sourceEnded(): Promise<void> | undefined;
+  /** Makes all records so far readable. Call it after an item that ends a transaction. */
+  flush(): Promise<void>;
   /** Stores the offsets that are safe, also after a failure. */
   finish(): Promise<void>;
 }
@@ -92,6 +94,10 @@ export class PeriodicCommits implements Commits {
   before(): undefined {}
 
   sourceEnded(): undefined {}
+
+  flush(): Promise<void> {
+    return this.writer.flush();
+  }
 
   after(item: SourceItem): Promise<void> | undefined {
     this.pending.add(item);
@@ -217,6 +223,10 @@ export class TransactionalCommits implements Commits {
 
   sourceEnded(): Promise<void> {
     this.isAtBoundary = true;
+    return this.finish();
+  }
+
+  flush(): Promise<void> {
     return this.finish();
   }
 

@@ -1,6 +1,7 @@
 // Takes a source's items while there is room, and passes them to the writer.
 import { setImmediate } from "node:timers/promises";
 import type { Position, SourceConnector, SourceContext, SourceItem } from "@moldau/connect";
+import { CaptureTask } from "../capture/capture-task";
 import { type Connector, isExactlyOnce } from "../connector/connector";
 import { BadRecord, messageOf, placeOfSource, type Step } from "../connector/failures";
 import type { Task } from "../connector/task";
@@ -41,6 +42,10 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
 
   let stored = store.list().find((each) => !isState(each))?.offset ?? undefined;
   listeners.push((offset) => (stored = offset));
+  const capture = task.connector.isCapture
+    ? (commits.writer.capture = new CaptureTask(task, { commits, state: store.state, stored: () => stored }))
+    : undefined;
+  listeners.push(() => capture?.onCommitted());
   let lagSeconds: number | undefined;
   task.lag = () => ({ lagSeconds });
   const context: SourceContext<Connector["context"]["config"]> = {
@@ -49,8 +54,9 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     isDryRun: false,
     state: store.state,
     openSignals: (options) => openSignals(task.connector, store, options),
-    reportTables: (current) => void (task.tables = current),
+    reportTables: (current) => void (task.tables = () => (capture?.isStarting ? undefined : current())),
     compareTable: (name) => compareInTask(task.connector, name, () => stored),
+    tableTopics: capture,
     isExactlyOnce: isExactlyOnce(scope),
     offset: (partition = {}) => store.get(partition),
     onCommitted: (listener) => void listeners.push(listener),
@@ -66,7 +72,7 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
   if (scope.isStopping) return;
 
   const items = plugin.read(context)[Symbol.asyncIterator]();
-  await pump(items, commits, scope).catch((error: unknown) => scope.fail(error));
+  await pump(items, { commits, capture }, scope).catch((error: unknown) => scope.fail(error));
   await commits.finish().catch((error: unknown) => {
     // The rejected record may have been the only one.
     scope.repeatsRecords = commits.writer.hasWritten;
@@ -82,7 +88,11 @@ export async function closeItems(items: Items, scope: Scope): Promise<void> {
   );
 }
 
-async function pump(items: Items, commits: Commits, scope: Scope): Promise<void> {
+async function pump(
+  items: Items,
+  { commits, capture }: { commits: Commits; capture: CaptureTask | undefined },
+  scope: Scope,
+): Promise<void> {
   const { writer } = commits;
   const mayRead = (): boolean => !writer.isFull && !(scope.isPaused && commits.canRest);
   let yieldedMs = performance.now();
@@ -94,6 +104,9 @@ async function pump(items: Items, commits: Commits, scope: Scope): Promise<void>
     if (!mayRead()) await scope.until(mayRead);
     const batch = batchOf(next.value);
     const lastWithOffset = batch.findLastIndex((item) => Boolean(item.sourceOffset));
+    const lastCommit = capture ? batch.findLastIndex((item) => item.endsTransaction) : -1;
+    const reviewing = capture?.beforeBatch();
+    if (reviewing) await reviewing;
     for (let i = 0; i < batch.length && !scope.isStopping; i++) {
       const item = batch[i]!;
       let waiting = commits.before();
@@ -103,6 +116,7 @@ async function pump(items: Items, commits: Commits, scope: Scope): Promise<void>
         throw new Error("The connector yielded an item that has neither a topic nor a sourceOffset.");
       if (waiting) await waiting;
       scope.repeatsRecords = !item.sourceOffset;
+      if (i === lastCommit) capture!.atCommit();
       waiting = commits.after(item, i === lastWithOffset || i === batch.length - 1);
       if (waiting) await waiting;
       if (writer.isFull) await scope.until(() => !writer.isFull);

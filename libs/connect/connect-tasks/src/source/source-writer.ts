@@ -3,10 +3,12 @@ import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import type { DeliveryListener, Header, Producer, ProducerQueue, RecordPlace } from "@moldau/client";
 import { ConfigError, type ConnectRecord, isStruct, type Position, type SourceRecord } from "@moldau/connect";
 import { setPlace, type Span } from "@moldau/telemetry";
+import type { CommitCuts, Stretch } from "../capture/commit-cuts";
 import { BadRecord, placeOfSource, type Step } from "../connector/failures";
 import { isPromise, type SerializedRecord } from "../connector/record-codec";
 import type { Task } from "../connector/task";
 import { ensureTopic } from "../connector/topics";
+import { ConvertedRecord } from "./converted-record";
 import { isTimestamp, letterOf } from "./source-letters";
 
 const PRODUCE: Step = {
@@ -39,6 +41,7 @@ class Delivery implements DeliveryListener {
   value: Uint8Array | null;
   headers: readonly Header[];
   span: Span | undefined;
+  stretch: Stretch | undefined;
 
   constructor(
     private readonly writer: SourceWriter,
@@ -59,6 +62,7 @@ class Delivery implements DeliveryListener {
   onAcknowledged(place: RecordPlace): void {
     if (this.span) setPlace(this.span, place);
     this.span?.end();
+    this.stretch?.acknowledged(this.topic, place);
     this.writer.acknowledged(this);
   }
 
@@ -73,6 +77,8 @@ class Delivery implements DeliveryListener {
 export class SourceWriter {
   /** Whether Kafka has acknowledged a record. */
   hasWritten = false;
+  /** Set for a capture. */
+  capture: { readonly cuts: CommitCuts; onAcknowledged(): void } | undefined;
   private readonly topics = new Map<string, Topic>();
   /** A record is neither in Kafka nor among the dead letters, so no later offset may be stored. */
   private loss: { readonly error: unknown } | undefined;
@@ -90,6 +96,7 @@ export class SourceWriter {
 
   write(given: SourceRecord): Promise<void> | undefined {
     const { task } = this;
+    if (given instanceof ConvertedRecord) return this.send(given, given.serialized);
     try {
       const record = task.connector.transform(given);
       if (record === null) return void task.counters.filtered++;
@@ -149,6 +156,7 @@ export class SourceWriter {
     this.hasWritten = true;
     counters.records++;
     counters.bytes += delivery.bytes;
+    if (delivery.stretch?.pending === 0) this.capture!.onAcknowledged();
     connector.scope.wake();
   }
 
@@ -158,6 +166,7 @@ export class SourceWriter {
       // A transaction that contains a rejected record cannot be committed.
       if (this.isTransactional || !hasCode(cause, ...RECORD_ERRORS)) throw cause;
       this.skipConverted(delivery, cause);
+      if (delivery.stretch) delivery.stretch.pending--;
       scope.wake();
     } catch (error) {
       this.loss ??= { error };
@@ -191,6 +200,7 @@ export class SourceWriter {
     const traced = tracer?.startSource(delivery.topic, delivery.headers);
     if (traced) ({ span: delivery.span, headers: delivery.headers } = traced);
     connector.scope.usesTopic(delivery.topic);
+    if (this.capture) (delivery.stretch = this.capture.cuts.current).pending++;
     this.producer.enqueue(delivery, delivery);
     // The producer has copied them, and each garbage collection would copy these views. A dead letter needs the key.
     delivery.value = null;

@@ -57,6 +57,12 @@ export class Scope {
     return resource;
   }
 
+  /** For a resource that its user closes, so that a long job does not collect them. */
+  disown(resource: object): void {
+    const index = this.resources.indexOf(resource);
+    if (index >= 0) this.resources.splice(index, 1);
+  }
+
   started(): void {
     this.hasStarted = true;
     this.setPaused(this.isPaused);

@@ -10,8 +10,9 @@ import {
   type SinkRecord,
   type Struct,
 } from "@moldau/connect";
-import { changeEventOf, columnSchemasOf, TopicRows } from "@moldau/connectors-kit";
+import { changeEventOf, columnSchemasOf, tombstoneOrigin, TopicRows } from "@moldau/connectors-kit";
 import { type Connector, readsTopic } from "../connector/connector";
+import { isPromise } from "../connector/record-codec";
 import { type Range, readRanges } from "../connector/topics";
 import type { Entry, Place, Settle } from "./row-files";
 
@@ -34,8 +35,9 @@ export type Sample = Readonly<Record<"original" | "transformed", ConnectRecord>>
 export class TableChangedError extends Error {}
 
 function originOf(record: ConnectRecord): string | undefined {
-  const source = changeEventOf(record)?.source as Struct | undefined;
-  return source && formatJson([source.schema ?? source.db ?? null, source.table ?? null]);
+  const source =
+    record.value === null ? tombstoneOrigin(record) : (changeEventOf(record)?.source as Struct | undefined);
+  return source && `${(source.schema ?? source.db) as string}\0${source.table as string}`;
 }
 
 /** Returns a function that reads the records of the sample's table, with which others may share the topic. */
@@ -45,9 +47,11 @@ function readerOf({ codec }: Connector, { transformed }: Sample) {
   return async (incoming: readonly IncomingRecord[]): Promise<SinkRecord[]> => {
     const records: SinkRecord[] = [];
     for (const each of incoming) {
-      const record = await codec.deserialize(each);
+      const read = codec.deserialize(each);
+      const record = isPromise(read) ? await read : read;
+      const origin = originOf(record);
       // A tombstone belongs to the delete event before it.
-      if (record.value !== null) latest.set(record.partition, originOf(record));
+      if (record.value !== null || origin) latest.set(record.partition, origin);
       if ((latest.get(record.partition) ?? own) === own) records.push(record);
     }
     return records;
@@ -61,29 +65,34 @@ function withoutTruncation(records: SinkRecord[]): SinkRecord[] {
 }
 
 /** The records as `reader` would get them from Kafka. */
-async function throughConverters(
+export async function throughConverters(
   records: readonly ConnectRecord[],
   { source, reader }: Record<"source" | "reader", Connector>,
 ): Promise<SinkRecord[]> {
   const received: SinkRecord[] = [];
   for (const record of records) {
-    const { key, value, headers = [] } = await source.codec.serialize(record);
-    received.push(
-      await reader.codec.deserialize({
-        topic: record.topic,
-        partition: 0,
-        offset: 0,
-        timestampMs: Date.now(),
-        key,
-        value,
-        headers,
-      }),
-    );
+    const written = source.codec.serialize(record);
+    const { key, value, headers = [] } = isPromise(written) ? await written : written;
+    const read = reader.codec.deserialize({
+      topic: record.topic,
+      partition: 0,
+      offset: 0,
+      timestampMs: 0,
+      key,
+      value,
+      headers,
+    });
+    received.push(isPromise(read) ? await read : read);
   }
   return received;
 }
 
-export async function topicCopy(source: Connector, sample: Sample): Promise<Copy> {
+/** `entriesOf` may replace the entry of a record of the topic. */
+export async function topicCopy(
+  source: Connector,
+  sample: Sample,
+  entriesOf: (record: SinkRecord, entry: Entry) => Entry | Entry[] = (_record, entry) => entry,
+): Promise<Copy> {
   const receive = (records: readonly ConnectRecord[]) => throughConverters(records, { source, reader: source });
   const received = (await receive([sample.transformed]))[0]!;
   const rows = new TopicRows({ original: sample.original, received });
@@ -95,16 +104,16 @@ export async function topicCopy(source: Connector, sample: Sample): Promise<Copy
   return {
     name: `the topic ${received.topic}`,
     columns: rows.columns,
-    settle: (cell, index) => rows.settle(cell, index),
+    settle: (cell, index) => (source.isCapture ? rows.settleForAllReaders(cell, index) : rows.settle(cell, index)),
     rowsOf: async (records) =>
       (await receive(records)).map((record) => ({ key: formatJson(record.key), cells: rows.cellsOf(record) })),
     keysOf: async (records) => withoutTruncation(await read(records)).map(({ key }) => formatJson(key)),
     async *entries(ranges, onTruncation) {
       for await (const records of readRanges(source.clients.consumer, ranges, source.scope.signal)) {
-        yield (await read(records)).map((record) => {
+        yield (await read(records)).flatMap((record) => {
           const place = [record.partition, record.offset, record.timestampMs ?? 0] as const;
           if (changeEventOf(record)?.op === "t") onTruncation(place);
-          return { side: "copy", key: formatJson(record.key), cells: rows.follow(record), place };
+          return entriesOf(record, { side: "copy", key: formatJson(record.key), cells: rows.follow(record), place });
         });
       }
     },

@@ -1,12 +1,8 @@
-// Matches the rows of a table and of its copy by key. They are divided among files by a hash of the key, so that only a
-// bounded part of them is in memory.
-import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { appendFile } from "node:fs/promises";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
+// Matches the rows of a table and of its copy by key.
 import type { ComparableRow } from "@moldau/connect";
 import type { RowDifference, Verification } from "../api";
+import { digestOf } from "./hashes";
+import { KeyedFiles } from "./keyed-files";
 
 /** Where a record is in its topic. */
 export type Place = readonly [partition: number, offset: number, timestampMs: number];
@@ -27,47 +23,65 @@ export interface CompareOptions {
   readonly settle?: Settle | undefined;
   /** Of the table's rows that share a key, the copy can hold only one. A topic holds them all. */
   readonly hasOneRowPerKey?: boolean;
+  /** Called for every key that differs, and not only for those that are listed. */
+  readonly onDifference?: ((key: string) => void) | undefined;
 }
 
-type Sides = Partial<Record<Entry["side"], Entry>> & { readonly tableRows?: number };
+/** A value, or the digest of a long one. */
+type Cell = string | null | readonly [number, number];
+type Item = readonly [key: string, side: number, cells: readonly Cell[] | null, place: Place | null];
 
-const FILES = 256;
+interface Sides {
+  table: Item | undefined;
+  copy: Item | undefined;
+  hasEvent: boolean;
+  tableRows: number;
+}
+
+const SIDES = { table: 0, copy: 1, event: 2 } as const;
 const DIFFERENCES_MAX = 100;
-/** A longer value is replaced with its digest, which is one character longer than this. */
-const CELL_LENGTH_MAX = 15;
+/** A longer value would take more space than its digest. */
+const CELL_LENGTH_MAX = 24;
 
-const digestOf = (text: string): Buffer => createHash("sha256").update(text).digest();
-const shorten = (cell: string | null) =>
-  cell && cell.length > CELL_LENGTH_MAX ? digestOf(cell).toString("base64", 0, 12) : cell;
+const shorten = (cell: string | null): Cell => (cell && cell.length > CELL_LENGTH_MAX ? digestOf(cell) : cell);
+
+function isSameCell(a: Cell, b: Cell): boolean {
+  if (a === null || b === null || typeof a === "string" || typeof b === "string") return a === b;
+  return a[0] === b[0] && a[1] === b[1];
+}
 
 /** Only their times order the records of different partitions. */
-function isBefore(a: Place | undefined, b: Place | undefined): boolean {
-  return a !== undefined && b !== undefined && (a[0] === b[0] ? a[1] < b[1] : a[2] < b[2]);
+function isBefore(a: Place | null | undefined, b: Place | null | undefined): boolean {
+  return Boolean(a && b && (a[0] === b[0] ? a[1] < b[1] : a[2] < b[2]));
+}
+
+/** Keeps the last item of each side. */
+function withItem(known: Sides | undefined, item: Item): Sides {
+  const sides = known ?? { table: undefined, copy: undefined, hasEvent: false, tableRows: 0 };
+  if (item[1] === SIDES.event) sides.hasEvent = true;
+  else if (item[1] === SIDES.table) [sides.table, sides.tableRows] = [item, sides.tableRows + 1];
+  else if (!isBefore(item[3], sides.copy?.[3])) sides.copy = item;
+  return sides;
 }
 
 export class RowFiles {
-  private readonly files = Array.from({ length: FILES }, () => ({ pending: "", length: 0 }));
-  private pendingLength = 0;
+  private readonly files: KeyedFiles<Item>;
   private truncation: Place | undefined;
 
   /** `lengthMax` is the number of characters that may be in memory. */
-  constructor(
-    private readonly directory: string,
-    private readonly lengthMax = 8 << 20,
-  ) {}
+  constructor(directory: string, lengthMax?: number) {
+    this.files = new KeyedFiles(directory, lengthMax);
+  }
 
   /** The characters in the files. */
   get length(): number {
-    return this.files.reduce((sum, { length }) => sum + length, 0);
+    return this.files.length;
   }
 
-  async add(entries: readonly Entry[]): Promise<void> {
-    for (const entry of entries) {
-      const line = `${JSON.stringify({ ...entry, cells: entry.cells?.map(shorten) })}\n`;
-      this.files[digestOf(entry.key)[0]!]!.pending += line;
-      this.pendingLength += line.length;
-    }
-    if (this.pendingLength > this.lengthMax) await this.flush();
+  add(entries: readonly Entry[]): Promise<void> {
+    return this.files.add(
+      entries.map(({ key, side, cells, place }) => [key, SIDES[side], cells?.map(shorten) ?? null, place ?? null]),
+    );
   }
 
   /** The copy's records before this one do not count. */
@@ -78,63 +92,31 @@ export class RowFiles {
   async compare(
     columns: readonly string[],
     onProgress: (keys: number) => void,
-    { settle = (cell) => cell, hasOneRowPerKey = false }: CompareOptions = {},
+    { settle = (cell) => cell, hasOneRowPerKey = false, onDifference }: CompareOptions = {},
   ): Promise<Pick<Verification, "rows" | "differences">> {
-    await this.flush();
     const rows = { equal: 0, changing: 0, missing: 0, extra: 0, different: 0 };
-    const isSame = (wanted: string | null, found: string | null, index: number): boolean =>
-      wanted === found || wanted === shorten(settle(found, index));
+    const isSame = (wanted: Cell, found: Cell, index: number): boolean =>
+      isSameCell(wanted, found) || (typeof found === "string" && isSameCell(wanted, shorten(settle(found, index))));
     const differences: RowDifference[] = [];
-    for await (const part of this.parts()) {
-      for (const [key, { table, copy, event, tableRows = 0 }] of part) {
-        const [wanted, found] = [table?.cells, isBefore(copy?.place, this.truncation) ? undefined : copy?.cells];
+    for await (const part of this.files.fold(withItem)) {
+      for (const [key, { table, copy, hasEvent, tableRows }] of part) {
+        const [wanted, found] = [table?.[2], isBefore(copy?.[3], this.truncation) ? undefined : copy?.[2]];
         if (!wanted && !found) continue;
         const differing =
           wanted && found ? columns.filter((_, index) => !isSame(wanted[index]!, found[index]!, index)) : [];
         const kind = !found ? "missing" : !wanted ? "extra" : differing.length > 0 ? "different" : "equal";
-        rows[event && kind !== "equal" ? "changing" : kind]++;
-        if (!event && kind !== "equal" && differences.length < DIFFERENCES_MAX)
-          differences.push({ kind, key, columns: differing });
+        rows[hasEvent && kind !== "equal" ? "changing" : kind]++;
+        if (!hasEvent && kind !== "equal") {
+          onDifference?.(key);
+          if (differences.length < DIFFERENCES_MAX) differences.push({ kind, key, columns: differing });
+        }
         if (!hasOneRowPerKey || tableRows < 2) continue;
-        rows[event ? "changing" : "missing"] += tableRows - 1;
-        if (!event && kind !== "missing" && differences.length < DIFFERENCES_MAX)
+        rows[hasEvent ? "changing" : "missing"] += tableRows - 1;
+        if (!hasEvent && kind !== "missing" && differences.length < DIFFERENCES_MAX)
           differences.push({ kind: "missing", key, columns: [] });
       }
       onProgress(part.size);
     }
     return { rows, differences: differences.sort((a, b) => a.key.localeCompare(b.key, "en", { numeric: true })) };
-  }
-
-  /** The last entry of each side, by key. A large file is read several times, each time for some of its keys. */
-  private async *parts() {
-    for (const [index, { length }] of this.files.entries()) {
-      const passes = Math.ceil(length / this.lengthMax);
-      for (let pass = 0; pass < passes; pass++) {
-        const part = new Map<string, Sides>();
-        // In UTF-8, newer versions of Node.js would also end a line at U+2028.
-        for await (const line of createInterface(createReadStream(this.pathOf(index), "latin1"))) {
-          const entry = JSON.parse(Buffer.from(line, "latin1").toString()) as Entry;
-          if (passes > 1 && digestOf(entry.key).readUInt32BE(1) % passes !== pass) continue;
-          const sides = part.get(entry.key);
-          const tableRows = (sides?.tableRows ?? 0) + (entry.side === "table" ? 1 : 0);
-          if (!isBefore(entry.place, sides?.[entry.side]?.place))
-            part.set(entry.key, { ...sides, [entry.side]: entry, tableRows });
-        }
-        yield part;
-      }
-    }
-  }
-
-  private async flush(): Promise<void> {
-    for (const [index, file] of this.files.entries()) {
-      if (file.pending !== "") await appendFile(this.pathOf(index), file.pending);
-      file.length += file.pending.length;
-      file.pending = "";
-    }
-    this.pendingLength = 0;
-  }
-
-  private pathOf(index: number): string {
-    return join(this.directory, `${index}.jsonl`);
   }
 }

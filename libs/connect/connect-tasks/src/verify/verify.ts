@@ -11,7 +11,7 @@ import { partitionName, partitionsOf, type Range, rangesOf, readRanges } from ".
 import { openTable } from "../jobs/snapshot";
 import type { InputOf } from "../messages";
 import { isState, OffsetStore } from "../source/offset-store";
-import { checkSink, type Sample, TableChangedError, tableCopy, topicCopy } from "./copies";
+import { checkSink, type Copy, type Sample, TableChangedError, tableCopy, topicCopy } from "./copies";
 import { type Entry, RowFiles } from "./row-files";
 
 export interface CompareOptions {
@@ -27,10 +27,13 @@ export interface CompareOptions {
   untilStored(this: void, isReached: (offset: Position) => boolean): Promise<void>;
   /** Called before either side is read. */
   onRanges?(ranges: readonly Range[]): void;
+  /** Replaces the comparison with a topic as it is. */
+  copyOf?(sample: Sample): Promise<Copy>;
+  readonly onDifference?: (key: string) => void;
   onProgress(this: void, activity: string, rows: number): void;
 }
 
-const POLL_MS = 1000;
+const POLL_MS = 500;
 const STALL_MS = 60_000;
 
 export async function verify(
@@ -67,7 +70,9 @@ export async function compare(source: Connector, options: CompareOptions): Promi
   const before = await caughtUp();
   options.onRanges?.(before);
   if (sink) await untilWritten(sink, before);
-  const copy = await (sink ? tableCopy({ source, sink }, sample) : topicCopy(source, sample));
+  const copy = await (sink
+    ? tableCopy({ source, sink }, sample)
+    : (options.copyOf?.(sample) ?? topicCopy(source, sample)));
   if (options.createsTable && sample.original === table.example) await copy.create?.();
 
   const files = new RowFiles(options.directory);
@@ -108,6 +113,7 @@ export async function compare(source: Connector, options: CompareOptions): Promi
     ...(await files.compare(copy.columns, counter("Comparing"), {
       settle: copy.settle,
       hasOneRowPerKey: sink !== undefined,
+      onDifference: options.onDifference,
     })),
   };
 }

@@ -108,7 +108,11 @@ export class LocalTask {
       config: async () => services.resolve(config),
       confirmOwnership: () => this.confirm(generation),
       onStatus: (status) => this.report(status.state, "trace" in status ? status.trace : undefined),
-      onTables: (tables) => statusWriter.write(StatusKey.tables(this.connector), tablesStatusOf(tables)),
+      onTables: (tables) =>
+        statusWriter.write(StatusKey.tables(this.connector), {
+          ...tablesStatusOf(tables),
+          config_offset: this.configOffset,
+        }),
       onTopic: (topic) => this.track(topic),
     });
     this.running = { task, generation, isPaused };

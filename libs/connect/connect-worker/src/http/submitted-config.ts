@@ -7,6 +7,7 @@ import { shareCredentials } from "../security/connector-credentials";
 import { resolveConfig } from "../security/resolve-config";
 import { maskConfig, unmaskConfig } from "../security/secrets";
 import type { Call } from "./call";
+import { captureProblems, withCaptureFormat } from "./capture-config";
 
 export interface Submitted {
   /** With the stored secrets in place of masked values. */
@@ -26,9 +27,11 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   const { restoredKeys } = unmasked;
   // As in Kafka, the other clients of an administrator's connector have the worker's credentials.
   const isAdministrator = await permissions.isAdministrator();
-  const config = isAdministrator ? unmasked.config : shareCredentials(unmasked.config, restoredKeys);
-  await permissions.requireOwnCredentials(config, restoredKeys, await pluginOf(herder, config));
+  const shared = isAdministrator ? unmasked.config : shareCredentials(unmasked.config, restoredKeys);
+  await permissions.requireOwnCredentials(shared, restoredKeys, await pluginOf(herder, shared));
+  const config = await withCaptureFormat(herder, shared);
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
+  problems.push(...captureProblems(herder, config));
   // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.
   if (/\p{Cc}|^\.\.?$/u.test(name)) {
     problems.push({ key: "name", message: "The name must not be . or .., and must not contain control characters." });

@@ -1,4 +1,5 @@
 // Connectors and their statuses as the REST API shows them.
+import { isDeepStrictEqual } from "node:util";
 import type { Properties } from "@moldau/connect";
 import type { Herder } from "../herder/herder";
 import { pluginOf } from "../herder/services";
@@ -28,15 +29,25 @@ export async function infoView(herder: Herder, { name, config, tasks }: StoredCo
   };
 }
 
-export async function statusView(call: Call, { name, config, revision, tasks }: StoredConnector) {
+export async function statusView(call: Call, connector: StoredConnector) {
+  const { name, config, revision, tasks } = connector;
   const { herder } = call;
   return {
     name,
     connector: connectorStatusView(herder, { name, revision }),
     tasks: await Promise.all(tasks.map((_, task) => visibleTaskStatus(call, name, task))),
     type: await typeOf(herder, config),
-    ...herder.store.statuses.tables.get(name),
+    ...tablesView(herder, connector),
   };
+}
+
+/** After a change of the configuration, the states of the previous task's tables may no longer hold. */
+function tablesView({ store }: Herder, { name, config, tasks: [task = config], taskGeneration }: StoredConnector) {
+  const stored = store.statuses.tables.get(name);
+  if (stored === undefined) return {};
+  const { config_offset = taskGeneration, ...status } = stored;
+  const isOutdated = config_offset < taskGeneration || !isDeepStrictEqual(task, config);
+  return { ...status, ...(isOutdated && { tables_outdated: true }) };
 }
 
 export function connectorStatusView({ store }: Herder, { name, revision }: Pick<StoredConnector, "name" | "revision">) {

@@ -1,6 +1,7 @@
 // Creating, reading, changing and deleting connectors. Source: ConnectorsResource.
 import { isDeepStrictEqual } from "node:util";
 import type { Properties } from "@moldau/connect";
+import { remainingSlotWarning } from "@moldau/extensions";
 import { HttpError, Reply } from "@moldau/services-kit";
 import type { WriteConfigs } from "../herder/leadership";
 import { type Call, connectorOf, type WorkerRoute } from "../http/call";
@@ -97,8 +98,11 @@ function patch(call: Call): Promise<Reply> {
 function remove(call: Call): Promise<void> {
   const { name } = connectorOf(call);
   return change(call, name, async (write) => {
-    await write(deletionRecords(name, connectorOf(call).tasks.length));
+    const { config, tasks } = connectorOf(call);
+    await write(deletionRecords(name, tasks.length));
     call.herder.log("info", `deleted the connector ${name}`);
+    const slot = remainingSlotWarning(config);
+    if (slot) call.herder.log("warn", `connector ${name}: ${slot}`);
   });
 }
 

@@ -61,7 +61,7 @@ function modify(call: Call, verb: string, apply: (config: ResolvedConfig) => Pro
 }
 
 /** A task commits its offsets once more while it stops. */
-async function whenTasksHaveStopped({ store, settings }: Herder, name: string): Promise<void> {
+export async function whenTasksHaveStopped({ store, settings }: Herder, name: string): Promise<void> {
   const haveStopped = (): boolean =>
     [...store.statuses.tasks].every(([id, { holder }]) => holder === undefined || parseTaskId(id).connector !== name);
   await store.changed.until(haveStopped, settings.shutdownTimeoutMs + settings.sessionTimeoutMs);

@@ -98,8 +98,8 @@ async function showVerification({ herder, params }: Call, runs: Map<string, Run>
   return { id: params.id, ...run.view };
 }
 
-/** The result shows keys of rows, so the checks are those of a dry run. */
-async function usableConfig(call: Call, connector: string): Promise<ResolvedConfig> {
+/** For requests that use the connector's credentials for the caller. The checks are those of a dry run. */
+export async function usableConfig(call: Call, connector: string): Promise<ResolvedConfig> {
   await call.permissions.require("alter", connector);
   const { config } = connectorOf({ ...call, params: { connector } });
   const { resolved, problems } = await submit(call, { ...(await configView(call.herder, config)), name: connector });

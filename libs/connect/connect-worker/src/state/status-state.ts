@@ -24,6 +24,8 @@ export interface Status {
 export interface TablesStatus {
   readonly tables: readonly TableStatus[];
   readonly table_count: number;
+  /** Of the configuration with which the task runs. */
+  readonly config_offset?: number | undefined;
 }
 
 /** The record must stay below the default of max.message.bytes. */

@@ -2,6 +2,7 @@ import type { ConfigDefinition, ConfigOf } from "../config/definition";
 import type { Checkpoint, Position, SourceRecord } from "../data/record";
 import type { ConnectorDescription, Context, TaskContext } from "./context";
 import type { SourceState } from "./source-state";
+import type { TableTopics } from "./table-topics";
 import type { TableReader, TableStatus, TopicComparison } from "./tables";
 
 export interface SourceContext<C> extends TaskContext<C> {
@@ -33,6 +34,8 @@ export interface SourceContext<C> extends TaskContext<C> {
    * is too large, incomplete or unreadable.
    */
   compareTable?(name: string): Promise<TopicComparison>;
+  /** Present in the task of a capture. */
+  readonly tableTopics?: TableTopics | undefined;
 }
 
 export interface SignalOptions {
@@ -59,6 +62,8 @@ export interface SourceConnector<D extends ConfigDefinition = ConfigDefinition> 
    * @throws ConfigError if the table is not captured, or cannot be read in parts
    */
   openTable?(context: Context<ConfigOf<D>>, name: string): Promise<TableReader>;
+  /** Removes what the stopped connector has created in its source, such as a replication slot. Returns a phrase for each part. */
+  release?(context: Context<ConfigOf<D>>): Promise<readonly string[]>;
   /**
    * Checks offsets that a user has edited (KIP-875). A null offset is deleted.
    * @throws ConfigError

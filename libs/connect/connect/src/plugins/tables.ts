@@ -1,7 +1,7 @@
 // What `moldau connect snapshot` and `moldau connect verify` need from the connectors of databases.
 import type { Position, SinkRecord, SourceRecord } from "../data/record";
 
-/** The state of a captured table. docs/connect/copies.md describes the states. */
+/** The state of a captured table. docs/connect/copies-reference.md describes the states. */
 export interface TableStatus {
   readonly name: string;
   readonly state: "SNAPSHOTTING" | "IN_SYNC" | "CHECKING" | "STALE" | "REPAIRING" | "SKIPPED";

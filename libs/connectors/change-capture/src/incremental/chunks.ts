@@ -10,7 +10,7 @@ import {
   type TableReader,
   type Value,
 } from "@moldau/connect";
-import type { Repair } from "../states/table-states";
+import type { Repair } from "../states/repairs";
 import { qualifiedName, type TableId } from "../table";
 import type { TableEvents } from "../table-events";
 

@@ -13,6 +13,8 @@ import {
   type SourceContext,
   type SourceItem,
   type Struct,
+  type TableTopics,
+  type TopicDifference,
 } from "@moldau/connect";
 import type { ChangeCapture } from "../change-capture";
 import type { ChangeCaptureConfig } from "../config";
@@ -31,11 +33,14 @@ type Request = Pick<ChunkRequest, "table" | "filter" | "kind">;
 type Progress = Partial<Pick<ChunkRequest, "after" | "rowsMax">> & { readonly rows: number };
 type SnapshotContext = Pick<
   SourceContext<ChangeCaptureConfig>,
-  "connectorName" | "config" | "log" | "state" | "openSignals" | "compareTable"
->;
+  "connectorName" | "config" | "log" | "state" | "openSignals" | "compareTable" | "tableTopics"
+> &
+  Partial<Pick<SourceContext<ChangeCaptureConfig>, "offset">>;
 
 const STATE = "incremental-snapshots";
 const PROGRESS_EVERY_MS = 10_000;
+/** The worker reviews a capture's topics between its batches, so an idle one must have some too. */
+const IDLE_CHECKPOINT_MS = 2_000;
 
 export class IncrementalSnapshots<P> {
   /** A stream that waits for its server sets this, so that a signal takes effect at once. */
@@ -46,6 +51,11 @@ export class IncrementalSnapshots<P> {
   /** `progress` belongs to the first request. */
   private readonly work: { requests: Request[]; progress: Progress; isPaused: boolean };
   private reportedMs = Date.now();
+  private checkpointDueMs = 0;
+  /** By table, what a capture's comparisons have found and its snapshots have yet to repair. */
+  private readonly differences = new Map<string, TopicDifference & { showsColumns: boolean }>();
+  /** A restart can repeat events, or continue within a transaction. No commit is marked until the stream has passed `until`. */
+  private replay: { until?: P } | undefined;
 
   constructor(
     private readonly context: SnapshotContext,
@@ -58,9 +68,39 @@ export class IncrementalSnapshots<P> {
       : { requests: [], progress: { rows: 0 }, isPaused: false };
     this.checks = new TableChecks(context, capture.states, source, {
       onResult: () => this.onSignal(),
-      onRepair: ({ table, kind }) => this.request(table, { kind }),
+      onRepair: ({ table, kind }, difference) => {
+        if (difference)
+          this.differences.set(qualifiedName(table), {
+            ...difference,
+            showsColumns: capture.states.repairs!.lacksColumns(table),
+          });
+        this.request(table, { kind });
+      },
     });
+    if (context.tableTopics) this.startCapture(context.tableTopics);
+    else
+      this.work.requests = this.work.requests.map((each) =>
+        each.kind === "difference" ? { table: each.table } : each,
+      );
     this.showProgress();
+  }
+
+  /** Whether `advance` waits for the stream to reach a position, which an idle server reports only on request. */
+  get needsPosition(): boolean {
+    return this.checks.isRunning || this.replay !== undefined;
+  }
+
+  private startCapture(topics: TableTopics): void {
+    const { states } = this.capture;
+    this.remove(({ kind }) => kind === "difference" || kind === "replacement");
+    states.repairs!.suspectUnrepaired();
+    if (this.context.offset?.(this.capture.sourcePartition)) this.replay = {};
+    topics.watch({
+      topics: () => states.topicsOfTables(),
+      stale: () => (this.replay ? undefined : states.repairs!.staleTables()),
+      suspect: (name, cause) => states.suspect(name, { cause, reach: "removed" }),
+      noteBadRow: (name, message) => states.repairs!.noteBadRow(name, message),
+    });
   }
 
   async listen(): Promise<void> {
@@ -103,7 +143,15 @@ export class IncrementalSnapshots<P> {
 
   /** Call it between transactions, when all batches so far have been yielded. It returns when it needs the stream. */
   async *advance(checkpoint: Checkpoint, hasReached: (position: P) => boolean): AsyncGenerator<SourceItem[]> {
-    const { work, source } = this;
+    const { work, source, replay } = this;
+    if (replay && hasReached((replay.until ??= await source.endOfLog()))) {
+      this.replay = undefined;
+      this.checkpointDueMs = 0;
+    }
+    if (this.context.tableTopics && Date.now() >= this.checkpointDueMs) {
+      this.checkpointDueMs = Date.now() + IDLE_CHECKPOINT_MS;
+      yield [checkpoint];
+    }
     for (;;) {
       const signals = this.takeSignals();
       for (const json of signals) await this.handle(json);
@@ -115,6 +163,10 @@ export class IncrementalSnapshots<P> {
         case "idle":
           this.phase = { name: "catching-up", until: await source.endOfLog() };
           yield [checkpoint];
+          if (this.differenceOf(request)?.hasNewKey) {
+            yield [{ ...checkpoint, isBarrier: true }];
+            for await (const records of this.differenceOf(request)!.outdatedKeys()) yield [...records, checkpoint];
+          }
           break;
         case "catching-up":
           this.phase = { name: "ready" };
@@ -129,10 +181,42 @@ export class IncrementalSnapshots<P> {
         case "holding":
           this.phase = { name: "ready" };
           if (phase.window.isOutdated) break;
-          this.recordProgress(request, phase.window);
-          yield [...phase.window.records, checkpoint];
+          yield* this.writeChunk(request, phase.window, checkpoint);
       }
     }
+  }
+
+  private differenceOf(request: Request) {
+    return isWhole(request) ? this.differences.get(qualifiedName(request.table)) : undefined;
+  }
+
+  private async *writeChunk(
+    request: Request,
+    window: ChunkWindow,
+    checkpoint: Checkpoint,
+  ): AsyncGenerator<SourceItem[]> {
+    const [name, difference] = [qualifiedName(request.table), this.differenceOf(request)];
+    const records: SourceItem[] = [];
+    for (const record of window.records)
+      if (request.kind !== "difference" || difference!.showsColumns || (await difference!.includes(record))) {
+        if (difference) difference.showsColumns = false;
+        records.push(record);
+      }
+    this.recordProgress(request, window);
+    // A user's snapshot of a capture also removes surplus rows.
+    if (this.context.tableTopics && !difference && window.chunk.next === undefined && isWhole(request))
+      this.capture.states.suspect(name, { cause: `${name} was read again`, reach: "removed" });
+    yield [...records, checkpoint];
+    if (difference === undefined || window.chunk.next !== undefined) return;
+    for await (const removals of difference.surplusRows()) {
+      // A row that could not be written looks like one that the table no longer has.
+      if (this.capture.states.repairs!.hasBadRow(name)) break;
+      yield [...removals, checkpoint];
+    }
+    this.differences.delete(name);
+    this.showProgress();
+    this.capture.states.repairs!.noteRepaired(name);
+    yield [checkpoint];
   }
 
   /** It precedes the events that take the place of rows of the first chunk. */
@@ -162,6 +246,7 @@ export class IncrementalSnapshots<P> {
         `The incremental snapshot of ${qualifiedName(request.table)} has failed after ${work.progress.rows} rows. ${(error as Error).message}`,
       );
       this.remove((each) => each === request);
+      this.differences.delete(qualifiedName(request.table));
       this.save();
     }
     return true;
@@ -202,6 +287,7 @@ export class IncrementalSnapshots<P> {
       }
       case "stop-snapshot":
         this.remove(({ table }) => signal.matches(qualifiedName(table)));
+        for (const name of this.differences.keys()) if (signal.matches(name)) this.differences.delete(name);
         break;
       case "pause-snapshot":
       case "resume-snapshot":
@@ -234,7 +320,9 @@ export class IncrementalSnapshots<P> {
   private showProgress(): void {
     const { requests, progress } = this.work;
     const rows = requests.map(({ table }, index) => [qualifiedName(table), index === 0 ? progress.rows : 0] as const);
-    this.capture.states.noteRequested(new Map(rows.reverse()));
+    // A repair goes on after its snapshot.
+    const repairs = [...this.differences.keys()].map((name) => [name, 0] as const);
+    this.capture.states.noteRequested(new Map([...repairs, ...rows.reverse()]));
   }
 }
 

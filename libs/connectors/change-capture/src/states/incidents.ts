@@ -6,6 +6,11 @@ export function snapshotCommand({ connectorName }: { connectorName: string }, ta
   return `moldau connect snapshot ${shellWord(connectorName)} ${shellWord(table)}`;
 }
 
+/** A capture then compares its stale tables again. */
+export function restartCommand(capture: string): string {
+  return `moldau capture restart ${shellWord(capture)}`;
+}
+
 /** For a part of the database's log that capture has missed. */
 export function reportMissedChanges(log: Log, message: string, options?: Pick<Incident, "ifChanged">): void {
   reportIncident(log, { ...incident("missed-changes", { message }), ...options });

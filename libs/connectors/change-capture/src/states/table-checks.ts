@@ -3,9 +3,11 @@
 //   idle → catching-up          a table is under suspicion
 //   catching-up → comparing     the stream has passed that time, and with it the updates with which a migration fills a column
 //   comparing → idle            the worker has compared the table with its topic
-import type { TopicComparison } from "@moldau/connect";
+import type { TopicComparison, TopicDifference } from "@moldau/connect";
 import type { ChunkSource } from "../incremental/chunks";
-import type { Repair, StatesContext, Suspicion, TableStates } from "./table-states";
+import type { Repair } from "./repairs";
+import type { StatesContext, Suspicion } from "./table-entries";
+import type { TableStates } from "./table-states";
 
 interface Check<P> {
   readonly name: string;
@@ -13,7 +15,9 @@ interface Check<P> {
   readonly until: P;
   /** The comparisons that a later suspicion has made worthless. */
   readonly repeats: number;
-  result?: "pending" | { readonly found: TopicComparison | undefined };
+  result?:
+    | "pending"
+    | { readonly found?: TopicComparison | undefined; readonly difference?: TopicDifference | undefined };
 }
 
 const EQUAL: TopicComparison = { stale: 0, surplus: 0, isOrdered: true };
@@ -24,10 +28,10 @@ export class TableChecks<P> {
   private check: Check<P> | undefined;
 
   constructor(
-    private readonly context: Pick<StatesContext, "log" | "compareTable">,
+    private readonly context: Pick<StatesContext, "log" | "compareTable" | "tableTopics">,
     private readonly states: TableStates,
     private readonly source: Pick<ChunkSource<P>, "tables" | "endOfLog">,
-    private readonly listener: { onResult(): void; onRepair(repair: Repair): void },
+    private readonly listener: { onResult(): void; onRepair(repair: Repair, difference?: TopicDifference): void },
   ) {}
 
   /** A comparison waits for the stored offset, so that must follow the log closely. */
@@ -49,7 +53,8 @@ export class TableChecks<P> {
       if (check.result === undefined && hasReached(check.until)) this.compare(check);
       if (typeof check.result !== "object") break;
       states.list(await source.tables());
-      await this.conclude(check, check.result.found);
+      if (states.repairs) this.concludeDifference(check, check.result.difference);
+      else await this.conclude(check, check.result.found);
       hasChanged = true;
     }
     for (const repair of states.reviewNewColumns()) listener.onRepair(repair);
@@ -60,18 +65,44 @@ export class TableChecks<P> {
     const { context, states } = this;
     const { name } = check;
     check.suspicion = states.suspicionOf(name) ?? check.suspicion;
-    if (check.suspicion.reach === "changed" && states.hasEvents(name) === false) check.result = { found: EQUAL };
+    if (context.tableTopics)
+      this.follow(
+        check,
+        context.tableTopics
+          .compare(name, { includesAll: states.repairs!.needsAllRows(name) })
+          .then((difference) => ({ difference })),
+      );
+    else if (check.suspicion.reach === "changed" && states.hasEvents(name) === false) check.result = { found: EQUAL };
     else if (context.compareTable === undefined) check.result = { found: undefined };
-    else {
-      check.result = "pending";
-      void context
-        .compareTable(name)
-        .catch(({ message }: Error) => void context.log.info(`${name} was not compared with its topic. ${message}`))
-        .then((found) => {
-          check.result = { found };
-          this.listener.onResult();
-        });
-    }
+    else
+      this.follow(
+        check,
+        context.compareTable(name).then((found) => ({ found })),
+      );
+  }
+
+  private follow(check: Check<P>, comparison: Promise<Exclude<Check<P>["result"], string>>): void {
+    check.result = "pending";
+    void comparison
+      .catch(({ message }: Error) => {
+        this.context.log.info(`${check.name} was not compared with its topic. ${message}`);
+        return {};
+      })
+      .then((result) => {
+        check.result = result;
+        this.listener.onResult();
+      });
+  }
+
+  /** A repair does no harm after a later suspicion, so it never waits for another comparison. */
+  private concludeDifference({ name, suspicion }: Check<P>, difference: TopicDifference | undefined): void {
+    const { states } = this;
+    const latest = states.suspicionOf(name);
+    this.check = undefined;
+    if (latest === undefined) return;
+    const repair = states.repairs!.judge(name, difference);
+    if (repair) this.listener.onRepair(repair, difference);
+    if (latest !== suspicion) states.suspect(name, latest);
   }
 
   private async conclude({ name, suspicion, repeats }: Check<P>, found: TopicComparison | undefined): Promise<void> {

@@ -1,4 +1,5 @@
-import { type StatesContext, TableStates } from "./table-states";
+import type { StatesContext } from "./table-entries";
+import { TableStates } from "./table-states";
 
 const TABLE = { namespace: "public", name: "orders" };
 const TRUNCATION = (states: TableStates) => states.noteTruncated(TABLE);

@@ -6,61 +6,25 @@
 //   CHECKING → IN_SYNC, STALE     the topic equals the table; it differs, or cannot be compared
 //   STALE → REPAIRING             a snapshot of the whole table is requested
 //   REPAIRING → IN_SYNC, STALE    it has ended; it has failed, was stopped, or began before another migration
-import { reportIncident, type SourceContext, type TableStatus, type TopicComparison } from "@moldau/connect";
+import { reportIncident, type TableStatus, type TopicComparison } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
-import type { ChangeCaptureConfig } from "../config";
 import { tableTopic } from "../names";
 import { qualifiedName, type TableId } from "../table";
 import { snapshotCommand } from "./incidents";
-
-export type StatesContext = Pick<
-  SourceContext<ChangeCaptureConfig>,
-  "connectorName" | "config" | "properties" | "log" | "state" | "reportTables" | "compareTable"
->;
-
-export interface Suspicion {
-  /** A sentence without its period. */
-  readonly cause: string;
-  /** What may have happened. Each includes those before it in `REACHES`. */
-  readonly reach: "changed" | "added" | "removed";
-  /** Routine maintenance looks the same, so it takes a comparison to make it an incident. */
-  readonly isUnlikely?: boolean | undefined;
-  /** The removal is certain, so only a comparison can show that the topic has no surplus rows. */
-  readonly wasEmptied?: boolean | undefined;
-  /** Nothing but a removal has happened, so every row that the table has now has its event. */
-  readonly isOnlyRemoval?: boolean | undefined;
-}
-
-/** Stored as JSON. A table that is in sync has none. */
-interface Entry {
-  suspicion?: Suspicion | undefined;
-  staleBecause?: string | undefined;
-  /** Its incident ends with an acknowledgement, of which the task does not learn, so this lasts until the next snapshot. */
-  hasSurplus?: true | undefined;
-  hasHistory?: true | undefined;
-  /** A snapshot of the whole table has begun since the last suspicion. */
-  isCovered?: true | undefined;
-  /** New columns that no event has. `warnAtMs` is set if the older rows have values in one. */
-  lacking?: { readonly columns: readonly string[]; readonly warnAtMs?: number | undefined } | undefined;
-}
-
-/** An incremental snapshot that the connector takes by itself. */
-export interface Repair {
-  readonly table: TableId;
-  /** `replacement` begins with a truncate event. `sample` is one chunk, from which sinks learn of new columns. */
-  readonly kind?: "replacement" | "sample" | undefined;
-}
+import { type Repair, Repairs } from "./repairs";
+import { badRowText, type StatesContext, type Suspicion, TableEntries } from "./table-entries";
 
 const REACHES: readonly Suspicion["reach"][] = ["changed", "added", "removed"];
-const ENTRIES = "table-states";
 /** The connector has noted the tables with events since its first start, which earlier releases and Debezium have not. */
 const KNOWS_EVENTS = "knows-events";
 /** An application usually writes a new column soon. */
 const NEW_COLUMN_GRACE_MS = 30_000;
 
 export class TableStates {
+  /** Present in the task of a capture. */
+  readonly repairs: Repairs | undefined;
   private tables = new Map<string, TableId>();
-  private readonly entries: Map<string, Entry>;
+  private readonly entries: TableEntries;
   /** The rows that the initial snapshot has read of its unfinished tables, and likewise for incremental snapshots. */
   private unread = new Map<string, number>();
   private requested: ReadonlyMap<string, number> = new Map();
@@ -68,13 +32,34 @@ export class TableStates {
   private presumed = new Set<string>();
   private readonly skipped = new Set<string>();
   private unstreamed: ReadonlyMap<string, string> = new Map();
+  private topics: ReadonlyMap<string, string> | undefined;
+  private isPublished = false;
 
   constructor(private readonly context: StatesContext) {
-    this.entries = new Map(JSON.parse(context.state?.get(ENTRIES) ?? "[]") as [string, Entry][]);
+    this.entries = new TableEntries(context);
+    this.repairs = context.tableTopics && new Repairs(context, this.entries, this);
   }
 
   get listed(): TableId[] {
     return [...this.tables.values()];
+  }
+
+  tableOf(name: string): TableId {
+    return this.tables.get(name)!;
+  }
+
+  /** The tables that the initial snapshot has not finished. Undefined before `publish`. */
+  unreadTables(): string[] | undefined {
+    return this.isPublished ? [...this.unread.keys()] : undefined;
+  }
+
+  /** The topic of each table that has events. */
+  topicsOfTables(): ReadonlyMap<string, string> {
+    return (this.topics ??= new Map(
+      [...this.tables].flatMap(([name, table]) =>
+        this.isSkipped(name) || this.unstreamed.has(name) ? [] : [[name, tableTopic(this.context.config, table)]],
+      ),
+    ));
   }
 
   private get repairsItself(): boolean {
@@ -91,12 +76,14 @@ export class TableStates {
     this.tables = new Map(
       tables.map(({ namespace, name }) => [qualifiedName({ namespace, name }), { namespace, name }]),
     );
-    for (const name of this.entries.keys()) if (!this.tables.has(name)) this.noteAbsent(name);
+    this.topics = undefined;
+    for (const name of this.entries.all.keys()) if (!this.tables.has(name)) this.noteAbsent(name);
   }
 
   /** Shows the states from now on. The initial snapshot has yet to read `unread`, and to store its first offset. */
   publish(unread: readonly TableId[] = []): void {
     this.unread = new Map(unread.map((table) => [qualifiedName(table), 0]));
+    this.isPublished = true;
     // Their rows can reach Kafka without another offset.
     this.presumed = new Set([...this.unread.keys()].filter((name) => this.hasEvents(name) === false));
     for (const name of this.presumed) this.context.state?.set(`has-events:${name}`, "true");
@@ -130,22 +117,24 @@ export class TableStates {
     if (!this.skipped.has(name))
       this.context.log.warn(`${name} is not captured, because it has no key. To capture it, add a primary key.`);
     this.skipped.add(name);
+    this.topics = undefined;
   }
 
   noteNotSkipped(table: TableId): void {
-    this.skipped.delete(qualifiedName(table));
+    if (this.skipped.delete(qualifiedName(table))) this.topics = undefined;
   }
 
   /** Sets the captured tables whose changes the database does not send, each with the reason. */
   noteUnstreamed(reasonsByTable: ReadonlyMap<string, string>): void {
     this.unstreamed = reasonsByTable;
+    this.topics = undefined;
   }
 
   /** Whether the table's events include its history. No snapshot repairs that. */
   noteHistory(table: TableId, hasHistory: boolean): void {
     const name = qualifiedName(table);
     if (hasHistory !== (this.entries.get(name)?.hasHistory ?? false))
-      this.update(name, { hasHistory: hasHistory || undefined });
+      this.entries.update(name, { hasHistory: hasHistory || undefined });
   }
 
   /** Undefined if that is unknown. */
@@ -157,14 +146,21 @@ export class TableStates {
 
   noteCreated({ namespace, name }: TableId): void {
     this.tables.set(qualifiedName({ namespace, name }), { namespace, name });
+    this.topics = undefined;
   }
 
   /** For a table that no longer exists under this name. No snapshot could repair it, so its incident ends. */
   noteAbsent(table: TableId | string): void {
     const name = nameOf(table);
     this.tables.delete(name);
-    this.resolve(name);
-    this.update(name, { suspicion: undefined, hasSurplus: undefined, hasHistory: undefined, lacking: undefined });
+    this.topics = undefined;
+    this.entries.resolve(name);
+    this.entries.update(name, {
+      suspicion: undefined,
+      hasSurplus: undefined,
+      hasHistory: undefined,
+      lacking: undefined,
+    });
   }
 
   noteDropped(table: TableId | string): void {
@@ -175,6 +171,7 @@ export class TableStates {
   noteTruncated(table: TableId): void {
     if (this.hasEvents(table) === false) return;
     const name = qualifiedName(table);
+    if (this.repairs) return this.suspect(name, { cause: `${name} was truncated`, reach: "removed" });
     const cause = `${name} was truncated, but its copies keep their rows. For truncate events, set skipped.operations to none`;
     // Only the topic shows whether the table still had any rows.
     if (this.context.compareTable)
@@ -187,7 +184,8 @@ export class TableStates {
     const name = qualifiedName(table);
     const { columns = [], warnAtMs = hasValues ? Date.now() + NEW_COLUMN_GRACE_MS : undefined } =
       this.entries.get(name)?.lacking ?? {};
-    this.update(name, { lacking: { columns: [...new Set(columns).add(column)], warnAtMs } });
+    this.entries.update(name, { lacking: { columns: [...new Set(columns).add(column)], warnAtMs } });
+    if (hasValues) this.repairs?.noteNewDefault(table, column);
   }
 
   /** For columns that copies no longer lack, because they have been written or dropped. */
@@ -195,7 +193,7 @@ export class TableStates {
     const lacking = this.entries.get(qualifiedName(table))?.lacking;
     if (lacking === undefined) return;
     const columns = lacking.columns.filter((column) => !forgotten.includes(column));
-    this.update(qualifiedName(table), { lacking: columns.length > 0 ? { ...lacking, columns } : undefined });
+    this.entries.update(qualifiedName(table), { lacking: columns.length > 0 ? { ...lacking, columns } : undefined });
   }
 
   suspect(table: TableId | string, latest: Suspicion): void {
@@ -204,7 +202,7 @@ export class TableStates {
     const reach = REACHES.findLast((each) => each === earlier.reach || each === latest.reach)!;
     const wasEmptied = earlier.wasEmptied ?? latest.wasEmptied;
     const isOnlyRemoval = earlier.isOnlyRemoval && latest.isOnlyRemoval;
-    this.update(name, {
+    this.entries.update(name, {
       suspicion: { ...(earlier.isUnlikely ? latest : earlier), reach, wasEmptied, isOnlyRemoval },
       isCovered: undefined,
     });
@@ -212,7 +210,7 @@ export class TableStates {
 
   /** The first one whose table is not being read. */
   nextSuspicion(): { readonly name: string; readonly suspicion: Suspicion } | undefined {
-    for (const [name, { suspicion }] of this.entries)
+    for (const [name, { suspicion }] of this.entries.all)
       if (suspicion && !this.requested.has(name)) return { name, suspicion };
     return undefined;
   }
@@ -226,7 +224,7 @@ export class TableStates {
   judge(name: string, found: TopicComparison | undefined): Repair | undefined {
     const { log, config, properties } = this.context;
     const { cause, reach, isUnlikely, wasEmptied, isOnlyRemoval } = this.entries.get(name)!.suspicion!;
-    this.update(name, { suspicion: undefined });
+    this.entries.update(name, { suspicion: undefined });
     const [stale, surplus] = [found?.stale ?? (isOnlyRemoval ? 0 : undefined), found?.surplus];
     if (stale === undefined && !surplus && isUnlikely && !this.repairsItself)
       return void log.warn(`${cause}. To read its rows again, run: ${snapshotCommand(this.context, name)}`);
@@ -242,10 +240,10 @@ export class TableStates {
       const message = `${cause}. The topic and its copies ${surplus ? `have ${surplus}` : "may have"} rows that the table no longer has.`;
       this.reportSurplus(name, { message });
     }
-    if (stale === 0 && !isReplaced) return void this.resolve(name);
+    if (stale === 0 && !isReplaced) return void this.entries.resolve(name);
     const table = this.tables.get(name)!;
-    this.update(name, { staleBecause: cause });
-    this.reportStale(
+    this.entries.update(name, { staleBecause: cause });
+    this.entries.reportStale(
       table,
       `${cause}. No events describe that, so in the topic and its copies, older rows ${stale !== undefined ? "are" : "may be"} missing or outdated.`,
     );
@@ -255,14 +253,14 @@ export class TableStates {
   /** Returns the snapshots that bring new columns to the copies, or else warns of those that they have lacked for long. */
   reviewNewColumns(): Repair[] {
     const repairs: Repair[] = [];
-    for (const [name, { lacking, suspicion, staleBecause }] of this.entries) {
+    for (const [name, { lacking, suspicion, staleBecause }] of this.entries.all) {
       const table = this.tables.get(name);
       if (!lacking || !table || suspicion || staleBecause || this.requested.has(name)) continue;
       if (this.repairsItself) {
         repairs.push({ table, kind: "sample" });
-        this.update(name, { lacking: undefined });
+        this.entries.update(name, { lacking: undefined });
       } else if (Date.now() >= (lacking.warnAtMs ?? Infinity)) {
-        this.update(name, { lacking: { columns: lacking.columns } });
+        this.entries.update(name, { lacking: { columns: lacking.columns } });
         if (this.hasEvents(name) === false) continue;
         this.context.log.warn(
           `${name} is idle. ${lackingText(lacking.columns)} To write them now, run: ${snapshotCommand(this.context, name)}`,
@@ -274,17 +272,17 @@ export class TableStates {
 
   /** Call these two for a snapshot of the whole table. */
   noteSnapshotStart(table: TableId): void {
-    this.update(qualifiedName(table), { isCovered: true });
+    this.entries.update(qualifiedName(table), { isCovered: true });
   }
 
   noteSnapshotEnd(table: TableId): void {
     const name = qualifiedName(table);
     const { isCovered, suspicion } = this.entries.get(name) ?? {};
-    if (!isCovered) return;
+    if (!isCovered || this.repairs) return;
     // The incident outlasts the entry if the offsets are reset.
     this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
     const remaining = suspicion?.reach === "removed" ? suspicion : undefined;
-    this.update(name, {
+    this.entries.update(name, {
       staleBecause: undefined,
       isCovered: undefined,
       lacking: undefined,
@@ -298,24 +296,10 @@ export class TableStates {
   }
 
   private reportSurplus(name: string, cause: { message: string }): void {
-    this.update(name, { hasSurplus: true });
-    reportIncident(this.context.log, incident("surplus-rows", { subject: name, message: cause.message }));
-  }
-
-  private reportStale(table: TableId, message: string): void {
-    const { log, config } = this.context;
-    const command = snapshotCommand(this.context, qualifiedName(table));
-    const [subject, topics, isRepairing] = [qualifiedName(table), [tableTopic(config, table)], this.repairsItself];
-    const stale = incident("stale-rows", { subject, message, command, isRepairing, topics });
-    if (!isRepairing) return reportIncident(log, stale);
-    log.info(message);
-    log.incidents?.open(stale);
-  }
-
-  private resolve(name: string): void {
-    if (this.entries.get(name)?.staleBecause)
-      this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
-    this.update(name, { staleBecause: undefined, isCovered: undefined });
+    this.entries.update(name, { hasSurplus: true });
+    const table = this.tables.get(name);
+    const topics = table && [tableTopic(this.context.config, table)];
+    reportIncident(this.context.log, incident("surplus-rows", { subject: name, message: cause.message, topics }));
   }
 
   private statusOf(name: string): TableStatus {
@@ -323,6 +307,10 @@ export class TableStates {
     const rows = this.unread.get(name) ?? this.requested.get(name);
     const omission = this.unstreamed.get(name) ?? (this.skipped.has(name) && "It has no key.");
     if (omission) return { name, state: "SKIPPED", detail: omission };
+    if (this.repairs?.hasBadRow(name) && rows === undefined)
+      return { name, state: "STALE", detail: `${badRowText(name)}.` };
+    if (staleBecause && suspicion && rows === undefined && this.repairs)
+      return { name, state: "CHECKING", detail: `${staleBecause}.` };
     if (staleBecause)
       return { name, state: rows === undefined ? "STALE" : "REPAIRING", rows, detail: `${staleBecause}.` };
     if (rows !== undefined) return { name, state: "SNAPSHOTTING", rows };
@@ -330,13 +318,6 @@ export class TableStates {
     if (hasHistory) return { name, state: "STALE", detail: "Its events include its history." };
     const details = [hasSurplus && "Rows have left the table without events.", lacking && lackingText(lacking.columns)];
     return { name, state: hasSurplus ? "STALE" : "IN_SYNC", detail: details.filter(Boolean).join(" ") || undefined };
-  }
-
-  private update(name: string, changes: Entry): void {
-    const entry = { ...this.entries.get(name), ...changes };
-    if (Object.values(entry).some(Boolean)) this.entries.set(name, entry);
-    else this.entries.delete(name);
-    this.context.state?.set(ENTRIES, JSON.stringify([...this.entries]));
   }
 }
 

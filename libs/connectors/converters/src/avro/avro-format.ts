@@ -5,6 +5,7 @@ import { RecursiveSchema, requireSchema } from "../checks";
 import type { Format } from "../registry/format";
 import { AvroBindings } from "./from-avro-schema";
 import type { AvroOptions } from "./names";
+import { avroDecoder } from "./read-avro";
 import { avroSchemaText } from "./to-avro-schema";
 import { avroEncoder } from "./write-avro";
 
@@ -26,8 +27,10 @@ export function avroFormat(options: AvroOptions): Format {
     },
     decoder({ source, codec }) {
       try {
-        const { schema, read } = new AvroBindings(options).of(parse(source));
-        return (payload) => ({ schema, value: read(codec.decode(payload, "avro-json") as Value) });
+        const [avro, bindings] = [parse(source), new AvroBindings(options)];
+        const { schema, read } = bindings.of(avro);
+        const decode = avroDecoder(avro, bindings);
+        return (payload) => ({ schema, value: decode?.(payload) ?? read(codec.decode(payload, "avro-json") as Value) });
       } catch (error) {
         if (!(error instanceof RecursiveSchema)) throw error;
         return (payload) => ({ schema: undefined, value: parseJson(printJson(codec.decode(payload, "json"))) });

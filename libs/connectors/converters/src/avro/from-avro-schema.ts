@@ -9,6 +9,7 @@ import {
   type AvroOptions,
   DEFAULT_NAME,
   ENUM,
+  EXACT_NAME,
   FIXED_SIZE,
   MAP_ENTRY,
   memberName,
@@ -161,7 +162,10 @@ export class AvroBindings {
   }
 
   private ofRecord(avro: RecordSchema): AvroBinding {
-    const fields = avro.fields.map((field) => ({ name: field.name, ...this.ofField(field) }));
+    const fields = avro.fields.map((field) => {
+      const exact = field.extra.get(EXACT_NAME);
+      return { name: typeof exact === "string" ? exact : field.name, avroName: field.name, ...this.ofField(field) };
+    });
     const isUnnamed = avro.namespace === NAMESPACE && avro.name.startsWith(DEFAULT_NAME);
     return {
       schema: Schemas.struct(
@@ -170,8 +174,8 @@ export class AvroBindings {
       ),
       read(json, isDefault) {
         const struct: Record<string, Value> = {};
-        for (const { name, schema, read } of fields) {
-          const field = fieldOf(json as Struct, name);
+        for (const { name, avroName, schema, read } of fields) {
+          const field = fieldOf(json as Struct, avroName);
           setField(struct, name, isDefault && field === null ? (schema.defaultValue ?? null) : read(field, isDefault));
         }
         return struct;

@@ -10,6 +10,8 @@ export const UNION = `${NAMESPACE}.Union`;
 export const ENUM = `${NAMESPACE}.Enum`;
 export const PRECISION = "connect.decimal.precision";
 export const FIXED_SIZE = "connect.fixed.size";
+/** Moldau's property of a field whose name is not valid in Avro. */
+export const EXACT_NAME = "connect.field.name";
 
 export interface AvroOptions {
   /** `connect.meta.data`: whether properties such as `connect.name` are written. The default is true. */
@@ -18,6 +20,8 @@ export interface AvroOptions {
   readonly isEnhanced?: boolean;
   /** `scrub.invalid.names` */
   readonly scrubsNames?: boolean;
+  /** `exact.names`: a scrubbed field keeps its name in a property. */
+  readonly keepsNames?: boolean;
   /** The opposite of `ignore.default.for.nullables`. The default is true. */
   readonly replacesNull?: boolean;
 }

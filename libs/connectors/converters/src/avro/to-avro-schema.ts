@@ -5,7 +5,7 @@ import { AVRO_LOGICAL_TYPE, toTwosComplement } from "@moldau/rows";
 import { bufferOf } from "../bytes";
 import { asArray, asBytes, asDecimal, asEntries, asStruct, scaleOf } from "../checks";
 import { type AvroOptions, DEFAULT_NAME, ENUM, FIXED_SIZE, isValidName, MAP_ENTRY } from "./names";
-import { NAMESPACE, PRECISION, scrubbed, UNION } from "./names";
+import { EXACT_NAME, NAMESPACE, PRECISION, scrubbed, UNION } from "./names";
 
 const PRIMITIVES = {
   int8: "int",
@@ -115,7 +115,13 @@ class AvroSchemaBuilder {
   }
 
   private fieldOf({ name, schema }: Field): Struct {
-    const field = { name: this.nameOf(name), type: this.typeOf(schema), ...(schema.doc && { doc: schema.doc }) };
+    const exact = this.options.keepsNames && !isValidName(name) && { [EXACT_NAME]: name };
+    const field = {
+      name: this.nameOf(name),
+      type: this.typeOf(schema),
+      ...(schema.doc && { doc: schema.doc }),
+      ...exact,
+    };
     if (hasDefault(schema)) return { ...field, default: this.defaultOf(schema, schema.defaultValue!) };
     return schema.optional ? { ...field, default: null } : field;
   }

@@ -38,6 +38,11 @@ const avroConverter = defineConverter({
       default: true,
       documentation: "Whether a schema has properties such as `connect.name`, from which a sink restores the types.",
     },
+    "exact.names": {
+      type: "boolean",
+      default: false,
+      documentation: "Whether names that Avro does not allow are replaced, and restored for Moldau's sinks.",
+    },
     "enhanced.avro.schema.support": {
       type: "boolean",
       default: false,
@@ -55,7 +60,8 @@ const avroConverter = defineConverter({
     const format = avroFormat({
       hasMetadata: config["connect.meta.data"],
       isEnhanced: config["enhanced.avro.schema.support"],
-      scrubsNames: config["scrub.invalid.names"],
+      scrubsNames: config["scrub.invalid.names"] || config["exact.names"],
+      keepsNames: config["exact.names"],
       replacesNull: !config["ignore.default.for.nullables"],
     });
     return open(format, config, context);

@@ -15,7 +15,14 @@ import {
   type TopicPartition,
   type Value,
 } from "@moldau/connect";
-import { announcedCascades, type ForeignKey, isSuperseded, lacksField, type Placeholder } from "@moldau/connectors-kit";
+import {
+  announcedCascades,
+  type ForeignKey,
+  isSuperseded,
+  lacksField,
+  type Placeholder,
+  tombstoneOrigin,
+} from "@moldau/connectors-kit";
 import type { SinkSettings } from "./config";
 
 export interface FieldValue {
@@ -89,8 +96,10 @@ export function changeOf(
         "The record is a delete. Set delete.enabled, or drop such records with the Filter transform.",
       );
     }
-    // A tombstone does not name its source table, but the delete event before it does.
-    if (!event && settings["table.name.format"].includes("${source.")) return { kind: "skip" };
+    // Only a capture's tombstone names its source table. Otherwise, the delete event before it does.
+    const source =
+      event || !settings["table.name.format"].includes("${source.") ? undefined : (tombstoneOrigin(record) ?? null);
+    if (source === null) return { kind: "skip" };
     const header = record.headers?.find(({ key }) => key === "__debezium.newkey");
     const newKey = header && (fieldsOf(header.value, record.keySchema) ?? []);
     return {
@@ -98,7 +107,7 @@ export function changeOf(
       keys: keysOf(record, [], settings),
       others: [],
       newKey,
-      ...originOf(record, event, settings),
+      ...originOf(record, event, settings, source),
     };
   }
   const fields = event
@@ -127,7 +136,7 @@ export function changeOf(
   };
 }
 
-function originOf(record: SinkRecord, event: Struct | undefined, settings: SinkSettings) {
+function originOf(record: SinkRecord, event: Struct | undefined, settings: SinkSettings, source?: Struct) {
   const { originalTopic: topic, partition, offset, valueSchema } = record;
   // The header names other tables, so it counts only if the user has chosen to rely on the source.
   const announced = event && settings["constraint.handling.mode"] === "source" ? announcedCascades(record) : undefined;
@@ -139,7 +148,7 @@ function originOf(record: SinkRecord, event: Struct | undefined, settings: SinkS
     return { ...key, table: copyOf(key.table), parent: copyOf(key.parent), isOwn: key.table === key.parent };
   });
   return {
-    table: tableOf(record, event, settings),
+    table: tableOf(record, source ? { source } : event, settings),
     position: { topic, partition, offset },
     event,
     valueSchema,

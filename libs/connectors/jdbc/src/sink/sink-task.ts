@@ -8,7 +8,7 @@ import {
   type SinkTask,
   type TopicPartition,
 } from "@moldau/connect";
-import { Placeholder } from "@moldau/connectors-kit";
+import { changeEventOf, Placeholder, tombstoneOrigin } from "@moldau/connectors-kit";
 import { connect, type ConnectionContext } from "../database/connect";
 import { ConstraintError } from "../database/database";
 import { type Change, changeOf, isFromMysql, partitionOf } from "./changes";
@@ -37,6 +37,8 @@ export class JdbcSinkTask implements SinkTask {
   private readonly overlaps = new Overlaps();
   /** For each assigned partition, the end of the records that `put` has accepted. */
   private readonly accepted = new Map<string, PartitionOffset | undefined>();
+  /** For each partition, the offset of its latest delete event. */
+  private readonly lastDeletes = new Map<string, number>();
   /** A record that is kept after its `put` can no longer go to the dead-letter topic. */
   private readonly mayKeepRecords: boolean;
   private waiting = new WaitingRows();
@@ -108,12 +110,22 @@ export class JdbcSinkTask implements SinkTask {
     const { settings } = this;
     const changes: Change[] = [];
     for (const record of records) {
+      if (this.isAfterItsEvent(record)) continue;
       const change = changeOf(record, settings, this.placeholder);
       if (change.kind === "skip") this.reports.skipped(change, record.originalTopic);
       else changes.push(change);
     }
     this.isCopy ||= settings["constraint.handling.mode"] === "auto" && this.upsertsEvents(changes);
     return changes;
+  }
+
+  /** A capture's tombstone is needed only if compaction has removed its delete event. */
+  private isAfterItsEvent(record: SinkRecord): boolean {
+    const { value, originalTopic: topic, partition, offset } = record;
+    if (value === null)
+      return this.lastDeletes.get(partitionOf({ topic, partition })) === offset - 1 && Boolean(tombstoneOrigin(record));
+    if (changeEventOf(record)?.op === "d") this.lastDeletes.set(partitionOf({ topic, partition }), offset);
+    return false;
   }
 
   private upsertsEvents(changes: readonly Change[]): boolean {

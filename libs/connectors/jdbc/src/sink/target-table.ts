@@ -75,9 +75,10 @@ export class TargetTable {
   }
 
   /** Whether the change can be written without `adapt`. */
-  fits({ keys, others }: Change): boolean {
+  fits({ kind, keys, others }: Change): boolean {
     const fits = (field: FieldValue): boolean => !this.isMissing(field);
-    return this.exists && keys.every(fits) && others.every(fits) && !this.hasOtherKey(keys);
+    // A capture deletes the rows of an earlier key when the table already has the new one.
+    return this.exists && keys.every(fits) && others.every(fits) && (kind === "delete" || !this.hasOtherKey(keys));
   }
 
   /** Creates or extends the table. It runs outside a transaction, because MySQL commits on DDL. */

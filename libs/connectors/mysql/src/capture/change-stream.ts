@@ -243,8 +243,10 @@ export class ChangeStream {
       if (![change.table, change.renamedFrom].some((id) => id && selection.hasTable(id))) continue;
       this.tables.forgetDefinitions();
       const definition = change.type === "DROP" ? undefined : await catalog.table(change.table);
+      if (definition && context.config.capture && selection.hasTable(change.table))
+        selection.table(definition, "binlog");
       noteMigration(context, selection, { ...change, key: definition?.primaryKey }, `${file}:${pos}`);
-      if (change.cascades) noteCascadingKey(context, change.table);
+      if (change.cascades && !context.config.capture) noteCascadingKey(context, change.table);
       // The snapshot reads tables in the order of their names, so it would never come back to this one.
       const isPassed = start.snapshot && change.renamedFrom && compareTables(change.table, start.snapshot.table) <= 0;
       if (isPassed && selection.capture.snapshots(change.table)) snapshots?.request(change.table);

@@ -15,7 +15,7 @@ import type { ServerSettings } from "../server/server-settings";
 import type { CapturedTable } from "./captured-table";
 import { Cascades } from "./cascades";
 import type { Selection } from "./selection";
-import { cascadeReporter } from "./unlogged-cascades";
+import { cascadeReporter, cascadeSuspector } from "./unlogged-cascades";
 
 export interface MappedTable {
   readonly table: CapturedTable;
@@ -91,7 +91,15 @@ export class MappedTables {
   private async cascadeReporterOf(definition: TableDefinition): Promise<MappedTable["reportCascades"]> {
     const { catalog, selection, context, settings } = this.options;
     const { namespace } = definition;
-    if (settings.logsCascades || context.properties["provide.cascade.metadata"] !== undefined) return undefined;
+    const { states } = selection.capture;
+    if (settings.logsCascades) return undefined;
+    if (states.repairs) {
+      if (!this.dependents.has(namespace)) this.dependents.set(namespace, await catalog.dependents(namespace));
+      if (!this.foreignKeys.has(namespace)) this.foreignKeys.set(namespace, await catalog.foreignKeys(namespace));
+      const keys = { dependents: this.dependents.get(namespace)!, foreignKeys: this.foreignKeys.get(namespace)! };
+      return cascadeSuspector(selection, definition, keys);
+    }
+    if (context.properties["provide.cascade.metadata"] !== undefined) return undefined;
     if (!this.dependents.has(namespace))
       this.dependents.set(
         namespace,

@@ -81,6 +81,15 @@ async function create(replication: Connection, definition: string): Promise<Expo
   return { lsn: parseLsn(row!.consistent_point), name: row!.snapshot_name };
 }
 
+/** Returns whether the slot has existed in this database. An active slot causes an error. */
+export async function dropUnusedSlot(connection: Connection, config: PostgresConfig): Promise<boolean> {
+  const dropped = await connection.query(
+    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = $1 AND database = current_database()",
+    [config["slot.name"]],
+  );
+  return dropped.length > 0;
+}
+
 /** With `waits`, it waits until the slot is inactive. Otherwise, an active slot causes an error. */
 export async function dropSlot(replication: Connection, config: PostgresConfig, { waits = false } = {}): Promise<void> {
   await replication.query(`DROP_REPLICATION_SLOT ${identifier(config["slot.name"])}${waits ? " WAIT" : ""}`);

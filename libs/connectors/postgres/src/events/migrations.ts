@@ -56,6 +56,9 @@ export function noteVersion(
   const isReplaced = Number(context.state?.get(`name:${name}`) ?? table.oid) !== table.oid;
   const cause = (known && causeOfStaleRows(captured, { known, now })) ?? laterReplacement(captured, altered);
   if (cause && !isReadAgain) capture.states.suspect(table, { cause, reach: "changed" });
+  for (const column of known && !isReadAgain ? captured.columns : [])
+    if (column.schema.defaultValue !== undefined && !known!.columns.some(([each]) => each === column.name))
+      capture.states.repairs?.noteNewDefault(table, column.name);
   const suspicion = isReplaced ? replacement(name) : known && changeOfIdentity({ known, now });
   // Reading the rows again does not remove those with the old key.
   if (suspicion && (!isReadAgain || known?.name === name)) capture.states.suspect(table, suspicion);

@@ -86,7 +86,7 @@ export class TableChunks implements ChunkSource<Lsn> {
     const table = this.previous!;
     const order = [found!.oid, ...scan.order.map(({ name, cast }) => name + cast)].join();
     const start = after?.order === order ? scan.literalOf(after.values) : undefined;
-    const isReadAgain = start === undefined && filter === undefined && kind !== "sample";
+    const isReadAgain = start === undefined && filter === undefined && kind !== "sample" && kind !== "difference";
     noteVersion(this.scope, table, { isReadAgain });
     if (isReadAgain) noteWritten(this.scope, table);
 

@@ -66,7 +66,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
       const sourceOffset = translator.idleOffset;
       if (sourceOffset) {
         // The WAL also grows through other tables and databases. The slot releases it only if the offset follows.
-        const isDue = translator.lsn > checkpoint.lsn && (Date.now() >= checkpoint.dueMs || snapshots.checks.isRunning);
+        const isDue = translator.lsn > checkpoint.lsn && (Date.now() >= checkpoint.dueMs || snapshots.needsPosition);
         const hasHeartbeat = capture.heartbeat(out, sourceOffset);
         if (isDue || hasHeartbeat) {
           out.push({ sourcePartition: capture.sourcePartition, sourceOffset, endsTransaction: true });
@@ -87,7 +87,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
         { sourcePartition: capture.sourcePartition, sourceOffset, endsTransaction: true },
         (lsn) => translator.lsn >= lsn,
       );
-      if (snapshots.checks.isRunning && translator.lsn > checkpoint.lsn) stream.requestKeepalive();
+      if (snapshots.needsPosition && translator.lsn > checkpoint.lsn) stream.requestKeepalive();
       if (side.isIdle) await side.close();
     }
   } finally {

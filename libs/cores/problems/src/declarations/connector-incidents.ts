@@ -9,9 +9,9 @@ type Reset = { connectorName: string; partition: string; offset: number; nextOff
 /** For a repair that needs no facts, and that is therefore the remedy too. */
 const repairedBy = (remedy: string) => ({ remedy, repair: () => remedy });
 
-const CAPTURE = { workload: "Change capture", page: "connect/copies.md" } as const;
-const POSTGRESQL = { workload: "PostgreSQL capture", page: "connect/postgresql.md" } as const;
-const MYSQL = { workload: "MySQL capture", subject: "TABLE", page: "connect/mysql.md" } as const;
+const CAPTURE = { workload: "Change capture", page: "connect/copies-reference.md" } as const;
+const POSTGRESQL = { workload: "PostgreSQL capture", page: "connect/postgresql-reference.md" } as const;
+const MYSQL = { workload: "MySQL capture", subject: "TABLE", page: "connect/mysql-reference.md" } as const;
 const JDBC_SINK = { workload: "JDBC sink", subject: "TABLE", page: "connect/jdbc.md#sink" } as const;
 const SEARCH = { workload: "Search sink", page: "connect/elasticsearch.md" } as const;
 const HTTP = { workload: "HTTP source", subject: "TOPIC", page: "connect/http.md" } as const;
@@ -54,7 +54,7 @@ export const CONNECTOR_INCIDENTS = {
   },
   "rejected-updates": {
     ...POSTGRESQL,
-    page: "connect/postgresql.md#setup",
+    page: "connect/postgresql-reference.md#publications-and-filters",
     ifChanged: true,
     text: verbatim,
     repair: ({ remedies }: { remedies: readonly string[] }) =>

@@ -1,4 +1,5 @@
 // The statements about connectors, with the results of ksqlDB's ConnectExecutor and its siblings. Connect stores them.
+import { remainingSlotWarning } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { HttpError } from "@moldau/services-kit";
 import { quoteName, SqlError, type StatementOf } from "@moldau/sql";
@@ -56,7 +57,10 @@ export async function dropConnector(
   { name, ifExists }: StatementOf<"dropConnector">,
   context: StatementContext,
 ): Promise<Entity> {
+  const info = await find<ConnectorInfo>({ path: pathOf(name.text) }, context).catch(() => undefined);
   const deleted = await find({ method: "DELETE", path: pathOf(name.text) }, context);
+  const slot = remainingSlotWarning(info?.body.config ?? {});
+  if (slot) context.warn(`The connector is deleted, but ${slot}.`);
   if (deleted !== undefined) return { "@type": "drop_connector", connectorName: name.text };
   if (ifExists) return { "@type": "warning_entity", message: `Connector ${quoteName(name.text)} does not exist.` };
   throw unknownConnector(name);

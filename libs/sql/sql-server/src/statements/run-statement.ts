@@ -1,6 +1,7 @@
 import type { Statement } from "@moldau/sql";
 import { isCommand } from "@moldau/sql-engine";
 import type { TransientQueries } from "@moldau/sql-queries";
+import { createCapturedTables } from "../connectors/capture-statement";
 import * as connectors from "../connectors/connector-statements";
 import { assertSchema, assertTopic } from "./assertions";
 import { describeFunction, describeSource, describeSources } from "./describe";
@@ -12,6 +13,7 @@ import type { Entity, StatementContext } from "./statement-context";
 /** Whether only the leader can run the statement. A push query is terminated on the server that runs it. */
 export function needsLeader(statement: Statement, pushQueryIds: readonly string[]): boolean {
   const id = statement.kind === "controlQuery" ? statement.queryId?.text.toUpperCase() : undefined;
+  if (statement.kind === "createCapturedTables") return true;
   return isCommand(statement) && !pushQueryIds.some((each) => each.toUpperCase() === id);
 }
 
@@ -44,6 +46,8 @@ export async function runStatement(
       return assertSchema(statement, context);
     case "createConnector":
       return connectors.createConnector(statement, context);
+    case "createCapturedTables":
+      return createCapturedTables(statement, context);
     case "dropConnector":
       return connectors.dropConnector(statement, context);
     case "describeConnector":

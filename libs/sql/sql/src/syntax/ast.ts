@@ -273,7 +273,16 @@ export type Statement =
         }
       | { kind: "assertSource"; source: CreateSource }
       | ConnectorStatement
+      | CaptureStatement
     >;
+
+/** Declares all tables of a capture. Without its position. */
+export interface CaptureStatement {
+  kind: "createCapturedTables";
+  capture: Name;
+  replaces: boolean;
+  ifNotExists: boolean;
+}
 
 /** A statement about Kafka Connect, without its position. */
 export type ConnectorStatement =

@@ -128,6 +128,15 @@ function body(node: Ast.Statement): string {
         name(node.name),
         properties(node.properties),
       );
+    case "createCapturedTables":
+      return words(
+        "CREATE",
+        node.replaces && "OR REPLACE",
+        "TABLES",
+        node.ifNotExists && "IF NOT EXISTS",
+        "FROM CAPTURE",
+        name(node.capture),
+      );
     case "dropConnector":
       return words("DROP CONNECTOR", node.ifExists && "IF EXISTS", name(node.name));
     case "describeConnector":

@@ -1,5 +1,6 @@
 import type { ColumnDefinition, CreateSource, Expression, Name, Property, Statement, TypeNode, ViewQuery } from "./ast";
 import { Cursor, type ParameterOf, requireDistinct } from "./cursor";
+import { createCapturedTables } from "./parse-capture";
 import { createConnector, dropConnector, showConnectors } from "./parse-connector";
 import { parseExpressionAt } from "./parse-expression";
 import { parseColumnNames } from "./parse-from";
@@ -99,6 +100,7 @@ function create(cursor: Cursor): Body {
     return { kind: "createType", name, ifNotExists, type: parseTypeNode(cursor) };
   }
   const orReplace = cursor.accept("OR", "REPLACE");
+  if (cursor.accept("TABLES")) return createCapturedTables(cursor, orReplace);
   if (cursor.accept("VIEW")) return view(cursor, orReplace);
   const readOnly = cursor.accept("SOURCE");
   const source = { ...definition(cursor), orReplace, readOnly };

@@ -1,5 +1,5 @@
 import { unescape } from "node:querystring";
-import { usageError } from "@moldau/admin-kit";
+import { usageError } from "../errors";
 
 export interface DatabaseUrl {
   readonly kind: "postgresql" | "mysql" | "mariadb";

@@ -1,0 +1,260 @@
+// `moldau capture`. docs/connect/captures.md describes a capture.
+import {
+  CliError,
+  connectionKeys,
+  fields,
+  isCaptureName,
+  parseConfigs,
+  parseDatabaseUrl,
+  plural,
+} from "@moldau/admin-kit";
+import { type Session, sourceKeys, table, tableList, usageError } from "@moldau/admin-kit";
+import { asCapture, type CaptureFormat, convertersOf, isCapture } from "@moldau/extensions";
+import { rejectedByCapture, replacedByCapture } from "@moldau/extensions";
+import { connectorPath } from "@moldau/http-client";
+import { optional, problemsOf } from "../requests";
+import {
+  causeOf,
+  failureOf,
+  type Overview,
+  printable,
+  problemText,
+  stateText,
+  type Status,
+  tablesText,
+} from "../views";
+import { ResponseError, type WorkerApi } from "../worker-api";
+import { note, untilRead } from "./waiting";
+
+type Config = Readonly<Record<string, string>>;
+type Capture = Status & { readonly topic_prefix: string };
+
+export interface CaptureOptions {
+  readonly url?: string;
+  readonly table?: readonly string[];
+  readonly allTables?: boolean;
+  readonly source?: string;
+  readonly format?: CaptureFormat;
+  readonly config?: readonly string[];
+  readonly wait?: boolean;
+  readonly keepTopics?: boolean;
+  readonly force?: boolean;
+}
+
+export interface CaptureCall {
+  readonly session: Session;
+  readonly api: WorkerApi;
+  readonly options: CaptureOptions;
+  readonly name: string;
+  readonly sourceUrl: string;
+}
+
+/** Undefined if the worker is Kafka's, or of an earlier release. */
+export function capturesOf(api: WorkerApi): Promise<Capture[] | undefined> {
+  return optional(api.call<Capture[]>("GET", "/captures"));
+}
+
+async function allCaptures(api: WorkerApi): Promise<Capture[]> {
+  const captures = await capturesOf(api);
+  if (captures === undefined)
+    throw new CliError("this Connect worker has no captures; they need a worker of Moldau 0.6 or later");
+  return captures;
+}
+
+/** A capture is also found by its prefix, which for that of a copy is the copy's name. */
+async function find({ api, name }: CaptureCall): Promise<Capture> {
+  const captures = await allCaptures(api);
+  const found = captures.find((each) => each.name === name) ?? captures.find((each) => each.topic_prefix === name);
+  if (found) return found;
+  const connectors = await api.call<string[]>("GET", "/connectors");
+  const connector = [name, `${name}-source`].find((each) => connectors.includes(each));
+  throw new CliError(
+    connector
+      ? `the connector ${connector} is not a capture; run moldau capture adopt ${connector} to make it one`
+      : `there is no capture ${name}; see moldau capture list`,
+  );
+}
+
+const configOf = (api: WorkerApi, name: string) => optional(api.call<Config>("GET", `${connectorPath(name)}/config`));
+
+async function store({ session, api }: CaptureCall, config: Config): Promise<void> {
+  const { errors, warnings } = await problemsOf(api, config);
+  for (const { message } of warnings) await note(session, `warning: ${message}`);
+  if (errors.length > 0) throw new CliError(`the database cannot be captured: ${errors.map(problemText).join(" ")}`);
+  await api.call("PUT", `${connectorPath(config.name!)}/config`, config);
+}
+
+/** Waits until the topics are complete, unless `--no-wait` is given. */
+async function report(call: CaptureCall, name: string, done: string): Promise<void> {
+  const { session, options } = call;
+  if (!options.wait) return session.print({ data: { name }, text: () => done });
+  const { tables } = await untilRead(call, name);
+  const missing = (options.table ?? []).filter(
+    (wanted) => !tables.some((each) => `.${each.name}`.toLowerCase().endsWith(`.${wanted.toLowerCase()}`)),
+  );
+  for (const table of missing) await note(session, `warning: the database has no table ${table}`);
+  if (missing.length > 0 || tables.some(({ state }) => state === "STALE")) session.exitCode = 1;
+  await session.print({ data: { name, tables }, text: async () => `${await tablesText(tables)}\n\n${done}` });
+}
+
+/** It can be repeated, and then waits for the same capture. */
+export async function create(call: CaptureCall): Promise<void> {
+  const { session, api, options, name } = call;
+  if (!isCaptureName(name)) throw usageError("the name must have 1 to 50 letters, digits, hyphens and underscores");
+  const source = parseDatabaseUrl(call.sourceUrl, "source", session.terminal.env);
+  const config: Config = {
+    ...asCapture(sourceKeys(source, { name, tables: options.table ?? [] })),
+    ...(options.format && convertersOf(options.format)),
+    ...parseConfigs(options.config ?? []),
+    name,
+  };
+  await allCaptures(api);
+  const stored = await configOf(api, name);
+  const other = stored && differingKey(stored, { "table.include.list": undefined, ...config });
+  if (other)
+    throw new CliError(
+      `${name} exists with another ${other}; choose another name, or run moldau capture alter ${name}`,
+    );
+  if (!stored) await store(call, config);
+  await report(call, name, `The capture ${name} keeps the topics ${config["topic.prefix"]}.* equal to their tables.`);
+}
+
+/** The first of the wanted keys that has another value. A secret is not shown, and counts as equal. */
+export function differingKey(stored: Config, wanted: Readonly<Record<string, string | undefined>>): string | undefined {
+  return Object.keys(wanted).find((key) => stored[key] !== wanted[key] && !stored[key]?.includes("[hidden]"));
+}
+
+export async function alter(call: CaptureCall): Promise<void> {
+  const { session, api, options } = call;
+  const { table: tables = [], allTables, source, config: keys = [] } = options;
+  if (tables.length === 0 && !allTables && source === undefined && keys.length === 0)
+    throw usageError("pass --table, --all-tables, --source or --config");
+  const { name } = await find(call);
+  const stored = (await configOf(api, name))!;
+  const url = source === undefined ? undefined : parseDatabaseUrl(source, "source", session.terminal.env);
+  const database = stored["database.dbname"] ?? stored["database.include.list"]?.replaceAll("\\", "");
+  if (url && (url.database !== database || (url.kind === "postgresql") !== "database.dbname" in stored))
+    throw usageError(`--source must name the database ${database}; for another one, create another capture`);
+  const namespace =
+    "database.dbname" in stored ? (stored["schema.include.list"]?.replaceAll("\\", "") ?? "public") : database;
+  const changed: Config = {
+    ...stored,
+    ...(url && connectionKeys(url)),
+    ...(allTables && { "table.include.list": "" }),
+    ...(tables.length > 0 && { "table.include.list": tableList(tables, namespace ?? ""), "schema.include.list": "" }),
+    ...parseConfigs(keys),
+  };
+  await store(
+    call,
+    Object.fromEntries(Object.entries(changed).filter(([key, value]) => value !== "" || stored[key] === "")),
+  );
+  await report(call, name, `Changed the capture ${name}.`);
+}
+
+export async function adopt(call: CaptureCall): Promise<void> {
+  const { session, api } = call;
+  await allCaptures(api);
+  const stored = (await configOf(api, call.name)) ?? (await configOf(api, `${call.name}-source`));
+  if (stored === undefined) throw new CliError(`there is no connector ${call.name}; see moldau connect list`);
+  const name = stored.name!;
+  if (!/(Postgres|MySql|MariaDb)Connector$/i.test(stored["connector.class"] ?? ""))
+    throw new CliError(`${name} does not read the changes of PostgreSQL, MySQL or MariaDB`);
+  const rejected = rejectedByCapture(stored);
+  if (rejected.length > 0)
+    throw new CliError(
+      `with ${rejected.join(" and ")}, the topics of ${name} cannot equal their tables; remove that, or run moldau capture create for a capture beside it`,
+    );
+  if (!isCapture(stored)) {
+    const config = asCapture({ ...stored, "topic.prefix": stored["topic.prefix"] ?? stored["database.server.name"]! });
+    await store(call, config);
+    for (const key of replacedByCapture(stored)) await note(session, `Changed ${key} to ${(config as Config)[key]}`);
+  }
+  await report(call, name, `${name} is a capture. Its topics are compacted, and it keeps them equal to their tables.`);
+}
+
+export async function restart(call: CaptureCall): Promise<void> {
+  const { session, api } = call;
+  const { name, connector } = await find(call);
+  if (/PAUSED|STOPPED/.test(connector.state)) await api.call("PUT", `${connectorPath(name)}/resume`);
+  else await api.call("POST", `${connectorPath(name)}/restart?includeTasks=true`);
+  await session.print({ data: { name }, text: () => `Restarting the capture ${name}.` });
+}
+
+function stateOf(status: Status): string {
+  return (failureOf(status) ?? status.connector).state;
+}
+
+export async function list({ session, api }: CaptureCall): Promise<void> {
+  const data = await allCaptures(api);
+  const rows = data.map((capture) => {
+    const states = (capture.tables ?? []).map(({ state }) => stateText(state));
+    const counts = [...new Set(states)].map((state) => `${states.filter((each) => each === state).length} ${state}`);
+    return [capture.name, stateOf(capture), `${capture.topic_prefix}.*`, counts.join(", ")];
+  });
+  await session.print({ data, text: () => table(["NAME", "STATE", "TOPICS", "TABLES"], rows) });
+}
+
+export async function show(call: CaptureCall): Promise<void> {
+  const { session, api } = call;
+  const status = await find(call);
+  const config = (await configOf(api, status.name))!;
+  const statistics = await api.call<Overview["statistics"]>("GET", `${connectorPath(status.name)}/statistics`);
+  const failure = failureOf(status);
+  const port = config["database.port"] ? `:${config["database.port"]}` : "";
+  const isPostgres = "database.dbname" in config;
+  const summary = fields([
+    ["Name", status.name],
+    ["State", failure ? `FAILED: ${causeOf(failure)}` : stateOf(status)],
+    [
+      "Database",
+      printable(
+        `${config["database.hostname"]}${port}/${config["database.dbname"] ?? config["database.include.list"] ?? ""}`,
+      ),
+    ],
+    ["Slot", isPostgres ? (config["slot.name"] ?? "debezium") : undefined],
+    ["Publication", isPostgres ? (config["publication.name"] ?? "dbz_publication") : undefined],
+    ["Topics", `${status.topic_prefix}.*`],
+    ["Format", /(\w+)Converter$/.exec(config["value.converter"] ?? "")?.[1]],
+    ["Lag", typeof statistics?.lag_seconds === "number" ? `${statistics.lag_seconds.toFixed(1)} s` : undefined],
+  ]);
+  await session.print({
+    data: { ...status, config, statistics },
+    text: async () => (status.tables ? `${summary}\n\n${await tablesText(status.tables)}` : summary),
+  });
+}
+
+export async function remove(call: CaptureCall): Promise<void> {
+  const { session, api, options } = call;
+  const { name, topic_prefix: prefix } = await find(call);
+  const sink = name === `${prefix}-source` ? await configOf(api, `${prefix}-sink`) : undefined;
+  const isCopy = sink?.["topics.regex"] === `${prefix}\\..+`;
+  if (isCopy) await removeSink(call, sink.name!);
+  type Removal = Record<"released" | "topics" | "warnings", string[]>;
+  const query = `keepTopics=${Boolean(options.keepTopics)}&force=${Boolean(options.force)}`;
+  const removal = await api
+    .call<Removal>("DELETE", `/captures/${encodeURIComponent(name)}?${query}`)
+    .catch((error: unknown) => {
+      if (!(error instanceof ResponseError) || error.status !== 400) throw error;
+      throw new CliError(
+        `${error.message} The capture is stopped. Run this command again, or pass --force if its database is gone.`,
+      );
+    });
+  for (const warning of removal.warnings) await note(session, `warning: ${warning}`);
+  const parts = [
+    ...(isCopy ? [`the connector ${sink.name}`] : []),
+    ...removal.released,
+    "its offsets",
+    plural(removal.topics.length, "topic"),
+  ];
+  await session.print({
+    data: { name, ...removal },
+    text: () => `Removed the capture ${name}, with ${parts.join(", ")}.`,
+  });
+}
+
+/** Its offsets would be wrong for the topics of a later copy with this name. */
+async function removeSink({ api }: CaptureCall, name: string): Promise<void> {
+  await api.call("PUT", `${connectorPath(name)}/stop`);
+  await api.call("DELETE", `${connectorPath(name)}/offsets`);
+  await api.call("DELETE", connectorPath(name));
+}

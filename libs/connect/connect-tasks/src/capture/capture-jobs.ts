@@ -1,0 +1,54 @@
+// What the worker does for a capture that has no running task.
+import { hasCode, KafkaError } from "@moldau/base";
+import type { SourceConnector } from "@moldau/connect";
+import type { CaptureFormat } from "@moldau/extensions";
+import type { CaptureRemoval, RemovalRequest } from "../api";
+import type { Connector } from "../connector/connector";
+import { messageOf, sentence } from "../connector/failures";
+import { partitionsOf, rangesOf, readRanges } from "../connector/topics";
+import { resetOffsets } from "../jobs/offsets";
+import { withinTimeLimit } from "../jobs/task-configs";
+import { lastMark, marksTopicOf } from "./capture-topics";
+
+/** The format of the records that an earlier connector has left under the same prefix. */
+export async function formatInTopics({
+  admin,
+  clients,
+  context,
+  scope,
+}: Connector): Promise<CaptureFormat | undefined> {
+  const prefix = `${context.config["topic.prefix"] as string}${context.config["topic.delimiter"] as string}`;
+  for (const { name } of (await admin.listTopics()).filter((each) => each.name.startsWith(prefix))) {
+    const ranges = await rangesOf(admin, await partitionsOf(admin, name), "read_committed");
+    for await (const [record] of readRanges(clients.consumer, ranges, scope.signal))
+      return (record!.key ?? record!.value)?.[0] === 0 ? "avro" : "json";
+  }
+  return undefined;
+}
+
+/** Each step can be repeated, and the marks, which list the topics, go last. */
+export async function removeCapture(connector: Connector, request: RemovalRequest): Promise<CaptureRemoval> {
+  const { admin, context, scope } = connector;
+  const plugin = connector.plugin as SourceConnector;
+  const warnings: string[] = [];
+  const released = await withinTimeLimit(scope, () => plugin.release!(context)).catch((error: unknown) => {
+    if (!request.isForced || scope.isStopping) throw error;
+    warnings.push(`What the capture has created in its database remains. ${sentence(messageOf(error))}`);
+    return [];
+  });
+  await resetOffsets(connector);
+  const marksTopic = marksTopicOf(connector);
+  const listed = [...Object.keys((await lastMark(connector))?.offsets ?? {}), ...request.usedTopics];
+  const prefix = context.config["topic.prefix"] as string;
+  // The worker also counts the topics that a connector shares, such as that of its dead letters.
+  const own = new Set(listed.filter((name) => name !== marksTopic && name.startsWith(prefix)));
+  own.delete(connector.common["errors.deadletterqueue.topic.name"]);
+  const topics: string[] = [];
+  for (const names of [request.keepsTopics ? [] : [...own].sort(), [marksTopic]]) {
+    for (const { name, error } of names.length > 0 ? await admin.deleteTopics(names) : []) {
+      if (error === null) topics.push(name);
+      else if (!hasCode(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION)) throw error;
+    }
+  }
+  return { released, topics, warnings };
+}

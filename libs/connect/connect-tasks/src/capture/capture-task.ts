@@ -1,0 +1,167 @@
+// The worker's part of a capture's task: it keeps the topics, notices when one has lost records, and marks the commits.
+import { isDeepStrictEqual } from "node:util";
+import { timerMs } from "@moldau/base";
+import type { CapturedTables, Position, SourceConnector, SourceState, TableTopics } from "@moldau/connect";
+import type { CommitMark } from "@moldau/extensions";
+import { isExactlyOnce } from "../connector/connector";
+import { messageOf } from "../connector/failures";
+import type { Task } from "../connector/task";
+import { type Range, rangesOf } from "../connector/topics";
+import type { Commits } from "../source/commits";
+import { openQuietly } from "../verify/compare-in-task";
+import { createMarksTopic, lastMark, marksTopicOf, prepareTopics } from "./capture-topics";
+import { CommitCuts } from "./commit-cuts";
+import { MarkWriter } from "./mark-writer";
+import { findDifference } from "./topic-difference";
+
+interface Options {
+  readonly commits: Commits;
+  readonly state: SourceState;
+  stored(this: void): Position | undefined;
+}
+
+/** By table: the cluster, the topic's id and its first offsets. If one of them changes, records may be missing. */
+const ORIGINS = "topic-origins";
+const REVIEW_MS = 15_000;
+
+export class CaptureTask implements TableTopics {
+  readonly cuts = new CommitCuts();
+  private tables: CapturedTables | undefined;
+  private marks: MarkWriter | undefined;
+  /** The connector's topics at the last review, and the same after the transforms. */
+  private reviewed: ReadonlyMap<string, string> | undefined;
+  private topics: ReadonlyMap<string, string> = new Map();
+  private reviewDueMs = 0;
+  private registering: Promise<unknown> = Promise.resolve();
+  private readonly isFirstStart: boolean;
+
+  constructor(
+    private readonly task: Task<SourceConnector>,
+    private readonly options: Options,
+  ) {
+    this.isFirstStart = options.stored() === undefined;
+    task.onBadRecord = ({ record, message }) => this.noteBadRow(record?.topic, message);
+  }
+
+  /** Until the first review of the topics, a table may seem to be in sync although it is not. */
+  get isStarting(): boolean {
+    return this.reviewed === undefined;
+  }
+
+  watch(tables: CapturedTables): void {
+    this.tables = tables;
+  }
+
+  compare(name: string, { includesAll }: { includesAll: boolean }): ReturnType<TableTopics["compare"]> {
+    const { commits, stored } = this.options;
+    return findDifference(this.task.connector, { name, includesAll, stored, flush: () => commits.flush() });
+  }
+
+  /** The topic is that before or after the transforms. After them, it may not identify the table. */
+  private noteBadRow(topic: string | undefined, message: string): boolean {
+    const tablesIn = (topics: Iterable<[string, string]>) => [...topics].filter(([, each]) => each === topic);
+    const tables = new Map([...tablesIn(this.tables?.topics() ?? []), ...tablesIn(this.topics)]);
+    if (tables.size === 1) this.tables!.noteBadRow([...tables.keys()][0]!, message);
+    return tables.size === 1;
+  }
+
+  /** Call it before each batch, and await the promise if there is one. */
+  beforeBatch(): Promise<void> | undefined {
+    const wanted = this.tables!.topics();
+    const isKnown = wanted === this.reviewed || isDeepStrictEqual(wanted, this.reviewed);
+    if (!isKnown || performance.now() >= this.reviewDueMs) return this.review(wanted);
+    this.reviewed = wanted;
+    return undefined;
+  }
+
+  /** Call it when the last record of a commit has been passed to the writer. */
+  atCommit(): void {
+    const stale = this.tables!.stale();
+    if (stale) this.cuts.cut(stale);
+    this.onAcknowledged();
+  }
+
+  onAcknowledged(): void {
+    if (!isExactlyOnce(this.task.connector.scope)) this.marks?.publish();
+  }
+
+  onCommitted(): void {
+    this.marks?.publish();
+  }
+
+  private async review(wanted: ReadonlyMap<string, string>): Promise<void> {
+    const { connector } = this.task;
+    const { state } = this.options;
+    const isStart = this.isStarting;
+    const topics = new Map(
+      [...wanted].map(([name, topic]) => [name, connector.transform({ topic, value: null })!.topic]),
+    );
+    const known = new Map(JSON.parse(state.get(ORIGINS) ?? "[]") as [string, string][]);
+    const names = [...new Set(topics.values())];
+    await createMarksTopic(connector);
+    connector.scope.usesTopic(marksTopicOf(connector));
+    const adopted = new Set([...topics].flatMap(([name, topic]) => (known.has(name) ? [] : topic)));
+    await prepareTopics(connector, { topics: names, adopted });
+    const marked = isStart ? await lastMark(connector) : undefined;
+    const described = await this.describe(names);
+
+    const origins = new Map<string, string>();
+    for (const [name, topic] of topics) {
+      const { origin, ranges } = described.get(topic)!;
+      const isEmpty = ranges.every(({ end }) => end === 0);
+      const cause = known.has(name)
+        ? (known.get(name) !== origin || endsBefore(ranges, marked)) && `The topic ${topic} may have lost records`
+        : !(isEmpty && isStart && this.isFirstStart) && `${name} has not been compared with the topic ${topic} yet`;
+      if (cause) this.tables!.suspect(name, cause);
+      else if (isEmpty && !known.has(name)) void this.registerSchemas(name);
+      if (known.get(name) !== origin || !this.cuts.ends.has(topic))
+        this.cuts.ends.set(
+          topic,
+          ranges.map(({ end }) => end),
+        );
+      origins.set(name, origin);
+    }
+    state.set(ORIGINS, JSON.stringify([...origins]));
+    [this.reviewed, this.topics, this.reviewDueMs] = [wanted, topics, performance.now() + timerMs(REVIEW_MS)];
+    this.marks ??= new MarkWriter(this.task, this.cuts, {
+      stale: () => this.tables!.stale(),
+      topics: () => this.topics,
+    });
+  }
+
+  private async describe(names: readonly string[]): Promise<Map<string, { origin: string; ranges: Range[] }>> {
+    const { admin } = this.task.connector;
+    const { clusterId } = await admin.describeCluster();
+    const descriptions = names.length > 0 ? await admin.describeTopics(names) : [];
+    const partitions = descriptions.flatMap(({ name, partitions }) =>
+      partitions.map(({ partition }) => ({ topic: name, partition })),
+    );
+    const all = (await rangesOf(admin, partitions, "read_uncommitted")).sort((a, b) => a.partition - b.partition);
+    return new Map(
+      descriptions.map(({ name, topicId }) => {
+        const ranges = all.filter(({ topic }) => topic === name);
+        return [name, { ranges, origin: [clusterId, topicId, ...ranges.map(({ start }) => start)].join() }];
+      }),
+    );
+  }
+
+  /** A table without rows has no event, from which SQL could learn its columns. One connection is open at a time. */
+  private registerSchemas(name: string): Promise<unknown> {
+    const { connector } = this.task;
+    const register = async (): Promise<void> => {
+      const isUsed = this.cuts.ends.get(this.topics.get(name) ?? "")?.some((end) => end > 0);
+      if (isUsed || connector.scope.isStopping || !connector.codec.steps.value.config?.["auto.register.schemas"])
+        return;
+      const table = await openQuietly(connector, name);
+      await table.close();
+      await connector.codec.serialize(connector.transform(table.example!)!);
+    };
+    return (this.registering = this.registering
+      .then(register)
+      .catch((error: unknown) => connector.scope.log.debug(`${name} has no schema yet. ${messageOf(error)}`)));
+  }
+}
+
+function endsBefore(ranges: readonly Range[], mark: CommitMark | undefined): boolean {
+  return ranges.some(({ topic, partition, end }) => end < (mark?.offsets[topic]?.[partition] ?? 0));
+}

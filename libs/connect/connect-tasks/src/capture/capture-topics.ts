@@ -1,0 +1,71 @@
+// The topics that a capture owns, and their settings.
+import { commitsTopicOf, type CommitMark, parseCommitMark } from "@moldau/extensions";
+import { forEachLimited } from "@moldau/timers";
+import type { Connector } from "../connector/connector";
+import { unlessForbidden } from "../connector/failures";
+import { ensureTopic, partitionsOf, rangesOf, readRanges } from "../connector/topics";
+
+/** Larger rows are rare, and several copies of one must fit into the memory of a task. */
+const RECORD_BYTES_MAX = 32 << 20;
+const TOPICS_AT_ONCE = 16;
+const HOUR_MS = 3_600_000;
+
+const TABLE_TOPIC = {
+  "cleanup.policy": "compact",
+  "max.message.bytes": String(RECORD_BYTES_MAX),
+  // A reader that is less far behind sees every event, and every commit as it was.
+  "min.compaction.lag.ms": String(HOUR_MS),
+  "delete.retention.ms": String(7 * 24 * HOUR_MS),
+  // The active segment is never compacted.
+  "segment.ms": String(24 * HOUR_MS),
+};
+const MARKS_TOPIC = { "cleanup.policy": "compact", "segment.bytes": String(16 << 20), "segment.ms": String(HOUR_MS) };
+
+export function marksTopicOf({ context }: Connector): string {
+  return commitsTopicOf(context.config["topic.prefix"] as string);
+}
+
+/** The connector's `topic.creation.*` keys can replace all settings but the cleanup policy. */
+function settingsOf({ topicGroups }: Connector, name: string) {
+  const { partitions = -1, replicationFactor = -1, configs } = topicGroups.find((each) => each.matches(name)) ?? {};
+  return {
+    name,
+    partitions: Math.max(1, partitions),
+    replicationFactor,
+    configs: { ...TABLE_TOPIC, ...configs, "cleanup.policy": "compact" },
+  };
+}
+
+export function createMarksTopic(connector: Connector): Promise<void> {
+  const settings = settingsOf(connector, marksTopicOf(connector));
+  return ensureTopic(connector.admin, { ...settings, partitions: 1, configs: MARKS_TOPIC });
+}
+
+/** Creates the topics that are missing. Those in `adopted`, and any that is not compacted, get the settings of a capture. */
+export async function prepareTopics(
+  connector: Connector,
+  { topics, adopted }: { topics: readonly string[]; adopted: ReadonlySet<string> },
+): Promise<void> {
+  const { admin, scope } = connector;
+  const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+  const present = topics.filter((name) => existing.has(name));
+  const policies = await unlessForbidden(admin.topicConfigValues(present, "cleanup.policy"));
+  await forEachLimited(topics, TOPICS_AT_ONCE, async (name) => {
+    const settings = settingsOf(connector, name);
+    scope.usesTopic(name);
+    if (!existing.has(name)) return ensureTopic(admin, settings);
+    // A principal that may not see the settings can still run the topics that it has created.
+    if ((policies?.get(name) ?? "compact") !== "compact" || adopted.has(name))
+      await admin.alterConfigs({ type: "topic", name }, settings.configs);
+  });
+}
+
+/** Undefined if the capture has written none. */
+export async function lastMark(connector: Connector): Promise<CommitMark | undefined> {
+  const { admin, clients, scope } = connector;
+  const ranges = await rangesOf(admin, await partitionsOf(admin, marksTopicOf(connector)), "read_committed");
+  const last = ranges.map((range) => ({ ...range, start: Math.max(range.start, range.end - 1) }));
+  for await (const [record] of readRanges(clients.consumer, last, scope.signal))
+    return parseCommitMark(Buffer.from(record!.value ?? []).toString());
+  return undefined;
+}

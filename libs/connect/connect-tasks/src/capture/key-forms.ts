@@ -1,0 +1,36 @@
+// Compaction compares the bytes of keys, and those include the key's schema. After a migration of the key, a row's earlier
+// record would therefore outlive the later ones, and even the tombstone.
+import { isDeepStrictEqual } from "node:util";
+import { cachedBySchema, type Schema } from "@moldau/connect";
+
+/**
+ * - `current`: the table's present key.
+ * - `equivalent`: other bytes for the same values, as after a change from int to bigint. Readers see the same key.
+ * - `replaced`: other columns, or other values for them.
+ * - `foreign`: a key of another table that shares the topic, or no key.
+ */
+export type KeyForm = "current" | "equivalent" | "replaced" | "foreign";
+
+function valuesOf(schema: Schema): string {
+  const fields = schema.type === "struct" ? schema.fields : [];
+  return JSON.stringify(
+    fields.map(({ name, schema }) => [
+      name,
+      schema.type.replace(/^int\d+/, "int"),
+      schema.name,
+      schema.parameters?.scale,
+    ]),
+  );
+}
+
+/** All schemas are those that a reader of the topic gets. */
+export function keyFormsOf(
+  current: Schema | undefined,
+): (record: { key: unknown; keySchema?: Schema | undefined }) => KeyForm {
+  const formOf = cachedBySchema((schema: Schema): KeyForm => {
+    if (current === undefined || schema.name !== current.name) return "foreign";
+    if (isDeepStrictEqual(schema, current)) return "current";
+    return valuesOf(schema) === valuesOf(current) ? "equivalent" : "replaced";
+  });
+  return ({ key, keySchema }) => (key === null ? "foreign" : keySchema ? formOf(keySchema) : "current");
+}

@@ -1,0 +1,79 @@
+// Writes the marks of a capture's commits. One is on its way at a time, and the next has the latest commit.
+import { timerMs } from "@moldau/base";
+import { createProducer } from "@moldau/client";
+import type { CapturedTables } from "@moldau/connect";
+import { type CommitMark, MARK_INTERVAL_MS } from "@moldau/extensions";
+import type { Task } from "../connector/task";
+import { marksTopicOf } from "./capture-topics";
+import type { CommitCuts, Stale } from "./commit-cuts";
+
+const PAUSE_MS = 20;
+const STARTING = "The capture has started, and has not yet reached a commit at which its topics are complete.";
+
+export class MarkWriter {
+  private readonly producer;
+  /** As of the commit in `cuts.ends`. */
+  private stale: Stale | undefined;
+  private sent = "";
+  private next: string | undefined;
+  private isSending = false;
+
+  constructor(
+    private readonly task: Task,
+    private readonly cuts: CommitCuts,
+    private readonly tables: { stale: CapturedTables["stale"]; topics(): ReadonlyMap<string, string> },
+  ) {
+    const { scope, clients } = task.connector;
+    this.producer = scope.own(createProducer({ ...clients.producer, lingerMs: 0, onEvent: task.onClientEvent }));
+    const timer = setInterval(() => this.repeat(), timerMs(MARK_INTERVAL_MS / 2));
+    scope.own({ close: () => clearInterval(timer) });
+  }
+
+  /** Call it when records have become readable. */
+  publish(): void {
+    const stale = this.cuts.advance();
+    if (stale === undefined) return;
+    this.stale = stale;
+    const text = this.textOf(stale);
+    if (text !== this.sent) this.send(text);
+  }
+
+  /** Tells the readers that the capture runs, and which tables have become stale since the last commit. */
+  private repeat(): void {
+    const { scope } = this.task.connector;
+    if (scope.isPaused || scope.isStopping) return;
+    const { stale, tables } = this;
+    const starting = () => new Map([...tables.topics().keys()].map((name) => [name, STARTING]));
+    this.send(this.textOf(stale ? new Map([...stale, ...(tables.stale() ?? [])]) : starting()));
+  }
+
+  private textOf(stale: Stale): string {
+    const topics = this.tables.topics();
+    const mark: CommitMark = {
+      capture: this.task.connector.name,
+      offsets: Object.fromEntries(
+        [...topics.values()].map((topic) => [topic, Array.from(this.cuts.ends.get(topic) ?? [], (end = 0) => end)]),
+      ),
+      stale: Object.fromEntries(
+        [...stale].flatMap(([name, cause]) => (topics.has(name) ? [[topics.get(name)!, cause]] : [])),
+      ),
+    };
+    return JSON.stringify(mark);
+  }
+
+  private send(text: string): void {
+    this.next = this.sent = text;
+    if (!this.isSending) this.sendAll().catch((error: unknown) => this.task.connector.scope.fail(error));
+  }
+
+  private async sendAll(): Promise<void> {
+    const { connector } = this.task;
+    for (this.isSending = true; this.next !== undefined && !connector.scope.isStopping;) {
+      const value = this.next;
+      this.next = undefined;
+      await this.producer.sendAll([{ topic: marksTopicOf(connector), key: "commit", value }]);
+      await connector.scope.sleep(PAUSE_MS);
+    }
+    this.isSending = false;
+  }
+}

@@ -1,0 +1,122 @@
+// Finds the rows in which a capture's topic differs from its table.
+//
+// The repair writes each of them that the table still has. A key among them whose last record is older than the comparison is
+// then known to have no row, and is deleted. That also holds for a key that is only thought to differ, so a filter can stand
+// for the keys, and "all keys" for a comparison that has failed.
+import { isDeepStrictEqual } from "node:util";
+import { cachedBySchema, formatJson, type Position, type Schema, type SinkRecord } from "@moldau/connect";
+import type { ConnectRecord, SourceConnector, TopicDifference } from "@moldau/connect";
+import { changeEventOf } from "@moldau/connectors-kit";
+import type { Connector } from "../connector/connector";
+import { messageOf } from "../connector/failures";
+import { partitionsOf, type Range, rangesOf } from "../connector/topics";
+import { openQuietly, withComparison } from "../verify/compare-in-task";
+import { throughConverters, topicCopy } from "../verify/copies";
+import { KeyFilter } from "../verify/hashes";
+import type { Entry } from "../verify/row-files";
+import { compare } from "../verify/verify";
+import { type KeyForm, keyFormsOf } from "./key-forms";
+import { type RemovalOptions, removals } from "./removals";
+
+export interface DifferenceOptions {
+  readonly name: string;
+  readonly includesAll: boolean;
+  stored(this: void): Position | undefined;
+  /** Makes all records so far readable. */
+  flush(this: void): Promise<void>;
+}
+
+interface Findings {
+  /** Undefined stands for all keys. */
+  readonly keys: KeyFilter | undefined;
+  /** The topic at the start of the comparison. */
+  readonly ranges: readonly Range[];
+  readonly isEqual: boolean;
+  readonly hasNewKey: boolean;
+}
+
+type FormOf = (record: SinkRecord) => KeyForm;
+
+export async function findDifference(
+  source: Connector<SourceConnector>,
+  options: DifferenceOptions,
+): Promise<TopicDifference> {
+  const table = await openQuietly(source, options.name);
+  await table.close();
+  const example = source.transform(table.example!)!;
+  const [received] = await throughConverters([example], { source, reader: source });
+  const formOf = keyFormsOf(received!.keySchema);
+  const found = await compareKeys(source, options, formOf).catch(async (error: unknown): Promise<Findings> => {
+    const { scope, admin } = source;
+    if (scope.isStopping) throw error;
+    scope.log.warn(`${options.name} could not be compared, so all its rows are written again. ${messageOf(error)}`);
+    const ranges = await rangesOf(admin, await partitionsOf(admin, example.topic), "read_uncommitted");
+    return { keys: undefined, ranges, isEqual: false, hasNewKey: false };
+  });
+  const keys = options.includesAll || found.hasNewKey ? undefined : found.keys;
+  const ends = new Map(found.ranges.map(({ partition, end }) => [partition, end]));
+  const isOld = ({ partition, offset }: SinkRecord): boolean => offset < (ends.get(partition) ?? 0);
+  const remove = async function* (selection: Pick<RemovalOptions, "concerns" | "isSurplus">) {
+    await options.flush();
+    yield* removals(source, { example, formOf, ...selection });
+  };
+  return {
+    isEqual: found.isEqual && !options.includesAll,
+    hasNewKey: found.hasNewKey,
+    includes: async (row) => keys?.has(await receivedKeyOf(source, source.transform(row)!)) ?? true,
+    outdatedKeys: () => remove({ concerns: (record) => formOf(record) === "replaced", isSurplus: () => true }),
+    surplusRows: () => remove({ concerns: (_record, key) => keys?.has(key) ?? true, isSurplus: isOld }),
+  };
+}
+
+/** The key as a reader gets it, because a converter may change its form. */
+async function receivedKeyOf(source: Connector, { topic, key, keySchema }: ConnectRecord): Promise<string> {
+  const [received] = await throughConverters([{ topic, key, keySchema, value: null }], { source, reader: source });
+  return formatJson(received!.key);
+}
+
+/** Stands before the key of a record whose bytes are not those of the present key. No JSON text begins with it. */
+const OUTDATED = "~";
+
+function compareKeys(
+  source: Connector<SourceConnector>,
+  options: DifferenceOptions,
+  formOf: FormOf,
+): Promise<Findings> {
+  return withComparison(source, options, async (inTask) => {
+    const keys = new KeyFilter();
+    let ranges: readonly Range[] = [];
+    let [isEqual, hasNewKey, hasTruncation] = [true, false, false];
+    const schemas: Schema[] = [];
+    const numberOf = cachedBySchema((schema: Schema) => {
+      const index = schemas.findIndex((each) => isDeepStrictEqual(each, schema));
+      return index < 0 ? schemas.push(schema) - 1 : index;
+    });
+    const entriesOf = (record: SinkRecord, entry: Entry): Entry | Entry[] => {
+      const form = formOf(record);
+      hasTruncation ||= changeEventOf(record)?.op === "t";
+      if (form === "current") return entry;
+      if (form === "foreign") return [];
+      // Such a record is surplus for as long as it exists, and its row lacks a record with the present key.
+      const cells = record.value === null ? undefined : [];
+      const own = {
+        ...entry,
+        key: `${OUTDATED}${form[0]}${numberOf(record.keySchema!)}${OUTDATED}${entry.key}`,
+        cells,
+      };
+      return form === "replaced" ? own : [own, { ...entry, cells: undefined }];
+    };
+    await compare(source, {
+      ...inTask,
+      onRanges: (before) => (ranges = before),
+      copyOf: (sample) => topicCopy(source, sample, entriesOf),
+      onDifference(key) {
+        isEqual = false;
+        hasNewKey ||= key.startsWith(`${OUTDATED}r`);
+        keys.add(key.startsWith(OUTDATED) ? key.slice(key.indexOf(OUTDATED, 1) + 1) : key);
+      },
+    });
+    // Compaction removes the truncate events of an adopted topic, and the rows before them would return.
+    return { keys: hasTruncation ? undefined : keys, ranges, isEqual: isEqual && !hasTruncation, hasNewKey };
+  });
+}

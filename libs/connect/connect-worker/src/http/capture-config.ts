@@ -1,0 +1,38 @@
+// A capture's topics must stay readable from their beginning, so its format is chosen once, and stored.
+import type { ConfigProblem, Properties } from "@moldau/connect";
+import { convertersOf, isCapture, isConverterKey } from "@moldau/extensions";
+import type { Herder } from "../herder/herder";
+import { resolveConfig } from "../security/resolve-config";
+
+/** Without converters, a capture keeps those that it has, or else the format of its records. A new one has Avro if it can. */
+export async function withCaptureFormat(herder: Herder, config: Properties): Promise<Properties> {
+  if (!isCapture(config) || !config["topic.prefix"] || Object.keys(config).some(isConverterKey)) return config;
+  const stored = herder.store.config.connectors.get(config.name ?? "")?.config;
+  if (stored)
+    return { ...config, ...Object.fromEntries(Object.entries(stored).filter(([key]) => key in convertersOf("avro"))) };
+  if (herder.settings.defaultRegistry === undefined) return { ...config, ...convertersOf("json") };
+  const { config: probe } = resolveConfig({ ...config, ...convertersOf("json") }, herder.settings);
+  // The validation reports what is wrong with the configuration.
+  const found = await herder.runtime.formatInTopics(probe).catch(() => undefined);
+  return { ...config, ...convertersOf(found ?? "avro") };
+}
+
+export function captureProblems({ store }: Herder, config: Properties): ConfigProblem[] {
+  if (!isCapture(config) || !config["topic.prefix"]) return [];
+  const stored = store.config.connectors.get(config.name ?? "")?.config;
+  const simple = (value = "") => value.trim().replace(/^.*\.(?=\w+Converter$)/, "");
+  const changed = ["topic.prefix", "key.converter", "value.converter"].filter(
+    (key) => stored && isCapture(stored) && simple(stored[key]) !== simple(config[key]),
+  );
+  const rivals = [...store.config.connectors.values()].filter(
+    (other) =>
+      other.name !== config.name && isCapture(other.config) && other.config["topic.prefix"] === config["topic.prefix"],
+  );
+  return [
+    ...changed.map((key) => ({ key, message: `A capture cannot change ${key}. Remove it, and create it again.` })),
+    ...rivals.map(({ name }) => ({
+      key: "topic.prefix",
+      message: `The capture ${name} owns the topics with this prefix. Choose another one.`,
+    })),
+  ];
+}

@@ -1,0 +1,55 @@
+// A capture is a connector with `capture=true`, which the routes of connectors create and change. Kafka has no captures.
+import { isCapture } from "@moldau/extensions";
+import { HttpError } from "@moldau/services-kit";
+import { type Call, connectorOf, flagOf, type WorkerRoute } from "../http/call";
+import { statusView } from "../http/views";
+import { deletionRecords, targetStateRecord, taskRecords } from "../state/config-records";
+import { StatusKey } from "../state/status-state";
+import { whenTasksHaveStopped } from "./offsets";
+import { usableConfig } from "./tables";
+
+export const captureRoutes: readonly WorkerRoute[] = [
+  { method: "GET", path: "/captures", handle: list },
+  { method: "DELETE", path: "/captures/:connector", needs: "alter", handle: remove },
+];
+
+async function list(call: Call): Promise<unknown> {
+  const captures = [...call.herder.store.config.connectors.values()].filter(({ config }) => isCapture(config));
+  const visible = new Set(
+    await call.permissions.filter(
+      "describe",
+      captures.map(({ name }) => name),
+    ),
+  );
+  const views = captures
+    .filter(({ name }) => visible.has(name))
+    .sort((a, b) => a.name.localeCompare(b.name))
+    .map(async (capture) => ({ ...(await statusView(call, capture)), topic_prefix: capture.config["topic.prefix"] }));
+  return Promise.all(views);
+}
+
+/** The connector goes last, so a request that fails leaves a stopped capture, and can be repeated. */
+function remove(call: Call): Promise<unknown> {
+  const { herder } = call;
+  const { store } = herder;
+  return herder.leadership.change(connectorOf(call).name, async (write) => {
+    const { name, config, targetState, tasks } = connectorOf(call);
+    if (!isCapture(config))
+      throw new HttpError(400, `The connector ${name} is not a capture. Delete it, or run moldau capture adopt first.`);
+    const resolved = await usableConfig(call, name);
+    const usedTopics = [...(store.statuses.topics.get(name) ?? [])];
+    if (targetState !== "STOPPED" || tasks.length > 0)
+      await write([targetStateRecord(name, "STOPPED"), ...taskRecords(name, [], tasks.length)]);
+    await whenTasksHaveStopped(herder, name);
+    const request = { keepsTopics: flagOf(call, "keepTopics"), isForced: flagOf(call, "force"), usedTopics };
+    const removal = await herder.runtime.removeCapture(resolved, request);
+    // No repair can follow, and a new capture with this name compares its tables.
+    const workload = { kind: "connector", name, service: herder.settings.groupId } as const;
+    if (!request.keepsTopics) await store.admin.changeWorkload({ action: "resolve", workload }).catch(() => false);
+    if (usedTopics.length > 0)
+      await store.writeStatuses(usedTopics.map((topic) => ({ key: StatusKey.topic(name, topic), value: null })));
+    await write(deletionRecords(name, 0));
+    herder.log("info", `removed the capture ${name}`);
+    return removal;
+  });
+}

@@ -1,0 +1,38 @@
+// What the worker does for a capture, whose topics must equal its tables. The connector reads the database, and the worker the topics.
+import type { SourceRecord } from "../data/record";
+
+/** What the worker reads from the connector before and after each batch. Tables have their qualified names. */
+export interface CapturedTables {
+  /** The topic of each table that has events. It is the same object until that changes. */
+  topics(): ReadonlyMap<string, string>;
+  /** The tables that their topics do not give now, each with the cause. Undefined if no commit can be marked yet. */
+  stale(): ReadonlyMap<string, string> | undefined;
+  /** The table's topic may lack records. `cause` is a sentence without its period. */
+  suspect(table: string, cause: string): void;
+  /** A row of the table could not be written, and was skipped. `message` may quote it. */
+  noteBadRow(table: string, message: string): void;
+}
+
+/**
+ * How a topic differed from its table. To repair it, write `outdatedKeys`, then the table's rows that `includes` accepts,
+ * and then `surplusRows`. Both read the topic, so call them between transactions, and follow each batch with a checkpoint.
+ */
+export interface TopicDifference {
+  readonly isEqual: boolean;
+  /** The key has other columns than in earlier records. All rows must be written, also if the repair is interrupted. */
+  readonly hasNewKey: boolean;
+  /** It may also accept a row that did not differ. */
+  includes(row: SourceRecord): Promise<boolean>;
+  outdatedKeys(): AsyncIterable<SourceRecord[]>;
+  surplusRows(): AsyncIterable<SourceRecord[]>;
+}
+
+export interface TableTopics {
+  /** From now on, the worker creates the topics, watches them, and marks the commits. */
+  watch(tables: CapturedTables): void;
+  /**
+   * The task must go on yielding offsets meanwhile. If the comparison fails, and with `includesAll`, every row counts as different.
+   * It rejects if the table cannot be read.
+   */
+  compare(table: string, options: { readonly includesAll: boolean }): Promise<TopicDifference>;
+}

@@ -1,0 +1,130 @@
+// The states of a capture's tables. Every suspicion ends with a comparison, and every difference with a repair.
+import { reportIncident, type TopicDifference } from "@moldau/connect";
+import { incident, incidentKeyOf } from "@moldau/problems";
+import { tableTopic } from "../names";
+import { qualifiedName, type TableId } from "../table";
+import { restartCommand } from "./incidents";
+import { badRowText, type StatesContext, type Suspicion, type TableEntries } from "./table-entries";
+
+/** An incremental snapshot that the connector takes by itself. */
+export interface Repair {
+  readonly table: TableId;
+  /**
+   * `replacement` begins with a truncate event. `sample` is one chunk, from which sinks learn of new columns. `difference` writes
+   * only the rows in which a capture's topic differs.
+   */
+  readonly kind?: "replacement" | "sample" | "difference" | undefined;
+}
+
+interface Tables {
+  topicsOfTables(): ReadonlyMap<string, string>;
+  unreadTables(): readonly string[] | undefined;
+  tableOf(name: string): TableId;
+  suspect(table: TableId | string, suspicion: Suspicion): void;
+}
+
+export class Repairs {
+  constructor(
+    private readonly context: StatesContext,
+    private readonly entries: TableEntries,
+    private readonly states: Tables,
+  ) {}
+
+  /** The tables that their topics do not give now, each with the cause. Undefined until the first snapshot is planned. */
+  staleTables(): Map<string, string> | undefined {
+    const unread = this.states.unreadTables();
+    if (unread === undefined) return undefined;
+    const stale = new Map(unread.map((name) => [name, `The first snapshot of ${name} is running.`]));
+    for (const [name, { suspicion, staleBecause, hasHistory, hasBadRow }] of this.entries.all) {
+      const cause =
+        (hasBadRow && badRowText(name)) ??
+        staleBecause ??
+        suspicion?.cause ??
+        (hasHistory && `The events of ${name} include its history`);
+      if (cause) stale.set(name, `${cause}.`);
+    }
+    return stale;
+  }
+
+  /** Sinks give a new column's default to the older rows. Other readers need events, which only a capture writes. */
+  noteNewDefault(table: TableId, column: string): void {
+    const cause = `The column ${column} was added to ${qualifiedName(table)} with a default`;
+    this.states.suspect(table, { cause, reach: "changed" });
+  }
+
+  /** Call it for the first event of each version of a table. Compaction takes keys with different schemas for different keys. */
+  noteKeySchema(table: TableId, text: string): void {
+    const { state } = this.context;
+    const name = qualifiedName(table);
+    if ((state?.get(`key-schema:${name}`) ?? text) !== text)
+      this.states.suspect(name, { cause: `The key of ${name} has changed`, reach: "removed" });
+    state?.set(`key-schema:${name}`, text);
+  }
+
+  /** For a part of the database's log that a capture has missed. */
+  suspectAll(cause: string): void {
+    for (const name of this.states.topicsOfTables().keys()) this.states.suspect(name, { cause, reach: "removed" });
+  }
+
+  /** What a comparison has found is not stored, so a capture's next task compares the tables again whose repair has not ended. */
+  suspectUnrepaired(): void {
+    for (const [name, { staleBecause, hasSurplus, hasBadRow }] of this.entries.all) {
+      const cause =
+        (hasBadRow && badRowText(name)) ?? staleBecause ?? (hasSurplus && `Rows have left ${name} without events`);
+      if (!cause) continue;
+      this.entries.update(name, { staleBecause: cause, hasBadRow: undefined });
+      this.states.suspect(name, { cause, reach: "removed" });
+    }
+  }
+
+  /** One table's bad row does not stop the others. Only the incident has the message, because it can quote the row. */
+  noteBadRow(name: string, message: string): void {
+    if (this.hasBadRow(name)) return;
+    const { log, config, connectorName } = this.context;
+    this.entries.update(name, { hasBadRow: true });
+    const facts = { subject: name, command: restartCommand(connectorName), isRepairing: false };
+    const topics = [tableTopic(config, this.states.tableOf(name))];
+    log.incidents?.resolve(incidentKeyOf("stale-rows", facts));
+    reportIncident(
+      log,
+      incident("stale-rows", { ...facts, topics, message: `${message} The row is skipped, and must be corrected.` }),
+    );
+  }
+
+  hasBadRow(name: string): boolean {
+    return this.entries.get(name)?.hasBadRow ?? false;
+  }
+
+  needsAllRows(name: string): boolean {
+    return this.entries.get(name)?.needsAllRows ?? false;
+  }
+
+  /** Ends a suspicion. `found` is undefined if the table cannot be read. */
+  judge(name: string, found: Pick<TopicDifference, "isEqual" | "hasNewKey"> | undefined): Repair | undefined {
+    const { cause } = this.entries.get(name)!.suspicion!;
+    this.entries.update(name, { suspicion: undefined });
+    if (found?.isEqual || !this.states.topicsOfTables().has(name)) return void this.noteRepaired(name);
+    const table = this.states.tableOf(name);
+    this.entries.update(name, {
+      staleBecause: cause,
+      needsAllRows: found?.hasNewKey || this.needsAllRows(name) || undefined,
+    });
+    if (!this.hasBadRow(name))
+      this.entries.reportStale(table, `${cause}, so its topic ${found ? "differs" : "may differ"} from the table.`);
+    return found && { table, kind: "difference" };
+  }
+
+  /** A capture's topic equals its table. That also ends the incidents from the time before its adoption. */
+  noteRepaired(name: string): void {
+    if (this.hasBadRow(name)) return;
+    this.entries.resolve(name);
+    if (this.entries.get(name)?.hasSurplus)
+      this.context.log.incidents?.resolve(incidentKeyOf("surplus-rows", { subject: name }));
+    this.entries.update(name, { hasSurplus: undefined, needsAllRows: undefined });
+  }
+
+  /** Whether copies lack a column of the table. */
+  lacksColumns(table: TableId): boolean {
+    return this.entries.get(qualifiedName(table))?.lacking !== undefined;
+  }
+}

@@ -1,0 +1,93 @@
+// What is stored about each table that is not in sync, and the incident that goes with it.
+import { reportIncident, type SourceContext } from "@moldau/connect";
+import { incident, incidentKeyOf } from "@moldau/problems";
+import type { ChangeCaptureConfig } from "../config";
+import { tableTopic } from "../names";
+import { qualifiedName, type TableId } from "../table";
+import { restartCommand, snapshotCommand } from "./incidents";
+
+export type StatesContext = Pick<
+  SourceContext<ChangeCaptureConfig>,
+  "connectorName" | "config" | "properties" | "log" | "state" | "reportTables" | "compareTable" | "tableTopics"
+>;
+
+export interface Suspicion {
+  /** A sentence without its period. */
+  readonly cause: string;
+  /** What may have happened. Each includes those before it in `REACHES`. */
+  readonly reach: "changed" | "added" | "removed";
+  /** Routine maintenance looks the same, so it takes a comparison to make it an incident. */
+  readonly isUnlikely?: boolean | undefined;
+  /** The removal is certain, so only a comparison can show that the topic has no surplus rows. */
+  readonly wasEmptied?: boolean | undefined;
+  /** Nothing but a removal has happened, so every row that the table has now has its event. */
+  readonly isOnlyRemoval?: boolean | undefined;
+}
+
+/** Stored as JSON. A table that is in sync has none. */
+export interface Entry {
+  suspicion?: Suspicion | undefined;
+  staleBecause?: string | undefined;
+  /** Its incident ends with an acknowledgement, of which the task does not learn, so this lasts until the next snapshot. */
+  hasSurplus?: true | undefined;
+  hasHistory?: true | undefined;
+  /** A snapshot of the whole table has begun since the last suspicion. */
+  isCovered?: true | undefined;
+  /** A capture has deleted the rows with an earlier key, which in a copy can be the same as those with the present one. */
+  needsAllRows?: true | undefined;
+  /** A capture has skipped a row. The next comparison finds it again, unless it was corrected. */
+  hasBadRow?: true | undefined;
+  /** New columns that no event has. `warnAtMs` is set if the older rows have values in one. */
+  lacking?: { readonly columns: readonly string[]; readonly warnAtMs?: number | undefined } | undefined;
+}
+
+const ENTRIES = "table-states";
+
+export class TableEntries {
+  private readonly map: Map<string, Entry>;
+
+  constructor(private readonly context: StatesContext) {
+    this.map = new Map(JSON.parse(context.state?.get(ENTRIES) ?? "[]") as [string, Entry][]);
+  }
+
+  get all(): ReadonlyMap<string, Entry> {
+    return this.map;
+  }
+
+  get(name: string): Entry | undefined {
+    return this.map.get(name);
+  }
+
+  reportStale(table: TableId, message: string): void {
+    const { log, config } = this.context;
+    const command = this.context.tableTopics
+      ? restartCommand(this.context.connectorName)
+      : snapshotCommand(this.context, qualifiedName(table));
+    const [subject, topics, isRepairing] = [
+      qualifiedName(table),
+      [tableTopic(config, table)],
+      config["stale.rows.handling.mode"] === "snapshot",
+    ];
+    const stale = incident("stale-rows", { subject, message, command, isRepairing, topics });
+    if (!isRepairing) return reportIncident(log, stale);
+    log.info(message);
+    log.incidents?.open(stale);
+  }
+
+  resolve(name: string): void {
+    if (this.map.get(name)?.staleBecause ?? this.map.get(name)?.hasBadRow)
+      this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
+    this.update(name, { staleBecause: undefined, isCovered: undefined, hasBadRow: undefined });
+  }
+
+  update(name: string, changes: Entry): void {
+    const entry = { ...this.map.get(name), ...changes };
+    if (Object.values(entry).some(Boolean)) this.map.set(name, entry);
+    else this.map.delete(name);
+    this.context.state?.set(ENTRIES, JSON.stringify([...this.map]));
+  }
+}
+
+export function badRowText(name: string): string {
+  return `A row of ${name} could not be written`;
+}

@@ -1,0 +1,109 @@
+// Compiles a function that reads the usual shapes of rows straight into Connect's values. The general way, through Avro's JSON
+// encoding, takes several times as long. It remains for all other schemas, and explains why a record is invalid.
+import type { AvroSchema, RecordSchema } from "@moldau/avro";
+import { Decimal, LogicalNames, type StructSchema, type Value } from "@moldau/connect";
+import { fromTwosComplement, shortestFloat } from "@moldau/rows";
+import { ByteReader } from "@moldau/schema-codecs";
+import { scaleOf } from "../checks";
+import type { AvroBindings } from "./from-avro-schema";
+
+type Read = (input: ByteReader) => Value;
+
+/** Records that share their types can have more values than a schema has text. */
+const VALUES_MAX = 5_000;
+
+class Unsupported extends Error {}
+
+/** Undefined if the schema needs the general way. The result returns undefined for a payload that does. */
+export function avroDecoder(
+  avro: AvroSchema,
+  bindings: AvroBindings,
+): ((payload: Uint8Array) => Value | undefined) | undefined {
+  if (avro.type !== "record") return undefined;
+  let read: Read;
+  try {
+    read = new ReaderCompiler(bindings).reader(avro);
+  } catch (error) {
+    if (error instanceof Unsupported) return undefined;
+    throw error;
+  }
+  return (payload) => {
+    const input = new ByteReader(payload);
+    try {
+      const value = read(input);
+      return input.at === input.end ? value : undefined;
+    } catch {
+      return undefined;
+    }
+  };
+}
+
+function readText(input: ByteReader): string {
+  return input.bytes.toString("utf8", input.takeText(input.int()), input.at);
+}
+
+function readBytes(input: ByteReader): Uint8Array {
+  return input.bytes.subarray(input.take(input.int()), input.at);
+}
+
+/** For a boolean, and for the branch of a union of two. */
+function oneOfTwo(value: number): number {
+  if (value !== 0 && value !== 1) throw new Unsupported();
+  return value;
+}
+
+class ReaderCompiler {
+  private values = 0;
+
+  constructor(private readonly bindings: AvroBindings) {}
+
+  reader(avro: AvroSchema): Read {
+    if (++this.values > VALUES_MAX) throw new Unsupported();
+    const { schema, read } = this.bindings.of(avro);
+    switch (avro.type) {
+      case "boolean":
+        return (input) => oneOfTwo(input.bytes[input.take(1)]!) === 1;
+      case "int":
+        return schema.type === "int32" ? (input) => input.int() : (input) => read(input.int());
+      case "long":
+        return (input) => input.zigzag();
+      case "float":
+        return (input) => {
+          const value = input.bytes.readFloatLE(input.take(4));
+          return Number.isFinite(value) ? shortestFloat(value) : value;
+        };
+      case "double":
+        return (input) => input.bytes.readDoubleLE(input.take(8));
+      case "string":
+        return readText;
+      case "bytes": {
+        if (schema.name !== LogicalNames.decimal) return (input) => Buffer.from(readBytes(input));
+        const scale = scaleOf(schema);
+        return (input) => new Decimal(fromTwosComplement(readBytes(input)), scale);
+      }
+      case "union": {
+        const nullIndex = avro.branches.findIndex(({ type }) => type === "null");
+        if (avro.branches.length !== 2 || nullIndex < 0) throw new Unsupported();
+        const readPresent = this.reader(avro.branches[1 - nullIndex]!);
+        return (input) => (oneOfTwo(input.int()) === nullIndex ? null : readPresent(input));
+      }
+      case "record":
+        return this.recordReader(avro, schema as StructSchema);
+      default:
+        throw new Unsupported();
+    }
+  }
+
+  /** An object literal is several times faster than assignments in a loop. Names enter the code only as JSON strings. */
+  private recordReader(avro: RecordSchema, { fields }: StructSchema): Read {
+    const readers = avro.fields.map(({ schema }) => this.reader(schema));
+    const members = fields.map(
+      ({ name }, index) => `${name === "__proto__" ? '["__proto__"]' : JSON.stringify(name)}: read${index}(input)`,
+    );
+    const create = new Function(
+      ...readers.map((_, index) => `read${index}`),
+      `return (input) => ({ ${members.join(", ")} });`,
+    );
+    return create(...readers) as Read;
+  }
+}

@@ -1,0 +1,94 @@
+// CREATE TABLES FROM CAPTURE runs one CREATE TABLE for each topic that the capture's last mark lists.
+import { commitsTopicOf, type CommitMark, parseCommitMark } from "@moldau/extensions";
+import { parseStatement, quoteName, SqlError, type StatementOf } from "@moldau/sql";
+import { runCommand } from "../statements/run-command";
+import type { Entity, StatementContext } from "../statements/statement-context";
+
+const SUFFIX = commitsTopicOf("");
+
+export async function createCapturedTables(
+  { capture, replaces: orReplace, ifNotExists }: StatementOf<"createCapturedTables">,
+  context: StatementContext,
+): Promise<Entity> {
+  const { prefix, mark } = await findCapture(capture, context);
+  const { store } = context.node;
+  await store.refresh();
+  const created: string[] = [];
+  const failures: string[] = [];
+  for (const [name, topic] of tableNamesOf(Object.keys(mark.offsets), prefix)) {
+    const existing = store.state.catalog.sources.get(name);
+    if (existing && !(orReplace && existing.topic === topic)) {
+      // The statement is run again for the tables that the database has gained.
+      if (existing.topic !== topic && !ifNotExists)
+        failures.push(`${quoteName(name)} exists, with the topic ${existing.topic}.`);
+      continue;
+    }
+    const text = `CREATE ${orReplace ? "OR REPLACE " : ""}TABLE ${quoteName(name)} WITH (KAFKA_TOPIC = '${topic}', CHANGE_FORMAT = 'debezium');`;
+    try {
+      await runCommand(parseStatement(text), {
+        ...context,
+        text,
+        warn: (message) => context.warn(`${quoteName(name)}: ${message}`),
+      });
+      created.push(quoteName(name));
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      failures.push(`${quoteName(name)} was not declared: ${error.reason}`);
+    }
+  }
+  if (created.length === 0 && failures.length > 0) throw new SqlError(failures.join(" "));
+  failures.forEach(context.warn);
+  const message =
+    created.length > 0
+      ? `Declared the tables ${created.join(", ")}.`
+      : `All tables of ${mark.capture} are already declared.`;
+  return {
+    "@type": "currentStatus",
+    commandId: `table/${quoteName(capture.text)}/create`,
+    commandStatus: { status: "SUCCESS", message, queryId: null },
+    commandSequenceNumber: store.state.sequence,
+  };
+}
+
+/** By its name or its prefix, in any case. It reads with the caller's permissions, and needs no Connect worker. */
+async function findCapture(
+  { text, at }: StatementOf<"createCapturedTables">["capture"],
+  { node, caller }: StatementContext,
+): Promise<{ prefix: string; mark: CommitMark }> {
+  const { topics } = node.clients.of(caller).ports;
+  const isNamed = (name: string): boolean => name.toUpperCase() === text.toUpperCase();
+  const prefixes = (await topics.list()).flatMap((topic) =>
+    topic.endsWith(SUFFIX) ? topic.slice(0, -SUFFIX.length) : [],
+  );
+  for (const prefix of prefixes.some(isNamed) ? prefixes.filter(isNamed) : prefixes) {
+    const reading = topics.sample(commitsTopicOf(prefix), "last");
+    const last = (await (isNamed(prefix) ? reading : reading.catch(() => []))).at(-1)?.value;
+    const mark = last && parseCommitMark(Buffer.from(last).toString());
+    if (mark && (isNamed(prefix) || isNamed(mark.capture))) return { prefix, mark };
+  }
+  throw new SqlError(
+    `There is no capture ${quoteName(text)}, or it has not started yet. moldau capture list shows them.`,
+    at,
+  );
+}
+
+/** A table has its name in the database. Tables with one name in several schemas have the schema before it, except for `public`. */
+function tableNamesOf(topics: readonly string[], prefix: string): Map<string, string> {
+  const tables = topics.toSorted().map((topic) => {
+    const [schema = "", ...rest] = topic
+      .slice(prefix.length + 1)
+      .toUpperCase()
+      .split(".");
+    if (!topic.startsWith(prefix) || rest.length === 0)
+      throw new SqlError(`The topic ${topic} is not named after one table. Declare its table with CREATE TABLE.`);
+    return { topic, schema, name: rest.join("_") };
+  });
+  const isShared = (name: string): boolean => tables.filter((each) => each.name === name).length > 1;
+  const names = new Map<string, string>();
+  for (const { topic, schema, name } of tables) {
+    const usual = isShared(name) && schema !== "PUBLIC" ? `${schema}_${name}` : name;
+    // Names that differ only in case keep it.
+    names.set(names.has(usual) ? topic.slice(prefix.length + 1) : usual, topic);
+  }
+  return names;
+}

@@ -1,0 +1,11 @@
+// CREATE [OR REPLACE] TABLES [IF NOT EXISTS] FROM CAPTURE name.
+import type { CaptureStatement } from "./ast";
+import type { Cursor } from "./cursor";
+
+/** It starts after TABLES. */
+export function createCapturedTables(cursor: Cursor, replaces: boolean): CaptureStatement {
+  const ifNotExists = cursor.acceptPhrase("IF", "NOT", "EXISTS");
+  cursor.expect("FROM");
+  cursor.expect("CAPTURE");
+  return { kind: "createCapturedTables", capture: cursor.name("the name of a capture"), replaces, ifNotExists };
+}

@@ -1,0 +1,76 @@
+// What turns the configuration of a change capture connector into that of a capture. The worker enforces it, and the commands
+// use it to create and adopt captures.
+
+type Keys = Readonly<Record<string, string>>;
+
+/** With other values, a topic would not equal its table. */
+const FIXED_KEYS: Keys = {
+  capture: "true",
+  "tombstones.on.delete": "true",
+  "skipped.operations": "t",
+  "skip.tables.without.key": "true",
+  "stale.rows.handling.mode": "snapshot",
+  "snapshot.mode": "initial",
+};
+
+/** These keys leave rows out, change their keys, or give up the place in the log. A value after `=` is rejected alone. */
+const REJECTED = [
+  "message.key.columns",
+  "snapshot.select.statement.overrides",
+  "snapshot.include.collection.list",
+  "slot.drop.on.stop=true",
+  "unavailable.value.handling.mode=placeholder",
+];
+
+export function isCapture(config: Keys): boolean {
+  return config.capture?.trim().toLowerCase() === "true";
+}
+
+/** Replaces the keys that a capture fixes. */
+export function asCapture<C extends Keys>(config: C): C {
+  return { "incompatible.schema.handling.mode": "relax", ...config, ...FIXED_KEYS };
+}
+
+/** The keys that `asCapture` would replace. */
+export function replacedByCapture(config: Keys): string[] {
+  return Object.keys(FIXED_KEYS).filter(
+    (key) => (config[key]?.trim().toLowerCase() || FIXED_KEYS[key]) !== FIXED_KEYS[key],
+  );
+}
+
+/** The keys that no capture can have. Of the transforms, it accepts only those that rename topics. */
+export function rejectedByCapture(config: Keys): string[] {
+  const transforms = config.transforms?.match(/[^,\s]+/g) ?? [];
+  return [
+    ...REJECTED.flatMap((entry) => {
+      const [key, value] = entry.split("=") as [string, string?];
+      const given = config[key]?.trim().toLowerCase();
+      return given && given === (value ?? given) ? key : [];
+    }),
+    ...transforms
+      .map((name) => `transforms.${name}.type`)
+      .filter((key) => !config[key]?.trim().endsWith("RegexRouter")),
+  ];
+}
+
+export type CaptureFormat = "avro" | "json";
+
+export function convertersOf(format: CaptureFormat): Keys {
+  const keysOf = (key: string): Keys =>
+    format === "avro"
+      ? { [key]: "io.confluent.connect.avro.AvroConverter", [`${key}.exact.names`]: "true" }
+      : { [key]: "org.apache.kafka.connect.json.JsonConverter" };
+  return { ...keysOf("key.converter"), ...keysOf("value.converter") };
+}
+
+export function isConverterKey(key: string): boolean {
+  return /^(key|value)\.converter/.test(key);
+}
+
+/** For a connector that is deleted. Undefined if it has no replication slot. */
+export function remainingSlotWarning(config: Keys): string | undefined {
+  const keepsSlot = config["snapshot.mode"] !== "initial_only" && config["slot.drop.on.stop"] !== "true";
+  if (!/PostgresConnector$/.test(config["connector.class"]?.trim() ?? "") || !keepsSlot) return undefined;
+  const slot = config["slot.name"]?.trim() || "debezium";
+  return `its replication slot ${slot} remains, and keeps the database's log until the disk is full; unless a connector will continue from it, run SELECT pg_drop_replication_slot('${slot}')`;
+}
