@@ -246,9 +246,9 @@ export const KINDS = {
   }),
 };
 
-/** The kinds that the operator has custom resources for. Tenants and policies govern the whole cluster, and are not among them. */
+/** The kinds that the operator has custom resources for. Tenants and policies govern the whole cluster, and are not among them. There, a capture is a `KafkaConnector`. */
 export const RESOURCE_KINDS: readonly string[] = Object.keys(KINDS).filter(
-  (name) => name !== "KafkaTenant" && name !== "KafkaPolicy",
+  (name) => name !== "KafkaTenant" && name !== "KafkaPolicy" && name !== "KafkaCapture",
 );
 export type Kind = keyof typeof KINDS;
 export type Manifest<K extends Kind> = Static<(typeof KINDS)[K]>;

@@ -6,7 +6,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { cachedBySchema, formatJson, type Position, type Schema, type SinkRecord } from "@moldau/connect";
 import type { ConnectRecord, SourceConnector, TopicDifference } from "@moldau/connect";
-import { changeEventOf } from "@moldau/connectors-kit";
 import type { Connector } from "../connector/connector";
 import { messageOf } from "../connector/failures";
 import { partitionsOf, type Range, rangesOf } from "../connector/topics";
@@ -86,7 +85,7 @@ function compareKeys(
   return withComparison(source, options, async (inTask) => {
     const keys = new KeyFilter();
     let ranges: readonly Range[] = [];
-    let [isEqual, hasNewKey, hasTruncation] = [true, false, false];
+    let [isEqual, hasNewKey] = [true, false];
     const schemas: Schema[] = [];
     const numberOf = cachedBySchema((schema: Schema) => {
       const index = schemas.findIndex((each) => isDeepStrictEqual(each, schema));
@@ -94,7 +93,6 @@ function compareKeys(
     });
     const entriesOf = (record: SinkRecord, entry: Entry): Entry | Entry[] => {
       const form = formOf(record);
-      hasTruncation ||= changeEventOf(record)?.op === "t";
       if (form === "current") return entry;
       if (form === "foreign") return [];
       // Such a record is surplus for as long as it exists, and its row lacks a record with the present key.
@@ -116,7 +114,6 @@ function compareKeys(
         keys.add(key.startsWith(OUTDATED) ? key.slice(key.indexOf(OUTDATED, 1) + 1) : key);
       },
     });
-    // Compaction removes the truncate events of an adopted topic, and the rows before them would return.
-    return { keys: hasTruncation ? undefined : keys, ranges, isEqual: isEqual && !hasTruncation, hasNewKey };
+    return { keys, ranges, isEqual, hasNewKey };
   });
 }

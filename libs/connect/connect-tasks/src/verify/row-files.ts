@@ -23,7 +23,7 @@ export interface CompareOptions {
   readonly settle?: Settle | undefined;
   /** Of the table's rows that share a key, the copy can hold only one. A topic holds them all. */
   readonly hasOneRowPerKey?: boolean;
-  /** Called for every key that differs, and not only for those that are listed. */
+  /** Called for every key that differs, also beyond the listed ones, or that only a truncate event has removed. */
   readonly onDifference?: ((key: string) => void) | undefined;
 }
 
@@ -101,6 +101,8 @@ export class RowFiles {
     for await (const part of this.files.fold(withItem)) {
       for (const [key, { table, copy, hasEvent, tableRows }] of part) {
         const [wanted, found] = [table?.[2], isBefore(copy?.[3], this.truncation) ? undefined : copy?.[2]];
+        // Compaction removes a truncate event, and the rows before it would return.
+        if (!wanted && !found && copy?.[2] && !hasEvent) onDifference?.(key);
         if (!wanted && !found) continue;
         const differing =
           wanted && found ? columns.filter((_, index) => !isSame(wanted[index]!, found[index]!, index)) : [];
