@@ -110,11 +110,13 @@ export function topicDriver(admin: Admin): Driver {
   };
 }
 
-function inheritedValue({ source, value, synonyms }: ConfigEntry): string | number | null | undefined {
+function inheritedValue({ name, source, value, synonyms }: ConfigEntry): string | number | null | undefined {
   if (source !== TOPIC_SOURCE) return value;
   const next = synonyms.find((each) => each.source !== TOPIC_SOURCE && each.value !== null);
-  const unitMs = next?.name.endsWith(".hours") ? 3_600_000 : next?.name.endsWith(".minutes") ? 60_000 : undefined;
-  return unitMs === undefined ? next?.value : Number(next!.value) * unitMs;
+  // Brokers omit a built-in default that has another name or unit, such as log.retention.hours.
+  if (next === undefined) return synonyms.length > 0 ? topicConfigDefinitions.get(name)?.default : undefined;
+  const unitMs = next.name.endsWith(".hours") ? 3_600_000 : next.name.endsWith(".minutes") ? 60_000 : undefined;
+  return unitMs === undefined ? next.value : Number(next.value) * unitMs;
 }
 
 function withRemedy(error: Error & { code?: number; detail?: string | null }): never {
