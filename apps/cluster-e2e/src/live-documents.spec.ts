@@ -83,3 +83,37 @@ test("a consent ends with the grant of the name", async () => {
   withdrawn.add("e");
   expect((await apply("e")).changes).toEqual([]);
 });
+
+test("a return to the brokers' longer retention needs no consent, and a return to their shorter one does", async () => {
+  const topics = (config?: (days: number) => object) =>
+    [1, 30].map((days) => document(`KafkaTopic days-${days}`, { config: config?.(days) }));
+  await apply("f", ...topics((days) => ({ "retention.ms": days * 86_400_000 })));
+  expect((await apply("f", ...topics())).results).toEqual(["", expect.stringContaining("retention.ms (604800000)")]);
+});
+
+test("credentials are published once they exist, and a password that was changed by hand is restored", async () => {
+  const credentials = async () => (await admin.describeUserScramCredentials(["g"]))[0]!.credentials.length;
+  const published: number[] = [];
+  const user = {
+    ...document("KafkaUser g", { authentication: { type: "scram-sha-512" } }),
+    publishCredentials: async () => void published.push(await credentials()),
+  };
+  await apply("g", user);
+  expect(published).toEqual([1]);
+  await admin.alterUserScramCredentials([{ user: "g", mechanism: "SCRAM-SHA-512", password: "by hand" }]);
+  expect((await apply("g", user)).changes).toEqual(["updated user g (SCRAM-SHA-512)"]);
+  expect((await apply("g", user)).changes).toEqual([]);
+});
+
+test("a field for a user's Secret that cannot take effect fails its document", async () => {
+  const authentication = { type: "tls" };
+  const { results } = await apply(
+    "h",
+    document("KafkaUser h1", { authentication, template: { secret: { labels: {} } } }),
+    document("KafkaUser h2", { template: { secret: {} } }),
+    document("KafkaUser h3", { authentication: { ...authentication, validityDays: 5, renewalDays: 5 } }),
+  );
+  expect(results).toEqual(
+    [/unknown field labels/, /has no Secret/, /less than/].map((each) => expect.stringMatching(each)),
+  );
+});

@@ -7,17 +7,22 @@ import { eventReporter } from "./kubernetes/events";
 import { Lease } from "./kubernetes/lease";
 import { administratorLoop } from "./loops/administrator";
 import { certificateLoops } from "./loops/certificates";
-import { podLoop, registrationLoop } from "./loops/lifecycle";
-import type { Context, Loop } from "./loops/loop";
-import { resourceLoop } from "./loops/resources";
+import { lifecycleLoops } from "./loops/lifecycle";
+import { attempt, type Context, type Loop } from "./loops/loop";
+import { namespaceLoops } from "./loops/namespaces";
+import { Monitor } from "./monitor";
+
+const ADMIN_PORT = 9644;
 
 /** Runs until a signal ends the process. The loops are independent, so one that fails or waits delays no other. */
 export async function runOperator(settings: OperatorSettings, env: NodeJS.ProcessEnv): Promise<void> {
   const { name, namespace } = settings;
   const log = createLogger({ service: "moldau-operator", nodeId: 0, level: "info" });
-  const api = new KubernetesApi(env);
+  const monitor = new Monitor();
+  await monitor.listen(ADMIN_PORT);
+  const api = new KubernetesApi(env, monitor.onResponse);
   const self = { ...coreKind("Pod"), metadata: { name: env.POD_NAME!, uid: env.POD_UID, namespace } };
-  const context: Context = { settings, api, log, self, report: eventReporter(api, log) };
+  const context: Context = { settings, api, log, self, monitor, report: eventReporter(api, log) };
 
   const lease = new Lease(api, { name: `${name}-operator`, namespace }, self.metadata.name);
   process.on("SIGTERM", () => void lease.release().finally(() => process.exit(0)));
@@ -26,21 +31,21 @@ export async function runOperator(settings: OperatorSettings, env: NodeJS.Proces
     log.fatal("the lease could not be renewed, so another operator may take over");
     process.exit(1);
   });
+  monitor.isLeader = true;
   log.info("ready");
 
   const loops = [
-    podLoop(context),
-    registrationLoop(context),
+    ...lifecycleLoops(context),
     administratorLoop(context),
     ...certificateLoops(context),
-    ...Object.entries(settings.namespaces).map(([each, grant]) => resourceLoop(context, each, grant)),
+    ...namespaceLoops(context),
   ];
   await Promise.all(loops.map((loop) => repeat(context, loop)));
 }
 
-async function repeat({ report, self }: Context, loop: Loop): Promise<never> {
+async function repeat(context: Context, loop: Loop): Promise<never> {
   for (;;) {
-    await loop.pass().catch((error: Error) => report(self, "Failed", `${loop.name}: ${error.message}`));
+    await attempt(context, loop);
     await delay(timerMs(loop.pauseMs));
   }
 }

@@ -36,17 +36,32 @@ security:
 # A Job validates the configuration and decommissions surplus brokers before each upgrade and rollback.
 upgradeCheck:
   enabled: true
+  # The Job is ended after this time, so that it cannot act long after Helm has given up. It includes pulling the image,
+  # but not the wait for a decommission.
+  deadlineSeconds: 300
 
 # See docs/operator.md.
 operator:
   enabled: false
   cpu: 100m
   memory: 512Mi
+  # Also for the Jobs of the chart. Default: pods.cpuLimit.
+  cpuLimit: ""
   # The namespaces whose KafkaTopics, KafkaUsers and other resources are applied, and the names that each may use. For example:
   #   namespaces:
   #     shop: { prefixes: [shop-] }
   #     platform: { prefixes: [""], connectors: true, sql: true }
+  #     bank: { tenant: { limits: { partitions: 500 } } }
   namespaces: {}
+  # Further namespaces, by matchLabels or matchExpressions. Each has the prefix "NAMESPACE.".
+  # With a selector, the operator can read and write the Secrets of all namespaces.
+  namespaceSelector: {}
+  # What the selected namespaces get: tenant, or connectors and sql.
+  selected: {}
+  # Lets the operator list and watch the Secrets of `namespaces`, so that it need not read each user's Secret every resyncSeconds.
+  watchSecrets: false
+  # Whether Kubernetes' roles admin, edit and view cover the resources.
+  aggregateRoles: true
   # Whether the chart installs the CustomResourceDefinitions that are missing.
   installCrds: true
   # How long an outdated pod that runs, but is not ready, gets to recover before it is restarted.
@@ -56,6 +71,7 @@ operator:
   # NetworkPolicy egress rules with which the operator reaches the Kubernetes API.
   egress:
     - ports: [{ port: 443 }, { port: 6443 }, { port: 8443 }]
+  # The operator's pod also takes containers, initContainers, volumes, volumeMounts and podPatch, as described under `pods`.
 
 tracing:
   # An OTLP/HTTP collector for all roles and services, such as http://collector.monitoring:4318. The network policy allows its port.
@@ -124,6 +140,13 @@ pods:
   env: []
   volumes: []
   volumeMounts: []
+  # A CPU limit, which a ResourceQuota may require. It must not be below a role's `cpu`.
+  cpuLimit: ""
+  # Further containers in the pods of the roles.
+  containers: []
+  initContainers: []
+  # Merged into the pod template of the roles, like a strategic merge patch. The main container has the name of its role.
+  podPatch: {}
   securityContext:
     runAsNonRoot: true
     runAsUser: 65532
@@ -133,7 +156,7 @@ pods:
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
 
-# For each role, `cpu` is a request without a limit, and `memory` is both the request and the limit.
+# For each role, `cpu` is a request, and `memory` is both the request and the limit.
 # The JavaScript heap can use half of `memory`.
 controller:
   # 1, 3 or 5. Cannot change after installation.

@@ -16,6 +16,7 @@ const sections: readonly { title: string; folder: string; prefix?: string }[] = 
   { title: "REST proxy", folder: "libs/services/rest-proxy/" },
   { title: "SQL server", folder: "libs/sql/", prefix: "moldau_sql_" },
   { title: "Connect worker", folder: "libs/connect/connect-worker/" },
+  { title: "Kubernetes operator", folder: "apps/operator/" },
 ];
 
 /** The metrics that `createServiceMetrics` adds to every HTTP service. */
@@ -46,7 +47,7 @@ function sourceFiles(folder: string): string[] {
 }
 
 export function metricsPage(): string {
-  const found = sourceFiles("libs/").flatMap((file) =>
+  const found = ["libs/", "apps/operator/src/"].flatMap(sourceFiles).flatMap((file) =>
     metricsOf(file).map((metric) => {
       const section = sections.find(({ folder }) => file.startsWith(folder));
       if (section === undefined) throw new Error(`${file} registers metrics; add its folder to ${__filename}`);

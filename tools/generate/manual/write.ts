@@ -3,7 +3,7 @@
 //   npm run generate:manual -- --check  exits with status 1 and lists outdated pages
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { resourceSchema } from "@moldau/apply";
+import { definitionFiles, resourceSchema } from "@moldau/apply";
 import { apiTable } from "./apis";
 import { cliPage } from "./cli";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
@@ -37,6 +37,9 @@ async function main(check: boolean): Promise<void> {
     "configuration.md": configurationPage(),
     "keys-without-effect.md": keysWithoutEffectPage(),
     "resources.schema.json": resourceSchema(),
+    ...Object.fromEntries(
+      Object.entries(definitionFiles()).map(([name, text]) => [`../../deploy/helm/moldau/definitions/${name}`, text]),
+    ),
     "metrics.md": metricsPage(),
     "problems.md": problemsPage(),
     "../operations/monitoring.md": withSection("../operations/monitoring.md", "checks", checksTable()),

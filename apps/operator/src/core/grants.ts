@@ -1,14 +1,65 @@
-// What the resources of a namespace may name.
+// Which namespaces are served, and what their resources may name.
 import type { UsedName } from "@moldau/apply";
-import type { Grant } from "./release";
+import { isTerminating, type KubeObject } from "./objects";
+import type { Grant, LabelSelector, OperatorSettings } from "./release";
 
 /** A queue's dead letters are in a topic with this prefix before the queue's name. */
 const DEAD_LETTERS = /^dlq\./;
+
+/** A namespace has no dot in its name, so these prefixes never overlap. */
+export const prefixOf = (namespace: string): string => `${namespace}.`;
+
+export type Standing =
+  | { readonly state: "served" | "deleted"; readonly grant: Grant }
+  | { readonly state: "ignored"; readonly reason: string };
+
+type Settings = Pick<OperatorSettings, "namespaces" | "namespaceSelector" | "selected">;
+
+/** `object` is undefined if the namespace does not exist. */
+export function standingOf(name: string, object: KubeObject | undefined, settings: Settings): Standing {
+  const { namespaces, namespaceSelector, selected } = settings;
+  const state = object === undefined || isTerminating(object) ? "deleted" : "served";
+  if (Object.hasOwn(namespaces, name)) return { state, grant: namespaces[name]! };
+  if (!namespaceSelector || (object && !selects(namespaceSelector, object.metadata.labels ?? {}))) {
+    const remedy = namespaceSelector
+      ? "give it the labels of operator.namespaceSelector"
+      : "add it to operator.namespaces";
+    return { state: "ignored", reason: `the operator does not watch this namespace; ${remedy}` };
+  }
+  const prefix = prefixOf(name);
+  // In the names of topics, dots and underscores collide.
+  const overlaps = (other: string) => {
+    const plain = other.replaceAll("_", ".");
+    return plain !== "" && (plain.startsWith(prefix) || prefix.startsWith(plain));
+  };
+  const taken = ["dlq.", ...Object.values(namespaces).flatMap(({ prefixes }) => prefixes)].find(overlaps);
+  if (taken) return { state: "ignored", reason: `this namespace's prefix ${prefix} overlaps the prefix ${taken}` };
+  return { state, grant: { ...selected, prefixes: [prefix] } };
+}
+
+function selects(
+  { matchLabels = {}, matchExpressions = [] }: LabelSelector,
+  labels: Readonly<Record<string, string>>,
+): boolean {
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+    matchExpressions.every(({ key, operator, values }) => {
+      const isMatch =
+        Object.hasOwn(labels, key) && (!operator.endsWith("In") || values?.includes(labels[key]!) === true);
+      return isMatch === (operator === "In" || operator === "Exists");
+    })
+  );
+}
 
 /** Why the namespace must not use the name. */
 export function objectionTo({ type, name }: UsedName, grant: Grant, superUsers: readonly string[]): string | undefined {
   const { prefixes } = grant;
   if (type === "user" && superUsers.includes(`User:${name}`)) return `${name} is a super user; choose another name`;
+  if (grant.tenant) {
+    // The gateways confine all other names.
+    const isService = type === "sql" || type === "connector" || type === "subject";
+    return isService ? "the cluster's schema registry, SQL and Connect do not serve tenants" : undefined;
+  }
   // Connectors and queries run with the permissions of their service, whatever their names are.
   if (type === "sql") return grant.sql ? undefined : "this namespace needs sql: true in operator.namespaces";
   if (type === "connector" && !grant.connectors) return "this namespace needs connectors: true in operator.namespaces";

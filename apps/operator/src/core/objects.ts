@@ -55,7 +55,11 @@ interface ClaimSpec {
 
 export interface Claim extends KubeObject {
   readonly spec: ClaimSpec;
-  readonly status: { readonly phase?: string; readonly conditions?: readonly Condition[] };
+  readonly status: {
+    readonly phase?: string;
+    readonly capacity?: { readonly storage: string };
+    readonly conditions?: readonly Condition[];
+  };
 }
 
 export interface StatefulSet extends KubeObject {

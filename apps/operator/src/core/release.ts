@@ -31,6 +31,17 @@ export interface Grant {
   readonly prefixes: readonly string[];
   readonly connectors?: boolean;
   readonly sql?: boolean;
+  /** The namespace is the tenant with its name. The fields are those of a KafkaTenant. */
+  readonly tenant?: true | false | { readonly limits?: object; readonly adoptUsers?: boolean };
+}
+
+export interface LabelSelector {
+  readonly matchLabels?: Readonly<Record<string, string>>;
+  readonly matchExpressions?: readonly {
+    readonly key: string;
+    readonly operator: "In" | "NotIn" | "Exists" | "DoesNotExist";
+    readonly values?: readonly string[];
+  }[];
 }
 
 /** The fields of cert-manager's Certificate that the chart uses. */
@@ -50,8 +61,21 @@ export interface OperatorSettings extends Release {
   readonly mutualTlsBootstrap?: string;
   readonly services: Readonly<Record<string, string>>;
   readonly namespaces: Readonly<Record<string, Grant>>;
+  /** The namespaces that this upgrade has removed from `namespaces`. The operator may still write statuses there. */
+  readonly formerNamespaces?: readonly string[];
+  /** With it, the operator has its permissions in all namespaces. */
+  readonly namespaceSelector?: LabelSelector;
+  readonly selected?: Omit<Grant, "prefixes">;
+  readonly watchSecrets?: boolean;
+  /** Earlier charts give the operator no permission to watch, and do not set this. */
+  readonly mayWatch?: boolean;
   /** Principals, such as User:admin. */
   readonly superUsers: readonly string[];
+}
+
+export interface RolloutSettings extends Release {
+  /** Earlier charts give the Job no permission for claims, and do not set this. */
+  readonly awaitsVolumes?: boolean;
 }
 
 export interface RoleConfiguration {
@@ -63,6 +87,8 @@ export interface RoleConfiguration {
 }
 
 export interface UpgradeSettings extends Release {
+  /** Each step has its own Job. Earlier charts have one Job for all steps, and do not set this. */
+  readonly step?: "start" | "await-drain" | "release-claims";
   readonly configurations: readonly RoleConfiguration[];
   readonly hasOperator: boolean;
   /** What Helm has found, for an installed chart that has not stored its topology. */

@@ -1,20 +1,21 @@
-import type { DocumentOutcome } from "@moldau/apply";
+import { type DocumentOutcome, UNSEEN_REASON } from "@moldau/apply";
 import { CLUSTER_LABEL, type Condition, conditionOf, type CustomResource } from "./objects";
 
 const MESSAGE_LENGTH_MAX = 2_000;
 
-const UNLABELLED: DocumentOutcome = {
+export const failure = (...problems: string[]): DocumentOutcome => ({
   isPaused: false,
   allowsDeletion: false,
-  problems: [`no cluster is selected; add the label ${CLUSTER_LABEL} with the name of the Helm release`],
+  problems,
   warnings: [],
-};
+});
+
+const UNLABELLED = failure(`no cluster is selected; add the label ${CLUSTER_LABEL} with the name of the Helm release`);
 
 /** The status of a resource that does not name this release. Another operator may manage it, so an existing status stays. */
 export function foreignStatus(resource: CustomResource, now: string): CustomResource["status"] {
-  return resource.status || resource.metadata.labels?.[CLUSTER_LABEL]
-    ? undefined
-    : changedStatus(resource, UNLABELLED, now);
+  const hasStatus = resource.status && conditionOf(resource, "Ready")?.reason !== UNSEEN_REASON;
+  return hasStatus || resource.metadata.labels?.[CLUSTER_LABEL] ? undefined : changedStatus(resource, UNLABELLED, now);
 }
 
 /** The status to write, or undefined if the resource has it. Argo CD's health checks for Strimzi read these conditions. */

@@ -1,5 +1,5 @@
 // Grows claims, replaces them on request, and deletes those of removed brokers.
-import { bytesOf, type Claim, GROUP, isReady, isTerminating } from "./objects";
+import { bytesOf, type Claim, conditionOf, GROUP, isReady, isTerminating } from "./objects";
 import { obstacleToWipe } from "./safety";
 import {
   isToBeReplaced,
@@ -36,10 +36,21 @@ const hasClaim = (member: Member): member is Claimed => member.claim !== undefin
 
 /** This does not depend on health, because a full disk may be what makes the cluster unhealthy. */
 function growth({ size }: ObservedSet, { claim }: Claimed): Step | undefined {
-  if (claim.status.phase !== "Bound" || bytesOf(claim.spec.resources.requests.storage) >= bytesOf(size!))
-    return undefined;
+  if (claim.status.phase !== "Bound") return undefined;
+  if (bytesOf(claim.spec.resources.requests.storage) >= bytesOf(size!)) {
+    const error = isTooSmall(claim, size!) && growthError(claim);
+    return error ? wait(claim, `the volume cannot grow to ${size}: ${error}`) : undefined;
+  }
   const patch = { spec: { resources: { requests: { storage: size } } } };
   return { action: "patch", object: claim, patch, message: `growing the volume to ${size}` };
+}
+
+export const isTooSmall = ({ status }: Claim, size: string): boolean =>
+  status.capacity !== undefined && bytesOf(status.capacity.storage) < bytesOf(size);
+
+/** What the storage driver has reported about a growth that fails. */
+export function growthError(claim: Claim): string | undefined {
+  return (conditionOf(claim, "ControllerResizeError") ?? conditionOf(claim, "NodeResizeError"))?.message;
 }
 
 function adoption(observation: Observation, { claim, pod }: Claimed): Step | undefined {

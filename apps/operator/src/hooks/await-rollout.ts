@@ -1,13 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { StatefulSet } from "../core/objects";
-import type { Release } from "../core/release";
-import { KubernetesApi, STATEFUL_SET } from "../kubernetes/api";
+import { bytesOf, type Claim, type StatefulSet } from "../core/objects";
+import type { RolloutSettings } from "../core/release";
+import { growthError, isTooSmall } from "../core/volumes";
+import { ApiError, coreKind, KubernetesApi, STATEFUL_SET } from "../kubernetes/api";
 
 const POLL_MS = 2_000;
 
-/** Helm does not wait for a StatefulSet with the strategy OnDelete. */
+/** Helm does not wait for a StatefulSet with the strategy OnDelete, or for the volumes that the operator grows. */
 export async function awaitRollout(
-  { sets, namespace }: Release,
+  { sets, namespace, awaitsVolumes }: RolloutSettings,
   env: NodeJS.ProcessEnv,
   say: (line: string) => void,
 ): Promise<void> {
@@ -25,5 +26,35 @@ export async function awaitRollout(
       );
       await delay(POLL_MS);
     }
+  }
+  for (const { name, role, size } of sets) {
+    if (size === undefined || !awaitsVolumes) continue;
+    const set = await api.get<StatefulSet>({ ...STATEFUL_SET, metadata: { name, namespace } });
+    for (let ordinal = 0; ordinal < (set?.spec.replicas ?? 0); ordinal++) {
+      const reference = {
+        ...coreKind("PersistentVolumeClaim"),
+        metadata: { name: `data-${name}-${ordinal}`, namespace },
+      };
+      for (let claim; (claim = await api.get<Claim>(reference)) && isTooSmall(claim, size); await delay(POLL_MS)) {
+        const subject = `The volume ${claim.metadata.name} has ${claim.status.capacity!.storage}`;
+        const error = await obstacleToGrowth(api, claim, size);
+        if (error)
+          throw new Error(
+            `${subject}, and cannot grow to ${size}: ${error}\nRestore ${role}.storage.size. The rest of the upgrade is in effect.`,
+          );
+        say(`${subject}, and is growing to ${size}.`);
+      }
+    }
+  }
+}
+
+async function obstacleToGrowth(api: KubernetesApi, claim: Claim, storage: string): Promise<string | undefined> {
+  if (bytesOf(claim.spec.resources.requests.storage) >= bytesOf(storage)) return growthError(claim);
+  try {
+    await api.patch(claim, { spec: { resources: { requests: { storage } } } }, { dryRun: true });
+    return undefined;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 409) return undefined;
+    return (error as Error).message;
   }
 }

@@ -10,23 +10,46 @@ const POLL_MS = 1_000;
 /** A drain outlasts the election of a controller and the restart of a gateway. */
 const FAILURES_MAX = 5;
 
-/** Resolves when the brokers that the upgrade removes are empty. The controller continues a drain if the Job ends first. */
-export async function drainSurplus(release: Release, installed: number, say: (line: string) => void): Promise<void> {
+interface Drain {
+  readonly release: Release;
+  /** The count of brokers before the upgrade. */
+  readonly installed: number;
+  readonly say: (line: string) => void;
+}
+
+/** Decommissions the brokers that the upgrade removes. The controller continues that when the Job has ended. */
+export function startDrain(drain: Drain): Promise<void> {
+  return untilDone(drain, async (admin, plan) => {
+    await carryOut(admin, plan, drain.say);
+    return true;
+  });
+}
+
+/** Resolves when those brokers are empty. It changes nothing, because it may outlive its upgrade. */
+export function awaitDrain(drain: Drain): Promise<void> {
+  return untilDone(drain, (_, plan, status) => {
+    if (plan.start.length > 0) throw new Error(`the decommission of broker ${plan.start[0]} was cancelled`);
+    if (plan.pending.length > 0) drain.say(progressOf(status, plan));
+    return plan.pending.length === 0;
+  });
+}
+
+async function untilDone(
+  { release, installed, say }: Drain,
+  step: (admin: Admin, plan: DrainPlan, status: BalancerStatus) => Promise<boolean> | boolean,
+): Promise<void> {
   const access = new ClusterAccess(release);
   let removesBrokers = installed > release.brokers;
-  let hasBegun = false;
   for (let failures = 0; ; await delay(POLL_MS)) {
     try {
-      const status = await access.use((admin) => admin.describeBalancer());
-      if (status === undefined) throw new Error("its release cannot decommission brokers");
-      const plan = planDrain(status.brokers, { installed, wanted: release.brokers });
-      removesBrokers ||= plan.pending.length > 0;
-      // This Job may have outlived its upgrade, and must not undo what a later one has decided.
-      if (!hasBegun) await access.use((admin) => carryOut(admin, plan, say));
-      else if (plan.start.length > 0) throw new Error(`the decommission of broker ${plan.start[0]} was cancelled`);
-      hasBegun = true;
-      if (plan.pending.length === 0) return;
-      say(progressOf(status, plan));
+      const isDone = await access.use(async (admin) => {
+        const status = await admin.describeBalancer();
+        if (status === undefined) throw new Error("its release cannot decommission brokers");
+        const plan = planDrain(status.brokers, { installed, wanted: release.brokers });
+        removesBrokers ||= plan.pending.length > 0;
+        return step(admin, plan, status);
+      });
+      if (isDone) return;
       failures = 0;
     } catch (error) {
       const { message } = error as Error;

@@ -1,4 +1,6 @@
 // Runs with the new image before an upgrade or a rollback. If it fails, Helm changes nothing.
+// Helm leaves a Job behind when it gives up. The steps that change something therefore run in Jobs with a short deadline,
+// and the step that can take hours only reads.
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { bytesOf, isTerminating, type StatefulSet } from "../core/objects";
@@ -6,7 +8,7 @@ import type { Topology, UpgradeSettings } from "../core/release";
 import { forbiddenChanges } from "../core/upgrade";
 import { KubernetesApi, STATEFUL_SET, unlessStatus } from "../kubernetes/api";
 import { configurationProblems } from "./check-configuration";
-import { drainSurplus } from "./drain-surplus";
+import { awaitDrain, startDrain } from "./drain-surplus";
 
 /** From a ConfigMap of the release, which Helm has not changed yet. */
 const INSTALLED_FILE = "/etc/moldau/installed/topology.json";
@@ -20,12 +22,18 @@ export async function prepareUpgrade(
   const installed: Partial<Topology> = existsSync(INSTALLED_FILE)
     ? (JSON.parse(readFileSync(INSTALLED_FILE, "utf8")) as Topology)
     : { brokers: settings.installedBrokers };
-  const problems = forbiddenChanges(installed, settings);
-  for (const configuration of settings.configurations) problems.push(...(await configurationProblems(configuration)));
-  if (problems.length > 0) throw new Error([...problems, "Nothing was changed."].join("\n"));
-  say("The configuration is valid.");
-  await drainSurplus(settings, installed.brokers ?? 0, say);
-  if (settings.hasOperator) await releaseClaimTemplates(new KubernetesApi(env), settings, say);
+  const includes = (step: UpgradeSettings["step"]) => (settings.step ?? step) === step;
+  const drain = { release: settings, installed: installed.brokers ?? 0, say };
+  if (includes("start")) {
+    const problems = forbiddenChanges(installed, settings);
+    for (const configuration of settings.configurations) problems.push(...(await configurationProblems(configuration)));
+    if (problems.length > 0) throw new Error([...problems, "Nothing was changed."].join("\n"));
+    say("The configuration is valid.");
+    await startDrain(drain);
+  }
+  if (includes("await-drain")) await awaitDrain(drain);
+  if (includes("release-claims") && settings.hasOperator)
+    await releaseClaimTemplates(new KubernetesApi(env), settings, say);
 }
 
 /** A StatefulSet's claim template cannot change. Its pods keep running without it, and the new StatefulSet adopts them. */

@@ -1,16 +1,34 @@
-// The few requests to Kubernetes that polling needs. Its official client does not load on Node 20.
+// The few requests to Kubernetes that the operator needs. Its official client does not load on Node 20.
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
+import { createInterface } from "node:readline";
+import { CUSTOM_KINDS } from "@moldau/apply";
 import { HttpClient } from "@moldau/http-client";
 import type { KubeObject, Reference } from "../core/objects";
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TIMEOUT_MS = 15_000;
 const PAGE_SIZE = 250;
+const WATCH_SECONDS = 1_800;
+/** TCP notices an API server that has lost power, whose watches would otherwise stay silent. */
+const KEEP_ALIVE_MS = 15_000;
 
 export type Kind = Pick<Reference, "apiVersion" | "kind">;
 export const STATEFUL_SET: Kind = { apiVersion: "apps/v1", kind: "StatefulSet" };
 export const coreKind = (kind: string): Kind => ({ apiVersion: "v1", kind });
+
+export interface Collection extends Kind {
+  /** Default: all namespaces. */
+  readonly namespace?: string | undefined;
+  /** Limits it to one object. */
+  readonly name?: string | undefined;
+  readonly isMetadataOnly?: boolean;
+}
+
+export interface WatchEvent<T> {
+  readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
+  readonly object: T;
+}
 
 export class ApiError extends Error {
   constructor(
@@ -30,7 +48,23 @@ export function unlessStatus(...statuses: number[]): (error: unknown) => undefin
 
 function collectionOf({ apiVersion, kind }: Kind, namespace: string | undefined): string {
   const root = apiVersion === "v1" ? "/api/v1" : `/apis/${apiVersion}`;
-  return `${root}${namespace ? `/namespaces/${namespace}` : ""}/${kind.toLowerCase()}s`;
+  const plural = CUSTOM_KINDS.find((each) => each.kind === kind)?.plural ?? `${kind.toLowerCase()}s`;
+  return `${root}${namespace ? `/namespaces/${namespace}` : ""}/${plural}`;
+}
+
+function queryOf(collection: Collection, parameters: Record<string, string>): string {
+  const { namespace, name } = collection;
+  const query = new URLSearchParams({ ...parameters, ...(name && { fieldSelector: `metadata.name=${name}` }) });
+  return `${collectionOf(collection, namespace)}?${query.toString()}`;
+}
+
+function acceptOf({ isMetadataOnly }: Collection, suffix: "" | "List"): string | undefined {
+  return isMetadataOnly ? `application/json;as=PartialObjectMetadata${suffix};g=meta.k8s.io;v=v1` : undefined;
+}
+
+/** Items lack their kind. The field managers are most of an object's size, and an update without them keeps them. */
+function itemOf<T extends KubeObject>({ apiVersion, kind }: Kind, item: T): T {
+  return { ...item, apiVersion, kind, metadata: { ...item.metadata, managedFields: undefined } };
 }
 
 function pathOf(object: Reference): string {
@@ -50,7 +84,10 @@ export class KubernetesApi {
     isDirect: true,
   });
 
-  constructor({ KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port }: NodeJS.ProcessEnv) {
+  constructor(
+    { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port }: NodeJS.ProcessEnv,
+    private readonly onResponse?: (method: string, status: number) => void,
+  ) {
     if (!host) throw new Error("KUBERNETES_SERVICE_HOST is not set; this program runs only in a pod of the chart");
     this.origin = `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
   }
@@ -59,22 +96,68 @@ export class KubernetesApi {
     return this.call<T>("GET", pathOf(object)).catch(unlessStatus(404));
   }
 
-  /** Resolves only with a complete list. */
   async list<T extends KubeObject>(kind: Kind, namespace: string): Promise<T[]> {
-    const all: T[] = [];
-    let next = "";
-    do {
-      const path = `${collectionOf(kind, namespace)}?limit=${PAGE_SIZE}&continue=${encodeURIComponent(next)}`;
-      const { items, metadata } = await this.call<{ items: T[]; metadata: { continue?: string } }>("GET", path);
-      all.push(...items.map((item) => ({ ...item, ...kind })));
-      next = metadata.continue ?? "";
-    } while (next !== "");
-    return all;
+    return (await this.snapshot<T>({ ...kind, namespace })).items;
   }
 
-  async preferredVersion(group: string): Promise<string> {
-    const found = await this.call<{ preferredVersion: { groupVersion: string } }>("GET", `/apis/${group}`);
-    return found.preferredVersion.groupVersion;
+  /** Resolves only with a complete list. A watch continues it from `version`. */
+  async snapshot<T extends KubeObject>(collection: Collection): Promise<{ items: T[]; version: string }> {
+    const items: T[] = [];
+    for (let next = ""; ;) {
+      const path = queryOf(collection, { limit: String(PAGE_SIZE), continue: next });
+      type Page = { items: T[] | null; metadata: { continue?: string; resourceVersion: string } };
+      const page = await this.call<Page>("GET", path, undefined, acceptOf(collection, "List"));
+      items.push(...(page.items ?? []).map((item) => itemOf(collection, item)));
+      next = page.metadata.continue ?? "";
+      if (next === "") return { items, version: page.metadata.resourceVersion };
+    }
+  }
+
+  /** Ends when the server ends the watch. @throws ApiError with the status 410 if `version` is too old */
+  async *watch<T extends KubeObject>(
+    collection: Collection,
+    version: string,
+    signal: AbortSignal,
+  ): AsyncGenerator<WatchEvent<T>> {
+    const timeoutSeconds = String(Math.round(WATCH_SECONDS * (1 + Math.random())));
+    const path = queryOf(collection, {
+      watch: "1",
+      allowWatchBookmarks: "true",
+      resourceVersion: version,
+      timeoutSeconds,
+    });
+    const headers = await this.headers(acceptOf(collection, ""));
+    const response = await this.http.open({ method: "GET", url: new URL(this.origin + path), headers, signal });
+    const status = response.statusCode!;
+    this.onResponse?.("WATCH", status);
+    try {
+      if (status >= 300) throw new ApiError(status, `a watch of ${collection.kind} returned status ${status}`);
+      response.socket.setKeepAlive(true, KEEP_ALIVE_MS);
+      for await (const line of createInterface(response)) {
+        const event = JSON.parse(line) as WatchEvent<T> | { type: "ERROR"; object: { code: number; message: string } };
+        if (event.type === "ERROR") throw new ApiError(event.object.code, event.object.message);
+        yield { type: event.type, object: itemOf(collection, event.object) };
+      }
+    } finally {
+      response.destroy();
+    }
+  }
+
+  /**
+   * The preferred version of each kind of a group. It omits a kind whose definition is being deleted, which takes all of
+   * its resources with it.
+   */
+  async servedKinds(group: string): Promise<Kind[]> {
+    type Group = { versions: { groupVersion: string }[] };
+    type Resources = { resources: { kind: string; verbs: string[] }[] };
+    const found = await this.call<Group>("GET", `/apis/${group}`).catch(unlessStatus(404));
+    const kinds = new Map<string, Kind>();
+    for (const { groupVersion: apiVersion } of found?.versions ?? []) {
+      const served = await this.call<Resources>("GET", `/apis/${apiVersion}`).catch(unlessStatus(404));
+      for (const { kind, verbs } of served?.resources ?? [])
+        if (verbs.includes("create") && !kinds.has(kind)) kinds.set(kind, { apiVersion, kind });
+    }
+    return [...kinds.values()];
   }
 
   /** Creates an object, or replaces one that was read. It fails if somebody else has written the object since. */
@@ -85,9 +168,16 @@ export class KubernetesApi {
   }
 
   /** This and the next methods fail if the name now belongs to another object. */
-  async patch(object: KubeObject, patch: { metadata?: object; status?: object }): Promise<void> {
+  async patch(
+    object: KubeObject,
+    patch: { metadata?: object; spec?: object; status?: object },
+    { dryRun = false } = {},
+  ): Promise<void> {
     const metadata = { ...patch.metadata, uid: object.metadata.uid };
-    await this.call("PATCH", pathOf(object) + (patch.status ? "/status" : ""), { ...patch, metadata });
+    await this.call("PATCH", pathOf(object) + (patch.status ? "/status" : "") + (dryRun ? "?dryRun=All" : ""), {
+      ...patch,
+      metadata,
+    });
   }
 
   async delete(object: KubeObject, propagationPolicy?: "Orphan"): Promise<void> {
@@ -101,15 +191,19 @@ export class KubernetesApi {
     await this.call("POST", `${pathOf(pod)}/eviction`, { apiVersion: "policy/v1", kind: "Eviction", ...eviction });
   }
 
-  private async call<T>(method: string, path: string, body?: object): Promise<T> {
+  private async headers(accept = "application/json"): Promise<Record<string, string>> {
+    const token = await readFile(`${ACCOUNT}/token`, "utf8");
+    return { accept, authorization: `Bearer ${token}`, "user-agent": "moldau-operator" };
+  }
+
+  private async call<T>(method: string, path: string, body?: object, accept?: string): Promise<T> {
     const text = body ? JSON.stringify(body) : "";
     const headers = {
-      authorization: `Bearer ${await readFile(`${ACCOUNT}/token`, "utf8")}`,
+      ...(await this.headers(accept)),
       "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json",
-      "content-length": Buffer.byteLength(text),
-      "user-agent": "moldau-operator",
     };
     const response = await this.http.send({ method, url: new URL(this.origin + path), headers, body: text });
+    this.onResponse?.(method, response.status);
     const isJson = response.headers["content-type"]?.includes("json");
     const content = (isJson ? JSON.parse(response.body.toString()) : {}) as T & { message?: string };
     if (response.status < 300) return content;

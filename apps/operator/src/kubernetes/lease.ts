@@ -17,6 +17,8 @@ export class Lease {
   private readonly reference: Reference;
   private seen = { version: "", atMs: 0 };
   private isReleased = false;
+  /** The result of the last write. A renewal needs no read, because it fails if another operator has written since. */
+  private held: LeaseObject | undefined;
 
   /** `holder` is the name of the pod, so a restarted container continues at once. */
   constructor(
@@ -46,7 +48,8 @@ export class Lease {
   }
 
   private async write(holderIdentity: string): Promise<boolean> {
-    const lease = await this.api.get<LeaseObject>(this.reference);
+    const lease = this.held ?? (await this.api.get<LeaseObject>(this.reference));
+    this.held = undefined;
     const version = lease?.metadata.resourceVersion ?? "";
     if (version !== this.seen.version) this.seen = { version, atMs: performance.now() };
     const holder = lease?.spec.holderIdentity || this.holder;
@@ -54,7 +57,8 @@ export class Lease {
     if (holder !== this.holder && isCurrent && (await this.podExists(holder))) return false;
     const renewTime = new Date().toISOString().replace("Z", "000Z");
     const spec = { holderIdentity, leaseDurationSeconds: DURATION_MS / 1000, renewTime };
-    return (await this.api.save({ ...(lease ?? this.reference), spec }).catch(unlessStatus(409))) !== undefined;
+    this.held = await this.api.save({ ...(lease ?? this.reference), spec }).catch(unlessStatus(409));
+    return this.held !== undefined;
   }
 
   /** A killed pod cannot release its lease, and a successor that restarts often would never see it expire. */

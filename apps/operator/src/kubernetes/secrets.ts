@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from "node:util";
 import type { KubeObject, Secret } from "../core/objects";
+import { type Marks, withTemplate } from "../core/secret-template";
 import { coreKind, type KubernetesApi } from "./api";
 
 export type SecretApi = Pick<KubernetesApi, "get" | "save">;
@@ -12,7 +14,7 @@ export interface OpenSecret {
    * Sets these entries, removes the undefined ones, and keeps the others. It writes nothing, and returns false, if
    * that changes nothing.
    */
-  write(entries: Entries, owner?: KubeObject): Promise<boolean>;
+  write(entries: Entries, user?: { owner: KubeObject; template: Marks }): Promise<boolean>;
 }
 
 export async function openSecret(api: SecretApi, metadata: { name: string; namespace: string }): Promise<OpenSecret> {
@@ -22,13 +24,18 @@ export async function openSecret(api: SecretApi, metadata: { name: string; names
   return {
     object,
     entries,
-    async write(wanted, owner) {
-      const isOwned = !owner || object?.metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid);
-      if (isOwned && Object.entries(wanted).every(([key, value]) => entries[key] === value)) return false;
+    async write(wanted, user) {
+      const { labels = {}, annotations = {}, ownerReferences } = object?.metadata ?? {};
+      const marks = user && withTemplate({ labels, annotations }, user.template);
+      const isMarked =
+        !user ||
+        (ownerReferences?.some(({ uid }) => uid === user.owner.metadata.uid) &&
+          isDeepStrictEqual(marks, { labels, annotations }));
+      if (isMarked && Object.entries(wanted).every(([key, value]) => entries[key] === value)) return false;
       const former = object ?? reference;
       await api.save({
         ...former,
-        metadata: { ...former.metadata, ...(owner && { ownerReferences: [ownerReferenceOf(owner)] }) },
+        metadata: { ...former.metadata, ...marks, ...(user && { ownerReferences: [ownerReferenceOf(user.owner)] }) },
         data: { ...object?.data, ...recoded(wanted, { from: "utf8", to: "base64" }) },
       });
       return true;

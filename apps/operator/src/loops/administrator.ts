@@ -5,6 +5,7 @@ import type { Context, Loop } from "./loop";
 
 /** Gives the administrator the password of its Secret. That needs the former password, of which the operator keeps a copy. */
 export function administratorLoop({ api, settings, report, self }: Context): Loop {
+  let stored: string | undefined;
   return {
     name: "the administrator's password",
     pauseMs: 10_000,
@@ -13,8 +14,10 @@ export function administratorLoop({ api, settings, report, self }: Context): Loo
       const { sasl } = options;
       if (!sasl || !("password" in sasl)) return;
       const { username: user, password } = sasl;
+      if (password === stored) return;
       const copy = await openSecret(api, { name: `${settings.name}-operator`, namespace: settings.namespace });
       const former = copy.entries.password;
+      stored = former;
       if (former === password) return;
       await withAdmin(options, (admin) => admin.describeCluster()).catch(async (error: unknown) => {
         if (former === undefined) throw error;

@@ -32,9 +32,13 @@ export function pairOf({ entries }: OpenSecret, stem = "tls"): CertificateAndKey
   return certificate && key ? { certificate, key } : undefined;
 }
 
-export function isCurrent({ certificate }: CertificateAndKey, authority: CertificateAndKey): boolean {
+export function isCurrent(
+  { certificate }: CertificateAndKey,
+  authority: CertificateAndKey,
+  renewalMs?: number,
+): boolean {
   const parsed = new X509Certificate(certificate);
-  return !isDue(parsed) && parsed.verify(new X509Certificate(authority.certificate).publicKey);
+  return !isDue(parsed, renewalMs) && parsed.verify(new X509Certificate(authority.certificate).publicKey);
 }
 
 export async function renewCertificates(api: SecretApi, settings: Settings, announce: Announce): Promise<void> {
@@ -94,9 +98,9 @@ function namesOf({ dnsNames = [], ipAddresses = [], uris }: WantedCertificate, f
   };
 }
 
-/** A certificate is renewed in the last third of its life. */
-function isDue({ validFrom, validTo }: X509Certificate): boolean {
-  return 3 * (Date.parse(validTo) - Date.now()) < Date.parse(validTo) - Date.parse(validFrom);
+/** By default, a certificate is renewed in the last third of its life. */
+function isDue({ validFrom, validTo }: X509Certificate, renewalMs?: number): boolean {
+  return Date.parse(validTo) - Date.now() < (renewalMs ?? (Date.parse(validTo) - Date.parse(validFrom)) / 3);
 }
 
 function certificatesIn(pem: string): X509Certificate[] {

@@ -1,51 +1,74 @@
 // Observes pods and volumes, and carries out what the core decides about them.
 import { ClusterAccess, viewOf } from "../cluster-access";
-import { type Claim, named, type Pod, type StatefulSet } from "../core/objects";
+import { type Claim, type KubeObject, named, type Pod, type StatefulSet } from "../core/objects";
 import { decideRegistrations } from "../core/registrations";
 import { decideRoll } from "../core/roll";
-import type { Action, Observation } from "../core/steps";
-import { decideVolumes } from "../core/volumes";
-import { ApiError, coreKind, STATEFUL_SET } from "../kubernetes/api";
+import { type Action, membersOf, type Observation } from "../core/steps";
+import { decideVolumes, isTooSmall } from "../core/volumes";
+import { ApiError, coreKind, type Kind, STATEFUL_SET } from "../kubernetes/api";
+import { Watched } from "../kubernetes/watched";
 import type { Context, Loop } from "./loop";
 
-export function podLoop(context: Context): Loop {
-  const access = new ClusterAccess(context.settings);
-  const decide = (observation: Observation) => [...decideRoll(observation), ...decideVolumes(observation)];
-  return {
-    name: "pods and volumes",
-    pauseMs: 2_000,
-    async pass() {
-      const observation = await observe(context);
+type Lister = <T extends KubeObject>(kind: Kind) => Promise<T[]>;
+
+export function lifecycleLoops(context: Context): Loop[] {
+  const { api, settings, monitor } = context;
+  const { namespace, mayWatch } = settings;
+  const copies = new Map<string, Watched<KubeObject>>();
+  const watched = (async (kind: Kind) => {
+    if (!copies.has(kind.kind))
+      copies.set(kind.kind, new Watched({ api, mayWatch, collection: () => ({ ...kind, namespace }) }));
+    return [...(await copies.get(kind.kind)!.in(namespace)).values()];
+  }) as Lister;
+  /** When Kubernetes may be asked again for a change that it has rejected. */
+  const retryMs = new Map<string, number>();
+  const keyOf = ({ object, message }: Action) => `${object.metadata.uid} ${message}`;
+
+  /** Watches show whether there is anything to do. They can lag behind, so a change is decided again from new lists. */
+  async function act(access: ClusterAccess, decide: (observation: Observation) => Promise<Action[]>): Promise<void> {
+    for (const [key, atMs] of retryMs) if (atMs < performance.now()) retryMs.delete(key);
+    const stepsFrom = async (list: Lister) =>
+      (await decide(await observe(context, list))).filter((step) => !retryMs.has(keyOf(step)));
+    let steps = await stepsFrom(watched);
+    if (steps.some(({ action }) => action !== "wait")) steps = await stepsFrom((kind) => api.list(kind, namespace));
+    for (const step of steps) {
+      const isRejected = (await carryOut(context, access, step)) === "rejected";
+      if (isRejected) retryMs.set(keyOf(step), performance.now() + 1000 * settings.resyncSeconds);
+    }
+  }
+
+  const [podAccess, nodeAccess] = [new ClusterAccess(settings), new ClusterAccess(settings)];
+  const podPass = () =>
+    act(podAccess, async (observation) => {
+      monitor.undersizedVolumes = observation.sets.flatMap((set) =>
+        membersOf(observation, set).filter(({ claim }) => set.size && claim && isTooSmall(claim, set.size)),
+      ).length;
+      const decide = (seen: Observation) => [...decideRoll(seen), ...decideVolumes(seen)];
       let steps = decide(observation);
       if (steps.some(({ action }) => action === "inspect"))
-        steps = decide({ ...observation, cluster: await access.use(viewOf).catch((error: Error) => error) });
-      for (const step of steps) if (step.action !== "inspect") await carryOut(context, access, step);
-    },
+        steps = decide({ ...observation, cluster: await podAccess.use(viewOf).catch((error: Error) => error) });
+      return steps.filter((step) => step.action !== "inspect");
+    });
+  const registrationPass = async () => {
+    const { nodes } = await nodeAccess.use((admin) => admin.describeNodes());
+    if (nodes.some(({ state }) => state !== "up"))
+      await act(nodeAccess, (observation) => Promise.resolve(decideRegistrations(observation, nodes)));
   };
+  return [
+    { name: "pods and volumes", pauseMs: 2_000, pass: podPass },
+    { name: "registrations", pauseMs: 10_000, pass: registrationPass },
+  ];
 }
 
-export function registrationLoop(context: Context): Loop {
-  const access = new ClusterAccess(context.settings);
-  return {
-    name: "registrations",
-    pauseMs: 10_000,
-    async pass() {
-      const { nodes } = await access.use((admin) => admin.describeNodes());
-      if (nodes.every(({ state }) => state === "up")) return;
-      for (const step of decideRegistrations(await observe(context), nodes)) await carryOut(context, access, step);
-    },
-  };
-}
-
-async function observe({ api, settings: { namespace, sets, patienceSeconds } }: Context): Promise<Observation> {
+async function observe({ settings: { sets, patienceSeconds } }: Context, list: Lister): Promise<Observation> {
   // In the other order, a pod of a newer template would look outdated.
-  const pods = await api.list<Pod>(coreKind("Pod"), namespace);
-  const objects = await api.list<StatefulSet>(STATEFUL_SET, namespace);
+  const pods = await list<Pod>(coreKind("Pod"));
+  const objects = await list<StatefulSet>(STATEFUL_SET);
   return {
     nowMs: Date.now(),
     patienceMs: 1000 * patienceSeconds,
     pods,
-    claims: await api.list<Claim>(coreKind("PersistentVolumeClaim"), namespace),
+    claims: await list<Claim>(coreKind("PersistentVolumeClaim")),
     sets: sets.flatMap((set) => {
       const object = named(objects, set.name);
       return object ? [{ ...set, object }] : [];
@@ -53,7 +76,7 @@ async function observe({ api, settings: { namespace, sets, patienceSeconds } }: 
   };
 }
 
-async function carryOut({ api, report }: Context, access: ClusterAccess, step: Action): Promise<void> {
+async function carryOut({ api, report }: Context, access: ClusterAccess, step: Action): Promise<"rejected" | void> {
   const { object, message } = step;
   if (step.action === "wait") return report(object, "Waiting", message);
   try {
@@ -66,5 +89,6 @@ async function carryOut({ api, report }: Context, access: ClusterAccess, step: A
     // The object has changed, and the next pass decides again.
     if (status === 404 || status === 409) return;
     await report(object, status === 429 ? "Waiting" : "Failed", `${message}: ${(error as Error).message}`);
+    if (status === 403 || status === 422) return "rejected";
   }
 }

@@ -1,84 +1,126 @@
 // Applies the custom resources of one namespace, and writes their status.
-import { applyDocuments, type LiveDocument, RESOURCE_KINDS } from "@moldau/apply";
+import { applyDocuments, type DocumentOutcome, type LiveDocument, type LocalCluster } from "@moldau/apply";
 import { clientOptionsOf } from "../cluster-access";
-import { objectionTo } from "../core/grants";
-import { ALLOW, CLUSTER_LABEL, type CustomResource, GROUP, isTerminating } from "../core/objects";
+import { objectionTo, prefixOf, type Standing } from "../core/grants";
+import { ALLOW, CLUSTER_LABEL, type CustomResource } from "../core/objects";
 import type { Grant } from "../core/release";
-import { changedStatus, foreignStatus } from "../core/status";
-import { ApiError, coreKind, unlessStatus } from "../kubernetes/api";
-import type { Context, Loop } from "./loop";
-import { provideCredentials } from "./user-secrets";
+import { changedStatus, failure, foreignStatus } from "../core/status";
+import { unlessStatus } from "../kubernetes/api";
+import type { NamespaceWatch } from "../kubernetes/namespace-watch";
+import type { Context } from "./loop";
+import { type Apply, applyAsTenant, type Result, type TenantMemory } from "./tenants";
+import { userSecrets } from "./user-secrets";
 
-const STRIMZI_KINDS = ["KafkaTopic", "KafkaUser", "KafkaConnector"];
+/** What spares the next pass work. It is never needed for a correct result. */
+export interface PassMemory extends TenantMemory {
+  /** By owner. */
+  readonly fingerprints: Map<string, Map<string, { secret: string; fingerprint: string }>>;
+}
 
-export function resourceLoop(context: Context, namespace: string, grant: Grant): Loop {
+interface Pass {
+  readonly namespace: string;
+  readonly standing: Standing;
+  /** Undefined if the namespace does not exist. */
+  readonly watch: NamespaceWatch | undefined;
+  readonly memory: PassMemory;
+}
+
+export const namespaceOfOwner = (owner: string): string | undefined =>
+  /^kubernetes-([a-z0-9-]+)(\.tenant)?$/.exec(owner)?.[1];
+
+export async function clusterOf({ settings }: Context): Promise<LocalCluster> {
+  const remedy = (service: string) => `set ${service}.enabled in the chart`;
+  return { client: await clientOptionsOf(settings), urls: settings.services, remedy };
+}
+
+/** Resolves with the problems that belong to no resource. */
+export async function resourcePass(context: Context, pass: Pass): Promise<string[]> {
+  const { namespace, standing, watch } = pass;
+  const { resources, unlistedKinds } =
+    watch && standing.state !== "deleted" ? await watch.resourcesIn(namespace) : { resources: [], unlistedKinds: [] };
+  const isOwn = (resource: CustomResource) => isOfRelease(context, resource);
+  if (standing.state === "ignored") {
+    await writeStatuses(context, namespace, resources.filter(isOwn), () => failure(standing.reason));
+    return [];
+  }
+  const { outcomes, problems } = await applyResources(context, {
+    ...pass,
+    resources,
+    unlistedKinds,
+    grant: standing.grant,
+  }).catch(async (error: Error) => {
+    // What was in effect still is, but a resource that has changed since must show why it is not.
+    const isNew = ({ status, metadata }: CustomResource) => status?.observedGeneration !== metadata.generation;
+    await writeStatuses(context, namespace, resources, (each) => (isNew(each) ? failure(error.message) : undefined));
+    throw error;
+  });
+  await writeStatuses(context, namespace, resources, (_, index) => outcomes[index]);
+  if (unlistedKinds.length === 0) return problems;
+  return [
+    ...problems,
+    `there is no CustomResourceDefinition for ${unlistedKinds.join(", ")}; upgrade the release to create it`,
+  ];
+}
+
+const isOfRelease = ({ settings }: Context, { metadata }: CustomResource) =>
+  metadata.labels?.[CLUSTER_LABEL] === settings.name;
+
+async function applyResources(
+  context: Context,
+  pass: Pass & { grant: Grant; resources: readonly CustomResource[]; unlistedKinds: readonly string[] },
+): Promise<Result> {
+  const { namespace, grant, resources, unlistedKinds, memory, watch } = pass;
   const { api, settings } = context;
   const log = context.log.child({ namespace });
-  const fingerprints = new Map<string, { secret: string; fingerprint: string }>();
-  let applied = { version: "", atMs: 0 };
-  return {
-    name: `the namespace ${namespace}`,
-    pauseMs: 5_000,
-    async pass() {
-      const resources = await listResources(context, namespace);
-      const version = JSON.stringify(
-        resources.map(({ metadata }) => [metadata.uid, metadata.generation, metadata.labels, metadata.annotations]),
-      );
-      if (version === applied.version && performance.now() - applied.atMs < 1000 * settings.resyncSeconds) return;
-      const documents = resources.map((resource) => documentOf(context, resource));
-      const cluster = {
-        client: await clientOptionsOf(settings),
-        urls: settings.services,
-        remedy: (service: string) => `set ${service}.enabled in the chart`,
-      };
-      const { outcomes, problems } = await applyDocuments(documents, cluster, {
-        owner: `kubernetes-${namespace}`,
-        objectionTo: (name) => objectionTo(name, grant, settings.superUsers),
-        consentRemedy: (consent) => `confirm this with the annotation ${ALLOW}: ${consent}`,
-        onChange: (text) => log.info(text),
-        fingerprints,
-      });
-      for (const [index, resource] of resources.entries()) {
-        const now = new Date().toISOString();
-        const status = documents[index]!.isForeign
-          ? foreignStatus(resource, now)
-          : changedStatus(resource, outcomes[index]!, now);
-        // The resource may have been deleted or recreated in the meantime.
-        if (status) await api.patch(resource, { status }).catch(unlessStatus(404, 409, 422));
-      }
-      applied = { version, atMs: performance.now() };
-      if (problems.length > 0) throw new Error(problems.join("; "));
-    },
+  const credentialsOf = userSecrets(context, watch?.secretsIn(namespace) ?? api);
+  const documents = resources.map((resource): LiveDocument => {
+    const { kind, spec } = resource;
+    const { annotations = {} } = resource.metadata;
+    // The names of users are global. In a tenant, the gateways add the prefix to all other names.
+    const name = (grant.tenant && kind === "KafkaUser" ? prefixOf(namespace) : "") + resource.metadata.name;
+    return {
+      manifest: { kind, metadata: { name, annotations }, spec },
+      isForeign: !isOfRelease(context, resource),
+      consents: annotations[ALLOW]?.match(/[^\s,]+/g) ?? [],
+      ...credentialsOf(resource, name),
+    };
+  });
+  const apply: Apply = (some, cluster, { ownerSuffix = "", ...options } = {}) => {
+    const owner = `kubernetes-${namespace}${ownerSuffix}`;
+    if (!memory.fingerprints.has(owner)) memory.fingerprints.set(owner, new Map());
+    return applyDocuments(some, cluster, {
+      owner,
+      objectionTo: (name) => objectionTo(name, grant, settings.superUsers),
+      consentRemedy: (consent) => `confirm this with the annotation ${ALLOW}: ${consent}`,
+      onChange: (text) => log.info(text),
+      fingerprints: memory.fingerprints.get(owner),
+      unlistedKinds,
+      ...options,
+    });
   };
+  const cluster = await clusterOf(context);
+  if (!grant.tenant) return apply(documents, cluster);
+  const spec = grant.tenant === true ? {} : grant.tenant;
+  const isDeleted = pass.standing.state === "deleted";
+  return applyAsTenant({ name: namespace, spec, isDeleted, documents, unlistedKinds, cluster, memory, apply });
 }
 
-function documentOf(context: Context, resource: CustomResource): LiveDocument {
-  const { kind, spec } = resource;
-  const { name, labels = {}, annotations = {} } = resource.metadata;
-  return {
-    manifest: { kind, metadata: { name, annotations }, spec },
-    isForeign: labels[CLUSTER_LABEL] !== context.settings.name,
-    consents: annotations[ALLOW]?.match(/[^\s,]+/g) ?? [],
-    provideCredentials: (authentication) => provideCredentials(context, resource, authentication),
-  };
-}
-
-/** The oldest first, because it wins a conflict. An incomplete list is an error, because it would revoke permissions. */
-async function listResources({ api }: Context, namespace: string): Promise<CustomResource[]> {
-  const found = await api.get({ ...coreKind("Namespace"), metadata: { name: namespace } });
-  if (found === undefined || isTerminating(found)) return [];
-  try {
-    const strimzi = await api.preferredVersion("kafka.strimzi.io");
-    const lists = RESOURCE_KINDS.map((kind) =>
-      api.list<CustomResource>({ apiVersion: STRIMZI_KINDS.includes(kind) ? strimzi : `${GROUP}/v1`, kind }, namespace),
-    );
-    return (await Promise.all(lists))
-      .flat()
-      .filter((resource) => !isTerminating(resource))
-      .sort((a, b) => Date.parse(a.metadata.creationTimestamp) - Date.parse(b.metadata.creationTimestamp));
-  } catch (error) {
-    if (!(error instanceof ApiError) || ![403, 404].includes(error.status)) throw error;
-    const missing = error.status === 403 ? "the operator's Role" : "a CustomResourceDefinition";
-    throw new Error(`${missing} is missing; upgrade the release to create it`, { cause: error });
+async function writeStatuses(
+  context: Context,
+  namespace: string,
+  resources: readonly CustomResource[],
+  outcomeOf: (resource: CustomResource, index: number) => DocumentOutcome | undefined,
+): Promise<void> {
+  const written: CustomResource[] = [];
+  for (const [index, resource] of resources.entries()) {
+    const now = new Date().toISOString();
+    const outcome = outcomeOf(resource, index);
+    const isOwn = isOfRelease(context, resource);
+    const status = isOwn ? outcome && changedStatus(resource, outcome, now) : foreignStatus(resource, now);
+    // The resource may have been deleted or recreated in the meantime.
+    if (status) await context.api.patch(resource, { status }).catch(unlessStatus(404, 409, 422));
+    if (isOwn) written.push(status ? { ...resource, status } : resource);
   }
+  if (written.length > 0) context.monitor.resources.set(namespace, written);
+  else context.monitor.resources.delete(namespace);
 }

@@ -1,15 +1,16 @@
 {{/* With --reuse-values, an upgrade from an earlier chart lacks the defaults in values.yaml. */}}
 {{- define "moldau.operatorValues" -}}
 {{- $ports := list (dict "port" 443) (dict "port" 6443) (dict "port" 8443) }}
-{{- $own := dict "cpu" "100m" "memory" "512Mi" "namespaces" dict "installCrds" true "patienceSeconds" 300 "resyncSeconds" 60 "egress" (list (dict "ports" $ports)) }}
+{{- $own := dict "cpu" "100m" "memory" "512Mi" "namespaces" dict "installCrds" true "aggregateRoles" true "patienceSeconds" 300 "resyncSeconds" 60 "egress" (list (dict "ports" $ports)) }}
 {{- range $key, $value := .Values.operator }}{{ $_ := set $own $key $value }}{{ end }}
+{{- $_ := set $own "cpuLimit" ($own.cpuLimit | default .Values.pods.cpuLimit) }}
+{{- $_ := set $own "watchSecrets" (not (empty (or $own.watchSecrets $own.namespaceSelector))) }}
 {{- toYaml $own }}
 {{- end }}
 
-{{/* The kinds that the operator applies, by their group. */}}
-{{- define "moldau.kinds" -}}
-kafka.strimzi.io: [KafkaTopic, KafkaUser, KafkaConnector]
-moldau.dev: [KafkaQueue, KafkaGroup, KafkaQuota, KafkaAcl, KafkaSchema, KafkaSql]
+{{/* "true" or empty: whether the operator has probes and metrics. Values may still name the image of release 0.5. */}}
+{{- define "moldau.operatorHasPort" -}}
+{{- if and (.Values.operator).enabled (not (regexMatch "^v?0\\.5($|[.@-])" .Values.image.tag)) }}true{{ end }}
 {{- end }}
 
 {{/* A service account with its permissions and its route to the API, from (list $ COMPONENT RULES ANNOTATIONS). */}}
@@ -60,6 +61,7 @@ spec:
 {{- $_ := set $volumes "client" (dict "secret" (dict "secretName" (include "moldau.adminSecret" $) "optional" true)) }}
 {{- $_ := set $volumes "internal-tls" (dict "secret" (dict "secretName" (print $.Release.Name "-internal-tls") "optional" true "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) }}
 {{- end }}
+{{- $extras := eq $command "run" | ternary $operator dict }}
 {{- $program := "/opt/moldau/node_modules/moldau/dist/operator.cjs" -}}
 metadata:
   labels: {{- merge (include "moldau.roleLabels" (list $ $component) | fromYaml) $own.labels | toYaml | nindent 4 }}
@@ -71,6 +73,9 @@ spec:
   {{- include "moldau.podBasics" (list $ $own) | nindent 2 }}
   {{- with $own.nodeAffinity }}
   affinity: {{- dict "nodeAffinity" . | toYaml | nindent 4 }}
+  {{- end }}
+  {{- with $extras.initContainers }}
+  initContainers: {{- toYaml . | nindent 4 }}
   {{- end }}
   containers:
     - name: {{ $component }}
@@ -87,13 +92,28 @@ spec:
         - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
         {{- /* Kubernetes would expand $(NAME). */}}
         - { name: RELEASE, value: {{ last . | replace "$" "\\u0024" | quote }} }
+      {{- if and $extras (include "moldau.operatorHasPort" $) }}
+      ports: [{ name: admin, containerPort: {{ include "moldau.port" "admin" }} }]
+      startupProbe: { httpGet: { path: /livez, port: admin }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 }
+      livenessProbe: { httpGet: { path: /livez, port: admin }, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6 }
+      readinessProbe: { httpGet: { path: /readyz, port: admin }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 5 }
+      {{- end }}
       volumeMounts:
         {{- range $folder, $_ := $volumes }}
         - { name: {{ $folder }}, mountPath: /etc/moldau/{{ $folder }}, readOnly: true }
         {{- end }}
+        {{- with $extras.volumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    {{- with $extras.containers }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   volumes:
     {{- range $folder, $source := $volumes }}
     - name: {{ $folder }}
       {{- toYaml $source | nindent 6 }}
+    {{- end }}
+    {{- with $extras.volumes }}
+    {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}

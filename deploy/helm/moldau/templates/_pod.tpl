@@ -65,15 +65,22 @@ profiles: { secret: { secretName: {{ include "moldau.adminSecret" $ }}, items: [
 {{- end }}
 {{- end }}
 
+{{- define "moldau.milliCpus" -}}
+{{ mulf (toString . | trimSuffix "m") (toString . | hasSuffix "m" | ternary 1 1000) }}
+{{- end }}
+
 {{/* What all containers have in common, from (list $ VALUES-OF-THE-ROLE). */}}
 {{- define "moldau.container" -}}
 {{- $ := first . }}
-{{- $own := last . -}}
+{{- $own := last . }}
+{{- if and $own.cpuLimit (lt (include "moldau.milliCpus" $own.cpuLimit | float64) (include "moldau.milliCpus" $own.cpu | float64)) }}
+{{- fail (printf "cpuLimit is %v where cpu is %v, and Kubernetes rejects a limit below the request" $own.cpuLimit $own.cpu) }}
+{{- end -}}
 image: "{{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}"
 imagePullPolicy: {{ $.Values.image.pullPolicy }}
 resources:
   requests: { cpu: {{ quote $own.cpu }}, memory: {{ $own.memory }} }
-  limits: { memory: {{ $own.memory }} }
+  limits: { {{ with $own.cpuLimit }}cpu: {{ quote . }}, {{ end }}memory: {{ $own.memory }} }
 securityContext:
   readOnlyRootFilesystem: true
   allowPrivilegeEscalation: false
@@ -108,6 +115,12 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 
 {{/* The pod template of a role. */}}
 {{- define "moldau.pod" -}}
+{{- $values := (first .).Values }}
+{{- $own := get $values (last .) }}
+{{- include "moldau.patched" (list (include "moldau.plainPod" .) (hasKey $own "podPatch" | ternary $own.podPatch $values.pods.podPatch)) }}
+{{- end }}
+
+{{- define "moldau.plainPod" -}}
 {{- $ := first . }}
 {{- $role := last . }}
 {{- $own := deepCopy $.Values.pods }}
@@ -147,9 +160,15 @@ spec:
       whenUnsatisfiable: {{ eq $own.spreadOverZones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
       labelSelector:
         matchLabels: {{- toYaml $labels | nindent 10 }}
+  {{- if or (eq $role "registry") $own.initContainers }}
+  initContainers:
+  {{- end }}
+  {{- /* These are first, because the next one may need a sidecar among them to reach the cluster. */}}
+  {{- with $own.initContainers }}
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- if eq $role "registry" }}
   {{- /* The registry itself would make do with the brokers that are there, which at an installation may be one. */}}
-  initContainers:
     - name: create-topic
       {{- include "moldau.container" (list $ $own) | nindent 6 }}
       args:
@@ -217,6 +236,9 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- end }}
+    {{- with $own.containers }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   {{- if or $files $own.volumes }}
   volumes:
     {{- range $folder, $source := $files }}

@@ -40,7 +40,12 @@
 {{- end }}
 
 {{- define "moldau.operatorSettings" -}}
-{{- $own := pick (include "moldau.operatorValues" . | fromYaml) "patienceSeconds" "resyncSeconds" "namespaces" }}
+{{- $values := include "moldau.operatorValues" . | fromYaml }}
+{{- $own := pick $values "patienceSeconds" "resyncSeconds" "namespaces" "watchSecrets" }}
+{{- with $values.namespaceSelector }}{{ $own = merge $own (dict "namespaceSelector" . "selected" ($values.selected | default dict)) }}{{ end }}
+{{- $_ := set $own "namespaces" (include "moldau.grants" . | fromJson) }}
+{{- $_ := set $own "formerNamespaces" (include "moldau.formerNamespaces" . | fromJsonArray) }}
+{{- $_ := set $own "mayWatch" true }}
 {{- $_ := set $own "certificates" dict }}
 {{- if and .Values.security.enabled (eq .Values.security.certificates "operator") }}
 {{- range $part, $spec := include "moldau.certificates" . | fromJson }}

@@ -30,6 +30,8 @@ metadata: {{- include "moldau.metadata" (list $ "apply") | nindent 2 }}
 spec:
   {{- /* Without --wait, the hook starts before the cluster is ready. */}}
   backoffLimit: 6
+  {{- /* A Job that Helm has left behind must not apply its files days later. */}}
+  activeDeadlineSeconds: 3600
   template:
     metadata:
       labels: {{- merge (include "moldau.roleLabels" (list $ "apply") | fromYaml) $own.labels | toYaml | nindent 8 }}
@@ -44,7 +46,7 @@ spec:
       {{- end }}
       containers:
         - name: apply
-          {{- include "moldau.container" (list $ (dict "cpu" "100m" "memory" "512Mi")) | nindent 10 }}
+          {{- include "moldau.container" (list $ (dict "cpu" "100m" "memory" "512Mi" "cpuLimit" (include "moldau.operatorValues" $ | fromYaml).cpuLimit)) | nindent 10 }}
           args:
             - apply
             - --yes

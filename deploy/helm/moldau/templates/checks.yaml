@@ -16,8 +16,22 @@
 {{- if and $security.clientCertificates (not (and $security.enabled (.Values.operator).enabled)) }}
 {{- fail "security.clientCertificates needs security.enabled and operator.enabled" }}
 {{- end }}
+{{- $operator := .Values.operator | default dict }}
+{{- if and $operator.selected (not $operator.namespaceSelector) }}
+{{- fail "operator.selected applies to the namespaces of operator.namespaceSelector, which is not set" }}
+{{- end }}
+{{- range $namespace, $grant := merge (dict "" ($operator.selected | default dict)) ($operator.namespaces | default dict) }}
+{{- $path := empty $namespace | ternary "operator.selected" (print "operator.namespaces." $namespace) }}
+{{- $isTenant := or $grant.tenant (kindIs "map" $grant.tenant) }}
+{{- if and $isTenant (or $grant.prefixes $grant.connectors $grant.sql (not $security.enabled)) }}
+{{- fail (printf "%s: a tenant needs security.enabled, has its name as its prefix, and cannot have connectors or sql" $path) }}
+{{- end }}
+{{- if and $namespace (not $isTenant) (not $grant.prefixes) }}
+{{- fail (printf "%s needs prefixes, or tenant: true" $path) }}
+{{- end }}
+{{- end }}
 {{- $granted := dict "dlq." "dead letters" }}
-{{- range $namespace, $grant := (.Values.operator).namespaces }}
+{{- range $namespace, $grant := include "moldau.grants" . | fromJson }}
 {{- range $prefix := compact $grant.prefixes }}
 {{- range $other, $owner := $granted }}
 {{- if and (ne $owner $namespace) (or (hasPrefix $other $prefix) (hasPrefix $prefix $other)) }}

@@ -107,6 +107,21 @@ spec:
   egress: {{- toYaml $.Values.tieredStorage.egress | nindent 4 }}
 {{- end }}
 {{- end }}
+{{- if include "moldau.operatorHasPort" . }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "moldau.metadata" (list $ "operator-metrics") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "moldau.roleLabels" (list $ "operator") | nindent 6 }}
+  policyTypes: [Ingress]
+  {{- with .Values.networkPolicy.adminFrom }}
+  ingress:
+    - ports: [{ port: {{ $layout.ports.admin }} }]
+      from: {{- toYaml . | nindent 8 }}
+  {{- end }}
+{{- end }}
 {{- if and .Values.connect.enabled .Values.connect.egress }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -1,15 +1,22 @@
-{{- /* What the operator needs for the resources in `operator.namespaces`. Nothing else in the chart is outside its namespace. */}}
+{{- /* What the resources of teams need. Nothing else in the chart is outside its namespace. */}}
 {{- $operator := include "moldau.operatorValues" . | fromYaml }}
-{{- if and $operator.enabled $operator.namespaces }}
-{{- $kinds := include "moldau.kinds" . | fromYaml }}
-{{- $name := print "moldau-operator." .Release.Namespace "." .Release.Name }}
+{{- $listed := keys ($operator.namespaces | default dict) | sortAlpha }}
+{{- $namespaces := concat $listed (include "moldau.formerNamespaces" . | fromJsonArray) }}
+{{- if and $operator.enabled (or $namespaces $operator.namespaceSelector) }}
+{{- $name := include "moldau.globalName" . }}
 {{- $subjects := list (dict "kind" "ServiceAccount" "name" (print .Release.Name "-operator") "namespace" .Release.Namespace) }}
-{{- /* A deleted namespace takes its Role with it, so only this shows that its resources are gone. */}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: {{ $name }} }
 rules:
-  - { apiGroups: [""], resources: [namespaces], resourceNames: {{ keys $operator.namespaces | sortAlpha | toJson }}, verbs: [get] }
+  {{- if $operator.namespaceSelector }}
+  {{- /* Kubernetes cannot limit permissions by labels. */}}
+  - { apiGroups: [""], resources: [namespaces], verbs: [list, watch] }
+  {{- include "moldau.teamRules" (list $ true) | trim | nindent 2 }}
+  {{- else }}
+  {{- /* A deleted namespace takes its Role with it, so only this shows that its resources are gone. */}}
+  - { apiGroups: [""], resources: [namespaces], resourceNames: {{ toJson $namespaces }}, verbs: [get, list, watch] }
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -17,23 +24,15 @@ metadata: { name: {{ $name }} }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name }} }
 subjects: {{ toJson $subjects }}
 
-{{- /* Even an empty list is an object, and the installer needs no permission outside the namespace for it. */}}
-{{- $canLookUp := lookup "v1" "ConfigMap" .Release.Namespace "" }}
-{{- range $namespace, $_ := $operator.namespaces }}
+{{- $canLookUp := include "moldau.canLookUp" . }}
+{{- range $namespace := empty $operator.namespaceSelector | ternary $namespaces list }}
 {{- /* A team that deletes its namespace must not block the upgrades of the cluster. */}}
 {{- if or (not $canLookUp) (eq $namespace $.Release.Namespace) (eq (lookup "v1" "Namespace" "" $namespace | dig "status" "phase" "") "Active") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: {{ $name }}, namespace: {{ quote $namespace }} }
-rules:
-  {{- range $group, $names := $kinds }}
-  - { apiGroups: [{{ $group }}], resources: [{{ join "s, " $names | lower }}s], verbs: [list] }
-  - { apiGroups: [{{ $group }}], resources: [{{ join "s/status, " $names | lower }}s/status], verbs: [patch] }
-  {{- end }}
-  {{- if $.Values.security.enabled }}
-  - { apiGroups: [""], resources: [secrets], verbs: [get, create, update] }
-  {{- end }}
+rules: {{- include "moldau.teamRules" (list $ (has $namespace $listed)) | trim | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -43,40 +42,19 @@ subjects: {{ toJson $subjects }}
 {{- end }}
 {{- end }}
 
-{{- /* The definitions of Strimzi or of another release are left alone. The operator validates, so these never have to change. */}}
-{{- range $group, $names := ternary $kinds dict $operator.installCrds }}
-{{- $versions := eq $group "kafka.strimzi.io" | ternary (list "v1" "v1beta2") (list "v1") }}
-{{- range $kind := $names }}
-{{- $plural := print (lower $kind) "s" }}
-{{- $isInstalled := false }}
-{{- range $versions }}{{ $isInstalled = or $isInstalled ($.Capabilities.APIVersions.Has (print $group "/" . "/" $kind)) }}{{ end }}
-{{- $installer := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" (print $plural "." $group) | dig "metadata" "annotations" "moldau.dev/installed-by" "" }}
-{{- if or (not $isInstalled) (eq $installer $name) }}
+{{- /* Kubernetes' role admin includes edit, and edit includes view. No team may write a status. */}}
+{{- range $role, $verbs := $operator.aggregateRoles | ternary (dict "view" "get, list, watch" "edit" "create, update, patch, delete, deletecollection") dict }}
 ---
-apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
 metadata:
-  name: {{ $plural }}.{{ $group }}
-  annotations: {{- include "moldau.keep" $ | nindent 4 }}
-    argocd.argoproj.io/compare-options: IgnoreExtraneous
-    moldau.dev/installed-by: {{ $name }}
-spec:
-  group: {{ $group }}
-  scope: Namespaced
-  names: { kind: {{ $kind }}, plural: {{ $plural }}, categories: [moldau] }
-  versions:
-    {{- range $versions }}
-    - name: {{ . }}
-      served: true
-      storage: {{ eq . "v1" }}
-      subresources: { status: {} }
-      schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
-      additionalPrinterColumns:
-        - { name: Cluster, type: string, jsonPath: '.metadata.labels.strimzi\.io/cluster' }
-        - { name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status' }
-        - { name: Message, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].message' }
-    {{- end }}
+  name: {{ $name }}.{{ $role }}
+  labels: { rbac.authorization.k8s.io/aggregate-to-{{ $role }}: "true" }
+rules: {{- include "moldau.resourceRules" (list $ "" $verbs) | trim | nindent 2 }}
 {{- end }}
 {{- end }}
-{{- end }}
+
+{{- range include "moldau.definitions" . | fromJsonArray }}
+---
+{{ toYaml . }}
 {{- end }}

@@ -4,10 +4,10 @@
 {{- $secrets := append (keys $settings.certificates | sortAlpha) (print $name "-operator") }}
 {{- if $settings.certificates }}{{ $secrets = append $secrets (print $name "-ca") }}{{ end }}
 {{- if $settings.mutualTlsBootstrap }}{{ $secrets = append $secrets (print $name "-clients-ca") }}{{ end -}}
-- { apiGroups: [apps], resources: [statefulsets], verbs: [list] }
-- { apiGroups: [""], resources: [pods], verbs: [list, delete] }
+- { apiGroups: [apps], resources: [statefulsets], verbs: [list, watch] }
+- { apiGroups: [""], resources: [pods], verbs: [list, watch, delete] }
 - { apiGroups: [""], resources: [pods/eviction, events], verbs: [create] }
-- { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, delete] }
+- { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch, patch, delete] }
 {{- /* Kubernetes cannot limit `create` to names. */}}
 - { apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create] }
 - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ $name }}-operator], verbs: [get, update] }
@@ -25,6 +25,7 @@ spec:
   replicas: 1
   selector:
     matchLabels: {{- include "moldau.roleLabels" (list $ "operator") | nindent 6 }}
-  template: {{- include "moldau.operatorPod" (list $ "operator" "run" (include "moldau.operatorSettings" .)) | nindent 4 }}
+  {{- $pod := include "moldau.operatorPod" (list $ "operator" "run" (include "moldau.operatorSettings" .)) }}
+  template: {{- include "moldau.patched" (list $pod .Values.operator.podPatch) | nindent 4 }}
 {{- include "moldau.apiAccess" (list $ "operator" (include "moldau.operatorRules" .) dict) }}
 {{- end }}

@@ -30,6 +30,21 @@ spec:
         - { targetLabel: kubernetes_pod_name, sourceLabels: [__meta_kubernetes_pod_name] }
         - { targetLabel: node_name, sourceLabels: [__meta_kubernetes_pod_node_name] }
         - { targetLabel: node_ip, sourceLabels: [__meta_kubernetes_pod_host_ip] }
+{{- if include "moldau.operatorHasPort" . }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata: {{- include "moldau.metadata" (list $ "operator") | nindent 2 }}
+    {{- with .Values.podMonitor.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels: {{- include "moldau.roleLabels" (list $ "operator") | nindent 6 }}
+  jobLabel: app.kubernetes.io/component
+  podMetricsEndpoints:
+    - { port: admin, path: /metrics, interval: {{ .Values.podMonitor.interval }} }
+{{- end }}
 {{- range $role := list "sql" "connect" }}
 {{- $own := get $.Values $role }}
 {{- if $own.enabled }}

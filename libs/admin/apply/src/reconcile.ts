@@ -17,7 +17,10 @@ import {
 import { isSame } from "./planner/values";
 import { about, ApplyError, type Failures, Problems, type Warn } from "./problems";
 
-export type PlanOptions = Pick<PlanInput, "owner" | "paused" | "prune" | "keepRecreated" | "exact" | "takeOver"> & {
+export type PlanOptions = Pick<
+  PlanInput,
+  "owner" | "paused" | "prune" | "keepRecreated" | "exact" | "takeOver" | "restoresPasswords"
+> & {
   readonly warn: Warn;
   readonly failures?: Failures | undefined;
 };

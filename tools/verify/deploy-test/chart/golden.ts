@@ -20,7 +20,9 @@ export function goldenOf(objects: Objects, base: Objects | undefined): string {
 function linesByObject(manifests: readonly Manifest[]): Map<string, string[]> {
   return new Map(
     manifests.map(withoutHookDetails).map(({ kind, ...fields }) => {
-      const shown = kind === "Secret" ? { ...fields, data: "random" } : fields;
+      // The definitions are generated files of the chart.
+      const hidden = { Secret: { data: "random" }, CustomResourceDefinition: { spec: "generated" } }[kind];
+      const shown = { ...fields, ...hidden };
       return [`${kind} ${fields.metadata.name}`, linesOf(shown, "")];
     }),
   );

@@ -1,14 +1,16 @@
 // Expands a document whose author is not trusted with the files and variables of this process, or with every name.
+import { decode } from "@moldau/validation";
 import { type Document, validated } from "../files/documents";
 import { expand, isInternalTopic, type Script } from "../files/expand";
 import { type Kind, type Manifest, MOLDAU_API } from "../files/kinds";
 import type { Resource } from "../planner/resource";
 import type { Warn } from "../problems";
 import { namesUsedBy, type UsedName } from "./used-names";
+import { type UserFields, userFields } from "./user-fields";
 
 const CONSENTS = ["data-loss", "key-remap", "take-over", "deletion"];
 
-export interface Authentication {
+export interface Authentication extends UserFields {
   readonly type: string;
   readonly secretKeyRef?: { readonly name: string; readonly key: string } | undefined;
 }
@@ -22,8 +24,10 @@ export interface LiveDocument {
   /** It is meant for another cluster. What it has declared here earlier is left as it is. */
   readonly isForeign?: boolean;
   readonly consents: readonly string[];
-  /** Called for an admitted user before it is written. It stores the credentials, and resolves with the password. */
+  /** Called for an admitted user before it is written. It resolves with the password. */
   readonly provideCredentials: (authentication: Authentication) => Promise<string | undefined>;
+  /** Called after `provideCredentials`, once the cluster accepts the credentials. */
+  readonly publishCredentials?: () => Promise<void>;
 }
 
 export type Objection = (name: UsedName) => string | undefined;
@@ -41,7 +45,7 @@ export async function admit(
   const value = { ...live.manifest, spec: live.manifest.spec ?? {}, apiVersion: MOLDAU_API };
   const document = validated(kind, { value, at: () => ({ file: title, line: 1 }) });
   const { name } = document.value.metadata;
-  const { authentication } = (document as Document<Manifest<"KafkaUser">>).value.spec;
+  const { authentication, template } = (document as Document<Manifest<"KafkaUser">>).value.spec;
   const reference = authentication?.password?.valueFrom;
   if ("file" in document.value.spec) throw new Error("spec.file is only for moldau apply; use spec.schema");
   if (reference && !reference.secretKeyRef) throw new Error("the password must come from a secretKeyRef");
@@ -58,8 +62,19 @@ export async function admit(
   if (resources.some((each) => each.type === "topic" && isInternalTopic(each.name)))
     throw new Error("the topic is internal, and the cluster manages it");
 
+  const fields = kind === "KafkaUser" ? secretFieldsOf({ ...authentication, template }) : {};
   const secret =
     authentication &&
-    (await live.provideCredentials({ type: authentication.type, secretKeyRef: reference?.secretKeyRef }));
+    (await live.provideCredentials({ ...fields, type: authentication.type, secretKeyRef: reference?.secretKeyRef }));
   return { resources: resources.map((each) => (each.type === "user" ? { ...each, secret } : each)), scripts };
+}
+
+function secretFieldsOf(given: { type?: string } & Partial<Record<keyof UserFields, unknown>>): UserFields {
+  const { violation } = decode(userFields, given);
+  if (violation) throw new Error(`${violation.path.join(".")} ${violation.message}`);
+  const { template, validityDays, renewalDays } = given as UserFields;
+  if (template?.secret && (given.type ?? "tls-external") === "tls-external")
+    throw new Error("template.secret cannot take effect, because this user has no Secret; remove it");
+  if ((renewalDays ?? 0) >= (validityDays ?? 365)) throw new Error("renewalDays must be less than validityDays");
+  return { template, validityDays, renewalDays };
 }

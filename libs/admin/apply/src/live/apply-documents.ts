@@ -7,7 +7,15 @@ import { REQUESTS_AT_ONCE } from "../cluster/driver";
 import { isPaused, withoutDuplicates } from "../files/declarations";
 import type { Script } from "../files/expand";
 import type { Plan } from "../planner/plan";
-import { type Change, isDrift, keyOf, type Ownership, type Resource, RESOURCE_TYPES } from "../planner/resource";
+import {
+  type Change,
+  isDrift,
+  keyOf,
+  type Ownership,
+  type Resource,
+  RESOURCE_TYPES,
+  type ResourceName,
+} from "../planner/resource";
 import { ApplyError, Failures, type Warn } from "../problems";
 import { checkChanges, executeChanges, planChanges } from "../reconcile";
 import { resolveResources, type ResolveOptions } from "../resolve";
@@ -19,6 +27,10 @@ export interface LiveOptions extends Pick<ResolveOptions, "fingerprints"> {
   readonly objectionTo: Objection;
   readonly consentRemedy: (consent: string) => string;
   readonly onChange: (text: string) => void;
+  /** The documents of these kinds could not be listed, so what they have declared is left as it is. */
+  readonly unlistedKinds?: readonly string[];
+  /** Removes nothing. The result names what is no longer declared. */
+  readonly retains?: boolean;
 }
 
 export interface DocumentOutcome {
@@ -42,21 +54,21 @@ interface Run extends LiveOptions {
 }
 
 /** These end with their document. The others hold records or are needed to read them, and stay without the consent `deletion`. */
-const REVOKED_TYPES = ["user", "quota", "acl", "connector"];
+const REVOKED_TYPES = ["member", "user", "quota", "acl", "connector"];
 /** A denial must outlast the permissions that it limits, and schemas and statements refer to each other. */
 const ORDERED_TYPES = ["acl", "schema", "sql"];
 /** Messages about a declaration begin with its place, whose file is the document's title here. */
 const PLACE = /^(Kafka\w+ \S+):\d+: /;
 
 /**
- * The client must be a super user. Of two conflicting documents, the earlier one wins. `problems` are those that belong to
+ * The client must be a super user, or the administrator of its tenant. Of two conflicting documents, the earlier one wins. `problems` are those that belong to
  * no document.
  */
 export async function applyDocuments(
   documents: readonly LiveDocument[],
   cluster: LocalCluster,
   options: LiveOptions,
-): Promise<{ outcomes: DocumentOutcome[]; problems: string[] }> {
+): Promise<{ outcomes: DocumentOutcome[]; problems: string[]; retained: readonly ResourceName[] }> {
   const outcomes = documents.map((document): Entry => ({
     document,
     allowsDeletion: document.consents.includes("deletion"),
@@ -75,21 +87,28 @@ export async function applyDocuments(
     const ownerships = await connection.ownerships.read();
     const declared = await declare(run);
     const paused = [...entries].flatMap(([title, entry]) => (isActive(entry) ? [] : title));
+    for (const { document = "" } of ownerships.values())
+      if (options.unlistedKinds?.includes(document.split(" ")[0]!)) paused.push(document);
     const failures = new Failures();
     const plan = await planChanges(declared, connection, {
       ...run,
       paused,
       failures,
-      prune: true,
+      prune: !options.retains,
       keepRecreated: false,
       takeOver: true,
+      restoresPasswords: true,
     });
 
     const writes = plan.changes.filter((change) => change.declared);
     for (const change of writes) requireConsents(run, change, ownerships.get(keyOf(change)), failures);
     await execute(run, { ...plan, changes: writes }, failures);
-    for (const entry of outcomes.filter(isActive))
+    await forEachLimited(outcomes.filter(isActive), REQUESTS_AT_ONCE, async (entry) => {
       for (const resource of entry.resources) for (const line of failures.linesOf(resource)) fail(entry, line);
+      // A password that is in effect must be published even if an ACL of its user has failed.
+      if (entry.resources.some((each) => each.type === "user" && failures.linesOf(each).length > 0)) return;
+      await entry.document.publishCredentials?.().catch((error: unknown) => fail(entry, error));
+    });
     for (const record of ownerships.values())
       if (!entries.has(record.document ?? "")) problems.push(...failures.linesOf(record));
 
@@ -100,10 +119,18 @@ export async function applyDocuments(
       problems.push(...changes.flatMap((change) => failed.linesOf(change)));
     }
     await recordConsents(run, declared);
-    return { outcomes, problems };
+    return { outcomes, problems, retained: plan.retained };
   } finally {
     await connection.close();
   }
+}
+
+/** The owners that have something which would be removed if they had no documents. */
+export async function ownersWithRemovals(cluster: LocalCluster): Promise<Set<string>> {
+  const connection = connectTo(cluster, () => undefined);
+  const records = await connection.ownerships.read().finally(() => connection.close());
+  const removable = [...records.values()].filter((each) => REVOKED_TYPES.includes(each.type) || each.allowsDeletion);
+  return new Set(removable.map(({ owner }) => owner));
 }
 
 const isActive = ({ isPaused, problems }: Entry) => !isPaused && problems.length === 0;

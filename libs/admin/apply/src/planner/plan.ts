@@ -31,6 +31,8 @@ export interface PlanInput {
   /** Whether pruning spares what has another revision, although access then remains. If unset, it deletes and warns. */
   readonly keepRecreated?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
+  /** Writes a user's password again if it has another revision than the one that was applied. */
+  readonly restoresPasswords?: boolean | undefined;
 }
 
 export interface Plan {
@@ -102,7 +104,8 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
     .map((key) => ({ key, from: observed?.fields[key], to: wantedValue(declared, key) }))
     .filter((each) => !isSame(type, each));
   if (input.exact) differences.push(...extras);
-  const isNewSecret = fingerprint !== undefined && fingerprint !== record?.fingerprint;
+  const isReplaced = input.restoresPasswords && type === "user" && record && differs("revision", record, observed!);
+  const isNewSecret = fingerprint !== undefined && (fingerprint !== record?.fingerprint || isReplaced);
   // Any other change of a configuration writes the secret too.
   if (observed?.hidesSecret && isNewSecret && differences.every(({ key }) => key === STATE)) {
     differences.push({ key: SECRET, from: undefined, to: undefined });
