@@ -1,8 +1,17 @@
 // How the parts of the suite report their steps from inside a sandbox.
 import { join } from "node:path";
-import { has, monotonicMs } from "../chaos/cluster/machine";
+import { has, monotonicMs, sh } from "../chaos/cluster/machine";
 
 export const root = join(__dirname, "../../..");
+
+/** The release from which the parts `teams` and `kubelets` upgrade. */
+export const PREVIOUS = "a71ac45a";
+
+/** Extracts the chart of that release below `directory`. */
+export async function previousChart(directory: string): Promise<string> {
+  await sh("sh", "-c", `git -C "$0" archive ${PREVIOUS} deploy/helm | tar -x -C "$1"`, root, directory);
+  return join(directory, "deploy/helm/moldau");
+}
 
 /** Runs a check and prints its line, with what `run` returns. A failure ends the part, since later checks build on earlier ones. */
 export async function check(name: string, run: () => Promise<string | void>): Promise<void> {

@@ -4,9 +4,11 @@ import { join, resolve } from "node:path";
 import { Argument, Command } from "commander";
 import { describeUnless, temporaryFolder } from "../../support/suites";
 import { namespacesRefused } from "../chaos/faults/network";
+import { hasCommit } from "../releases/releases";
 import { checkChart } from "./chart/check-chart";
-import { missing } from "./check";
-import { buildImage, type Image } from "./containers/build-image";
+import { missing, PREVIOUS } from "./check";
+import { buildImage, type Image, imageArchives } from "./containers/build-image";
+import { createCgroups } from "./kubelets/cgroups";
 import { inSandbox, type Task } from "./sandbox/sandbox";
 
 const controlPlane = ["helm", "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -20,6 +22,8 @@ const running: Record<Task["part"], string[]> = {
   kubernetes: controlPlane,
   upgrades: controlPlane,
   operator: controlPlane,
+  teams: controlPlane,
+  kubelets: [...controlPlane, "kubectl", "kubelet", "kube-proxy", "coredns", "containerd", "ctr", "runc", "host-local"],
 };
 
 const command = new Command("npm run verify -- deploy")
@@ -28,6 +32,7 @@ const command = new Command("npm run verify -- deploy")
   )
   .addArgument(new Argument("[parts...]", "default: all").choices(["chart", ...Object.keys(running)]))
   .option("--brief", "in Kubernetes, only the installation and one rolling upgrade", false)
+  .option("--only <text>", "in the part kubernetes, only the installation and the steps with this text", "")
   .option("--update", "write the golden renders again", false)
   .option("--keep <dir>", "work there and keep the logs; an image in it is used again")
   .addHelpText(
@@ -38,7 +43,7 @@ Examples:
   npm run verify -- deploy kubernetes --keep /tmp/k  with the logs of all pods`,
   )
   .parse();
-const { brief, update, keep } = command.opts<{ brief: boolean; update: boolean; keep?: string }>();
+const { brief, only, update, keep } = command.opts<{ brief: boolean; only: string; update: boolean; keep?: string }>();
 const isWanted = (part: string) => command.args.length === 0 || command.args.includes(part);
 
 const work = keep === undefined ? temporaryFolder("deploy") : resolve(keep);
@@ -47,13 +52,33 @@ mkdirSync(work, { recursive: true });
 if (isWanted("chart")) describeUnless(missing("helm"))("chart", () => checkChart(work, { update }));
 
 let image: Promise<Image> | undefined;
-for (const part of (Object.keys(running) as Task["part"][]).filter(isWanted)) {
+
+async function run(part: Task["part"]): Promise<void> {
+  const refusal = await namespacesRefused();
+  if (refusal !== undefined) return console.log(`SKIPPED ${part}: ${refusal}`);
+  if (part === "kubelets" && !hasCommit(PREVIOUS))
+    return console.log(`SKIPPED ${part}: this clone lacks commit ${PREVIOUS}`);
+  const cgroups = part === "kubelets" ? createCgroups() : undefined;
+  if (typeof cgroups === "string") return console.log(`SKIPPED ${part}: ${cgroups}`);
+  const task = {
+    part,
+    brief,
+    only,
+    directory: join(work, part),
+    image: await (image ??= buildImage(join(work, "build"))),
+  };
+  await inSandbox({ ...task, machines: cgroups && { cgroups, archives: await imageArchives(join(work, "build")) } });
+}
+
+const parts = (Object.keys(running) as Task["part"][]).filter(isWanted);
+/** It mostly waits for Kubernetes, so the brief form starts it with the first part. */
+let teams: Promise<void> | undefined;
+for (const part of parts) {
   describeUnless(missing("buildah", ...running[part]))(part, () => {
     test(`${part} works in a sandbox`, async () => {
-      const refusal = await namespacesRefused();
-      if (refusal !== undefined) return console.log(`SKIPPED ${part}: ${refusal}`);
-      image ??= buildImage(join(work, "build"));
-      await inSandbox({ part, image: await image, brief, directory: join(work, part) });
+      if (brief && parts.includes("teams") && !missing(...running.teams))
+        (teams ??= run("teams")).catch(() => undefined);
+      await ((part === "teams" && teams) || run(part));
     });
   });
 }

@@ -13,7 +13,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { sh } from "../../chaos/cluster/machine";
-import { check, root } from "../check";
+import { releaseTree } from "../../releases/releases";
+import { check, PREVIOUS, root } from "../check";
 
 export interface Image {
   /** Its files. */
@@ -48,17 +49,51 @@ export async function buildImage(directory: string): Promise<Image> {
   return JSON.parse(readFileSync(built, "utf8")) as Image;
 }
 
-async function build(directory: string): Promise<Image> {
-  const at = (name: string) => join(directory, name);
-  const storage = ["--root", at("storage"), "--runroot", at("run"), "--storage-driver", "vfs"];
-  const buildah: Buildah = async (...args) => (await sh("buildah", ...storage, ...args)).trim();
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(at("context"), { recursive: true });
-  await sh("npm", "pack", root, "--pack-destination", at("context"));
-  cpSync(join(root, "deploy/image"), at("context"), { recursive: true, filter: (path) => !path.endsWith(".tgz") });
+/** For a container runtime: this checkout's image, that of the previous release, and one for the pods' first process. */
+export async function imageArchives(directory: string): Promise<string[]> {
+  const buildah = buildahIn(directory);
+  const makers: Record<string, (name: string) => Promise<unknown>> = {
+    "moldau:current": (name) => buildah("tag", "localhost/moldau", name),
+    "moldau:previous": (name) =>
+      buildTree(releaseTree(PREVIOUS, join(directory, "releases")).directory, { directory, name }),
+    async "pause:latest"(name) {
+      const container = await buildah("from", "--pull-never", "localhost/base");
+      await buildah("copy", container, realpathSync("/bin/sleep"), "/sleep");
+      await buildah("config", '--entrypoint=["/sleep","infinity"]', "--user=65535", container);
+      await buildah("commit", "--rm", container, name);
+    },
+  };
+  const archiveOf = (tag: string) => join(directory, `${tag.replace(":", "-")}.tar`);
+  for (const [tag, make] of Object.entries(makers).filter(([each]) => !existsSync(archiveOf(each)))) {
+    await check(`image: ${tag} as an archive`, async () => {
+      await make(`localhost/${tag}`);
+      await buildah("push", `localhost/${tag}`, `docker-archive:${archiveOf(tag)}:localhost/${tag}`);
+    });
+  }
+  return Object.keys(makers).map(archiveOf);
+}
+
+function buildahIn(directory: string): Buildah {
+  const storage = [
+    "--root",
+    join(directory, "storage"),
+    "--runroot",
+    join(directory, "run"),
+    "--storage-driver",
+    "vfs",
+  ];
+  return async (...args) => (await sh("buildah", ...storage, ...args)).trim();
+}
+
+async function buildTree(tree: string, { directory, name }: { directory: string; name: string }): Promise<void> {
+  const at = (file: string) => join(directory, file);
+  for (const folder of ["context", "installed"]) rmSync(at(folder), { recursive: true, force: true });
+  mkdirSync(at("context"));
+  await sh("npm", "pack", tree, "--pack-destination", at("context"));
+  cpSync(join(tree, "deploy/image"), at("context"), { recursive: true, filter: (path) => !path.endsWith(".tgz") });
   const tarball = join(
     at("context"),
-    readdirSync(at("context")).find((name) => name.endsWith(".tgz"))!,
+    readdirSync(at("context")).find((file) => file.endsWith(".tgz"))!,
   );
   // This fills a cache, so that the build needs neither a network nor this machine's settings for it.
   await sh(
@@ -72,11 +107,18 @@ async function build(directory: string): Promise<Image> {
     "--no-audit",
     tarball,
   );
-  await makeBases(buildah);
-  await buildah(
-    ...["bud", "--isolation=chroot", "--pull-never", `--volume=${at("cache")}:/cache`, "--tag=localhost/moldau"],
+  await buildahIn(directory)(
+    ...["bud", "--isolation=chroot", "--pull-never", `--volume=${at("cache")}:/cache`, `--tag=${name}`],
     ...["--build-arg=BUILD_IMAGE=localhost/build", "--build-arg=BASE_IMAGE=localhost/base", at("context")],
   );
+}
+
+async function build(directory: string): Promise<Image> {
+  const buildah = buildahIn(directory);
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  await makeBases(buildah);
+  await buildTree(root, { directory, name: "localhost/moldau" });
   const { OCIv1 } = JSON.parse(await buildah("inspect", "--type=image", "localhost/moldau")) as {
     OCIv1: Pick<Image, "config">;
   };
@@ -99,7 +141,7 @@ async function makeBases(buildah: Buildah): Promise<void> {
   for (const library of [...libraries, realTime]) copy(library);
   for (const folder of ["etc", "tmp", "var/lib"]) mkdirSync(join(files, folder), { recursive: true });
   writeFileSync(join(files, "etc/passwd"), "root:x:0:0::/:\nnonroot:x:65532:65532::/:\n");
-  writeFileSync(join(files, "etc/nsswitch.conf"), "hosts: files\n");
+  writeFileSync(join(files, "etc/nsswitch.conf"), "hosts: files dns\n");
   await buildah("commit", container, "localhost/base");
 
   for (const program of ["/bin/sh", "/bin/chmod", "/bin/cp", "/bin/mkdir", "/usr/bin/env"]) {

@@ -16,8 +16,9 @@ import { type Network, ROUTER } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";
 import { clientOptions } from "./clients";
 import { ControlPlane, CORE } from "./control-plane";
+import { OUTSIDE } from "./helm-release";
 import { underLoad } from "./load";
-import { OUTSIDE, Release } from "./release";
+import { Release } from "./release";
 import { ZONE } from "./routing";
 
 export async function checkKubernetes(task: Task, network: Network): Promise<void> {
@@ -25,8 +26,8 @@ export async function checkKubernetes(task: Task, network: Network): Promise<voi
   for (const name of ["", ...[1, 2, 3, 4, 401, 402].map((id) => `node-${id}.`)]) network.name(name + OUTSIDE, ROUTER);
   const release = new Release(task, network, await ControlPlane.start(task.directory));
   const step = (name: string, run: (release: Release) => Promise<string | void>) =>
-    check(`kubernetes: ${name}`, () => run(release));
-  await step("helm install of a secured cluster", install);
+    name.includes(task.only) ? check(`kubernetes: ${name}`, () => run(release)) : undefined;
+  await check("kubernetes: helm install of a secured cluster", () => install(release));
   await step("each broker has a port at the load balancer, and its zone as rack", eachBrokerAnswers);
   await step("other pods reach the clients' port only", policiesHold);
   await step("renewed certificates are used without a restart", renewCertificates);

@@ -1,4 +1,4 @@
-// Kubernetes' own etcd, API server, scheduler and controllers, with machines and disks that exist only as objects.
+// Kubernetes' own etcd, API server, scheduler and controllers, with real machines or with some that exist only as objects.
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { EventEmitter } from "node:events";
@@ -16,6 +16,7 @@ import { type Manifest, Objects } from "./objects";
 export const API_PORT = 6443;
 const SERVER = `https://${ROUTER}:${API_PORT}`;
 export const CORE = `/api/v1/namespaces/${NAMESPACE}`;
+export const kubeconfigIn = (home: string): string => join(home, ".kube/config");
 const ROUTES = "gateway.networking.k8s.io";
 const watched = [
   ...["pods", "services", "secrets", "configmaps", "persistentvolumeclaims", "events"].map(
@@ -42,7 +43,7 @@ export interface Addressable {
 }
 
 export function pathOf({ apiVersion, kind, metadata: { name, namespace } }: Addressable): string {
-  const plural = `${kind.toLowerCase()}s`.replace(/ys$/, "ies");
+  const plural = `${kind.toLowerCase()}s`.replace(/ys$/, "ies").replace(/sss$/, "sses");
   return `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}${namespace ? `/namespaces/${namespace}` : ""}/${plural}/${name}`;
 }
 
@@ -56,15 +57,16 @@ export class ControlPlane extends EventEmitter {
   }
 
   /** Also writes the kubeconfig where helm finds it: `home` is the sandbox's. */
-  static async start(home: string): Promise<ControlPlane> {
-    const plane = new ControlPlane(await startApiServer(home));
+  static async start(home: string, { hasRealNodes = false } = {}): Promise<ControlPlane> {
+    const plane = new ControlPlane(await startApiServer(home, hasRealNodes));
     await eventually(() => plane.call("/readyz"));
     await plane.furnish();
-    const client = [`--kubeconfig=${join(home, ".kube/config")}`, "--leader-elect=false", "--secure-port=0"];
+    if (!hasRealNodes) await plane.imitateMachines();
+    const client = [`--kubeconfig=${kubeconfigIn(home)}`, "--leader-elect=false", "--secure-port=0"];
     const controllers =
       "statefulset,disruption,endpointslice,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector," +
-      "deployment,replicaset,job,namespace,root-ca-cert-publisher";
-    startDaemon(home, "kube-controller-manager", [...client, `--controllers=${controllers}`]);
+      "deployment,replicaset,job,namespace,root-ca-cert-publisher,clusterrole-aggregation";
+    startDaemon(home, "kube-controller-manager", [...client, `--controllers=${hasRealNodes ? "*" : controllers}`]);
     startDaemon(home, "kube-scheduler", client);
     for (const path of watched) await eventually(() => plane.watch(path));
     await eventually(() => plane.call(`${CORE}/serviceaccounts/default`));
@@ -113,22 +115,32 @@ export class ControlPlane extends EventEmitter {
     });
   }
 
-  /** A namespace that admits only restricted pods, two machines in each of three zones, disks, and the kind TLSRoute. */
+  /** A namespace that admits only restricted pods, and the kind TLSRoute. */
   private async furnish(): Promise<void> {
-    const create = (path: string, metadata: object, rest = {}) => this.call(path, { body: { metadata, ...rest } });
-    await create("/api/v1/namespaces", {
+    await this.create("/api/v1/namespaces", {
       name: NAMESPACE,
       labels: { "pod-security.kubernetes.io/enforce": "restricted" },
     });
+    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+    const versions = [{ name: "v1", served: true, storage: true, schema }];
+    await this.create(
+      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+      { name: `tlsroutes.${ROUTES}`, annotations: { "api-approved.kubernetes.io": "unapproved, for a test" } },
+      { spec: { group: ROUTES, scope: "Namespaced", names: { kind: "TLSRoute", plural: "tlsroutes" }, versions } },
+    );
+  }
+
+  /** Two machines in each of three zones, and disks. */
+  private async imitateMachines(): Promise<void> {
     for (const name of ["a1", "a2", "b1", "b2", "c1", "c2"]) {
       const labels = { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": name[0] };
-      await create(
+      await this.create(
         "/api/v1/nodes",
         { name, labels },
         { status: { capacity: { cpu: "16", memory: "64Gi", pods: "50" } } },
       );
     }
-    await create(
+    await this.create(
       "/apis/storage.k8s.io/v1/storageclasses",
       { name: "disks", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
       { provisioner: "disks.example", allowVolumeExpansion: true },
@@ -136,27 +148,24 @@ export class ControlPlane extends EventEmitter {
     for (let disk = 0; disk < 24; disk++) {
       const csi = { driver: "disks.example", volumeHandle: String(disk) };
       const spec = { storageClassName: "disks", capacity: { storage: "100Gi" }, accessModes: ["ReadWriteOnce"], csi };
-      await create("/api/v1/persistentvolumes", { name: `disk-${disk}` }, { spec });
+      await this.create("/api/v1/persistentvolumes", { name: `disk-${disk}` }, { spec });
     }
-    const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
-    const versions = [{ name: "v1", served: true, storage: true, schema }];
-    await create(
-      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-      { name: `tlsroutes.${ROUTES}`, annotations: { "api-approved.kubernetes.io": "unapproved, for a test" } },
-      { spec: { group: ROUTES, scope: "Namespaced", names: { kind: "TLSRoute", plural: "tlsroutes" }, versions } },
-    );
+  }
+
+  private create(path: string, metadata: object, rest = {}): Promise<string> {
+    return this.call(path, { body: { metadata, ...rest } });
   }
 }
 
 /** Returns how to call it. */
-async function startApiServer(home: string): Promise<HttpOptions> {
+async function startApiServer(home: string, hasRealNodes: boolean): Promise<HttpOptions> {
   mkdirSync(join(home, ".kube"));
   const file = (name: string, text: string) => {
     writeFileSync(join(home, ".kube", name), text);
     return join(home, ".kube", name);
   };
   const authority = await createAuthority("Kubernetes");
-  const issued = await issueCertificate(authority, { subject: "CN=api", addresses: [ROUTER] });
+  const issued = await issueCertificate(authority, { subject: "CN=api", addresses: [ROUTER, "10.96.0.1"] });
   const key = file("tls.key", issued.key);
   const certificate = file("tls.crt", issued.certificate);
   const token = randomUUID();
@@ -185,7 +194,7 @@ async function startApiServer(home: string): Promise<HttpOptions> {
     `--service-account-key-file=${certificate}`,
     `--service-account-signing-key-file=${key}`,
     "--service-cluster-ip-range=10.96.0.0/24",
-    "--disable-admission-plugins=TaintNodesByCondition",
+    hasRealNodes ? "--kubelet-preferred-address-types=InternalIP" : "--disable-admission-plugins=TaintNodesByCondition",
     // Gives pods the zone of their machine; the default from 1.35 on.
     "--feature-gates=PodTopologyLabelsAdmission=true",
   ]);
@@ -195,7 +204,7 @@ async function startApiServer(home: string): Promise<HttpOptions> {
   };
 }
 
-function startDaemon(home: string, program: string, args: readonly string[]): void {
+export function startDaemon(home: string, program: string, args: readonly string[]): void {
   const file = join(home, "logs", `${program}.log`);
   const log = openSync(file, "a");
   spawn(program, args, { detached: true, stdio: ["ignore", log, log], env: { ...process.env, GOGC: "400" } }).on(

@@ -33,6 +33,8 @@ export class Kubelet {
   readonly events: string[] = [];
   /** The images that run other code than this checkout's. */
   readonly images = new Map<string, Pick<ContainerOptions, "command" | "mounts">>();
+  /** The images that cannot be pulled yet. */
+  readonly missingImages = new Set<string>();
   readonly disks: Disks;
   /** The end of any other pod's container fails the test. */
   mayCrash: (pod: string) => boolean = () => false;
@@ -66,6 +68,7 @@ export class Kubelet {
     this.routing.add(place.address, labels);
     await this.report(pod, place, { waiting: { reason: "ContainerCreating" } });
     await eventually(async () => this.isDeleted(pod) || this.prepareVolumes(pod));
+    while (this.missingImages.has(pod.spec.containers[0].image) && !this.isDeleted(pod)) await delay(100);
     for (const init of pod.spec.initContainers ?? []) {
       while (!this.isDeleted(pod) && (await (await this.start(pod, place, () => true, init)).ended) !== 0)
         await delay(BACKOFF_MS);

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { createAdmin, createConsumer } from "@moldau/client";
+import { defaultTimeoutMs } from "@moldau/e2e-support";
+import { withinOrThrow } from "@moldau/timers";
 import { eventually } from "../../../support/cluster";
 import { delay, monotonicMs } from "../../chaos/cluster/machine";
 import { available } from "../check";
@@ -29,23 +31,29 @@ export async function earlierRecordsRemain(access: Access): Promise<string> {
 /**
  * Runs `work` while clients write and read: this project's inside of Kubernetes, the others outside. No client may see an error, each
  * group must get every record, and afterwards all records must still be there. Returns the figures.
+ * With `mayStall`, a send that has timed out is repeated, and kafkajs, whose default retries end within seconds, is omitted.
  */
 export async function underLoad(
   { inside, outside }: { inside: Access; outside: Access },
   work: () => Promise<void>,
+  { mayStall = false } = {},
 ): Promise<string> {
   runs++;
   const streams = await Promise.all([
-    startStream("moldau", ownClient, inside),
-    startStream("kafkajs", kafkajs, outside),
+    startStream("moldau", ownClient, { ...inside, mayStall }),
+    ...(mayStall ? [] : [startStream("kafkajs", kafkajs, outside)]),
     ...(available("kubernetes: librdkafka", "kcat") ? [startStream("librdkafka", kcat, outside)] : []),
   ]);
   await work();
-  return `no error, nothing lost; ${(await Promise.all(streams.map((finish) => finish()))).join(", ")}`;
+  return `${mayStall ? "" : "no error, "}nothing lost; ${(await Promise.all(streams.map((finish) => finish()))).join(", ")}`;
 }
 
 /** Resolves when records flow, with the function that ends and judges the stream. */
-async function startStream(name: string, open: (task: ClientTask) => Promise<Client>, access: Access) {
+async function startStream(
+  name: string,
+  open: (task: ClientTask) => Promise<Client>,
+  access: Access & { mayStall?: boolean },
+) {
   const topic = `${name}-${runs}`;
   const admin = createAdmin(clientOptions(access));
   await admin.createTopic({ name: topic, partitions: PARTITIONS });
@@ -56,27 +64,36 @@ async function startStream(name: string, open: (task: ClientTask) => Promise<Cli
   const onRecord = (key: string) => {
     if (!delaysMs.has(+key)) delaysMs.set(+key, monotonicMs() - sentMs[+key]!);
   };
-  const client = await open({ ...access, topic, onRecord, onError });
+  const bounded = <T>(what: string, work: Promise<T>) =>
+    withinOrThrow(defaultTimeoutMs(), work, () => new Error(`${name} hangs while it ${what}`));
+  const client = await bounded("connects", open({ ...access, topic, onRecord, onError }));
   const nextKeys = () => Array.from({ length: BATCH }, () => String(sentMs.push(monotonicMs()) - 1));
   let isOver = false;
+  let timeouts = 0;
+  const send = (keys: readonly string[]): Promise<unknown> =>
+    client.send(keys).catch((error: unknown) => {
+      if (!access.mayStall || !/not acknowledged within/.test(String(error))) throw error;
+      timeouts++;
+      return send(keys);
+    });
   const sending = (async () => {
-    while (!isOver) await Promise.all([client.send(nextKeys()), delay(PAUSE_MS)]);
+    while (!isOver) await Promise.all([send(nextKeys()), delay(PAUSE_MS)]);
   })().catch(onError);
   await eventually(() => assert(delaysMs.size > 0, `${name} reads nothing`));
   const first = sentMs.length;
 
   return async (): Promise<string> => {
     isOver = true;
-    await sending;
-    await client.closeProducer();
+    await bounded("sends", sending);
+    await bounded("closes its producer", client.closeProducer());
     await eventually(() => assert.equal(delaysMs.size, sentMs.length, `the group of ${name} lacks records`));
-    await client.closeConsumer();
+    await bounded("closes its consumer", client.closeConsumer());
     written.set(topic, sentMs.length);
-    const stored = await countStored(access, topic, sentMs.length);
+    const stored = await bounded("reads its topic again", countStored(access, topic, sentMs.length));
     // kafkajs's producer is not idempotent: it may write a record again after a lost answer.
-    if (open !== kafkajs) assert.equal(stored, sentMs.length, `${name} has duplicates`);
+    if (open !== kafkajs && timeouts === 0) assert.equal(stored, sentMs.length, `${name} has duplicates`);
     const slowestMs = [...delaysMs].reduce((most, [key, ms]) => (key < first ? most : Math.max(most, ms)), 0);
-    return `${name} ${sentMs.length} records (slowest ${(slowestMs / 1000).toFixed(1)} s)`;
+    return `${name} ${sentMs.length} records (slowest ${(slowestMs / 1000).toFixed(1)} s${timeouts > 0 ? `, repeated sends: ${timeouts}` : ""})`;
   };
 }
 

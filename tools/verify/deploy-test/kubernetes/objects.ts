@@ -70,7 +70,14 @@ export interface PolicyRule {
 }
 
 interface Kinds {
-  Pod: { spec: PodSpec };
+  Pod: {
+    spec: PodSpec;
+    status: {
+      podIP?: string;
+      conditions?: { type: string; status: string }[];
+      containerStatuses?: { name: string; state: object; restartCount: number }[];
+    };
+  };
   Job: { spec: { template: Of<"Pod"> } };
   Deployment: { spec: { template: Of<"Pod"> } };
   Event: { reason: string; message: string; involvedObject: { name: string } };

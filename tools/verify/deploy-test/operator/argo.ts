@@ -21,9 +21,14 @@ export async function syncLikeArgo(release: Release): Promise<void> {
 
   async function sync(): Promise<string[]> {
     const hooks = manifests.filter((each) => annotation(each, "hook") === "PreSync");
-    const job = hooks.find(({ kind }) => kind === "Job")!;
-    for (const hook of [...hooks.filter((each) => each !== job), job]) await plane.apply(hook, "argocd");
-    await eventually(async () => assert.match(await plane.call(pathOf(job)), /"succeeded":\s*1/, kubelet.lastJobLog));
+    const waveOf = ({ metadata }: Manifest) => Number(metadata.annotations!["helm.sh/hook-weight"]);
+    for (const hook of hooks.sort((a, b) => waveOf(a) - waveOf(b))) {
+      await plane.apply(hook, "argocd");
+      if (hook.kind !== "Job") continue;
+      await eventually(async () =>
+        assert.match(await plane.call(pathOf(hook)), /"succeeded":\s*1/, kubelet.lastJobLog),
+      );
+    }
     for (const hook of hooks) await plane.delete(hook);
     const versions: string[] = [];
     for (const manifest of manifests.filter((each) => !annotation(each, "hook"))) {

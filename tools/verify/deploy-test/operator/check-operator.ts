@@ -2,9 +2,10 @@
 import { existsSync } from "node:fs";
 import { check } from "../check";
 import { ControlPlane } from "../kubernetes/control-plane";
+import { OUTSIDE } from "../kubernetes/helm-release";
 import { underLoad } from "../kubernetes/load";
 import type { Of } from "../kubernetes/objects";
-import { OUTSIDE, Release } from "../kubernetes/release";
+import { Release } from "../kubernetes/release";
 import { type Network, ROUTER } from "../sandbox/network";
 import type { Task } from "../sandbox/sandbox";
 import { syncLikeArgo } from "./argo";
@@ -39,7 +40,9 @@ export async function checkOperator(task: Task, network: Network): Promise<void>
     await step("a namespace is deleted, and its topics stay", resources.deletion);
   });
   if (task.brief) return;
-  await step("an idle loop over 1,000 resources writes nothing", () => kills.suspendedFor(resources.idle(release)));
+  await step("an idle operator makes almost no requests for 1,000 resources", () =>
+    kills.suspendedFor(resources.idle(release, { namespace: "bank", count: 1_000 })),
+  );
   await step("a fix reaches pods that are all Pending", lifecycle.allPending);
   await step("the administrator's password follows its Secret", credentials.changePassword);
   await step("a sync like Argo CD's keeps and grows the volumes", syncLikeArgo);

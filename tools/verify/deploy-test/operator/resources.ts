@@ -1,60 +1,11 @@
 // Two teams, shop and bank, keep their resources in their own namespaces.
 import assert from "node:assert/strict";
-import { type ClientOptions, createProducer, optionsFromProperties } from "@moldau/client";
 import { eventually } from "../../../support/cluster";
 import { NAMESPACE, RELEASE } from "../chart/render";
-import { type Addressable, pathOf } from "../kubernetes/control-plane";
-import type { Of } from "../kubernetes/objects";
+import { pathOf } from "../kubernetes/control-plane";
 import type { Release } from "../kubernetes/release";
-import { apiRequests, eventSays, WITH_OPERATOR } from "./observe";
-
-type Stored = {
-  metadata: { generation: number };
-  status?: { observedGeneration: number; conditions: [{ message?: string }] };
-};
-
-const namespaceOf = (name: string) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
-
-/** `path` is NAMESPACE/NAME. */
-function resource(kind: string, path: string, spec: object = {}, allow?: string) {
-  const [namespace, name] = path.split("/") as [string, string];
-  const apiVersion = /Topic|User|Connector/.test(kind) ? "kafka.strimzi.io/v1beta2" : "moldau.dev/v1";
-  const annotations = allow ? { "moldau.dev/allow": allow } : {};
-  return {
-    apiVersion,
-    kind,
-    metadata: { name, namespace, labels: { "strimzi.io/cluster": RELEASE }, annotations },
-    spec,
-  };
-}
-
-function user(path: string, topic: string, authentication: object = { type: "scram-sha-512" }) {
-  const acls = [{ resource: { type: "topic", name: topic, patternType: "prefix" }, operations: ["Write"] }];
-  return resource("KafkaUser", path, { authentication, authorization: { type: "simple", acls } });
-}
-
-/** Applies the resources, and waits until each is ready or has the given problem. */
-async function expectStatus({ plane }: Release, ...cases: (Addressable | [Addressable, RegExp])[]): Promise<void> {
-  const pairs = cases.map((each) => (Array.isArray(each) ? each : ([each, /^ready$/] as const)));
-  for (const [object] of pairs) await plane.apply(object);
-  for (const [object, expected] of pairs) {
-    await eventually(async () => {
-      const { metadata, status } = await plane.read<Stored>(pathOf(object));
-      assert.equal(status?.observedGeneration, metadata.generation, pathOf(object));
-      assert.match(status.conditions[0].message ?? "ready", expected);
-    });
-  }
-}
-
-/** A client has nothing but the user's Secret. */
-async function clientOf({ plane }: Release, path: string): Promise<(topic: string) => Promise<unknown>> {
-  const { data } = await plane.read<Of<"Secret">>(`/api/v1/namespaces/${path.replace("/", "/secrets/")}`);
-  const options = (await optionsFromProperties(atob(data["client.properties"]!))) as ClientOptions;
-  return (topic) => {
-    const producer = createProducer(options);
-    return producer.send({ topic, value: `from ${path}` }).finally(() => producer.close().catch(() => undefined));
-  };
-}
+import { clientOf, expectStatus, namespaceOf, resource, user } from "./declarations";
+import { apiRequests, eventSays, operatorMetrics, WITH_OPERATOR } from "./observe";
 
 export async function declare(release: Release): Promise<void> {
   for (const name of ["shop", "bank", "other"]) await release.plane.apply(namespaceOf(name));
@@ -62,7 +13,7 @@ export async function declare(release: Release): Promise<void> {
   await release.upgrade("--set", ["security.clientCertificates=true", ...grants].join());
   await expectStatus(
     release,
-    [resource("KafkaTopic", "shop/shop-typo", { partitons: 1 }), /did you mean partitions/],
+    [resource("KafkaTopic", "shop/shop-typo", { config: { "retention.mss": 1 } }), /did you mean retention.ms/],
     [resource("KafkaTopic", "shop/shop-wide", { replicas: 9 }), /replication factor/i],
     resource("KafkaTopic", "shop/shop-orders", { partitions: 1 }),
     resource("KafkaTopic", "shop/shop-scratch", {}, "deletion"),
@@ -99,9 +50,15 @@ export async function isolation(release: Release): Promise<void> {
     [resource("KafkaSql", "shop/shop-copy", { sql: "" }), /needs sql: true/],
   );
   await assert.rejects((await clientOf(release, "shop/shop-app"))("bank-ledger"), /authoriz/i);
+  await listedPermissions(release);
+}
+
+/** With `operator.namespaces` alone, the operator cannot list Secrets, or reach another namespace. */
+export async function listedPermissions(release: Release): Promise<void> {
   const headers = { authorization: `Bearer ${await release.plane.tokenOf(`${RELEASE}-operator`)}` };
   for (const path of [
     "other/secrets/any",
+    "shop/secrets",
     "bank/secrets",
     `${NAMESPACE}/secrets/sh.helm.release.v1.${RELEASE}.v1`,
     "shop/pods",
@@ -128,34 +85,46 @@ export async function deletion(release: Release): Promise<void> {
   assert.match(await release.moldau("consume", "shop-orders", "--offset=beginning", "-e"), /from shop\/shop-device/);
 }
 
-export async function idle(release: Release): Promise<string> {
-  const many = Array.from({ length: 1_000 }, (_, index) => {
-    const name = `bank-${index}`;
-    if (index < 100) return user(`bank/${name}`, name, { type: index % 2 ? "tls" : "scram-sha-512" });
-    if (index < 300) return resource("KafkaTopic", `bank/${name}`, { config: { "retention.ms": 86_400_000 } });
+export async function idle(
+  release: Release,
+  { namespace, count }: { namespace: string; count: number },
+): Promise<string> {
+  if (!release.task.brief) await release.upgrade("--set", "operator.watchSecrets=true");
+  const many = Array.from({ length: count }, (_, index) => {
+    const name = `${namespace}-${index}`;
+    const path = `${namespace}/${name}`;
+    if (index < count / 10) return user(path, name, { type: index % 2 ? "tls" : "scram-sha-512" });
+    if (index < (3 * count) / 10) return resource("KafkaTopic", path, { config: { "retention.ms": 86_400_000 } });
     const acls = [{ resource: { type: "group", name }, operations: ["Read"] }];
-    return resource("KafkaAcl", `bank/${name}`, { principal: "User:bank-app", acls });
+    return resource("KafkaAcl", path, { principal: `User:${namespace}-app`, acls });
   });
   await expectStatus(release, ...many);
   // Each change of the cluster begins with a record in this topic.
   const ownerships = () =>
     release.withAdmin((admin) => admin.listOffsets([{ topic: "_moldau-apply", partition: 0 }], "latest"));
-  const [before, start] = [await ownerships(), apiRequests(release).length];
-  const requests = await eventually(
-    () => {
-      const since = apiRequests(release).slice(start);
-      assert(since.filter(({ objectRef }) => objectRef?.name === "bank-0").length > 2, "two passes are not over");
-      return since;
-    },
-    { intervalMs: 2_000 },
+  const pattern = new RegExp(
+    `^moldau_operator_passes_total{loop="the namespace ${namespace}",outcome="ok"} (\\d+)`,
+    "m",
   );
+  const passes = async () => Number(pattern.exec(await operatorMetrics(release))![1]);
+  const [first, before, start, startMs] = [
+    await passes(),
+    await ownerships(),
+    apiRequests(release).length,
+    performance.now(),
+  ];
+  await eventually(async () => assert((await passes()) >= first + 3, "two passes are not over"), { intervalMs: 1_000 });
+  const requests = apiRequests(release).slice(start);
+  // What remains is the lease, and the release's own certificates.
+  const isExpected = ({ verb, objectRef }: (typeof requests)[number]) =>
+    objectRef?.resource === "leases" || verb === "watch" || (verb === "get" && objectRef?.namespace === NAMESPACE);
   assert.deepEqual(
-    requests.filter(({ verb, objectRef }) => !/get|list/.test(verb) && objectRef?.resource !== "leases"),
+    requests.filter((each) => !isExpected(each)),
     [],
   );
   assert.deepEqual(await ownerships(), before);
-  await release.upgrade("--set", "operator.resyncSeconds=300");
-  return `${requests.length} requests, and no write except the lease's`;
+  if (!release.task.brief) await release.upgrade("--set", "operator.resyncSeconds=300");
+  return `${requests.length} requests in ${Math.round((performance.now() - startMs) / 1000)} s, none in a team's namespace`;
 }
 
 /** For a release with the registry, SQL and Connect. */

@@ -6,7 +6,9 @@ import { checkTerminal } from "../containers/check-terminal";
 import { checkUnits } from "../containers/check-units";
 import { checkKubernetes } from "../kubernetes/check-kubernetes";
 import { checkUpgrades } from "../kubernetes/check-upgrades";
+import { checkKubelets } from "../kubelets/check-kubelets";
 import { checkOperator } from "../operator/check-operator";
+import { checkTeams } from "../operator/check-teams";
 import { Network } from "./network";
 import type { Task } from "./sandbox";
 
@@ -20,6 +22,8 @@ const parts = {
   kubernetes: checkKubernetes,
   upgrades: checkUpgrades,
   operator: checkOperator,
+  teams: checkTeams,
+  kubelets: checkKubelets,
 };
 
 void Network.create(task.directory)

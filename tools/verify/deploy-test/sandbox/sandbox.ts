@@ -5,9 +5,22 @@ import { join } from "node:path";
 import type { Image } from "../containers/build-image";
 
 export interface Task {
-  readonly part: "image" | "terminal" | "compose" | "systemd" | "kubernetes" | "upgrades" | "operator";
+  readonly part:
+    | "image"
+    | "terminal"
+    | "compose"
+    | "systemd"
+    | "kubernetes"
+    | "upgrades"
+    | "operator"
+    | "teams"
+    | "kubelets";
   readonly image: Image;
   readonly brief: boolean;
+  /** The part `kubernetes` runs only the steps with this text in their names. */
+  readonly only: string;
+  /** For the part `kubelets`: the archives of its images, and the cgroups below which its machines run. */
+  readonly machines?: { readonly archives: readonly string[]; readonly cgroups: readonly string[] };
   /** For its files and logs. */
   readonly directory: string;
 }

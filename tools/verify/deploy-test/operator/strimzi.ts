@@ -1,0 +1,49 @@
+// What installing Strimzi after Moldau does to the definitions that both have.
+import assert from "node:assert/strict";
+import { pathOf } from "../kubernetes/control-plane";
+import type { Release } from "../kubernetes/release";
+
+const DESCRIPTION = "Strimzi's definition";
+const OPEN = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+
+const [applied, replaced] = ["KafkaTopic", "KafkaUser"].map((kind) => {
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = {
+    openAPIV3Schema: { type: "object", description: DESCRIPTION, properties: { spec: OPEN, status: OPEN } },
+  };
+  const versions = ["v1", "v1beta2"].map((name) => ({
+    name,
+    served: true,
+    storage: name === "v1beta2",
+    subresources: { status: {} },
+    schema,
+  }));
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.kafka.strimzi.io`, labels: { app: "strimzi" } },
+    spec: {
+      group: "kafka.strimzi.io",
+      scope: "Namespaced",
+      names: { kind, plural, categories: ["strimzi"] },
+      versions,
+    },
+  };
+});
+
+/** `kubectl apply` keeps the chart's annotations, and `kubectl replace` removes them. */
+export async function replaceDefinitions({ plane }: Release): Promise<void> {
+  await plane.apply(applied!, "strimzi");
+  const { resourceVersion } = (await plane.read(pathOf(replaced!))).metadata;
+  await plane.call(pathOf(replaced!), {
+    method: "PUT",
+    body: { ...replaced, metadata: { ...replaced!.metadata, resourceVersion } },
+  });
+}
+
+export async function strimziKeepsItsDefinitions({ plane }: Release): Promise<void> {
+  for (const definition of [applied!, replaced!]) {
+    const text = await plane.call(pathOf(definition));
+    assert(text.includes(DESCRIPTION) && !text.includes("deletionTimestamp"), text);
+  }
+}
