@@ -6,7 +6,7 @@ import type {
   StoreBuilder,
   StoreView,
 } from "@moldau/topology";
-import type { StreamsMetric, StreamsState, TopologyStatus } from "./api/status";
+import type { StoreSnapshot, StreamsMetric, StreamsState, TopologyStatus } from "./api/status";
 import { metricsOf } from "./metrics";
 import {
   compositeView,
@@ -14,6 +14,7 @@ import {
   type KeyQueryMetadata,
   locateKey,
   locatePartitions,
+  snapshotOf,
   type StoreQueryOptions,
 } from "./queries/local-stores";
 import { createQueryHandler, type QueryHandler, type QueryHandlerOptions } from "./queries/query-handler";
@@ -76,6 +77,11 @@ export class RunningTopology {
   /** A store of any kind, with the local partitions as one view. */
   store(name: string, options: StoreQueryOptions = {}): StoreView {
     return this.#view(name, findStore(this.#topology, name).store.kind as StoreView["kind"], options);
+  }
+
+  /** One local partition of a store as of the last commit. Later commits do not change it. */
+  snapshot(store: string, partition = 0): StoreSnapshot {
+    return snapshotOf(this.#topology, store, partition);
   }
 
   getKeyValueStore<K, V>(

@@ -3,7 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { topicNameProblem, usesFormerDefault } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
-import type { KafkaStreamsOptions, SharedOptions, StreamsRuntimeOptions, TopologyOptions } from "./api/options";
+import type {
+  CutSource,
+  KafkaStreamsOptions,
+  SharedOptions,
+  StreamsRuntimeOptions,
+  TopologyOptions,
+} from "./api/options";
 import { StreamsRuntimeError } from "./errors";
 
 interface Rule {
@@ -88,6 +94,7 @@ const topologyRules = {
   onSkippedRecord: callback,
   deadLetterTopic: name,
   waitsForClock: flag,
+  inLockstep: flag,
   waitsDuringOutages: flag,
   onFailure: callback,
   onStateChange: callback,
@@ -128,6 +135,7 @@ export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSetting
     chainsTime: flag,
     declaresWorkloads: flag,
     beforeCommit: callback,
+    cuts: { accepts: (value) => callback.accepts((value as CutSource | null)?.endsOf), expected: "a CutSource" },
     ...sharedRules,
   });
   return withDefaults("runtime", readName("groupId", options.groupId), options);
@@ -140,6 +148,8 @@ export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
 function completeTopologyOptions(options: TopologyOptions): TopologyOptions {
   if (options.streamTime === "java" && options.closeWindowsAfterIdleMs !== undefined)
     throw invalid('closeWindowsAfterIdleMs needs watermarks, so it cannot be used with streamTime "java"');
+  // A task that waited for an input, or merged its writers by time, could never reach a cut.
+  if (options.inLockstep) options = { ...options, taskIdleMsMax: -1 };
   return usesFormerDefault("futureTimestamps", process.env) ? { futureMsMax: Infinity, ...options } : options;
 }
 
@@ -179,6 +189,7 @@ function withDefaults(
     isExactlyOnce,
     chainsTime: options.chainsTime ?? false,
     beforeCommit: options.beforeCommit,
+    cuts: options.cuts,
     allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
     commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),

@@ -2,7 +2,7 @@ import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
 import { mappedPages } from "../lmdb/mapped-pages";
 import { MirroredTable } from "../stores/mirrored-table";
-import { type Change, OverlayStore } from "../stores/overlay-store";
+import { type ByteSnapshot, type Change, OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
 import { writePolicyOf } from "./write-policy";
 
@@ -14,6 +14,8 @@ export interface TaskState {
   store(name: string): ByteStore;
   /** A read-only view of the store as of the last commit. */
   committed(name: string): ByteStore;
+  /** As `committed`, but later commits do not change it. */
+  snapshot(name: string): ByteSnapshot;
   /** As of the last commit. */
   offsets(): ChangelogOffsets;
   /** An estimate of the heap that uncommitted writes occupy. */
@@ -87,6 +89,10 @@ export class OpenTaskState implements TaskState {
 
   committed(name: string): ByteStore {
     return this.store(name).committed;
+  }
+
+  snapshot(name: string): ByteSnapshot {
+    return this.store(name).snapshot();
   }
 
   offsets(): ChangelogOffsets {

@@ -12,6 +12,13 @@ interface Bounds {
   readonly to: StoreKey;
 }
 
+/** A read-only store that keeps the entries of one commit. */
+export interface ByteSnapshot extends ByteStore {
+  /** An estimate of the heap for the entries that later commits have replaced. */
+  readonly retainedBytes: number;
+  close(this: void): void;
+}
+
 /** The heap that an entry needs in addition to its bytes: the string, the array and their slots in two maps. */
 const ENTRY_OVERHEAD_BYTES = 160;
 
@@ -32,6 +39,8 @@ export class OverlayStore implements ByteStore {
   #growthBytes = 0;
   /** Changes when entries leave the overlay or the undo log in bulk. Scans then find their position again. */
   #generation = 0;
+  /** For each open snapshot, a function that keeps an entry that the next commit replaces. */
+  readonly #snapshots = new Set<(key: StoreKey) => void>();
   /** A range without entries. A store that serves as a queue would otherwise pass all its deleted keys in every scan. */
   #gap: { from: StoreKey; to: StoreKey } | undefined;
   /** Becomes `expired` with the next commit. */
@@ -107,10 +116,33 @@ export class OverlayStore implements ByteStore {
     delete: rejectWrite,
   };
 
+  /** The store as of the last commit, until the snapshot is closed. It copies only the entries that change meanwhile. */
+  snapshot(): ByteSnapshot {
+    const { committed } = this;
+    const replaced = new OrderedMap<Uint8Array | undefined>();
+    const get = (key: StoreKey) => (replaced.has(key) ? replaced.get(key) : committed.get(key));
+    const keep = (key: StoreKey): void => {
+      if (replaced.has(key)) return;
+      const value = committed.get(key);
+      replaced.set(key, value);
+      snapshot.retainedBytes += sizeOf(key, value ?? null);
+    };
+    const snapshot = {
+      ...committed,
+      get,
+      range: (range: KeyRange) => this.#merge(range, replaced, committed, get),
+      retainedBytes: 0,
+      close: () => void this.#snapshots.delete(keep),
+    };
+    this.#snapshots.add(keep);
+    return snapshot;
+  }
+
   commit(): void {
     this.expired = this.#expiring ?? this.expired;
     this.#expiring = undefined;
     if (this.uncommittedBytes === 0) return;
+    for (const keep of this.#snapshots) for (const [key] of this.#completeUndoLog().unorderedEntries()) keep(key);
     if (this.#file) this.unwrittenBytes += this.#growthBytes;
     this.#dropUndoLog();
   }
@@ -151,6 +183,8 @@ export class OverlayStore implements ByteStore {
   }
 
   #remember(key: StoreKey, value: Uint8Array | null): void {
+    // The scan of a snapshot has read ahead in the undo log.
+    if (this.#snapshots.size > 0) this.#generation++;
     const replaced = this.#overlay.get(key);
     this.#growthBytes += sizeOf(key, value) - sizeOf(key, replaced);
     // With a file, no key leaves the overlay between two commits.

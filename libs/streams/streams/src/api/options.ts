@@ -91,6 +91,11 @@ export interface TopologyOptions {
    * from a fast clock. Default: false, so that it closes windows after 5 s without a correct record.
    */
   waitsForClock?: boolean | undefined;
+  /**
+   * In a `StreamsRuntime` with `cuts`: the topology reads its input only up to the latest cut, and runs on the same instance as the others
+   * with this option. It needs one output topic, no repartitions, and topics with one partition. Default: false.
+   */
+  inLockstep?: boolean | undefined;
   /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. */
   lateRecordTopic?: string | undefined;
   /** Called for each such record. */
@@ -116,7 +121,20 @@ export interface KafkaStreamsOptions extends SharedOptions, TopologyOptions {
   applicationId: string;
 }
 
+/** Finds offsets at which several topics are consistent with each other, such as the commits of a database. */
+export interface CutSource {
+  /** Whether a topology in lockstep writes the topic. Its readers then wait for that topology. */
+  isDerived(topic: string): boolean;
+  /**
+   * The exclusive ends of the latest cut. `changed` are the topics with further records; a topic that the result omits keeps its end.
+   * The readers of a topic whose end is undefined skip this cut.
+   */
+  endsOf(topics: readonly string[], changed: readonly string[]): Promise<ReadonlyMap<string, number | undefined>>;
+}
+
 export interface StreamsRuntimeOptions extends SharedOptions {
+  /** For the topologies with `inLockstep`. */
+  cuts?: CutSource | undefined;
   /** The group in which the instances share their tasks, and the prefix of transactional ids. */
   groupId: string;
   /**

@@ -1,5 +1,6 @@
 // Public types for what a running topology reports.
 import type { ClientMetric } from "@moldau/client";
+import type { StoreView } from "@moldau/topology";
 
 /**
  * The states of Java's `KafkaStreams`. CREATED → REBALANCING ⇄ RUNNING; from each of them → PENDING_SHUTDOWN → NOT_RUNNING, or
@@ -84,4 +85,12 @@ export interface TopologyStatus extends Readonly<StreamsCounters> {
 
 export interface StreamsMetric extends ClientMetric {
   readonly tags: Readonly<Record<string, string>>;
+}
+
+/** A store as of one commit. Close it, because it keeps the entries that later commits replace. */
+export interface StoreSnapshot {
+  readonly store: StoreView;
+  /** Why it can no longer be read, as a clause. */
+  readonly problem: string | undefined;
+  close(): void;
 }

@@ -1,6 +1,7 @@
 // Read access to the partitions of a store that this instance holds.
 import { partitionOfKey } from "@moldau/base";
 import { type StorePlan, type StoreView, taskKey } from "@moldau/topology";
+import type { StoreSnapshot } from "../api/status";
 import { StreamsRuntimeError } from "../errors";
 import type { HostedTopology } from "../runtime/hosted-topology";
 
@@ -94,6 +95,16 @@ export function localViews(topology: HostedTopology, name: string, options: Stor
     if (view === undefined) throw unavailable(name, `task ${task.id} is being restored`);
     return view;
   });
+}
+
+export function snapshotOf(topology: HostedTopology, name: string, partition: number): StoreSnapshot {
+  const id = `${findStore(topology, name).subtopology}_${partition}`;
+  const task = assigned(topology, name)
+    .tasks.active()
+    .find((each) => each.id === id);
+  const snapshot = task?.snapshot(name);
+  if (snapshot) return snapshot;
+  throw unavailable(name, task ? `task ${id} is being restored` : `partition ${partition} is not on this instance`);
 }
 
 export function locateKey(

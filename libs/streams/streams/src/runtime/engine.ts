@@ -39,6 +39,7 @@ import { signatureOf } from "../time/time-order";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
 import { findTasksToRecommit, repeat } from "./housekeeping";
 import { type LifeAction, LifeCycle, type LifeEvent } from "./life-cycle";
+import { Lockstep } from "./lockstep";
 import { periodicJobsOf } from "./periodic-work";
 import { prepareTasks } from "./prepare-tasks";
 import { Processor } from "./processor";
@@ -63,6 +64,8 @@ export class Engine {
   readonly topologies = new Map<string, HostedTopology>();
   /** Resolves when everything is released, with the error that has stopped the engine, if any. */
   readonly ended: Promise<Error | undefined>;
+  /** Undefined without `cuts`. */
+  readonly lockstep: Lockstep | undefined;
   private readonly admin: Admin;
   private readonly output: Output;
   private readonly sources: SharedReader;
@@ -137,7 +140,17 @@ export class Engine {
     // Each periodic job and each topology that waits for the cluster listens to it.
     setMaxListeners(0, signal);
     this.fence = new ResultFence({ groupId: settings.groupId, admin, output, signal, topologies: this.topologies });
+    this.lockstep =
+      settings.cuts &&
+      new Lockstep({
+        source: settings.cuts,
+        gapMs: settings.commitIntervalMs / 2,
+        signal,
+        wake: this.wake,
+        warn: (message) => warn("RETRY", message),
+      });
     this.processor = new Processor({
+      lockstep: this.lockstep,
       timeouts,
       settings,
       admin,
@@ -246,6 +259,7 @@ export class Engine {
     );
     const services = {
       links: this.links,
+      lockstep: topology.options.inLockstep ? this.lockstep : undefined,
       fencePredecessors: () => this.fence.before(topology),
       upstreamPrepared: Promise.all(upstream.map(([, prepared]) => prepared)),
       settings,

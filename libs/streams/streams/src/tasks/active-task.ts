@@ -12,11 +12,12 @@ import {
   type Task,
   type TaskHost,
 } from "@moldau/topology";
-import type { TaskStatus } from "../api/status";
+import type { StoreSnapshot, TaskStatus } from "../api/status";
 import { asError } from "../errors";
 import { WRITE_SPREAD_MS } from "../time/progress-watch";
 import { isCopied, isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
+import { CutFollower } from "./cut-follower";
 import { InputCursor } from "./input-cursor";
 import type { InputPosition } from "./input-starts";
 import { type EndObserver, inputsOf, LocalTask } from "./local-task";
@@ -28,6 +29,9 @@ import { traceRecord } from "./trace-record";
 /** A step ends after the record with which it has taken this long, however slow the application's functions are. */
 const STEP_MS = 4;
 const RECORDS_PER_STEP_MAX = 1024;
+/** The results of one cut are committed together, unless their writes to stores exceed this. */
+const CUT_BYTES_MAX = 64 * 1024 * 1024;
+const SNAPSHOT_BYTES_MAX = 64 * 1024 * 1024;
 
 export class ActiveTask extends LocalTask {
   readonly role = "active";
@@ -44,6 +48,9 @@ export class ActiveTask extends LocalTask {
   readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
+  private follower: CutFollower | undefined;
+  /** In lockstep: the high watermark of the output when the task started. */
+  private outputStart = 0;
   private unfollowProgress: (() => void) | undefined;
   private namedSources: readonly SourceEntry[] | undefined;
   private hasWork = false;
@@ -77,6 +84,11 @@ export class ActiveTask extends LocalTask {
     return this.cursors.some(({ lag }) => lag > 0);
   }
 
+  /** Whether it has results of a cut, which readers and later topologies see after the next commit. */
+  get hasReachedCut(): boolean {
+    return this.follower?.phase === "reached" && this.follower.hasNewCut;
+  }
+
   /** Whether inputs have been committed for the first time since this task's last commit, which should name them. */
   get hasNewSources(): boolean {
     return this.namedSources !== undefined && this.namedSources !== this.context.inputs.history.sources;
@@ -100,13 +112,14 @@ export class ActiveTask extends LocalTask {
     this.stepEndsMs = performance.now() + STEP_MS;
     const count = task.process(Math.min(RECORDS_PER_STEP_MAX, this.quota.remaining), nowMs, this.isOverdue);
     this.quota.take(count);
-    this.hasWork = count > 0;
+    this.follower?.release(() => !this.isOverdue());
+    this.hasWork = count > 0 || this.follower?.phase === "releasing";
     const { progress } = this.context;
     if (count > 0) this.isAwaited = progress.order.awaited.has(this.subtopology.id);
     else if (task.awaited.some(({ writer }) => writer !== undefined)) progress.hurry();
     this.nextDeadlineMs = task.nextDeadlineMs();
     this.collectCounters(task);
-    return count > 0;
+    return this.hasWork;
   }
 
   /** Returns whether no asynchronous step is in flight. */
@@ -117,6 +130,7 @@ export class ActiveTask extends LocalTask {
   }
 
   flush(nowMs: number): void {
+    if (this.follower?.phase === "releasing") this.follower.release(() => this.stores.uncommittedBytes < CUT_BYTES_MAX);
     this.task!.flush(nowMs);
   }
 
@@ -154,6 +168,8 @@ export class ActiveTask extends LocalTask {
     this.hasWork ||= this.quota.remaining === 0;
     this.quota.renew();
     this.collectCounters(this.task!);
+    if (this.follower?.onCommitted())
+      this.context.lockstep!.onCommitted(this.follower, Math.max(this.outputStart, this.writer!.outputEnd));
   }
 
   /** The next commit includes this task, even if it has done no work. */
@@ -176,6 +192,8 @@ export class ActiveTask extends LocalTask {
     this.quota.renew();
     this.nextDeadlineMs = Infinity;
     this.unfollowProgress?.();
+    if (this.follower) this.context.lockstep!.leave(this.follower);
+    this.follower = undefined;
     for (const cursor of this.cursors.splice(0)) this.context.sources.remove(cursor);
     try {
       if (task !== undefined) this.collectCounters(task);
@@ -188,6 +206,21 @@ export class ActiveTask extends LocalTask {
 
   override view(name: string): StoreView | undefined {
     return this.task?.view(name);
+  }
+
+  /** Undefined until the store is complete. */
+  snapshot(name: string): StoreSnapshot | undefined {
+    if (this.phase !== "running") return undefined;
+    const { signal } = this.attempt;
+    const bytes = this.stores.snapshot(name);
+    return {
+      store: this.stores.plans.find((store) => store.name === name)!.view(bytes)!,
+      get problem() {
+        if (signal.aborted) return "its task has stopped";
+        return bytes.retainedBytes > SNAPSHOT_BYTES_MAX ? "too much of it has changed since the read began" : undefined;
+      },
+      close: bytes.close,
+    };
   }
 
   override status(): TaskStatus {
@@ -220,6 +253,8 @@ export class ActiveTask extends LocalTask {
         return position;
       }),
     );
+    if (this.context.lockstep)
+      this.outputStart = await offsets.highWatermark({ topic: this.subtopology.sinkTopics[0]!, partition: 0 });
     if (!signal.aborted) this.committed = positions;
     return positions;
   }
@@ -251,6 +286,7 @@ export class ActiveTask extends LocalTask {
       onFailure: (failure) => this.handle(failure),
       writers: order.writers,
       confirmsInputs: true,
+      hasBarriers: context.lockstep !== undefined,
       outputWriters: order.outputWriters.get(this.subtopology.id),
       lookUpEnds: context.options.streamTime === "java" ? undefined : (onEnds) => this.lookUpEnds(onEnds),
       usesWatermarks: context.options.streamTime !== "java",
@@ -280,6 +316,16 @@ export class ActiveTask extends LocalTask {
           ),
       ),
     );
+    if (context.lockstep) {
+      this.follower = new CutFollower(task, this.cursors, {
+        applicationId: context.plan.applicationId,
+        output: subtopology.sinkTopics[0]!,
+        outputEnd: this.outputStart,
+        isPaused: context.isPaused,
+        wake: host.wake,
+      });
+      context.lockstep.join(this.follower, this.outputStart);
+    }
     for (const cursor of this.cursors) context.sources.add(cursor, context.topics.get(cursor.topic)!.topicId);
     // The task must not wait for a topic that has fewer partitions than the subtopology has tasks.
     for (const topic of this.subtopology.sourceTopics) {

@@ -2,6 +2,9 @@ import { type IncomingRecord, ReadEpochs } from "@moldau/client";
 import type { InputState, Task } from "@moldau/topology";
 import type { Cursor } from "../reading/shared-reader";
 
+/** A cursor that holds more stops sharing the fetches of the others. */
+const HELD_RECORDS_MAX = 512;
+
 /** Fills the queue of one input partition of a task. */
 export class InputCursor implements Cursor {
   readonly topic: string;
@@ -11,6 +14,10 @@ export class InputCursor implements Cursor {
   private readonly reading: number;
   private readonly startOffset: number;
   private readonly input: InputState;
+  /** The task receives no record from this offset on. */
+  private limit = Infinity;
+  /** Records from the limit on, and the position after them. */
+  private held: { records: readonly IncomingRecord[]; position: number } | undefined;
 
   constructor(
     from: { topic: string; partition: number; offset: number; leaderEpoch: number; reading: number },
@@ -27,7 +34,11 @@ export class InputCursor implements Cursor {
   }
 
   get position(): number {
-    return this.input.readOffset ?? this.startOffset;
+    return this.held?.position ?? this.input.readOffset ?? this.startOffset;
+  }
+
+  get isHolding(): boolean {
+    return this.held !== undefined;
   }
 
   get lag(): number {
@@ -35,13 +46,27 @@ export class InputCursor implements Cursor {
   }
 
   demand(): "more" | "enough" | "none" {
-    return this.input.demand;
+    if (this.held === undefined) return this.input.demand;
+    return this.held.records.length < HELD_RECORDS_MAX ? "enough" : "none";
   }
 
   receive(records: readonly IncomingRecord[], position: number, endOffset: number, isShared: boolean): void {
     this.endOffset = endOffset;
+    this.pass(this.held ? [...this.held.records, ...records] : records, position, isShared || this.isHolding);
+  }
+
+  readUpTo(limit: number): void {
+    this.limit = limit;
+    if (this.held) this.pass(this.held.records, this.held.position, true);
+  }
+
+  private pass(all: readonly IncomingRecord[], end: number, isShared: boolean): void {
+    const first = end <= this.limit ? -1 : all.findIndex(({ offset }) => offset >= this.limit);
+    const [records, position] = first < 0 ? [all, end] : [all.slice(0, first), all[first]!.offset];
+    this.held = first < 0 ? undefined : { records: all.slice(first), position: end };
+    if (first === 0 && position === this.input.readOffset) return;
     this.task.add(this.topic, records, isShared, this.reading);
-    this.task.advance(this.topic, { position, lag: endOffset - position }, this.reading);
+    this.task.advance(this.topic, { position, lag: this.endOffset - position }, this.reading);
     this.onReceived(records);
   }
 }

@@ -95,6 +95,10 @@ export class TaskStores {
     return this.state!.store(name);
   }
 
+  snapshot(name: string): ReturnType<TaskState["snapshot"]> {
+    return this.state!.snapshot(name);
+  }
+
   async open(): Promise<void> {
     if (this.plans.length === 0) return;
     await (this.opening ??= this.context.directory!.openTask(this.taskId, this.plans).then((state) => {

@@ -9,6 +9,8 @@ import type { ChangelogWrites, TaskStores } from "./task-stores";
 export class TaskWriter implements DeliveryListener {
   /** Records that are on their way, and have neither been acknowledged nor failed. */
   unacknowledged = 0;
+  /** For a task that writes one partition: the end of its acknowledged results, or 0. */
+  outputEnd = 0;
   private held = 0;
   private state: "open" | "rejected" | "closed" = "open";
   private readonly storesByTopic: ReadonlyMap<string, ChangelogWrites>;
@@ -53,7 +55,9 @@ export class TaskWriter implements DeliveryListener {
 
   onAcknowledged({ offset }: RecordPlace, topic: string): void {
     this.unacknowledged--;
-    if (this.storesByTopic.size > 0 && this.state === "open") this.storesByTopic.get(topic)?.onLogged(offset);
+    const store = this.storesByTopic.size === 0 ? undefined : this.storesByTopic.get(topic);
+    if (store === undefined) this.outputEnd = offset + 1;
+    else if (this.state === "open") store.onLogged(offset);
   }
 
   onFailed(error: Error, topic: string, bytes?: number): void {

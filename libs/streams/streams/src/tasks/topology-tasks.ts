@@ -40,7 +40,12 @@ export class TopologyTasks {
     const version = createHash("sha256")
       .update(JSON.stringify([subtopologies, inputs, ...ordered]))
       .digest("base64url");
-    this.outline = { name: plan.applicationId, version: version.slice(0, 12), subtopologies };
+    this.outline = {
+      name: plan.applicationId,
+      version: version.slice(0, 12),
+      subtopologies,
+      isInLockstep: context.options.inLockstep,
+    };
     if (plan.globalStores.length === 0) return;
     const changelogs = plan.globalStores.flatMap((store) =>
       Array.from({ length: counts.get(store.topic)! }, (_, partition) => ({ store, topic: store.topic, partition })),

@@ -6,6 +6,7 @@ import { addOrigin, checkOrigin, type OriginCheck } from "../operators/row-origi
 import { passThrough } from "../operators/stateless";
 import type { InputRecord } from "../ports";
 import { Serdes } from "../serdes/serdes";
+import type { KeyValueStore } from "../stores/api";
 import { advanceTime } from "../stores/definition";
 import { keyValueStore } from "../stores/definitions";
 import type { Slicing } from "../stores/slice-store";
@@ -74,6 +75,23 @@ export function checkOrigins<K, V>(stream: KStream<K, V>, storeName: string, onO
   const table = () => flow.graph.stores.get(storeName) as OriginCheck["origins"];
   const operator = checkOrigin({ origins, table, onOlderRow });
   return streamOf({ ...flow, node: addStep(flow, origins.name, operator, { stores: [origins] }) });
+}
+
+/** Before the table with the store `storeName`: replaces a record whose key matches with a tombstone for each row of the table. */
+export function clearTableOn<K, V>(
+  stream: KStream<K, V>,
+  storeName: string,
+  matches: (key: K) => boolean,
+): KStream<K, V> {
+  const flow = flowOf(stream);
+  const operator: Operator = ({ task, forward }) => {
+    const table = task.store(flow.graph.stores.get(storeName)!).api as KeyValueStore<unknown, unknown>;
+    return (key, value, timestampMs, headers) => {
+      if (!matches(key as K)) return forward(key, value, timestampMs, headers);
+      for (const entry of table.all()) forward(entry.key, null, timestampMs, headers);
+    };
+  };
+  return streamOf({ ...flow, node: addStep(flow, `${storeName}-clear`, operator) });
 }
 
 /** Gives the aggregation that has produced `table` a second store. `enter` receives the task's instance before each record. */

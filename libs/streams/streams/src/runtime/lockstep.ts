@@ -1,0 +1,185 @@
+// Advances topologies together from one consistent cut of their input to the next, such as the commits of a database.
+//
+// A follower is the only task of such a topology:
+//   at rest → reading      a newer cut has the ends of all its inputs
+//   reading → reached      it has processed its input up to these ends, and has released its results
+//   reached → at rest      the runtime has committed; the end of its output joins the cut, which lets its readers take that cut
+//
+// The next cut is taken when all followers are at rest, so they pass through the same cuts. One that is slow is left behind, and skips cuts.
+import { setTimeout as delay } from "node:timers/promises";
+import { backoffMs, timerMs } from "@moldau/base";
+import type { CutSource } from "../api/options";
+
+interface Cut {
+  readonly number: number;
+  readonly takenMs: number;
+  /** By topic, the exclusive end of its only partition. */
+  readonly ends: Map<string, number>;
+}
+
+export interface Follower {
+  readonly applicationId: string;
+  readonly inputs: readonly string[];
+  readonly output: string;
+  isPaused(): boolean;
+  /** Whether the topic has records after the end up to which the task may read. */
+  hasMore(topic: string): boolean;
+  /** Returns whether the task has work to do, after which it calls `onCommitted`. */
+  readUpTo(ends: ReadonlyMap<string, number>): boolean;
+}
+
+interface Progress {
+  /** Earlier cuts may be older than the task's offsets. */
+  readonly joinedAfter: number;
+  target: Cut | undefined;
+  published: Cut | undefined;
+  outputEnd: number;
+}
+
+interface LockstepServices {
+  readonly source: CutSource;
+  /** The shortest time between two cuts, each of which costs a commit. */
+  readonly gapMs: number;
+  readonly signal: AbortSignal;
+  wake(): void;
+  warn(message: string): void;
+}
+
+/** How long the next cut waits for a follower. */
+const PATIENCE_MS = 500;
+/** For records that precede the end of their cut. */
+const BACKOFF = { firstMs: 2, maxMs: 50 };
+const RETRY_MS = 1000;
+
+export class Lockstep {
+  private readonly followers = new Map<Follower, Progress>();
+  private readonly listeners = new Set<() => void>();
+  private current: Cut = { number: 0, takenMs: -Infinity, ends: new Map() };
+  private isTaking = false;
+  private fruitless = 0;
+
+  constructor(private readonly services: LockstepServices) {}
+
+  join(follower: Follower, outputEnd: number): void {
+    const joinedAfter = this.current.number + Number(this.isTaking);
+    this.followers.set(follower, { joinedAfter, target: undefined, published: undefined, outputEnd });
+  }
+
+  leave(follower: Follower): void {
+    this.followers.delete(follower);
+  }
+
+  /** The follower has committed all results of its cut. */
+  onCommitted(follower: Follower, outputEnd: number): void {
+    const progress = this.followers.get(follower)!;
+    progress.outputEnd = outputEnd;
+    this.publish(follower, progress);
+  }
+
+  /** Gives the followers their cuts, and requests the next one when that is due. */
+  step(nowMs: number): void {
+    while (this.assignCuts());
+    if (this.isTaking || this.followers.size === 0) return;
+    const { current } = this;
+    const running = [...this.followers].filter(([follower]) => !follower.isPaused());
+    const isAwaited = ({ target, published }: Progress) =>
+      target === current && published !== undefined && published !== current;
+    if (nowMs < current.takenMs + PATIENCE_MS && running.some(([, progress]) => isAwaited(progress))) return;
+    const changed = new Set<string>();
+    let isDue = false;
+    for (const [follower, { joinedAfter, published, outputEnd }] of running) {
+      const isNew = joinedAfter >= current.number;
+      // A step that follows the clock has results without new input.
+      isDue ||= isNew || (published === current && outputEnd > current.ends.get(follower.output)!);
+      for (const topic of follower.inputs)
+        if ((isNew || !current.ends.has(topic) || follower.hasMore(topic)) && !this.services.source.isDerived(topic))
+          changed.add(topic);
+    }
+    if (isDue || changed.size > 0) void this.takeCut([...changed], isDue);
+  }
+
+  /**
+   * Calls `read` as soon as the committed state of all these topologies is that of one cut, or with false after `waitMs`. Nothing
+   * changes while `read` runs.
+   */
+  whenAligned<T>(applicationIds: readonly string[], waitMs: number, read: (isAligned: boolean) => T): Promise<T> {
+    const findCuts = () =>
+      applicationIds.map(
+        (id) => [...this.followers].find(([{ applicationId }]) => applicationId === id)?.[1].published,
+      );
+    return new Promise((resolve) => {
+      const finish = (isAligned: boolean): void => {
+        clearTimeout(timer);
+        this.listeners.delete(check);
+        resolve(new Promise((settle) => settle(read(isAligned))));
+      };
+      const check = (): void => {
+        const [first, ...others] = findCuts();
+        if (first !== undefined && others.every((cut) => cut === first)) finish(true);
+      };
+      const timer = setTimeout(() => finish(false), timerMs(waitMs));
+      this.listeners.add(check);
+      check();
+    });
+  }
+
+  /** Returns whether a follower has passed a cut without any work, so that its readers can take that cut now. */
+  private assignCuts(): boolean {
+    let hasPublished = false;
+    for (const [follower, progress] of this.followers) {
+      if (progress.target !== progress.published || progress.published === this.current || follower.isPaused())
+        continue;
+      const cut = this.newestCutFor(follower, progress.published?.number ?? progress.joinedAfter);
+      if (cut === undefined) continue;
+      progress.target = cut;
+      if (follower.readUpTo(cut.ends)) continue;
+      this.publish(follower, progress);
+      hasPublished = true;
+    }
+    return hasPublished;
+  }
+
+  /** The writer of an input may have been left behind at an earlier cut. */
+  private newestCutFor({ inputs }: Follower, after: number): Cut | undefined {
+    const ofWriters = [...this.followers].flatMap(([{ output }, { published }]) =>
+      published && inputs.includes(output) ? [published] : [],
+    );
+    return [this.current, ...ofWriters.sort((a, b) => b.number - a.number)].find(
+      ({ number, ends }) => number > after && inputs.every((topic) => ends.has(topic)),
+    );
+  }
+
+  private publish({ output }: Follower, progress: Progress): void {
+    const { ends } = (progress.published = progress.target!);
+    if (!ends.has(output)) ends.set(output, progress.outputEnd);
+    for (const listener of this.listeners) listener();
+  }
+
+  private async takeCut(changed: readonly string[], isDue: boolean): Promise<void> {
+    const { source, gapMs, signal } = this.services;
+    const sleep = (ms: number) => (ms > 0 ? delay(timerMs(ms), undefined, { signal }).catch(() => {}) : undefined);
+    const before = this.current;
+    this.isTaking = true;
+    try {
+      await sleep(before.takenMs + gapMs - performance.now());
+      const topics = [...new Set([...this.followers.keys()].flatMap(({ inputs }) => inputs))].filter(
+        (topic) => !source.isDerived(topic),
+      );
+      const found = await source.endsOf(topics, changed);
+      const ends = new Map<string, number>();
+      for (const topic of topics) {
+        const end = found.has(topic) ? found.get(topic) : before.ends.get(topic);
+        if (end !== undefined) ends.set(topic, end);
+      }
+      if (isDue || [...ends].some(([topic, end]) => before.ends.get(topic) !== end)) {
+        this.current = { number: before.number + 1, takenMs: performance.now(), ends };
+        this.fruitless = 0;
+      } else await sleep(backoffMs(BACKOFF, this.fruitless++, Math.random()));
+    } catch (error) {
+      if (!signal.aborted) this.services.warn(`The next cut of the input is unknown: ${(error as Error).message}`);
+      await sleep(RETRY_MS);
+    }
+    this.isTaking = false;
+    this.services.wake();
+  }
+}

@@ -1,0 +1,73 @@
+// The part of an active task that follows the cuts of `Lockstep`.
+import type { Task } from "@moldau/topology";
+import type { Follower } from "../runtime/lockstep";
+import type { InputCursor } from "./input-cursor";
+
+export class CutFollower implements Follower {
+  readonly inputs: readonly string[];
+  readonly applicationId: string;
+  readonly output: string;
+  readonly isPaused: () => boolean;
+  /** new → reading → releasing → reached → resting → reading or, after work without new input, releasing. */
+  phase: "new" | "reading" | "releasing" | "reached" | "resting" = "new";
+  /** Whether it has a cut that it has not committed yet. */
+  hasNewCut = false;
+  /** Where the task must have arrived in each topic. */
+  private readonly ends = new Map<string, number>();
+
+  /** A task that reads its own output takes it as it arrives, and has first read what `outputEnd` includes. */
+  constructor(
+    private readonly task: Task,
+    private readonly cursors: readonly InputCursor[],
+    private readonly host: Pick<Follower, "applicationId" | "output" | "isPaused"> & {
+      outputEnd: number;
+      wake(): void;
+    },
+  ) {
+    ({ applicationId: this.applicationId, output: this.output, isPaused: this.isPaused } = host);
+    const gated = cursors.filter(({ topic }) => topic !== host.output);
+    for (const cursor of gated) cursor.readUpTo(0);
+    this.inputs = gated.map(({ topic }) => topic);
+    this.ends.set(host.output, host.outputEnd);
+  }
+
+  hasMore(topic: string): boolean {
+    return this.cursors.some((cursor) => cursor.topic === topic && cursor.isHolding);
+  }
+
+  readUpTo(ends: ReadonlyMap<string, number>): boolean {
+    const hasMoved = this.inputs.some((topic) => ends.get(topic) !== this.ends.get(topic));
+    if (this.phase === "resting" && !hasMoved) return false;
+    for (const cursor of this.cursors) {
+      if (cursor.topic === this.output) continue;
+      this.ends.set(cursor.topic, ends.get(cursor.topic)!);
+      cursor.readUpTo(ends.get(cursor.topic)!);
+    }
+    this.phase = "reading";
+    this.hasNewCut = true;
+    this.host.wake();
+    return true;
+  }
+
+  /** Call it after the task has worked. If the task is at its cut, it releases results for as long as `mayContinue` permits. */
+  release(mayContinue: () => boolean): void {
+    if (this.phase === "new" || (this.phase === "reading" && !this.isAtCut())) return;
+    this.phase = "releasing";
+    while (this.task.passBarrier!()) if (!mayContinue()) return;
+    this.phase = "reached";
+  }
+
+  /** Returns whether the commit had all results of the cut. */
+  onCommitted(): boolean {
+    if (this.phase !== "reached") return false;
+    this.phase = "resting";
+    this.hasNewCut = false;
+    return true;
+  }
+
+  private isAtCut(): boolean {
+    return this.cursors.every(
+      ({ topic, position }) => position >= this.ends.get(topic)! && this.task.queuedBytes(topic) === 0,
+    );
+  }
+}
