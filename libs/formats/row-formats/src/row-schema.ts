@@ -122,7 +122,7 @@ function bind(source: SchemaSource, codec: Codec, options: MessageOptions): RowS
   }
   const schema = parseAvro(source);
   const { type, read, write } = avroBinding(schema, options.columns && Types.struct(options.columns));
-  const direct = directAvro(schema, type);
+  const direct = directAvro(schema, type, options.readFields);
   return {
     type,
     read: withFallback(direct?.read, (payload) => read(codec.decode(payload, "avro-json"))),

@@ -6,19 +6,23 @@ import { ByteReader, ByteWriter } from "@moldau/schema-codecs";
 import { checkedInteger } from "../scalars";
 
 interface Direct {
-  read(reader: ByteReader): Value;
+  read(this: void, reader: ByteReader): Value;
   write(writer: ByteWriter, value: NonNullable<Value>): void;
   readonly nullBranch?: number;
 }
 
 const MISFIT = new Error("the value needs the general codec");
 
-/** `type` is that of the schema's binding. Undefined unless the schema is a record of supported types. */
+/**
+ * `type` is that of the schema's binding. Undefined unless the schema is a record of supported types. With `readFields`, its other fields
+ * are NULL.
+ */
 export function directAvro(
   schema: AvroSchema,
   type: DataType,
+  readFields?: readonly string[],
 ): { read(payload: Uint8Array): Value; write(value: Value): Uint8Array } | undefined {
-  const direct = type.kind === "STRUCT" ? directOf(schema, type) : undefined;
+  const direct = type.kind === "STRUCT" ? directOf(schema, type, readFields) : undefined;
   if (!direct) return undefined;
   return {
     read(payload) {
@@ -41,7 +45,33 @@ function writeValue(direct: Direct, writer: ByteWriter, value: Value): void {
   else writer.zigzag(direct.nullBranch);
 }
 
-function directOf(schema: AvroSchema, type: DataType): Direct | undefined {
+/** For a schema that `directOf` supports. */
+function skipperOf(schema: AvroSchema): (reader: ByteReader) => unknown {
+  switch (schema.type) {
+    case "union": {
+      const branches = schema.branches.map(skipperOf);
+      return (reader) => branches[reader.int()]!(reader);
+    }
+    case "record": {
+      const fields = schema.fields.map((field) => skipperOf(field.schema));
+      return (reader) => {
+        for (const skip of fields) skip(reader);
+      };
+    }
+    case "int":
+    case "long":
+      return (reader) => reader.varint();
+    case "string":
+    case "bytes":
+      return (reader) => reader.take(reader.int());
+    default: {
+      const length = schema.type === "double" ? 8 : schema.type === "boolean" ? 1 : 0;
+      return (reader) => reader.take(length);
+    }
+  }
+}
+
+function directOf(schema: AvroSchema, type: DataType, readFields?: readonly string[]): Direct | undefined {
   switch (schema.type) {
     case "union":
       return optional(schema.branches, type);
@@ -49,8 +79,13 @@ function directOf(schema: AvroSchema, type: DataType): Direct | undefined {
       if (type.kind !== "STRUCT") return undefined;
       const fields = schema.fields.map((field, index) => directOf(field.schema, type.fields[index]!.type));
       if (!fields.every((field) => field !== undefined)) return undefined;
+      const readers = schema.fields.map(({ name, schema: inner }, index): Direct["read"] => {
+        if (!readFields || readFields.includes(name)) return fields[index]!.read;
+        const skip = skipperOf(inner);
+        return (reader) => (skip(reader), null);
+      });
       return {
-        read: (reader) => fields.map((field) => field.read(reader)),
+        read: (reader) => readers.map((read) => read(reader)),
         write: (writer, row) => fields.forEach((field, index) => writeValue(field, writer, (row as Row)[index]!)),
       };
     }

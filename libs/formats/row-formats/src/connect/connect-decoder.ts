@@ -7,6 +7,7 @@ import {
   isEnvelope,
   parseEnvelopeSchema,
   type Row,
+  TableTruncated,
   type Value,
   ValueError,
 } from "@moldau/rows";
@@ -85,7 +86,8 @@ export class ConnectDecoder {
   }
 
   private readerOf(source: SchemaSource, codec: Codec) {
-    const { type, read } = rowSchema(source, codec, { opensBoxes: true });
+    const readFields = this.options.hasEvents ? ["op", "after"] : undefined;
+    const { type, read } = rowSchema(source, codec, { opensBoxes: true, readFields });
     const readJson = source.schemaType === "JSON" ? connectJsonReader(type) : undefined;
     return this.rowsOf(type, readJson ? (payload: Uint8Array) => readJson(parseBytes(payload)) : read);
   }
@@ -139,7 +141,7 @@ export class ConnectDecoder {
 function rowAfter<T>(operation: unknown, after: T): T | null {
   if (operation === "d") return null;
   if (operation === "t")
-    throw new ValueError(
+    throw new TableTruncated(
       "the table was truncated, but its topic keeps the rows; delete the topic, and take a new snapshot",
     );
   if (typeof operation !== "string" || after === null || after === undefined) throw new ValueError(NO_EVENT);
