@@ -213,3 +213,27 @@ it("recognizes real, and char(n) by its source type or its padding", async () =>
   expect(Buffer.from(toBytes(value!)).toString()).toBe('{"R":0.1,"X":"aa  aa  "}');
   expect(bench.warnings).toEqual([expect.stringContaining("P is read as CHAR(3)")]);
 });
+
+it.each([1, 3])("empties a view with %i partitions at a truncate event", async (partitions) => {
+  const bench = await new Bench().send(event("r", ROW));
+  await bench.run(`CREATE ${TABLE} CREATE VIEW v WITH (partitions=${partitions}) AS SELECT COUNT(*) FROM t;`);
+  const send = (id: number) => bench.send(event("c", { ...ROW, id }), { key: envelope([ID], { id }) });
+  for (const id of [1, 2, 3]) await send(id);
+  await bench.send(event("t", null), { key: null });
+  await send(2);
+  expect([(await bench.texts("V")).slice(-3), bench.log]).toEqual([["3,", "0,", "1,"], []]);
+});
+
+it("warns of a column that older records lack, unless a capture writes its default", async () => {
+  const bench = await new Bench().send(event("r", ROW));
+  await bench.send(event("c", { ...ROW, late: 1 }, [PRICE, ID, MADE, { field: "late", type: "int32" }]));
+  bench.ports.topics.samples.set("shop.t", await bench.ports.topics.sample("t"));
+  await bench.ports.topics.create("shop.t", {});
+  const warningsOf = async (name: string) => {
+    await bench.run(`CREATE TABLE ${name} WITH (kafka_topic='shop.t', change_format='debezium');`);
+    return bench.warnings.splice(0);
+  };
+  expect(await warningsOf("a")).toEqual([expect.stringMatching(/lack LATE.*moldau capture adopt/)]);
+  await bench.ports.topics.create("shop-commits", {});
+  expect(await warningsOf("b")).toEqual([]);
+});

@@ -1,4 +1,5 @@
 // CREATE TABLE with CHANGE_FORMAT: the columns, the types and the key of a database's table, from the records of its topic.
+import { commitsTopicsFor } from "@moldau/extensions";
 import {
   charLengthOf,
   type ConnectRow,
@@ -105,7 +106,21 @@ export async function capturedColumns(
     has(keys, column) ? { ...column, role: "key" } : column,
   );
   if (value) warnOfTypes(columns, { ...value, isTyped: value.isTyped || declaredValues.length > 0 }, session);
+  if (value && kind === "TABLE") await warnOfLateColumns(topic, value, session);
   return columns;
+}
+
+/** A database logs no rows when it gives them the default of a new column. A capture, which has a topic of commits, writes them itself. */
+async function warnOfLateColumns(topic: string, { fields, rows }: Fields, { ports, warn }: Session): Promise<void> {
+  const late = fields.filter(({ name }) =>
+    rows.some(({ type, row }) => row && type && indexOfField(type.fields, name) < 0),
+  );
+  if (late.length === 0) return;
+  for (const each of commitsTopicsFor(topic)) if (await ports.topics.describe(each).catch(() => undefined)) return;
+  warn?.(
+    `Older records of topic ${topic} lack ${namesOf(late)}, so their rows have NULL there, even if the database has given them a default. ` +
+      "To keep the topic equal to its table, run: moldau capture adopt CONNECTOR",
+  );
 }
 
 const namesOf = (fields: readonly Field[]) => fields.map(({ name }) => quoteName(name.toUpperCase())).join(", ");

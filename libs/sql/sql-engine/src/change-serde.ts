@@ -7,6 +7,11 @@ import { type RegistryPort, subjectOf } from "./ports";
 
 const UNAVAILABLE = "__debezium_unavailable_value";
 
+/** The queries that share a fetch get the same bytes. The first leaves its decoded row on them, so that it lives as long as the record. */
+const AS_EVENT = Symbol("decoded event");
+const AS_ROW = Symbol("decoded row");
+type SharedBytes = Uint8Array & { [AS_EVENT]?: ConnectRow; [AS_ROW]?: ConnectRow };
+
 export function decoderOf(
   { topic, changeFormat }: Pick<Source, "topic" | "changeFormat">,
   role: "key" | "value",
@@ -29,6 +34,7 @@ export function changeSerde(
   warn?: (message: string) => void,
 ): Serde<Row | null> {
   const decoder = decoderOf(source, role, registry);
+  const slot = source.changeFormat!.name === "DEBEZIUM" ? AS_EVENT : AS_ROW;
   const read = columnReader(columns, source.changeFormat!.timeDigits);
   const rowOf = (decoded: ConnectRow): Row | null => {
     const row = read(decoded);
@@ -50,7 +56,9 @@ export function changeSerde(
     },
     deserialize(bytes, context) {
       if (role === "key" && columns.length === 0) return null;
-      const decoded = decoder.decode(bytes!, context);
+      const shared = bytes as SharedBytes;
+      const decoded = shared[slot] ?? decoder.decode(shared, context);
+      if (!isPromise(decoded)) shared[slot] = decoded;
       return isPromise(decoded) ? decoded.then(rowOf) : rowOf(decoded);
     },
   };

@@ -39,6 +39,10 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
   const { at } = name;
   const { existing, skipped } = precedentOf(statement, session);
   if (skipped) return skipped;
+  if (statement.isMaterializedView)
+    session.warn?.(
+      "MATERIALIZED VIEW is ksqlDB's synonym of TABLE, whose results can differ from PostgreSQL's. For a view in standard SQL, write CREATE VIEW.",
+    );
   const clause = new WithClause(statement);
   const sources = await resolveSources(query, session);
   const first = sources[0]!;

@@ -2,6 +2,11 @@
 import {
   type CatalogChange,
   checkedTopic,
+  checkReplacement,
+  dependentsOf,
+  columnsOf,
+  describeColumns,
+  type Span,
   defineSource,
   formatOf,
   formatStatement,
@@ -27,22 +32,17 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   if (skipped) return skipped;
   const sorted = statement.properties.toSorted((a, b) => (a.name.text < b.name.text ? -1 : 1));
   const select = formatStatement({ ...statement, orReplace: false, ifNotExists: false, properties: sorted });
-  if (existing) {
-    if (materializerOf(catalog, name.text)?.select === select)
-      return { change: { kind: "none", message: `View ${quoteName(name.text)} is unchanged, and keeps its columns.` } };
-    throw new SqlError(
-      `${quoteName(name.text)} cannot be replaced, because a view is computed from the beginning. Drop it first.`,
-      at,
-    );
-  }
-
   const clause = new WithClause(statement);
   const sources = await resolveSources(statement.query, session);
+  if (existing) checkNoCycle(existing, sources, session, at);
   const plan = planView(statement, sources, contextOf(session, "standard"));
-  const topic = clause.topic() ?? checkedTopic((properties["ksql.output.topic.name.prefix"] ?? "") + name.text, at);
+  const topic =
+    clause.topic() ??
+    existing?.topic ??
+    checkedTopic((properties["ksql.output.topic.name.prefix"] ?? "") + name.text, at);
   checkNoLoop(sources, topic, name);
   const found = await ports.topics.describe(topic);
-  if (found && (await ports.topics.sample(topic, "first")).length > 0)
+  if (found && !existing && (await ports.topics.sample(topic, "first")).length > 0)
     throw new SqlError(
       `Topic ${topic} has records, which would become rows of the view. Delete it, or set KAFKA_TOPIC.`,
       at,
@@ -67,10 +67,23 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
     keyFormat,
     valueFormat,
   } as const;
-  const sink = withNullableKey(
-    defineSource({ ...parts, view: { ownsTopic: !found }, readOnly: false, statement: text }, clause, {}, at),
-    at,
-  );
+  const obstacle = await obstacleToCommits(sources, shape.partitions, session);
+  const view = {
+    ownsTopic: existing?.view?.ownsTopic ?? !found,
+    followsCommits: readsCapture(sources) && obstacle === undefined,
+    generation: existing && (existing.view?.generation ?? 0) + 1,
+  };
+  const sink = withNullableKey(defineSource({ ...parts, view, readOnly: false, statement: text }, clause, {}, at), at);
+  if (existing) {
+    const running = materializerOf(catalog, name.text);
+    if (running?.select === select && !hasGain(existing, sink))
+      return { change: { kind: "none", message: `View ${quoteName(name.text)} is unchanged, and keeps its columns.` } };
+    checkReplacement(existing, sink, at);
+    if (!view.followsCommits)
+      session.warn?.(`${quoteName(name.text)} lacks rows until its new query has read its sources from the beginning.`);
+  }
+  if (readsCapture(sources) && obstacle !== undefined && !(requested.partitions! > 1))
+    session.warn?.(`${quoteName(name.text)} can show a part of a database transaction, because ${obstacle}.`);
   plan.into(sink);
   const create = await planStorage(sink, session, { clause, newTopic: found ? undefined : shape, inputs: sources, at });
   const changeOf = (created: Source): CatalogChange => ({
@@ -81,7 +94,44 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
       sink: created,
       ...definitionOf(select, sources, session),
       dialect: "standard",
+      viewVersion: 2,
     },
+    replaces: existing?.statement,
   });
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
+}
+
+/** Whether the same statement now follows commits, or has further columns because `*` reads a source that has gained some. */
+function hasGain(existing: Source, next: Source): boolean {
+  const [before, after] = [columnsOf(existing, "value"), columnsOf(next, "value")];
+  const fits =
+    describeColumns([...columnsOf(existing, "key"), ...before]) ===
+    describeColumns([...columnsOf(next, "key"), ...after.slice(0, before.length)]);
+  return fits && (after.length > before.length || (next.view!.followsCommits! && !existing.view!.followsCommits));
+}
+
+function checkNoCycle({ name }: Source, sources: readonly Source[], { catalog }: Session, at: Span): void {
+  const reader = dependentsOf(catalog, name).find(({ sink }) => sources.some(({ topic }) => topic === sink.topic));
+  if (reader)
+    throw new SqlError(`${quoteName(name)} cannot read ${quoteName(reader.sink.name)}, which depends on it.`, at);
+}
+
+function readsCapture(sources: readonly Source[]): boolean {
+  return sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view?.followsCommits);
+}
+
+/** Why one task cannot read all sources up to a commit of the database, as a clause. */
+async function obstacleToCommits(
+  sources: readonly Source[],
+  partitions: number,
+  { ports }: Session,
+): Promise<string | undefined> {
+  for (const source of sources) {
+    const name = quoteName(source.name);
+    if (source.kind === "STREAM") return `${name} is a stream`;
+    const count = (await ports.topics.describe(source.topic))?.partitions ?? source.partitions;
+    if (count > 1) return `the topic of ${name} has ${count} partitions`;
+    if (source.view && !source.view.followsCommits) return `the view ${name} does not follow the database's commits`;
+  }
+  return partitions > 1 ? `its topic has ${partitions} partitions` : undefined;
 }

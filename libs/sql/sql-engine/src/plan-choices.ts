@@ -34,7 +34,7 @@ export async function choosePlanOfQuery(
   const stateOf = (choices: PlanChoices) =>
     JSON.stringify(planPersistent(query, sources, contextOf(session), { choices }).state);
   if (stateOf(compatible) === stateOf(latest)) return compatible;
-  if (!(await session.hasOlderServers?.())) return latest;
+  if (!(await session.hasOlderServers?.(3))) return latest;
   session.warn?.(
     "A server of an earlier release is running, so this query gets that release's plan, which is slower or less exact. Drop and create it after the upgrade.",
   );

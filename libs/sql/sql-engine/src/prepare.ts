@@ -3,8 +3,9 @@ import {
   applyCommand,
   type Catalog,
   type Command,
-  COMMAND_VERSION,
   commandOf,
+  dependentsOf,
+  dropsOf,
   formatStatement,
   type Name,
   nounOf,
@@ -69,7 +70,7 @@ export async function prepare(statement: Statement, session: Session, options: P
   await options.authorize?.(topicsOf(draft.change));
   const command = commandOf(draft.change, text);
   applyCommand(session.catalog, command);
-  if (command.version === COMMAND_VERSION && (await session.hasOlderServers?.()))
+  if (command.version > 2 && (await session.hasOlderServers?.(command.version)))
     throw new SqlError(
       "A server of an earlier release is running, and would stop at this statement. Upgrade all servers of the service first.",
     );
@@ -146,7 +147,17 @@ function draftDrop(statement: StatementOf<"dropSource">, session: Session): Draf
       throw new SqlError(`${quoteName(name.text)} is read-only, so its topic cannot be deleted.`, name.at);
     checkTopicIsUnused(source, session.catalog, name.at);
   }
-  return { change: { kind: "dropSource", source, deletesTopic: deleteTopic } };
+  const dependents = statement.cascade ? dependentsOf(session.catalog, name.text) : [];
+  const drops = dependents
+    .filter(({ kind }) => kind !== "INSERT")
+    .map(({ sink }) => ({
+      source: sourceOf(session.catalog, { ...name, text: sink.name }),
+      deletesTopic: sink.view?.ownsTopic ?? false,
+    }));
+  for (const drop of drops) if (drop.deletesTopic) checkTopicIsUnused(drop.source, session.catalog, name.at);
+  const queryIds = dependents.filter(({ kind }) => kind === "INSERT").map(({ id }) => id);
+  const cascade = dependents.length > 0 ? { cascade: { queryIds, drops } } : {};
+  return { change: { kind: "dropSource", source, deletesTopic: deleteTopic, ...cascade } };
 }
 
 /** A query can read a topic without a declaration. `dropped` need not be in the catalog any more. */
@@ -165,12 +176,13 @@ export async function deleteTopicOf(
   command: Command,
   { catalog, ports: { topics, registry } }: Pick<Session, "catalog" | "ports">,
 ): Promise<void> {
-  if (command.kind !== "dropSource" || !command.deletesTopic) return;
-  const { source } = command;
-  // Another statement may have begun to use the topic since the command.
-  checkTopicIsUnused(source, catalog);
-  await topics.delete(source.topic);
-  for (const role of ["key", "value"] as const) {
-    if (hasSchemas(formatOfRole(source, role))) await registry?.delete(subjectOf(source.topic, role));
+  if (command.kind !== "dropSource") return;
+  for (const { source } of dropsOf(command).filter(({ deletesTopic }) => deletesTopic)) {
+    // Another statement may have begun to use the topic since the command.
+    checkTopicIsUnused(source, catalog);
+    await topics.delete(source.topic);
+    for (const role of ["key", "value"] as const) {
+      if (hasSchemas(formatOfRole(source, role))) await registry?.delete(subjectOf(source.topic, role));
+    }
   }
 }

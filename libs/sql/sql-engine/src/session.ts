@@ -20,8 +20,8 @@ export interface Session {
   readonly ports: Ports;
   readonly functions: FunctionRegistry;
   readonly properties?: Properties | undefined;
-  /** Whether a running server of the service would stop at a command of the latest version. */
-  readonly hasOlderServers?: (() => Promise<boolean>) | undefined;
+  /** Whether a running server of the service would stop at a command of this version. */
+  readonly hasOlderServers?: ((version: number) => Promise<boolean>) | undefined;
   /** The processing log. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
   /** Receives the warnings about a statement while it is planned, possibly several times each. */

@@ -27,10 +27,14 @@ export interface TopologyOptions extends Pick<Session, "functions" | "log"> {
   readonly registry?: RegistryPort | undefined;
 }
 
-function contextOfQuery({ properties, types, kind, dialect }: QueryDefinition, options: TopologyOptions): PlanContext {
+function contextOfQuery(
+  { properties, types, kind, dialect, viewVersion }: QueryDefinition,
+  options: TopologyOptions,
+): PlanContext {
   return planContext({ ...options, properties }, new Map(types), options.registry, {
     isSourceTable: kind === "SOURCE",
     dialect,
+    hasFormerMeanings: viewVersion === undefined,
   });
 }
 

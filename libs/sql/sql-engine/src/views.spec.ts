@@ -1,5 +1,5 @@
 import type { Row } from "@moldau/rows";
-import { formatPlan, formatStatement, materializerOf, parseStatement } from "@moldau/sql";
+import { formatPlan, formatStatement, materializerOf, parseStatement, topicsOf } from "@moldau/sql";
 import { prepare } from "./prepare";
 import { shop, type Workbench } from "./testing/workbench";
 import { topologyOf } from "./topologies";
@@ -156,12 +156,41 @@ it("reports what would be an error in PostgreSQL, and is right again after the r
   expect(bench.lookUp("V", ["Brno"])).toEqual(["Brno", 2]);
 });
 
-it("is changed only by DROP VIEW, which deletes its topic", async () => {
+it("is read-only, and DROP VIEW deletes its topic", async () => {
   const bench = await shop(`CREATE ${BY_CITY} CREATE OR REPLACE ${BY_CITY}`);
-  await expect(bench.run("CREATE OR REPLACE VIEW v AS SELECT * FROM items;")).rejects.toThrow("Drop it first");
+  await expect(bench.run("CREATE OR REPLACE VIEW v AS SELECT * FROM items;")).rejects.toThrow(
+    "key columns would change",
+  );
   await expect(bench.run("INSERT INTO v VALUES ('a', 1);")).rejects.toThrow("read-only");
   await expect(bench.run("DROP VIEW items;")).rejects.toThrow("not a view");
   expect(await prepare(parseStatement("DROP VIEW v"), bench.session)).toMatchObject({ deletesTopic: true });
+});
+
+const CHAIN = `CREATE VIEW v AS SELECT name, price FROM items; CREATE VIEW w AS SELECT price, COUNT(*) AS n FROM v GROUP BY price;`;
+
+it("is replaced by a new query, unless its readers would lose a column or it would read itself", async () => {
+  const bench = await shop(CHAIN);
+  const replace = (select: string) => bench.run(`CREATE OR REPLACE VIEW v AS ${select};`);
+  await expect(replace("SELECT name, maker FROM items")).rejects.toThrow("column PRICE would be removed");
+  await expect(replace("SELECT name, i.price FROM items i JOIN w ON i.price = w.price")).rejects.toThrow(
+    "W, which depends on it",
+  );
+  await expect(bench.run("CREATE OR REPLACE VIEW items AS SELECT name, price FROM v;")).rejects.toThrow(
+    "depends on it",
+  );
+  await expect(bench.run("CREATE OR REPLACE VIEW makers AS SELECT name, price FROM v;")).rejects.toThrow("not a view");
+  await replace("SELECT name, price, maker FROM items WHERE price > 4");
+  expect([...bench.catalog.queries.keys()]).toEqual(["CVAS_V_2", "CVAS_W_1"]);
+  expect(bench.warnings).toEqual([expect.stringContaining("V lacks rows until")]);
+});
+
+it("is dropped with CASCADE, as are the other queries that depend on a source", async () => {
+  const bench = await shop(`${CHAIN} CREATE TABLE t AS SELECT * FROM w; INSERT INTO returns SELECT id, n FROM orders;`);
+  await expect(bench.run("DROP TABLE items RESTRICT;")).rejects.toThrow("add CASCADE");
+  const command = await prepare(parseStatement("DROP TABLE items CASCADE"), bench.session);
+  expect(topicsOf(command).deletes).toEqual(["W", "V"]);
+  await bench.run("DROP TABLE items CASCADE; DROP STREAM orders CASCADE;");
+  expect([[...bench.catalog.sources.keys()], bench.catalog.queries.size]).toEqual([["RETURNS", "MAKERS"], 0]);
 });
 
 it("is not stored while a server of an earlier release runs", async () => {
@@ -179,4 +208,5 @@ it.each([
     CREATE MATERIALIZED VIEW v AS SELECT NULLIF(city || '!', '!') AS g, SUM(NULLIF(id, 1)) AS s FROM makers GROUP BY g;
     INSERT INTO makers VALUES (1, 'a'); INSERT INTO makers VALUES (1, 'b'); INSERT INTO makers VALUES (2, NULL);`);
   expect(await contentOf(bench)).toBe(expected);
+  expect(bench.warnings).toContainEqual(expect.stringContaining("write CREATE VIEW"));
 });

@@ -3,13 +3,14 @@ import type { ClientOptions, OutgoingRecord } from "@moldau/client";
 import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-kit";
 import type { LogEntry, Source } from "@moldau/sql";
 import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
-import type { RunningTopology } from "@moldau/streams";
+import type { RunningTopology, StreamsRuntime } from "@moldau/streams";
 import type { TopologyPlan } from "@moldau/topology";
 
 /** The persistent query whose state holds a table. */
 export interface RunningTable {
   readonly materialization: Materialization;
   readonly topology: RunningTopology;
+  readonly applicationId: string;
 }
 
 /** How recent a session's catalog must be. */
@@ -42,6 +43,8 @@ export interface QueryHost {
   send(caller: Caller, record: OutgoingRecord): Promise<unknown>;
   /** Undefined if no running query materializes the table. */
   runningQueryOf(table: string): RunningTable | undefined;
+  /** For views that follow commits, and run on this server. */
+  readonly atOneCut: StreamsRuntime["atOneCut"];
   /** The plans of the persistent queries from whose output these topics are derived, if they keep the order of time. */
   upstreamPlansOf(topics: readonly string[]): TopologyPlan[];
   /** Returns why a source may be out of date. @throws SqlError if a pull query must not read it */

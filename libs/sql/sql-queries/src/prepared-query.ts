@@ -6,6 +6,7 @@ import type { QueryHost } from "./host";
 import type { ExpiredWindows } from "./pull/expired-windows";
 import type { PeerClient } from "./pull/peer-client";
 import type { TableCache } from "./pull/table-cache";
+import type { Pinned } from "./pull/view-snapshots";
 import type { RecentRows } from "./reads/recent-rows";
 import type { TopicReader } from "./reads/topic-reader";
 import type { QueryRun } from "./running/query-run";
@@ -19,6 +20,10 @@ export interface Services {
   readonly tables: TableCache;
   readonly expiredWindows: ExpiredWindows;
   readonly peers: PeerClient;
+  /** By id, the snapshots that the queries of other servers read here. */
+  readonly pins: Map<string, Pinned>;
+  /** Set within `atOneCommit`. */
+  readonly pinned?: Pinned | undefined;
 }
 
 /** A query whose caller may read its sources. */

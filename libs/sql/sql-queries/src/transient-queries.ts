@@ -16,7 +16,13 @@ import {
 import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
 import type { CatalogNeeds, QueryHost } from "./host";
 import { insertsStream } from "./http/inserts-stream";
-import { BODY_LIMITS, parseCloseRequest, parseQueryRequest, parseTableRowsRequest } from "./http/requests";
+import {
+  BODY_LIMITS,
+  parseCloseRequest,
+  parsePinnedViewsRequest,
+  parseQueryRequest,
+  parseTableRowsRequest,
+} from "./http/requests";
 import {
   negotiate,
   objectLines,
@@ -30,7 +36,8 @@ import { addWarningHeader, ResultStream } from "./http/result-stream";
 import type { PreparedQuery, QueryRequest, Services } from "./prepared-query";
 import { preparePrint, printedTopic } from "./print-topic";
 import { ExpiredWindows } from "./pull/expired-windows";
-import { PeerClient, TABLE_ROWS_PATH } from "./pull/peer-client";
+import { preparePin } from "./pull/one-commit";
+import { PeerClient, PINNED_VIEWS_PATH, TABLE_ROWS_PATH } from "./pull/peer-client";
 import { preparePull } from "./pull/pull-query";
 import { scanOf } from "./pull/row-scan";
 import { readLocalPartition } from "./pull/store-rows";
@@ -70,6 +77,7 @@ export class TransientQueries {
     { method: "POST", path: "/close-query", handle: (exchange) => this.closeQuery(exchange) },
     { method: "POST", path: "/inserts-stream", handle: (exchange) => insertsStream(exchange, this.host) },
     { method: "POST", path: TABLE_ROWS_PATH, handle: (exchange) => this.tableRows(exchange) },
+    { method: "POST", path: PINNED_VIEWS_PATH, handle: (exchange) => this.pinViews(exchange) },
   ];
   private readonly admin: Admin;
   private readonly reads: SharedReads;
@@ -106,6 +114,7 @@ export class TransientQueries {
       tables,
       recent: new RecentRows(),
       peers: new PeerClient(host),
+      pins: new Map(),
     };
     metrics.gauge("push_queries", "Running push queries.", () => running.counts.push);
     metrics.gauge("pull_queries", "Running pull queries.", () => running.counts.pull);
@@ -234,7 +243,7 @@ export class TransientQueries {
   private async tableRows({ request, response }: Exchange): Promise<void> {
     const { host } = this;
     const caller = await host.authenticate(request);
-    const { sql, partition, dialect = "ksql" } = await this.bodies.withBody(request, parseTableRowsRequest);
+    const { sql, partition, dialect = "ksql", pin } = await this.bodies.withBody(request, parseTableRowsRequest);
     const statement = parseStatement(sql);
     if (statement.kind !== "query" || !statement.from)
       throw new HttpError(400, "The statement must be a query on a table.");
@@ -244,10 +253,24 @@ export class TransientQueries {
     await host.authorize(caller, "READ", [source.topic]);
     const scan = scanOf(statement, source, pullContext(contextOf(this.withLog(session, [source.topic])), [source]));
     const columns = rowFieldsOf(source);
-    const execute = (run: QueryRun) => readLocalPartition(scan, partition, host, run);
+    const pinned = pin === undefined ? undefined : this.services.pins.get(pin);
+    if (pin !== undefined && pinned === undefined) throw new HttpError(503, "its snapshot has been closed");
+    const execute = (run: QueryRun) => readLocalPartition(scan, partition, { ...this.services, pinned }, run);
     const query = { kind: "pull", idPrefix: "FORWARDED", columns, hasFinalMessage: false, execute } as const;
     const formatOf = () => objectLines(columns);
     await this.run(response, { query, sql, caller, topics: [source.topic], sources: [source.name], formatOf });
+  }
+
+  private async pinViews({ request, response }: Exchange): Promise<void> {
+    const caller = await this.host.authenticate(request);
+    const names = await this.bodies.withBody(request, parsePinnedViewsRequest);
+    const { sources } = (await this.session(caller, {})).catalog;
+    const topics = names.flatMap((name) => sources.get(name)?.topic ?? []);
+    if (topics.length < names.length) throw new HttpError(503, "this server does not know the view yet");
+    await this.host.authorize(caller, "READ", topics);
+    const query = preparePin(names, this.services);
+    const formatOf = () => objectLines(query.columns);
+    await this.run(response, { query, sql: "", caller, topics, sources: names, formatOf });
   }
 
   private async closeQuery({ request }: Exchange): Promise<Reply> {

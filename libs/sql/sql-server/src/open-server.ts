@@ -14,6 +14,9 @@ import {
 import type { PostgresServer } from "@moldau/sql-postgres";
 import { type QueryHost, TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime } from "@moldau/streams";
+import { CaptureWatch } from "./captures/capture-watch";
+import { CommitCuts } from "./captures/commit-cuts";
+import { CommitMarks } from "./captures/commit-marks";
 import { CommandStore } from "./commands/command-store";
 import { ConnectClient } from "./connectors/connect-client";
 import { reportHealth } from "./health-report";
@@ -35,7 +38,7 @@ import { AclWatch } from "./security/acl-watch";
 import { Authorizer } from "./security/authorizer";
 import { CallerClients } from "./security/caller-clients";
 import type { SqlNode } from "./sql-node";
-import { defineProcessingLog } from "./statements/run-command";
+import { defineProcessingLog, rebuildView } from "./statements/run-command";
 
 export interface OpenSqlServer {
   readonly handle: Handler;
@@ -56,10 +59,13 @@ const STATE_BYTES_MAX = 16 * 1024 * 1024;
 /** A server without a listener. Resolves when it has read all commands, and has begun to start their queries. */
 export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer> {
   const settings = withDefaults(options);
-  const { node, runtime } = await openNode(settings);
-  const { store, runner, cleaner } = node;
+  const node = await openNode(settings);
+  const { store, runner, cleaner, runtime } = node;
   store.events = {
-    onCommand: () => runner.reconcile(),
+    onCommand() {
+      runner.reconcile();
+      node.captures.startCheck();
+    },
     onServer() {
       cleaner.request();
       runner.holdGroups();
@@ -86,6 +92,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
     cleaner.close();
     (await postgres?.catch(() => undefined))?.close();
     await Promise.all([endReports(), node.sharedIncidents.close(), transient.close(), runner.close()]);
+    await node.captures.close();
     await Promise.all([store.close(), node.clients.close(), node.processingLog.close()]);
     node.forwarder.close();
     node.connect.close();
@@ -134,12 +141,13 @@ async function openPostgres(node: SqlNode, host: QueryHost, queries: TransientQu
   });
 }
 
-async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtime: StreamsRuntime }> {
+async function openNode(settings: NodeSettings): Promise<SqlNode> {
   const { client, requiresAuthentication: required, subjectClaim } = settings;
   const functions = await loadFunctions(settings.functionsDir);
-  const runtime = createRuntime(settings, () => node.runner);
+  const marks = new CommitMarks(() => store.admin, settings);
+  const runtime = createRuntime(settings, () => node.runner, new CommitCuts(marks, () => store));
   const forwarder = await createForwarder(settings);
-  const store = await runtime
+  const store: CommandStore = await runtime
     .start()
     .then(() => CommandStore.open(settings))
     .catch(async (error: unknown) => {
@@ -167,7 +175,12 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
       processingLog,
       incidents,
       internalTopicConfigs,
+      awaitRelease: (sequence) => node.cleaner.awaitRelease(sequence),
+      rebuild: async (id, followsCommits) =>
+        store.election.isLeader ? rebuildView(node, id, followsCommits) : undefined,
     }),
+    runtime,
+    captures: new CaptureWatch(marks, store, settings.log),
     sharedIncidents: new SharedIncidents(store, incidents, settings),
     cleaner: new ClusterCleaner(store, groups, settings),
     processingLog,
@@ -178,7 +191,7 @@ async function openNode(settings: NodeSettings): Promise<{ node: SqlNode; runtim
     forwarder,
     connect: new ConnectClient(settings.connect),
   };
-  return { node, runtime };
+  return node;
 }
 
 /** A changelog must accept whatever a query's input leads to, because a store cannot skip a write. Never rejects. */
@@ -192,7 +205,7 @@ async function internalTopicConfigsOf({ admin, topic }: CommandStore): Promise<R
   return { "max.message.bytes": `${STATE_BYTES_MAX}`, ...(isKnown && { [key]: `${Number.MAX_SAFE_INTEGER}` }) };
 }
 
-function createRuntime(settings: NodeSettings, runner: () => QueryRunner): StreamsRuntime {
+function createRuntime(settings: NodeSettings, runner: () => QueryRunner, cuts: CommitCuts): StreamsRuntime {
   const { client, prefix, stateDir, url, sessionTimeoutMs, heartbeatIntervalMs, runtime, log } = settings;
   return new StreamsRuntime({
     ...client,
@@ -201,6 +214,7 @@ function createRuntime(settings: NodeSettings, runner: () => QueryRunner): Strea
     cacheBytesMax: runtime?.cacheBytesMax ?? CACHE_BYTES,
     groupId: `${prefix}tasks`,
     chainsTime: true,
+    cuts,
     // The server's reports declare the queries.
     declaresWorkloads: false,
     beforeCommit: () => runner().beforeCommit(),

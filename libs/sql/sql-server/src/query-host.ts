@@ -8,7 +8,7 @@ import { queryPropertiesOf, STREAM_TIME } from "./statements/query-properties";
 /** The server as push and pull queries see it. `caughtUp` resolves when the commands that it has forwarded are applied. */
 export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: () => Promise<void>): QueryHost {
   const { settings, store, clients, runner } = node;
-  const freshness = new Freshness(store.state, runner, node.sharedIncidents);
+  const freshness = new Freshness(store.state, runner, node.sharedIncidents, node.captures);
   return {
     client: settings.client,
     registry: clients.own.ports.registry,
@@ -34,8 +34,11 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
         return undefined;
       }
       const { materialization } = running.plan;
-      return materialization && { materialization, topology: running.topology };
+      return (
+        materialization && { materialization, topology: running.topology, applicationId: running.query.applicationId }
+      );
     },
+    atOneCut: (applicationIds, waitMs, read) => node.runtime.atOneCut(applicationIds, waitMs, read),
     upstreamPlansOf(topics) {
       const reached = new Set(topics);
       const plans = [];

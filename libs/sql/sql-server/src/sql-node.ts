@@ -1,6 +1,8 @@
 import type { Authenticator, Caller, Forwarder } from "@moldau/services-kit";
-import { COMMAND_VERSION, type FunctionRegistry } from "@moldau/sql";
+import type { FunctionRegistry } from "@moldau/sql";
 import type { Session } from "@moldau/sql-engine";
+import type { StreamsRuntime } from "@moldau/streams";
+import type { CaptureWatch } from "./captures/capture-watch";
 import type { CommandStore } from "./commands/command-store";
 import type { ConnectClient } from "./connectors/connect-client";
 import type { NodeSettings } from "./options";
@@ -19,6 +21,8 @@ export interface SqlNode {
   readonly store: CommandStore;
   readonly runner: QueryRunner;
   readonly sharedIncidents: SharedIncidents;
+  readonly captures: CaptureWatch;
+  readonly runtime: StreamsRuntime;
   readonly cleaner: ClusterCleaner;
   readonly processingLog: ProcessingLog;
   readonly authenticator: Authenticator;
@@ -35,8 +39,12 @@ export function sessionOf(node: SqlNode, caller: Caller, properties: Readonly<Re
     catalog: node.store.state.catalog,
     ports: node.clients.of(caller).ports,
     functions: node.functions,
-    hasOlderServers: async () =>
-      (await node.store.liveServers()).some(({ commandVersion = 2 }) => commandVersion < COMMAND_VERSION),
+    hasOlderServers: (version) => hasOlderServers(node, version),
     properties: { ...node.settings.properties, ...properties },
   };
+}
+
+/** Whether a running server of the service would stop at a command of this version. */
+export async function hasOlderServers({ store }: SqlNode, version: number): Promise<boolean> {
+  return (await store.liveServers()).some(({ commandVersion = 2 }) => commandVersion < version);
 }

@@ -27,6 +27,15 @@ const texts: Readonly<Record<string, (entity: Item) => string>> = {
   terminateQuery: ({ queryId }) => `Query ${queryId as string} terminated.`,
   streams: ({ streams }) => list(streams, { ...SOURCE_COLUMNS, WINDOWED: "isWindowed" }),
   tables: ({ tables }) => list(tables, { ...SOURCE_COLUMNS, WINDOWED: "isWindowed" }),
+  views: ({ views }) =>
+    list(views, {
+      NAME: "name",
+      TOPIC: "topic",
+      QUERY: "queryId",
+      STATE: "state",
+      LAG: "lag",
+      "FOLLOWS COMMITS": "followsCommits",
+    }),
   queries: queriesText,
   kafka_topics: ({ topics }) => list(withCounts(topics), TOPIC_COLUMNS),
   kafka_topics_extended: ({ topics }) =>

@@ -8,7 +8,7 @@ import { complete, loadNames, type Names } from "./completion";
 import { History, HISTORY_MAX, historyEntryOf } from "./history";
 
 const HELP = `A statement ends with a semicolon, and may span lines.
-  SHOW TOPICS;  SHOW STREAMS;  SHOW TABLES;  SHOW QUERIES;  DESCRIBE name;
+  SHOW TOPICS;  SHOW STREAMS;  SHOW TABLES;  SHOW VIEWS;  SHOW QUERIES;  DESCRIBE name;
   SELECT * FROM orders LIMIT 10;          reads to the current end
   SELECT * FROM orders EMIT CHANGES;      continues until Ctrl-C
   SET 'auto.offset.reset' = 'earliest';   starts later queries at the beginning

@@ -1,7 +1,7 @@
 // The bodies of requests. /query and /query-stream have different names for the same fields, and each accepts both.
 import { HttpError, parseJson, validateInput } from "@moldau/services-kit";
 import { parseStatement, splitScript, STATEMENT_LENGTH_MAX, type Statement, substituteVariables } from "@moldau/sql";
-import { nullish, stringMap, Type } from "@moldau/validation";
+import { nullish, type Static, stringMap, Type } from "@moldau/validation";
 
 /** JSON can take six bytes for one character of a statement. */
 export const BODY_LIMITS = { bodyBytesMax: 6 * STATEMENT_LENGTH_MAX, heldBytesMax: 32 * 1024 * 1024 };
@@ -20,7 +20,9 @@ const TableRowsBody = Type.Object({
   sql: Type.String(),
   partition: Type.Integer({ minimum: 0 }),
   dialect: Type.Optional(Type.String()),
+  pin: Type.Optional(Type.String()),
 });
+const PinnedViewsBody = Type.Object({ views: Type.Array(Type.String(), { minItems: 1, maxItems: 1000 }) });
 
 export interface StatementRequest {
   readonly sql: string;
@@ -47,8 +49,12 @@ export function parseCloseRequest(bytes: Buffer): string {
   return validateInput(CloseBody, parseJson(bytes)).queryId;
 }
 
-export function parseTableRowsRequest(bytes: Buffer): { sql: string; partition: number; dialect?: string | undefined } {
+export function parseTableRowsRequest(bytes: Buffer): Static<typeof TableRowsBody> {
   return validateInput(TableRowsBody, parseJson(bytes));
+}
+
+export function parsePinnedViewsRequest(bytes: Buffer): string[] {
+  return validateInput(PinnedViewsBody, parseJson(bytes)).views;
 }
 
 function textsOf(settings: Readonly<Record<string, unknown>> | null | undefined): Record<string, string> {

@@ -11,6 +11,7 @@ import type { QueryRun } from "../running/query-run";
 import { filterOf, type RowScan, type RowVisitor } from "./row-scan";
 
 export const TABLE_ROWS_PATH = "/internal/table-rows";
+export const PINNED_VIEWS_PATH = "/internal/pinned-views";
 const LINE_BYTES_MAX = 32 * 1024 * 1024;
 const ERROR_BYTES_MAX = 1024 * 1024;
 
@@ -21,46 +22,73 @@ export class PeerClient {
 
   /** Rejects with 503 if the server cannot be reached, or does not have the partition. */
   async read(
-    { url, partition }: { url: string; partition: number },
+    { url, partition, pin }: { url: string; partition: number; pin?: string },
     { query, source }: RowScan,
     { authorization, session }: { authorization: string | undefined; session: Session },
     run: QueryRun,
     visit: RowVisitor,
   ): Promise<void> {
-    if (!(await this.host.isPeer(url))) throw new HttpError(503, `${url} is not a known server of this service`);
-    const forwarder = await (this.forwarder ??= createForwarder({ tls: this.host.tls }));
-    const unreachable = (error: unknown): never => {
-      run.signal.throwIfAborted();
-      throw error instanceof HttpError ? error : new HttpError(503, `${url}: ${(error as Error).message}`);
-    };
-    const body = JSON.stringify({
-      sql: formatStatement(filterOf(query)),
-      partition,
-      dialect: session.properties?.["moldau.sql.dialect"],
-    });
-    const headers = { "content-type": "application/json", ...(authorization && { authorization }) };
-    const response = await forwarder
-      .post(new URL(TABLE_ROWS_PATH, url).href, { headers, body, signal: run.signal })
-      .catch(unreachable);
+    const dialect = session.properties?.["moldau.sql.dialect"];
+    const body = { sql: formatStatement(filterOf(query)), partition, dialect, pin };
+    const response = await this.open({ url, path: TABLE_ROWS_PATH, authorization }, body, run);
     try {
-      if (response.statusCode !== 200) {
-        const text = String(await readBody(response, ERROR_BYTES_MAX).catch(unreachable));
-        throw new HttpError(response.statusCode!, messageOf(text));
-      }
       const read = jsonReader(Types.struct(rowFieldsOf(source)));
-      const batches = linesOf(response, LINE_BYTES_MAX);
       while (!run.isSatisfied) {
-        const { value: lines, done } = await batches.next().catch(unreachable);
-        if (done) return;
+        const lines = await response.nextLines();
+        if (lines === undefined) return;
         await run.forEach(lines, (line) => visit(read(line) as Row));
       }
     } finally {
-      if (!response.complete) response.destroy();
+      response.close();
+    }
+  }
+
+  /** Makes the server keep these views at one commit until `close`. */
+  async pin(
+    url: string,
+    views: readonly string[],
+    { authorization }: { authorization: string | undefined },
+    run: QueryRun,
+  ) {
+    const { nextLines, close } = await this.open({ url, path: PINNED_VIEWS_PATH, authorization }, { views }, run);
+    try {
+      const [line] = (await nextLines()) ?? [];
+      if (line === undefined) throw new HttpError(503, `${url} has closed the connection`);
+      const { id, isAligned } = JSON.parse(String(line)) as { id: string; isAligned: boolean };
+      return { pinned: { remote: { url, id } }, isAligned, close };
+    } catch (error) {
+      close();
+      throw error;
     }
   }
 
   async close(): Promise<void> {
     (await this.forwarder)?.close();
+  }
+
+  private async open(
+    { url, path, authorization }: { url: string; path: string; authorization: string | undefined },
+    body: object,
+    { signal }: QueryRun,
+  ) {
+    if (!(await this.host.isPeer(url))) throw new HttpError(503, `${url} is not a known server of this service`);
+    const forwarder = await (this.forwarder ??= createForwarder({ tls: this.host.tls }));
+    const unreachable = (error: unknown): never => {
+      signal.throwIfAborted();
+      throw error instanceof HttpError ? error : new HttpError(503, `${url}: ${(error as Error).message}`);
+    };
+    const headers = { "content-type": "application/json", ...(authorization && { authorization }) };
+    const response = await forwarder
+      .post(new URL(path, url).href, { headers, body: JSON.stringify(body), signal })
+      .catch(unreachable);
+    const close = (): void => void (response.complete || response.destroy());
+    if (response.statusCode !== 200) {
+      const text = String(await readBody(response, ERROR_BYTES_MAX).catch(unreachable).finally(close));
+      throw new HttpError(response.statusCode!, messageOf(text));
+    }
+    const batches = linesOf(response, LINE_BYTES_MAX);
+    const nextLines = () => batches.next().then(({ value, done }) => (done ? undefined : value), unreachable);
+    return { nextLines, close };
   }
 }
 

@@ -6,6 +6,7 @@ import {
   planScan,
   pullContext,
   type Query,
+  quoteName,
   RowSorter,
   type ScanPlan,
   SeenValues,
@@ -93,7 +94,12 @@ export async function readRows(
     const retentionMs = running?.materialization.retentionMs;
     const expired = retentionMs && (await services.expiredWindows.warningOf(scan, retentionMs, request.session.ports));
     if (expired) run.errors.note(expired);
-    return running ? readStores(scan, request, services, run, visit) : tables.read(scan, run, visit);
+    if (running && (await readStores(scan, request, services, run, visit))) return;
+    if (running)
+      run.errors.note(
+        `${quoteName(source.name)} is still being computed, so these are the rows that its topic has so far.`,
+      );
+    return tables.read(scan, run, visit);
   }
   const spans = await reader.spansOf(source.topic, {
     start: "earliest",

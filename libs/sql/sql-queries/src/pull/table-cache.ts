@@ -81,6 +81,15 @@ class TableRows {
     return change;
   }
 
+  /** Returns the change in size. */
+  clear(): number {
+    const { bytes } = this;
+    this.entries.clear();
+    [this.ordered, this.bytes] = [undefined, 0];
+    this.additions++;
+    return -bytes;
+  }
+
   /** A scan returns the rows in the order of their keys, as a state store does. */
   async read({ access, matches }: RowScan, run: QueryRun, visit: RowVisitor): Promise<void> {
     const entries = access.keys?.flatMap((key) => this.entries.get(identityOf(key)) ?? []) ?? (await this.sorted(run));
@@ -119,6 +128,11 @@ interface Copy {
   usedMs: number;
   /** Every query that reads the copy reports them. */
   readonly errors: RecordErrors;
+}
+
+/** A truncate event has no key, so it is in order with the rows only if the topic has one partition. */
+function ifOrdered({ partitions }: Source, truncate: (record: IncomingRecord) => void) {
+  return partitions === 1 ? truncate : undefined;
 }
 
 class TooLarge extends Error {}
@@ -175,11 +189,11 @@ export class TableCache {
     if (rows === undefined) return undefined;
     const missing = spans.map((span) => ({ ...span, from: Math.max(span.from, offsets.get(span.partition) ?? 0) }));
     if (missing.every(({ from, to }) => from >= to)) return copy;
-    const apply = decoding(source, { host: this.host, errors: copy.errors, used }, (decoded, record) => {
-      const { partition, offset } = record;
-      if (offset < (offsets.get(partition) ?? 0)) return;
-      offsets.set(partition, offset + 1);
-      if (rows.apply(decoded, record) > 0) this.makeRoom(copy);
+    const claim = ({ partition, offset }: IncomingRecord): boolean =>
+      offset >= (offsets.get(partition) ?? 0) && Boolean(offsets.set(partition, offset + 1));
+    const onTruncated = ifOrdered(source, (record) => void (claim(record) && rows.clear()));
+    const apply = decoding(source, { host: this.host, errors: copy.errors, used, onTruncated }, (decoded, record) => {
+      if (claim(record) && rows.apply(decoded, record) > 0) this.makeRoom(copy);
     });
     try {
       await this.reader.scan(missing, run, apply);
@@ -194,8 +208,12 @@ export class TableCache {
   /** Keeps only the rows that match WHERE, in the query's own memory. */
   private async matchingRows({ source, matches, used }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
     const rows = new TableRows(source, run.errors);
-    const apply = decoding(source, { host: this.host, errors: run.errors, used }, ({ key, row, isTombstone }, record) =>
-      run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) }, record)),
+    const onTruncated = ifOrdered(source, () => run.memory.charge(rows.clear()));
+    const apply = decoding(
+      source,
+      { host: this.host, errors: run.errors, used, onTruncated },
+      ({ key, row, isTombstone }, record) =>
+        run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) }, record)),
     );
     await this.reader.scan(spans, run, apply);
     return rows;

@@ -1,5 +1,5 @@
 import type { IncomingRecord } from "@moldau/client";
-import { ValueError } from "@moldau/rows";
+import { TableTruncated, ValueError } from "@moldau/rows";
 import type { Source, UsedColumns } from "@moldau/sql";
 import { failsQuery, type Session, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
@@ -15,12 +15,14 @@ interface DecodingOptions extends Pick<Session, "properties"> {
   readonly recent?: RecentRows;
   /** The columns that the query reads. The others may be NULL, and cannot make a record fail. */
   readonly used?: UsedColumns | undefined;
+  /** Without it, a truncate event is a record that cannot be decoded. */
+  readonly onTruncated?: ((record: IncomingRecord) => void) | undefined;
 }
 
 /** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the properties forbid that. */
 export function decoding(
   source: Source,
-  { host, errors, recent, used, properties = {} }: DecodingOptions,
+  { host, errors, recent, used, properties = {}, onTruncated }: DecodingOptions,
   visit: (decoded: SourceRecord, record: IncomingRecord) => ReturnType<RecordVisitor>,
 ): RecordVisitor {
   const codec = sourceCodec(source, host.registry, used);
@@ -43,6 +45,7 @@ export function decoding(
   };
   const reject = (error: unknown, record: IncomingRecord): void => {
     if (!(error instanceof ValueError)) throw error;
+    if (error instanceof TableTruncated && onTruncated) return onTruncated(record);
     recent?.set(record, definition, error);
     host.onRecordError(entryOf(error.message, record), [record.topic]);
     skip(error, record);

@@ -25,7 +25,14 @@ export interface CommandRecord extends LoggedCommand {
   readonly grants?: readonly Grant[] | undefined;
   readonly startedInputs?: readonly StartedInput[] | undefined;
   readonly topicIds?: TopicIds | undefined;
+  /** When the query was created. */
+  readonly createdMs?: number | undefined;
+  /** The topics of captured tables from which retention had deleted records by then. */
+  readonly shortenedInputs?: readonly string[] | undefined;
 }
+
+/** What a query keeps from the command that has created it. */
+export type Launch = Pick<CommandRecord, "startedInputs" | "topicIds" | "createdMs" | "shortenedInputs">;
 
 export interface ServerRecord {
   readonly version: number;

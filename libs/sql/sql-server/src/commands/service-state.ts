@@ -1,9 +1,9 @@
 import { BoundedMap } from "@moldau/base";
 import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery } from "@moldau/sql";
 import type { Grant } from "../security/acl-grants";
-import type { CommandRecord } from "./records";
+import type { CommandRecord, Launch } from "./records";
 
-export interface StoredQuery extends PersistentQuery, Pick<CommandRecord, "startedInputs" | "topicIds"> {
+export interface StoredQuery extends PersistentQuery, Launch {
   readonly applicationId: string;
   readonly owner: string | undefined;
   readonly grants: readonly Grant[];
@@ -54,7 +54,17 @@ export class ServiceState {
   }
 
   private execute(record: CommandRecord): CommandStatus {
-    const { command, sequence, principal, applicationId, grants = [], startedInputs, topicIds } = record;
+    const {
+      command,
+      sequence,
+      principal,
+      applicationId,
+      grants = [],
+      startedInputs,
+      topicIds,
+      createdMs,
+      shortenedInputs,
+    } = record;
     const { catalog, message, started, stopped } = applyCommand(this.catalog, command);
     this.catalog = catalog;
     const resumedId = command.kind === "controlQuery" && command.action === "RESUME" ? command.queryId : undefined;
@@ -75,6 +85,8 @@ export class ServiceState {
         sequence,
         startedInputs,
         topicIds,
+        createdMs,
+        shortenedInputs,
       };
       this.queries.set(started.id, { ...stored, pauseReason: this.queries.get(started.id)?.pauseReason });
       this.endedWriters.delete(started.sink.name);

@@ -1,6 +1,7 @@
 // Whether the streams and tables that persistent queries write are up to date, as far as this server knows.
 import { affectedTopicWarning } from "@moldau/extensions";
 import { quoteName, type Source, SqlError } from "@moldau/sql";
+import type { CaptureWatch } from "../captures/capture-watch";
 import type { ServiceState, StoredQuery } from "../commands/service-state";
 import type { QueryRunner } from "./query-runner";
 import type { SharedIncidents } from "./shared-incidents";
@@ -14,6 +15,7 @@ export class Freshness {
     private readonly state: ServiceState,
     private readonly runner: Pick<QueryRunner, "queries">,
     private readonly shared: Pick<SharedIncidents, "affectedTopics">,
+    private readonly captures: Pick<CaptureWatch, "problemOf" | "shortageOf">,
   ) {}
 
   /** @throws SqlError if the server or a restore has stopped the query of a table, so that its state may be wrong */
@@ -30,8 +32,12 @@ export class Freshness {
   warningsOf(source: Pick<Source, "name" | "topic">): string[] {
     const problems: string[] = [];
     const upstream = new Map([[source.name, source.topic]]);
+    // A query has the rows that retention has deleted since its start.
+    const shortened = new Set(this.writersOf(source.name).length === 0 ? [source.topic] : []);
     for (const [name, topic] of upstream) {
-      if (this.shared.affectedTopics.has(topic) && this.writersOf(name).every(({ kind }) => kind === "SOURCE"))
+      const ofCapture = this.captures.problemOf(topic);
+      if (ofCapture !== undefined) problems.push(ofCapture);
+      else if (this.shared.affectedTopics.has(topic) && this.writersOf(name).every(({ kind }) => kind === "SOURCE"))
         problems.push(`${affectedTopicWarning(topic)}.`);
       const ended = this.state.endedWriters.get(name);
       if (ended !== undefined) problems.push(`the query ${ended} was terminated.`);
@@ -39,8 +45,10 @@ export class Freshness {
         const problem = this.problemOf(query);
         if (problem !== undefined) problems.push(`the query ${query.id} ${problem}`);
         for (const each of query.sources) upstream.set(each.name, each.topic);
+        for (const each of query.shortenedInputs ?? []) shortened.add(each);
       }
     }
+    problems.push(...[...shortened].flatMap((topic) => this.captures.shortageOf(topic) ?? []));
     return problems.slice(0, WARNINGS_MAX).map((problem) => `${quoteName(source.name)} may be out of date: ${problem}`);
   }
 

@@ -20,6 +20,7 @@ import {
 } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { Cause, Incidents } from "./incidents";
+import { checkView, OutdatedView } from "./outdated-views";
 import type { ProcessingLog } from "./processing-log";
 import { QueryTracer } from "./query-tracer";
 import { checkTopicIds } from "./recreated-topics";
@@ -34,6 +35,10 @@ export interface QueryServices {
   readonly processingLog: ProcessingLog;
   readonly incidents: Incidents;
   readonly internalTopicConfigs: Readonly<Record<string, string>>;
+  /** Resolves when no server runs a query that the commands up to this number have ended. */
+  awaitRelease(sequence: number): Promise<void>;
+  /** Does nothing unless this server is the leader. */
+  rebuild(queryId: string, followsCommits: boolean): Promise<void>;
 }
 
 export interface QueryError {
@@ -74,6 +79,8 @@ const STALL_MS_MAX = 10_000;
 /** A query is behind if it has more input left than both of these. */
 const BACKLOG = { records: 1_000, seconds: 10 };
 const BACKLOG_CHECK_MS = 250;
+/** A running view can stand still too, while it waits for one of its sources. */
+const VIEW_CHECK_MS = 600_000;
 
 /** A change that is applied twice would leave a view wrong for good. @throws SqlError */
 export function requireExactlyOnce({ runtime }: NodeSettings): void {
@@ -91,6 +98,8 @@ export class HostedQuery {
   private retries = 0;
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
+  /** When a view was checked, unless it has been stopped or paused since. */
+  private checkedMs = -Infinity;
   private restarts = 0;
   private failedRecords = 0;
   private readonly dropped: Partial<Record<DropReason, number>> = {};
@@ -109,7 +118,10 @@ export class HostedQuery {
 
   /** `objection`: why the query must not run. */
   update(query: StoredQuery, objection: string | undefined): void {
-    if (query === this.query && objection === this.objection) return;
+    if (query === this.query && objection === this.objection) {
+      if (this.running && !query.isPaused && this.isDueForCheck) this.converge();
+      return;
+    }
     if (query.sequence !== this.query.sequence) {
       this.errors = [];
       this.retries = 0;
@@ -231,25 +243,48 @@ export class HostedQuery {
       await this.services.runtime.remove(this.query.applicationId);
     }
     if (!mayRun()) return;
+    const { sink, sequence } = this.query;
+    // Its topic must have all records of the query that it has replaced.
+    if (this.running === undefined && sink.view?.generation) await this.services.awaitRelease(sequence);
+    if (!mayRun()) return;
     if (this.running === undefined) await this.startChecked();
-    if (this.query.isPaused) this.running?.topology.pause();
-    else this.running?.topology.resume();
+    if (this.query.isPaused) {
+      this.checkedMs = -Infinity;
+      return this.running?.topology.pause();
+    }
+    if (this.isDueForCheck) {
+      const warning = await this.stoppingIfRejected(checkView(this.services.admin, this.query));
+      if (warning !== undefined && !this.hasIncident("lost_input")) this.onLoss(warning);
+      this.checkedMs = performance.now();
+    }
+    this.running?.topology.resume();
+  }
+
+  private get isDueForCheck(): boolean {
+    return this.query.sink.view !== undefined && performance.now() - this.checkedMs > VIEW_CHECK_MS;
+  }
+
+  private async stoppingIfRejected<T>(check: Promise<T>): Promise<T> {
+    try {
+      return await check;
+    } catch (error) {
+      this.running = undefined;
+      await this.services.runtime.remove(this.query.applicationId);
+      throw error;
+    }
   }
 
   /** The topology is added at once, but paused, so that the queries that read its output wait for it. */
   private async startChecked(): Promise<void> {
-    const { admin, runtime } = this.services;
     const { topology, query } = (this.running = this.start());
     topology.pause();
-    try {
-      const warning = await checkOffsets(admin, query);
+    this.checkedMs = -Infinity;
+    const check = async (): Promise<void> => {
+      const warning = await checkOffsets(this.services.admin, query);
       if (warning !== undefined) this.onLoss(warning);
       await this.checkTopics();
-    } catch (error) {
-      this.running = undefined;
-      await runtime.remove(query.applicationId);
-      throw error;
-    }
+    };
+    await this.stoppingIfRejected(check());
   }
 
   private start(): RunningQuery {
@@ -266,6 +301,7 @@ export class HostedQuery {
       internalTopicConfigs,
       traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
       checksOutput: true,
+      inLockstep: query.sink.view?.followsCommits,
       stallMsMax: STALL_MS_MAX,
       cacheBytesMax: numberOf(CACHE_BYTES),
       streamTime: query.properties[STREAM_TIME] === "java" ? "java" : "watermarks",
@@ -299,7 +335,8 @@ export class HostedQuery {
     this.hasFailed = true;
     this.lacksOffsets =
       error instanceof MissingOffsets || (error instanceof StreamsRuntimeError && error.code === "NO_OFFSET");
-    this.report(error.message.replace(RESET_ADVICE, SQL_RESET_ADVICE), "UNKNOWN");
+    if (error instanceof OutdatedView) this.requestRebuild(error);
+    else this.report(error.message.replace(RESET_ADVICE, SQL_RESET_ADVICE), "UNKNOWN");
     if (hasRunLong) this.retries = 0;
     const pauseMs = backoffMs({ firstMs: retryInitialMs, maxMs: retryMaxMs }, this.retries++, Math.random());
     this.endWait();
@@ -308,6 +345,14 @@ export class HostedQuery {
       this.endWait();
       this.converge();
     }, timerMs(pauseMs));
+  }
+
+  /** If that fails, or this server is not the leader, the next start finds the same cause. */
+  private requestRebuild({ message, followsCommits }: OutdatedView): void {
+    this.report(`The view is computed again, because ${message}.`, "USER");
+    this.services
+      .rebuild(this.query.id, followsCommits)
+      .catch((error: Error) => this.report(`The view cannot be computed again yet: ${error.message}.`, "USER"));
   }
 
   private endWait(): void {

@@ -3,21 +3,24 @@ import { type Caller, CLUSTER, HttpError } from "@moldau/services-kit";
 import {
   applyCommand,
   type Command,
+  commandOf,
+  dependentsOf,
   parseStatement,
   type PersistentQuery,
+  quoteName,
   SqlError,
   type Statement,
   topicsOf,
 } from "@moldau/sql";
 import { deleteTopicOf, prepare } from "@moldau/sql-engine";
 import type { Append } from "../commands/command-store";
-import type { CommandRecord } from "../commands/records";
+import type { CommandRecord, Launch } from "../commands/records";
 import { newApplicationId } from "../persistent/clean-up";
 import { requireExactlyOnce } from "../persistent/hosted-query";
 import { topicIdsOf } from "../persistent/recreated-topics";
 import { commitStartOffsets } from "../persistent/start-offsets";
 import { type Access, type Grant, grantsOf } from "../security/acl-grants";
-import { sessionOf, type SqlNode } from "../sql-node";
+import { hasOlderServers, sessionOf, type SqlNode } from "../sql-node";
 import { OFFSET_RESET } from "./query-properties";
 import type { Entity, StatementContext } from "./statement-context";
 
@@ -52,6 +55,20 @@ export async function runCommand(statement: Statement, context: StatementContext
     commandStatus: { status: "SUCCESS", message, queryId },
     commandSequenceNumber: sequence ?? store.state.sequence,
   };
+}
+
+/** On the leader: replaces the query of a view with one that reads its sources from the beginning, with the same owner and permissions. */
+export async function rebuildView(node: SqlNode, queryId: string, followsCommits: boolean): Promise<void> {
+  const { store } = node;
+  await store.change(async (append) => {
+    const former = store.state.queries.get(queryId);
+    if (former === undefined) return;
+    const command = commandOf({ kind: "rebuildView", queryId, followsCommits }, former.statement);
+    if (await hasOlderServers(node, command.version)) throw new Error("a server of an earlier release is running");
+    const launch = await launchOf(applyCommand(store.state.catalog, command).started!, undefined, node);
+    const { owner: principal, grants } = former;
+    await append({ commandId: `rebuild/${queryId}/execute`, principal, grants, ...launch, command });
+  });
 }
 
 /** Creates the processing log's topic, and as the service's first command the stream over it. */
@@ -94,6 +111,12 @@ export async function authorizeChange(
     const source = catalog.sources.get(statement.name.text);
     if (source === undefined || ("orReplace" in statement && !statement.orReplace)) return;
     if (owners.sources.get(source.name) !== caller.principal) await authorizer.require(caller, "write", [source.topic]);
+    const dependents = statement.kind === "dropSource" && statement.cascade ? dependentsOf(catalog, source.name) : [];
+    for (const { id, kind, sink } of dependents) {
+      await authorizer.requireControl(caller, queries.get(id)!);
+      if (kind !== "INSERT" && owners.sources.get(sink.name) !== caller.principal)
+        await authorizer.require(caller, "write", [sink.topic]);
+    }
     for (const query of queries.values()) {
       if (query.sink.name !== source.name) continue;
       await authorizer.requireControl(caller, query);
@@ -123,19 +146,32 @@ async function prepareLaunch(
   query: PersistentQuery,
   command: Command,
   offsetReset: string | undefined,
-  { node, caller }: StatementContext,
-): Promise<Pick<CommandRecord, "applicationId" | "grants" | "startedInputs" | "topicIds">> {
-  const { store, settings } = node;
+  { node, caller, warn }: StatementContext,
+): Promise<Launch & Pick<CommandRecord, "applicationId" | "grants">> {
   const grants = await grantsFor(node, caller, query, command);
-  const replaced = store.state.queries.get(query.id);
+  const replaced = node.store.state.queries.get(query.id);
   if (replaced !== undefined) {
-    const { applicationId, startedInputs, topicIds } = replaced;
-    return { applicationId, grants, startedInputs, topicIds };
+    const { applicationId, startedInputs, topicIds, createdMs, shortenedInputs } = replaced;
+    return { applicationId, grants, startedInputs, topicIds, createdMs, shortenedInputs };
   }
+  const launch = await launchOf(query, offsetReset, node);
+  for (const topic of launch.shortenedInputs ?? [])
+    warn(`${quoteName(query.sink.name)} may be incomplete: ${node.captures.shortageOf(topic)}`);
+  return { ...launch, grants };
+}
+
+async function launchOf(
+  query: PersistentQuery,
+  offsetReset: string | undefined,
+  { store, settings, captures }: SqlNode,
+): Promise<Launch & Pick<CommandRecord, "applicationId">> {
+  const createdMs = Date.now();
   const applicationId = newApplicationId(settings.prefix, query.id);
   const start = offsetReset === "earliest" || query.sink.view ? "earliest" : "latest";
   const startedInputs = await commitStartOffsets(store.admin, { ...query, applicationId }, start);
-  return { applicationId, grants, startedInputs, topicIds: await topicIdsOf(store.admin, query) };
+  const shortened = await captures.findShortened(query.sources);
+  const shortenedInputs = shortened.length > 0 ? shortened : undefined;
+  return { applicationId, startedInputs, topicIds: await topicIdsOf(store.admin, query), createdMs, shortenedInputs };
 }
 
 async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, command: Command): Promise<Grant[]> {

@@ -1,5 +1,5 @@
 import type { Admin } from "@moldau/client";
-import type { SourceKind, StatementOf } from "@moldau/sql";
+import { materializerOf, type Source, type SourceKind, type StatementOf } from "@moldau/sql";
 import type { TransientQueries } from "@moldau/sql-queries";
 import { collectStatus } from "../persistent/service-status";
 import { byName, queryInfoOf, schemaOf, sourceInfoOf } from "./entities";
@@ -25,6 +25,8 @@ export async function show(
       const sources = await visibleSources(sourceKind, context);
       return { "@type": listing.toLowerCase(), [listing.toLowerCase()]: sources.map(sourceInfoOf) };
     }
+    case "VIEWS":
+      return showViews(context);
     case "TOPICS":
       return showTopics(node.clients.of(caller).admin, { all, extended });
     case "QUERIES":
@@ -42,6 +44,24 @@ export async function show(
     case "VARIABLES":
       return { "@type": "variables", variables: [...variables].map(([name, value]) => ({ name, value })) };
   }
+}
+
+async function showViews(context: StatementContext): Promise<Entity> {
+  const { store, captures } = context.node;
+  const { catalog } = store.state;
+  const statusOf = await collectStatus(context);
+  const isExact = ({ name, topic, view }: Source): boolean =>
+    view
+      ? catalog.sources.get(name)?.view?.followsCommits === true &&
+        (materializerOf(catalog, name)?.sources.every(isExact) ?? false)
+      : captures.marks.markOf(topic) !== undefined;
+  const visible = (await visibleSources("TABLE", context)).filter(({ view }) => view);
+  const views = visible.map((source) => {
+    const query = materializerOf(catalog, source.name);
+    const { state = "TERMINATED", lag = null } = query ? statusOf(query.id) : {};
+    return { ...sourceInfoOf(source), queryId: query?.id ?? null, state, lag, followsCommits: isExact(source) };
+  });
+  return { "@type": "views", views };
 }
 
 async function showTopics(admin: Admin, { all, extended }: { all: boolean; extended: boolean }): Promise<Entity> {

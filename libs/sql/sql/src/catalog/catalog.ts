@@ -29,6 +29,8 @@ export interface QueryDefinition {
   readonly dialect?: "standard" | undefined;
   /** Absent: version 1. */
   readonly plan?: PlanChoices | undefined;
+  /** Of a view. Absent: release 0.5 has created it. */
+  readonly viewVersion?: 2 | undefined;
   /** How often CREATE OR REPLACE has changed the query's SELECT. */
   readonly revision?: number | undefined;
 }
@@ -83,6 +85,23 @@ export function readersOf({ queries }: Catalog, sourceName: string): PersistentQ
 export function writersOf({ queries }: Catalog, sourceName: string): PersistentQuery[] {
   return [...queries.values()].filter(({ kind, sink }) => kind !== "SOURCE" && sink.name === sourceName);
 }
+
+/** The queries that end if a source is dropped with CASCADE, other than its own. Each precedes those whose results it reads. */
+export function dependentsOf(catalog: Catalog, sourceName: string): PersistentQuery[] {
+  const [visited, found] = [new Set<PersistentQuery>(), [] as PersistentQuery[]];
+  const visit = (name: string): void => {
+    for (const query of [...readersOf(catalog, name), ...writersOf(catalog, name).filter(isInsert)]) {
+      if (visited.has(query)) continue;
+      visited.add(query);
+      if (!isInsert(query)) visit(query.sink.name);
+      found.push(query);
+    }
+  };
+  visit(sourceName);
+  return found;
+}
+
+const isInsert = ({ kind }: PersistentQuery) => kind === "INSERT";
 
 /** The query that was created with a stream or table. For a table, its store serves pull queries. */
 export function materializerOf({ queries }: Catalog, sourceName: string): PersistentQuery | undefined {

@@ -13,7 +13,12 @@ import {
 import type { Source } from "./source";
 
 /** The highest version that this release applies. */
-export const COMMAND_VERSION = 3;
+export const COMMAND_VERSION = 4;
+
+export interface Drop {
+  readonly source: Source;
+  readonly deletesTopic: boolean;
+}
 
 /** `replaces` is the statement of the source that CREATE OR REPLACE or ALTER was checked against. */
 export type CatalogChange =
@@ -24,7 +29,13 @@ export type CatalogChange =
       readonly queryId?: string | undefined;
       readonly replaces?: string | undefined;
     }
-  | { readonly kind: "dropSource"; readonly source: Source; readonly deletesTopic: boolean }
+  /** Computes a view again with its stored definition. */
+  | { readonly kind: "rebuildView"; readonly queryId: string; readonly followsCommits: boolean }
+  | ({
+      readonly kind: "dropSource";
+      /** CASCADE: the INSERT queries that are terminated, and the sources that are dropped first, in this order. */
+      readonly cascade?: { readonly queryIds: readonly string[]; readonly drops: readonly Drop[] } | undefined;
+    } & Drop)
   | { readonly kind: "createType"; readonly name: string; readonly type: DataType }
   | { readonly kind: "dropType"; readonly name: string }
   /** Without `queryId`: all queries. */
@@ -38,7 +49,10 @@ export type CatalogChange =
   /** IF EXISTS or IF NOT EXISTS left nothing to do. */
   | { readonly kind: "none"; readonly message: string };
 
-export type Command = CatalogChange & { readonly version: 1 | 2 | typeof COMMAND_VERSION; readonly statement: string };
+export type Command = CatalogChange & {
+  readonly version: 1 | 2 | 3 | typeof COMMAND_VERSION;
+  readonly statement: string;
+};
 
 /** A command has the lowest version that gives it its meaning, because a server stops at a version that it does not know. */
 export function commandOf(change: CatalogChange, statement: string): Command {
@@ -46,6 +60,8 @@ export function commandOf(change: CatalogChange, statement: string): Command {
 }
 
 function versionOf(change: CatalogChange): Command["version"] {
+  if (change.kind === "rebuildView" || (change.kind === "dropSource" && change.cascade)) return 4;
+  if (change.kind === "createQuery" && change.query.viewVersion) return 4;
   if (change.kind === "createSource" && change.source.changeFormat) return 3;
   // These types can be in columns, in custom types and in the formatted text of a query.
   if (/\bTIME(?:STAMP)?\(6\)/.test(JSON.stringify(change))) return 3;
@@ -79,8 +95,10 @@ export function applyCommand(catalog: Catalog, command: Command): Applied {
     }
     case "createQuery":
       return createQuery(catalog, command);
+    case "rebuildView":
+      return rebuildView(catalog, command);
     case "dropSource":
-      return dropSource(catalog, command);
+      return dropWithDependents(catalog, command);
     case "createType": {
       if (catalog.types.has(command.name)) throw new SqlError(`Type ${quoteName(command.name)} already exists.`);
       const types = new Map(catalog.types).set(command.name, command.type);
@@ -105,10 +123,18 @@ export function applyCommand(catalog: Catalog, command: Command): Applied {
 export function topicsOf(change: CatalogChange): { reads: string[]; writes: string[]; deletes: string[] } {
   const none = { reads: [], writes: [], deletes: [] };
   if (change.kind === "createSource") return { ...none, reads: [change.source.topic] };
-  if (change.kind === "dropSource" && change.deletesTopic) return { ...none, deletes: [change.source.topic] };
+  if (change.kind === "dropSource")
+    return {
+      ...none,
+      deletes: dropsOf(change).flatMap(({ source, deletesTopic }) => (deletesTopic ? source.topic : [])),
+    };
   if (change.kind !== "createQuery") return none;
   const { kind, sources, sink } = change.query;
   return { ...none, reads: sources.map(({ topic }) => topic), writes: kind === "SOURCE" ? [] : [sink.topic] };
+}
+
+export function dropsOf(change: ChangeOf<"dropSource">): Drop[] {
+  return [...(change.cascade?.drops ?? []), change];
 }
 
 export function nounOf({ kind }: Pick<Source, "kind">): string {
@@ -138,6 +164,7 @@ function createQuery(before: Catalog, { query, queryId, replaces }: ChangeOf<"cr
   if (queryId !== undefined && before.queries.has(queryId)) throw new SqlError(`Query ${queryId} already exists.`);
   const catalog = kind === "INSERT" ? before : withSource(before, sink, replaces);
   const replaced = kind === "INSERT" ? undefined : materializerOf(before, sink.name);
+  if (sink.view?.generation) return withNewView(catalog, query, replaced);
   const id = replaced?.id ?? queryId ?? `${prefixOf(query)}_${catalog.queryCount}`;
   const started = { ...query, id, isPaused: replaced?.isPaused ?? false };
   const queries = new Map(catalog.queries).set(id, started);
@@ -147,6 +174,27 @@ function createQuery(before: Catalog, { query, queryId, replaces }: ChangeOf<"cr
     started,
     stopped: [],
   };
+}
+
+/** A view cannot keep its state, so a new query takes the place of the former one. `catalog` has its sink. */
+function withNewView(catalog: Catalog, query: QueryDefinition, former: PersistentQuery | undefined): Applied {
+  const started = { ...query, id: `${prefixOf(query)}_${catalog.queryCount}`, isPaused: former?.isPaused ?? false };
+  const all = former ? [...catalog.queries.values()] : [...catalog.queries.values(), started];
+  const queries = new Map(all.map((each) => (each === former ? [started.id, started] : [each.id, each])));
+  return {
+    catalog: { ...catalog, queries, queryCount: catalog.queryCount + 1 },
+    message: `Replaced the view. Its new query has the ID ${started.id}`,
+    started,
+    stopped: former ? [former] : [],
+  };
+}
+
+function rebuildView(catalog: Catalog, { queryId, followsCommits }: ChangeOf<"rebuildView">): Applied {
+  const former = catalog.queries.get(queryId);
+  if (!former?.sink.view) throw new SqlError(`Query ${queryId} does not exist.`);
+  const { view } = former.sink;
+  const sink = { ...former.sink, view: { ...view, followsCommits, generation: (view.generation ?? 0) + 1 } };
+  return withNewView(withSource(catalog, sink, sink.statement), { ...former, sink }, former);
 }
 
 /** An id is part of the names of internal topics, which limits its characters and its length. */
@@ -159,12 +207,32 @@ function prefixOf({ kind, sink }: QueryDefinition): string {
   return `${kind === "SOURCE" ? "CST" : sink.view ? "CVAS" : sink.kind === "STREAM" ? "CSAS" : "CTAS"}_${name}`;
 }
 
-function dropSource(catalog: Catalog, { source: { name, topic, statement } }: ChangeOf<"dropSource">): Applied {
+function dropWithDependents(before: Catalog, change: ChangeOf<"dropSource">): Applied {
+  const { queryIds = [], drops = [] } = change.cascade ?? {};
+  let catalog = { ...before, queries: without(before.queries, queryIds) } as Catalog;
+  const stopped = queryIds.flatMap((id) => before.queries.get(id) ?? []);
+  let message = "";
+  for (const drop of dropsOf(change)) {
+    const applied = dropSource(catalog, drop);
+    ({ catalog, message } = applied);
+    stopped.push(...applied.stopped);
+  }
+  const others = [...drops.map(({ source }) => quoteName(source.name)), ...queryIds];
+  return {
+    catalog,
+    message: others.length > 0 ? `${message} CASCADE has removed ${others.join(", ")}.` : message,
+    stopped,
+  };
+}
+
+function dropSource(catalog: Catalog, { source: { name, topic, statement } }: Drop): Applied {
   checkUnchanged(catalog, name, statement);
   const users = [...readersOf(catalog, name), ...writersOf(catalog, name).filter(({ kind }) => kind === "INSERT")];
   if (users.length > 0) {
     const ids = users.map(({ id }) => id).join(", ");
-    throw new SqlError(`Cannot drop ${quoteName(name)}, because these queries use it: ${ids}. Terminate them first.`);
+    throw new SqlError(
+      `Cannot drop ${quoteName(name)}, because these queries use it: ${ids}. Terminate them first, or add CASCADE.`,
+    );
   }
   const own = materializerOf(catalog, name);
   const queries = without(catalog.queries, own ? [own.id] : []);

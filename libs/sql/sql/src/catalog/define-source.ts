@@ -154,7 +154,7 @@ export function checkReplacement(old: Source, next: Source, at: Span): void {
   };
   const fail = (reason: string) =>
     new SqlError(`${nounOf(old)} ${quoteName(old.name)} cannot be replaced: ${reason}`, at);
-  if (old.view) throw fail("it is a view. Drop it first.");
+  if (!old.view !== !next.view) throw fail(`it is ${old.view ? "" : "not "}a view. Drop it first.`);
   if (old.readOnly || next.readOnly) throw fail("CREATE SOURCE does not support replacement. Drop it first.");
   for (const [aspect, of] of Object.entries(aspects)) {
     if (JSON.stringify(of(old)) !== JSON.stringify(of(next))) throw fail(`${aspect} would change. Drop it first.`);

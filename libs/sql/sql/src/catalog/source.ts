@@ -41,8 +41,17 @@ export interface Source {
   readonly changeFormat?:
     | { readonly name: "DEBEZIUM" | "CONNECT"; readonly timeDigits?: TimeDigits | undefined }
     | undefined;
-  /** CREATE VIEW. A topic that the view has created is deleted with it. */
-  readonly view?: { readonly ownsTopic: boolean } | undefined;
+  /** CREATE VIEW. */
+  readonly view?:
+    | {
+        /** A topic that the view has created is deleted with it. */
+        readonly ownsTopic: boolean;
+        /** It runs as one task, which withholds its results until it has reached a commit of the database. */
+        readonly followsCommits?: boolean | undefined;
+        /** How often it was computed again. Its topic then has the rows of the earlier queries. */
+        readonly generation?: number | undefined;
+      }
+    | undefined;
   /** CREATE SOURCE. */
   readonly readOnly: boolean;
   /** It was derived from a topic for one query, and is not in the catalog. */

@@ -222,9 +222,18 @@ interface Creation {
 export type CreateSource = At<
   Creation & { kind: "createSource"; readOnly: boolean; columns: readonly ColumnDefinition[] }
 >;
-export type CreateAsSelect = At<Creation & { kind: "createAsSelect"; query: Query }>;
+export type CreateAsSelect = At<Creation & { kind: "createAsSelect"; query: Query; isMaterializedView?: boolean }>;
 
-export type Listing = "STREAMS" | "TABLES" | "TOPICS" | "QUERIES" | "FUNCTIONS" | "TYPES" | "PROPERTIES" | "VARIABLES";
+export type Listing =
+  | "STREAMS"
+  | "TABLES"
+  | "VIEWS"
+  | "TOPICS"
+  | "QUERIES"
+  | "FUNCTIONS"
+  | "TYPES"
+  | "PROPERTIES"
+  | "VARIABLES";
 
 export type Statement =
   | Query
@@ -242,6 +251,7 @@ export type Statement =
           ifExists: boolean;
           deleteTopic: boolean;
           isView?: boolean;
+          cascade?: boolean;
         }
       | { kind: "createType"; name: Name; ifNotExists: boolean; type: TypeNode }
       | { kind: "dropType"; name: Name; ifExists: boolean }

@@ -59,6 +59,7 @@ function body(node: Ast.Statement): string {
         ifExists && "IF EXISTS",
         name(node.name),
         deleteTopic && "DELETE TOPIC",
+        node.cascade && "CASCADE",
       );
     }
     case "createType":

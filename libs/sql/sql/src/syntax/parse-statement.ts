@@ -103,10 +103,20 @@ function create(cursor: Cursor): Body {
   if (cursor.accept("TABLES")) return createCapturedTables(cursor, orReplace);
   if (cursor.accept("VIEW")) return view(cursor, orReplace);
   const readOnly = cursor.accept("SOURCE");
+  const isMaterializedView = cursor.sees("MATERIALIZED") || undefined;
   const source = { ...definition(cursor), orReplace, readOnly };
   if (readOnly || source.columns.length > 0 || !cursor.accept("AS")) return source;
   const { sourceKind, name, ifNotExists, properties } = source;
-  return { kind: "createAsSelect", sourceKind, name, orReplace, ifNotExists, properties, query: parseQuery(cursor) };
+  return {
+    kind: "createAsSelect",
+    sourceKind,
+    name,
+    orReplace,
+    ifNotExists,
+    properties,
+    isMaterializedView,
+    query: parseQuery(cursor),
+  };
 }
 
 function view(cursor: Cursor, orReplace: boolean): Body {
@@ -195,6 +205,7 @@ function drop(cursor: Cursor): Body {
     ifExists,
     isView,
     deleteTopic: cursor.accept("DELETE", "TOPIC"),
+    cascade: cursor.acceptOneOf("CASCADE", "RESTRICT") === "CASCADE" || undefined,
   };
 }
 
@@ -219,7 +230,7 @@ function show(cursor: Cursor): Body {
   const listing = all
     ? "TOPICS"
     : (cursor.acceptOneOf("STREAMS", "TABLES", "TOPICS", "QUERIES") ??
-      cursor.expectOneOf("FUNCTIONS", "TYPES", "PROPERTIES", "VARIABLES"));
+      cursor.expectOneOf("VIEWS", "FUNCTIONS", "TYPES", "PROPERTIES", "VARIABLES"));
   const extended = ["STREAMS", "TABLES", "TOPICS", "QUERIES"].includes(listing) && cursor.accept("EXTENDED");
   return { kind: "show", listing, all, extended };
 }

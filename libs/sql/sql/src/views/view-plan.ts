@@ -78,7 +78,7 @@ export function planView(
   return {
     columns,
     into(sink) {
-      const steps = new ViewSteps(context, sink.partitions);
+      const steps = new ViewSteps(context, sink);
       const materialization = writeResult(
         steps,
         changesOf(steps, { kind: "project", from, columns: outputs }, sources[0]!),

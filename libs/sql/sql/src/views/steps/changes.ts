@@ -2,6 +2,7 @@
 // Changes commute, so the result does not depend on the order in which partitions are read. Source: the Z-sets of DBSP (Budiu et al.).
 import type { Row } from "@moldau/rows";
 import {
+  barrierOfTask,
   customStep,
   type Header,
   type KeyValueStore,
@@ -15,6 +16,7 @@ import {
   StreamsBuilder,
 } from "@moldau/topology";
 import { idOf } from "../../analysis/inputs";
+import type { Source } from "../../catalog";
 import type { PlanContext } from "../../planner/context";
 import { type RowText, rowText } from "../../planner/internal-serde";
 import { Compiler, type Layout } from "../../planner/layout";
@@ -68,7 +70,8 @@ export interface KeyedTask {
   emit(row: Row, weight: number): void;
 }
 
-type Open = (task: KeyedTask) => (changes: KeyChanges) => void;
+/** `isLast` is set if no further changes precede the barrier that the task has reached. */
+type Open = (task: KeyedTask) => (changes: KeyChanges, isLast: boolean) => void;
 
 interface BatchOptions {
   readonly stores?: readonly StoreBuilder<unknown>[];
@@ -86,17 +89,27 @@ const FORWARDED_MAX = 1000;
 const RECORD_CHARACTERS_MAX = 32 * 1024;
 const EMPTY_KEY = "[]";
 
+export function textStore(name: string): StoreBuilder<TextStore> {
+  return Stores.keyValue({ name, key: Serdes.string, value: Serdes.string });
+}
+
 const flushesOfTask = (): (() => boolean)[] => [];
 
 /** The topology of a view under construction. Stored views depend on the names of its stores and topics, and so on the order of calls. */
 export class ViewSteps {
   readonly builder: StreamsBuilder = new StreamsBuilder();
+  readonly partitions: number;
+  /** Whether all steps run in the task that reads the sources. */
+  readonly followsCommits: boolean;
   private count = 0;
 
   constructor(
     readonly context: PlanContext,
-    readonly partitions: number,
-  ) {}
+    { partitions, view }: Source,
+  ) {
+    this.partitions = partitions;
+    this.followsCommits = view?.followsCommits ?? false;
+  }
 
   nameOf(kind: string): string {
     return `${kind}-${++this.count}`;
@@ -127,7 +140,7 @@ export class ViewSteps {
       }),
     }));
     return this.batched(name, placed, open, {
-      stores: [Stores.keyValue({ name, key: Serdes.string, value: Serdes.string })],
+      stores: [textStore(name)],
       ...options,
     });
   }
@@ -196,7 +209,8 @@ export class ViewSteps {
       };
       const process = open({ step, emit, store: (stores[0] && storeIn(task, stores[0])) as TextStore });
 
-      const flush = (): boolean => {
+      const barrier = task.shared(barrierOfTask);
+      const flush = (isLast = barrier.isPassing): boolean => {
         if (bytes === 0 && !isStarting) return false;
         const groups = new Map<string, KeyChanges>();
         const groupOf = (key: Row, text: string) =>
@@ -212,7 +226,7 @@ export class ViewSteps {
         task.cache.bytes -= bytes;
         [pending, bytes, isStarting] = [inputs.map(() => new Map<string, NetChange>()), 0, false];
         [task.timestampMs, task.headers] = [latestMs, latestHeaders];
-        for (const group of groups.values()) process(group);
+        for (const group of groups.values()) process(group, isLast);
         forwardResults();
         return true;
       };
@@ -253,7 +267,7 @@ export class ViewSteps {
           bytes += CHANGE_BYTES + 3 * text.length;
           task.cache.bytes += CHANGE_BYTES + 3 * text.length;
         }
-        if (bytes > BATCH_BYTES_MAX) flush();
+        if (bytes > BATCH_BYTES_MAX) flush(false);
       };
     });
   }

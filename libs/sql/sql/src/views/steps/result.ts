@@ -1,6 +1,6 @@
 // From changes to the records of a table, and to the store that pull queries read.
 import { type Row, Types } from "@moldau/rows";
-import { type KeyValueStore, Stores } from "@moldau/topology";
+import { customStep, type Header, type KeyValueStore, type Serde, storeIn, Stores } from "@moldau/topology";
 import { idOf } from "../../analysis/inputs";
 import { columnsOf, type Source } from "../../catalog";
 import { type Stream, withWindow } from "../../planner/flow";
@@ -8,10 +8,12 @@ import { internalSerde } from "../../planner/internal-serde";
 import type { Materialization } from "../../planner/persistent-plan";
 import { NO_SPAN } from "../../syntax";
 import type { ViewColumn } from "../logical/nodes";
-import type { Changes, ViewSteps } from "./changes";
+import { type Changes, type ChangeStream, type KeyChanges, textStore, type ViewSteps } from "./changes";
 import { digestOf, StoredRows } from "./stored-rows";
+import { WHOLE_MARK, withheld } from "./withheld";
 
 const STORE = "result";
+const WITHHELD = "withheld";
 
 const reference = { kind: "column", source: "", name: "ROWKEY", at: NO_SPAN } as const;
 const GENERATED_KEY: ViewColumn = { id: idOf(reference), type: Types.STRING, reference };
@@ -39,6 +41,33 @@ function withGeneratedKey(steps: ViewSteps, input: Changes, columns: readonly Vi
     layout: [...input.layout, GENERATED_KEY],
     branches: [{ stream, isInternal: true, placedBy: [GENERATED_KEY.id] }],
   };
+}
+
+/** The header by which a view that was computed again recognizes its own records. */
+function generationMark({ context }: ViewSteps, { topic, view }: Source): Header {
+  return { name: "__view", value: context.environment.toBytes(`${view!.generation} ${topic}`, "utf8") };
+}
+
+/** The keys that earlier queries have written to the view's topic. Those that the result lacks get tombstones. */
+function inheritedKeys(steps: ViewSteps, sink: Source, layout: readonly ViewColumn[], mark: Header): Changes {
+  const isOwn = ({ name, value }: Header) =>
+    name === mark.name && value?.length === mark.value!.length && value.every((byte, at) => byte === mark.value![at]);
+  const presence: Serde<true | null> = { sharesBytes: false, serialize: () => null, deserialize: () => true };
+  const records = steps.builder.stream(sink.topic, {
+    name: "read-result",
+    key: steps.context.serdeOf(sink, "key", columnsOf(sink, "key")),
+    value: presence,
+  });
+  const stream: ChangeStream = customStep(
+    records,
+    { name: "inherited" },
+    ({ forward }) =>
+      (key, value, timeMs, headers) => {
+        if (key !== null && value !== null && !headers.some(isOwn))
+          forward(null, [{ row: key, weight: 1 }], timeMs, []);
+      },
+  );
+  return { layout, branches: [{ stream, isInternal: steps.followsCommits }] };
 }
 
 type Candidate = readonly [count: number, row: Row];
@@ -71,30 +100,37 @@ export function writeResult(
     ),
     value: internalSerde([Types.array(candidateType)], context.environment),
   });
-  const { print } = steps.textOf(sink.columns);
+  const rows = steps.textOf(sink.columns);
+
+  const by = keys.map((key) => key.reference);
+  const mark = sink.view?.generation ? generationMark(steps, sink) : undefined;
+  const inputs = [{ ...input, by }, ...(mark ? [{ ...inheritedKeys(steps, sink, keys, mark), by }] : [])];
+  const waiting = steps.followsCommits ? textStore(WITHHELD) : undefined;
 
   const results = steps.keyed(
     STORE,
-    [{ ...input, by: keys.map((key) => key.reference) }],
-    ({ step: { task, forward }, store: untyped }) => {
+    inputs,
+    ({ step, store: untyped }) => {
+      const { task, forward } = step;
       const store = untyped as unknown as KeyValueStore<Row, [Candidate[]]>;
-      return ({ key, inputs: [ofKey = []] }) => {
+      const apply = ({ key, inputs: [ofKey = [], inherited = []] }: KeyChanges): void => {
         const before = store.get(key)?.[0] ?? [];
-        const candidates = new Map(before.map((each) => [print(each[1]), each]));
+        const candidates = new Map(before.map((each) => [rows.print(each[1]), each]));
         for (const { row, text, weight } of ofKey)
           candidates.set(text, [(candidates.get(text)?.[0] ?? 0) + weight, row]);
         const after = [...candidates.values()].filter(([count]) => count > 0);
         store.put(key, after.length > 0 ? [after] : null);
-        if (after.at(-1) === before.at(-1)) return;
+        if (after.at(-1) === before.at(-1) && (after.length > 0 || inherited.length === 0)) return;
         forward(
           key,
           after.at(-1)?.[1].filter((value, index) => !isKey(value, index)) ?? null,
           task.timestampMs,
-          task.headers,
+          mark ? [...task.headers.filter(({ name }) => name !== mark.name), mark] : task.headers,
         );
       };
+      return waiting ? withheld({ step, store: storeIn(task, waiting), keys: steps.textOf(keys), rows }, apply) : apply;
     },
-    { stores: [definition] },
+    { stores: waiting ? [definition, waiting] : [definition] },
   ) as unknown as Stream;
   results.to(sink.topic, {
     name: "write",
@@ -106,6 +142,7 @@ export function writeResult(
     kind: "keyValue",
     isKeyRouted: !isGenerated,
     hasPlainKeys: false,
+    wholeMark: waiting && { store: WITHHELD, key: WHOLE_MARK },
     rowOf: (_key, stored, timestampMs) => [...(stored as [Candidate[]])[0].at(-1)![1], timestampMs, null, null],
   };
 }

@@ -1,0 +1,200 @@
+// Views of captured tables. The test writes the events and the marks of a capture itself, so that it can stop within a transaction.
+import { eventually } from "@moldau/e2e-support";
+import { Fixture, SqlCaller } from "./testing/fixture";
+
+const fixture = new Fixture({ config: { "log.cleaner.backoff.ms": "100" } });
+let sql: SqlCaller;
+let other: SqlCaller;
+
+const returns = (query: string, rows: unknown[]) => eventually(async () => expect(await sql.rows(query)).toEqual(rows));
+const warns = (name: string, text: string | undefined) =>
+  eventually(async () =>
+    expect(await sql.warningOf(`SELECT * FROM ${name};`)).toEqual(text && expect.stringContaining(text)),
+  );
+
+async function recordsOf(topic: string) {
+  const options = { bytesMax: 1 << 24, isolation: "read_committed" } as const;
+  const at = { topic, partition: 0 };
+  const end = (await fixture.admin.listOffsets([at], "latest", options)).get(`${topic}-0`)!;
+  const texts = [];
+  for (let offset = 0; offset < end;) {
+    const { records, nextOffset } = await fixture.admin.readRecords({ ...at, offset }, options);
+    for (const { key, value } of records)
+      texts.push([key, value].map((bytes) => bytes && Buffer.from(bytes).toString()));
+    offset = nextOffset;
+  }
+  return texts;
+}
+
+class Database {
+  private readonly offsets: Record<string, number[]> = {};
+
+  constructor(private readonly prefix: string) {}
+
+  async create(tables: readonly string[], { configs = {}, isCaptured = true } = {}): Promise<this> {
+    if (isCaptured) await fixture.admin.createTopic({ name: `${this.prefix}-commits`, partitions: 1 });
+    for (const table of tables) {
+      await fixture.admin.createTopic({ name: `${this.prefix}.${table}`, partitions: 1, configs });
+      this.offsets[`${this.prefix}.${table}`] = [0];
+    }
+    if (isCaptured) await this.commit();
+    for (const table of tables)
+      await sql.run(
+        `CREATE TABLE ${table} (id INT PRIMARY KEY, n INT) WITH (kafka_topic='${this.prefix}.${table}', change_format='debezium');`,
+      );
+    return this;
+  }
+
+  /** A row without `n` is deleted. */
+  async write(table: string, ...rows: [id: number, n?: number][]): Promise<void> {
+    const topic = `${this.prefix}.${table}`;
+    const records = rows.flatMap(([id, n]) =>
+      (n === undefined ? ['{"op":"d"}', null] : [JSON.stringify({ op: "c", after: { id, n } })]).map((value) => ({
+        topic,
+        key: `{"id":${id}}`,
+        value,
+      })),
+    );
+    await fixture.producer.sendAll(records);
+    this.offsets[topic]![0]! += records.length;
+  }
+
+  async commit(stale = {}): Promise<void> {
+    const value = JSON.stringify({ capture: this.prefix, offsets: this.offsets, stale });
+    await fixture.producer.send({ topic: `${this.prefix}-commits`, key: "mark", value });
+  }
+}
+
+beforeAll(async () => {
+  sql = new SqlCaller((await fixture.start("a")).url);
+  other = new SqlCaller((await fixture.start("b")).url);
+});
+
+describe("with a capture", () => {
+  let shop: Database;
+  beforeAll(async () => {
+    shop = await new Database("shop").create(["orders", "lines"]);
+    await sql.run(`
+      CREATE VIEW total AS SELECT COUNT(*) AS n FROM orders;
+      CREATE VIEW filled AS SELECT n AS id, COUNT(*) AS size FROM lines GROUP BY n;
+      CREATE VIEW unfilled AS SELECT o.id, o.n FROM orders o LEFT JOIN filled f ON f.id = o.id WHERE f.id IS NULL;
+      CREATE VIEW sizes AS SELECT COUNT(*) AS n, SUM(size) AS size FROM filled;`);
+  });
+
+  it("changes views, views of views and their topics only at commits", async () => {
+    await returns("SELECT * FROM sizes;", [[0, null]]);
+    const ids = Array.from({ length: 600 }, (_, id) => id);
+    await shop.write("orders", ...ids.map((id): [number, number] => [id, 0]));
+    // This view does not wait for the mark, and so shows that the servers have had time for the orders.
+    await sql.run("CREATE VIEW eager WITH (partitions=2) AS SELECT COUNT(*) AS n FROM orders;");
+    await returns("SELECT * FROM eager;", [[600]]);
+    for (const each of [sql, other]) expect(await each.rows("SELECT * FROM total;")).toEqual([[0]]);
+    await shop.write("lines", ...ids.map((id): [number, number] => [id, id]));
+    await shop.commit();
+    await returns("SELECT * FROM sizes;", [[600, 600]]);
+    await shop.write("lines", [7]);
+    await shop.commit();
+    await returns("SELECT * FROM unfilled;", [[7, 0]]);
+    await eventually(async () => expect(await recordsOf("UNFILLED")).toEqual([['{"ID":7}', '{"N":0}']]));
+    expect((await recordsOf("TOTAL")).map(([, value]) => value)).toEqual(['{"N":0}', '{"N":600}']);
+    const [shown] = await sql.run<{ views: { name: string; followsCommits: boolean }[] }>("SHOW VIEWS;");
+    expect(shown!.views.filter(({ followsCommits }) => !followsCommits).map(({ name }) => name)).toEqual(["EAGER"]);
+  });
+
+  it("warns exactly the readers that depend on a stale table, and keeps its views at the last commit", async () => {
+    await shop.write("lines", [8]);
+    await shop.write("orders", [600, 0]);
+    await shop.commit({ "shop.lines": "lines was truncated." });
+    await returns("SELECT * FROM total;", [[601]]);
+    await warns("sizes", "lines was truncated.");
+    await warns("total", undefined);
+    expect(await sql.rows("SELECT * FROM sizes;")).toEqual([[599, 599]]);
+    await shop.commit();
+    await returns("SELECT * FROM sizes;", [[598, 598]]);
+    await warns("sizes", undefined);
+  });
+
+  it("replaces a view in one step for its readers and dependents", async () => {
+    const before = (await recordsOf("SIZES")).length;
+    await sql.run(
+      "CREATE OR REPLACE VIEW filled AS SELECT n AS id, 2 * COUNT(*) AS size, MAX(id) AS last FROM lines WHERE n < 3 GROUP BY n;",
+    );
+    await eventually(async () => {
+      const rows = await other.rows("SELECT COUNT(*) FROM filled;");
+      if (![598, 3].includes(Number(rows[0]))) fixture.warnings.push(`a reader saw ${String(rows)} rows`);
+      expect(rows).toEqual([[3]]);
+    });
+    await returns("SELECT * FROM sizes;", [[3, 6]]);
+    await shop.write("lines", [2]);
+    await shop.commit();
+    await returns("SELECT * FROM sizes;", [[2, 4]]);
+    expect((await recordsOf("SIZES")).slice(before).map(([, value]) => value)).toEqual([
+      '{"N":3,"SIZE":6}',
+      '{"N":2,"SIZE":4}',
+    ]);
+    expect(fixture.warnings).toEqual([]);
+  });
+
+  it("drops a table's views and their topics with CASCADE", async () => {
+    await sql.run("DROP TABLE lines CASCADE;");
+    expect((await fixture.topics()).filter((name) => /^[A-Z]+$/.test(name)).sort()).toEqual(["EAGER", "TOTAL"]);
+  });
+});
+
+it("warns while a capture writes no marks", async () => {
+  await fixture.admin.createTopic({ name: "old-commits", partitions: 1 });
+  const mark = { topic: "old-commits", key: "mark", value: '{"capture":"old","offsets":{"old.t":[0]},"stale":{}}' };
+  await fixture.producer.send({ ...mark, timestampMs: Date.now() - 3_600_000 });
+  await sql.run(`
+    CREATE TABLE t (id INT PRIMARY KEY, n INT) WITH (kafka_topic='old.t', partitions=1, change_format='debezium');
+    CREATE VIEW silent AS SELECT COUNT(*) AS n FROM t;`);
+  await warns("silent", "the capture old has failed or stopped");
+  await fixture.producer.send(mark);
+  await warns("silent", undefined);
+});
+
+it("warns the readers of those views that started after retention had deleted rows", async () => {
+  const database = await new Database("plain").create(["users"], { isCaptured: false });
+  await database.write("users", [1, 0], [2, 0]);
+  await sql.run("CREATE VIEW early AS SELECT COUNT(*) AS n FROM users;");
+  await returns("SELECT * FROM early;", [[2]]);
+  await fixture.admin.deleteRecords([{ topic: "plain.users", partition: 0, beforeOffset: 1 }]);
+  expect(JSON.stringify(await sql.run("CREATE VIEW late AS SELECT COUNT(*) AS n FROM users;"))).toContain(
+    "moldau capture adopt",
+  );
+  for (const name of ["late", "users"]) await warns(name, "moldau capture adopt");
+  await warns("early", undefined);
+});
+
+it("computes a view again that has missed deletes, or whose source has gained partitions", async () => {
+  const configs = {
+    "cleanup.policy": "compact",
+    "segment.ms": "1",
+    "min.cleanable.dirty.ratio": "0",
+    "delete.retention.ms": "1",
+  };
+  const database = await new Database("brief").create(["carts"], { configs, isCaptured: false });
+  await database.write("carts", [1, 1], [2, 2], [3, 3]);
+  await sql.run("CREATE VIEW open AS SELECT * FROM carts; CREATE VIEW worth AS SELECT SUM(n) AS n FROM open;");
+  await returns("SELECT * FROM worth;", [[6]]);
+  const { id } = await sql.writerOf("OPEN");
+  await sql.run(`PAUSE ${id};`);
+  await eventually(async () => expect(await other.warningOf("SELECT * FROM open;")).toContain("paused"));
+  await database.write("carts", [1], [2]);
+  await eventually(async () => {
+    await database.write("carts", [3, 4]);
+    expect((await recordsOf("brief.carts")).filter(([key]) => key !== '{"id":3}')).toEqual([]);
+  });
+  await sql.run(`RESUME ${id};`);
+  await returns("SELECT * FROM worth;", [[4]]);
+  await warns("worth", undefined);
+
+  await fixture.admin.createPartitions("brief.carts", 2);
+  await fixture.producer.send({
+    topic: "brief.carts",
+    partition: 1,
+    key: '{"id":9}',
+    value: '{"op":"c","after":{"id":9,"n":5}}',
+  });
+  await returns("SELECT * FROM worth;", [[9]]);
+});

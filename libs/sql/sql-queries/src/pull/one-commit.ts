@@ -1,0 +1,107 @@
+// A query that reads several views sees all of them at one commit of their database. Views that follow commits run on one server, which
+// keeps their snapshots until the query has ended.
+import { randomUUID } from "node:crypto";
+import { Types } from "@moldau/rows";
+import { HttpError } from "@moldau/services-kit";
+import { quoteName, type Source } from "@moldau/sql";
+import type { StoreSnapshot } from "@moldau/streams";
+import type { QueryHost } from "../host";
+import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
+import type { QueryRun } from "../running/query-run";
+import { retrying, tableOf, withHttpErrors } from "./store-rows";
+import { type Pinned, snapshotOf } from "./view-snapshots";
+
+/** How long a query waits for a view that has not reached the commit of the others. */
+const ALIGNMENT_MS_MAX = 2_000;
+
+interface Pin {
+  readonly pinned: Pinned | undefined;
+  readonly isAligned: boolean;
+  close(): void;
+}
+
+/** `work` must read with the services that it receives. */
+export async function atOneCommit<T>(
+  sources: readonly Source[],
+  request: QueryRequest,
+  services: Services,
+  run: QueryRun,
+  work: (services: Services) => Promise<T>,
+): Promise<T> {
+  const views = sources.filter(({ view }) => view?.followsCommits);
+  if (views.length === 0) return work(services);
+  const names = [...new Set(views.map(({ name }) => name))];
+  const pin = await retrying(names.join(", "), run, () => pinAnywhere(names, request, services, run));
+  try {
+    if (!pin.isAligned && names.length > 1)
+      run.errors.note(
+        `${names.map(quoteName).join(", ")} may show different commits, because one of them is behind the others.`,
+      );
+    return await work({ ...services, pinned: pin.pinned });
+  } finally {
+    pin.close();
+  }
+}
+
+/** Serves `atOneCommit` of another server. Its only row has the id for the reads, and the pin lasts until that server disconnects. */
+export function preparePin(names: readonly string[], { host, pins }: Services): PreparedQuery {
+  return {
+    kind: "pull",
+    idPrefix: "PINNED",
+    columns: [
+      { name: "id", type: Types.STRING },
+      { name: "isAligned", type: Types.BOOLEAN },
+    ],
+    hasFinalMessage: false,
+    async execute(run) {
+      const [id, pin] = [randomUUID(), await withHttpErrors(() => pinHere(names, host))];
+      pins.set(id, pin.pinned!);
+      try {
+        run.emit([id, pin.isAligned]);
+        await run.flush();
+        if (!run.signal.aborted) await new Promise((resolve) => run.signal.addEventListener("abort", resolve));
+      } finally {
+        pins.delete(id);
+        pin.close();
+      }
+    },
+  };
+}
+
+async function pinAnywhere(
+  names: readonly string[],
+  request: QueryRequest,
+  { host, peers }: Services,
+  run: QueryRun,
+): Promise<Pin> {
+  const running = names.filter((name) => host.runningQueryOf(name)?.materialization.wholeMark);
+  const places = running.map((name) => {
+    const { topology, materialization } = tableOf(name, host);
+    return topology.queryMetadataForStore(materialization.store)[0]!;
+  });
+  if (places.some(({ isLocal, activeHost }) => !isLocal && activeHost === undefined))
+    throw new HttpError(503, "a view is moving");
+  const [url, other] = new Set(places.map(({ isLocal, activeHost }) => (isLocal ? "" : activeHost!)));
+  if (url === undefined || other !== undefined) return { pinned: undefined, isAligned: false, close() {} };
+  const pin = url === "" ? await pinHere(running, host) : await peers.pin(url, running, request, run);
+  return { ...pin, isAligned: pin.isAligned && running.length === names.length };
+}
+
+function pinHere(names: readonly string[], host: QueryHost): Promise<Pin> {
+  const ids = names.map((name) => tableOf(name, host).applicationId);
+  return host.atOneCut(ids, names.length > 1 ? ALIGNMENT_MS_MAX : 0, (isAligned) => {
+    const local = new Map<string, StoreSnapshot>();
+    const close = (): void => local.forEach((snapshot) => snapshot.close());
+    try {
+      for (const name of names) {
+        const table = tableOf(name, host);
+        const snapshot = table.materialization.wholeMark && snapshotOf(table);
+        if (snapshot) local.set(name, snapshot);
+      }
+    } catch (error) {
+      close();
+      throw error;
+    }
+    return { pinned: { local }, isAligned: isAligned && local.size === names.length, close };
+  });
+}

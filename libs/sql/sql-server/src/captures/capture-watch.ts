@@ -1,0 +1,98 @@
+// Whether the topic of each captured table still follows its database, and has all its rows.
+import { shellWord, timerMs } from "@moldau/base";
+import { MARK_INTERVAL_MS } from "@moldau/extensions";
+import type { Source } from "@moldau/sql";
+import type { CommandStore } from "../commands/command-store";
+import type { NodeSettings } from "../options";
+import { describeExisting } from "../persistent/start-offsets";
+import type { CommitMarks } from "./commit-marks";
+
+const SILENCE_MS_MAX = 6 * MARK_INTERVAL_MS;
+const CHECK_MS = 10_000;
+
+const capturedTopicsOf = (sources: Iterable<Source>) => [
+  ...new Set([...sources].flatMap(({ changeFormat, topic }) => (changeFormat?.name === "DEBEZIUM" ? topic : []))),
+];
+
+export class CaptureWatch {
+  /** The topics outside a capture from which retention has deleted records, each with its connector if that is known. */
+  private readonly shortened = new Map<string, string | undefined>();
+  /** By topic outside a capture, its connector if that has failed. */
+  private failed: ReadonlyMap<string, string> = new Map();
+  private readonly timer = setInterval(() => this.startCheck(), timerMs(CHECK_MS)).unref();
+  private checking: Promise<void> | undefined;
+
+  constructor(
+    readonly marks: CommitMarks,
+    private readonly store: Pick<CommandStore, "admin" | "state">,
+    private readonly log: NodeSettings["log"],
+  ) {
+    this.startCheck();
+  }
+
+  /** Why the topic no longer follows its table, as a sentence that begins in lower case. */
+  problemOf(topic: string): string | undefined {
+    const mark = this.marks.markOf(topic);
+    const connector = mark ? undefined : this.failed.get(topic);
+    if (connector !== undefined)
+      return `the connector ${connector}, which writes ${topic}, has failed. To see why, run: moldau connect status ${shellWord(connector)}`;
+    if (mark && mark.ageMs > SILENCE_MS_MAX)
+      return `the capture ${mark.capture} has failed or stopped. To see why, run: moldau capture show ${shellWord(mark.capture)}`;
+    return mark?.stale && `the capture ${mark.capture} is bringing ${topic} up to date. ${mark.stale.cause}`;
+  }
+
+  /** Why a reader that starts at the beginning of the topic may lack rows, in the same form. */
+  shortageOf(topic: string): string | undefined {
+    if (!this.shortened.has(topic) || this.marks.markOf(topic)) return undefined;
+    const command = `moldau capture adopt ${shellWord(this.shortened.get(topic) ?? "CONNECTOR")}`;
+    return `retention has deleted records of ${topic}, so rows may be missing. To restore and keep them, run: ${command}`;
+  }
+
+  /** Checks the captured tables among these sources now. Resolves with the topics that have a shortage. */
+  async findShortened(sources: Iterable<Source>): Promise<string[]> {
+    const { admin } = this.store;
+    const topics = capturedTopicsOf(sources);
+    await this.marks.search(topics, { again: true });
+    const unmarked = await describeExisting(
+      admin,
+      topics.filter((topic) => !this.marks.markOf(topic)),
+    );
+    const partitions = unmarked.flatMap(({ topic, partitions: length }) =>
+      Array.from({ length }, (_, partition) => ({ topic, partition })),
+    );
+    const starts = partitions.length === 0 ? undefined : await admin.listOffsets(partitions, "earliest");
+    const moved = new Set(
+      partitions.flatMap(({ topic, partition }) => (starts!.get(`${topic}-${partition}`)! > 0 ? topic : [])),
+    );
+    const policies = await admin.topicConfigValues([...moved], "cleanup.policy");
+    const shortened = [...moved].filter((topic) => policies.get(topic) !== "compact");
+    const { workloads = [] } = (shortened.length > 0 ? await admin.describeWorkloads() : undefined) ?? {};
+    for (const topic of topics) this.shortened.delete(topic);
+    for (const topic of shortened)
+      this.shortened.set(
+        topic,
+        workloads.find(({ kind, outputs }) => kind === "connector" && outputs.includes(topic))?.name,
+      );
+    return shortened;
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.timer);
+    return this.marks.close();
+  }
+
+  startCheck(): void {
+    this.checking ??= this.check()
+      .catch(({ message }: Error) => this.log("debug", `cannot check the captured tables, and will retry: ${message}`))
+      .finally(() => (this.checking = undefined));
+  }
+
+  private async check(): Promise<void> {
+    const sources = [...this.store.state.catalog.sources.values()];
+    await this.findShortened(sources);
+    if (capturedTopicsOf(sources).every((topic) => this.marks.markOf(topic))) return;
+    const { stages = [] } = (await this.store.admin.describePipeline({ stages: true })) ?? {};
+    const failed = stages.filter(({ kind, state }) => kind === "connector" && state === "failed");
+    this.failed = new Map(failed.flatMap(({ name, writes }) => writes.map((topic) => [topic, name] as const)));
+  }
+}

@@ -1,0 +1,62 @@
+// Tells the runtime up to which offsets views may read. A capture marks the commits of its database. Other writers do not, but they
+// write a transaction without a pause, so their topics are cut when all of them have been quiet for a moment.
+import { setTimeout as delay } from "node:timers/promises";
+import type { Admin } from "@moldau/client";
+import type { CutSource } from "@moldau/streams";
+import type { ServiceState } from "../commands/service-state";
+import type { CommitMarks } from "./commit-marks";
+
+const MARK_WAIT_MS = 50;
+/** After this time, the readers of a stale topic continue. They are warned meanwhile. */
+const STALE_MS_MAX = 60_000;
+const QUIET_MS = 25;
+const QUIET_CHECKS_MAX = 10;
+
+export class CommitCuts implements CutSource {
+  private marksUsed = -1;
+  private derived = { sequence: -1, topics: new Set<string>() };
+
+  constructor(
+    private readonly marks: CommitMarks,
+    private readonly store: () => { readonly state: ServiceState; readonly admin: Admin },
+  ) {}
+
+  isDerived(topic: string): boolean {
+    const { sequence, queries } = this.store().state;
+    if (this.derived.sequence !== sequence) {
+      const topics = [...queries.values()].flatMap(({ sink }) => (sink.view?.followsCommits ? sink.topic : []));
+      this.derived = { sequence, topics: new Set(topics) };
+    }
+    return this.derived.topics.has(topic);
+  }
+
+  async endsOf(topics: readonly string[], changed: readonly string[]): Promise<Map<string, number | undefined>> {
+    const { marks } = this;
+    await marks.search(topics);
+    const isUnmarked = (topic: string) => marks.markOf(topic) === undefined;
+    let ends = new Map<string, number | undefined>();
+    if (changed.some(isUnmarked)) ends = await this.quietEndsOf(topics.filter(isUnmarked));
+    else if (changed.length > 0) await marks.changed.until(() => marks.count !== this.marksUsed, MARK_WAIT_MS);
+    this.marksUsed = marks.count;
+    for (const topic of topics) {
+      const mark = marks.markOf(topic);
+      if (mark) ends.set(topic, mark.stale && mark.stale.forMs < STALE_MS_MAX ? undefined : mark.ends[0]);
+    }
+    return ends;
+  }
+
+  private async quietEndsOf(topics: readonly string[]): Promise<Map<string, number>> {
+    const partitions = topics.map((topic) => ({ topic, partition: 0 }));
+    const lookUp = async () => {
+      const ends = await this.store().admin.listOffsets(partitions, "latest", { isolation: "read_committed" });
+      return new Map(topics.map((topic) => [topic, ends.get(`${topic}-0`)!]));
+    };
+    let ends = await lookUp();
+    for (let checks = 0; checks < QUIET_CHECKS_MAX; checks++) {
+      const earlier = ends;
+      ends = await delay(QUIET_MS).then(lookUp);
+      if ([...ends].every(([topic, end]) => earlier.get(topic) === end)) break;
+    }
+    return ends;
+  }
+}

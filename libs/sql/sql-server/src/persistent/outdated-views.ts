@@ -1,0 +1,71 @@
+// A view that has stood still cannot always continue with its state. The leader then replaces its query with a new one.
+import type { Admin } from "@moldau/client";
+import type { StoredQuery } from "../commands/service-state";
+import { describeExisting } from "./start-offsets";
+
+/** The checks are minutes apart, so a view is outdated a little before its first unread tombstone can be removed. */
+const SAFE_SHARE = 0.9;
+
+/** The message is a clause. */
+export class OutdatedView extends Error {
+  constructor(
+    reason: string,
+    /** Whether the new query can follow commits. */
+    readonly followsCommits: boolean,
+  ) {
+    super(reason);
+  }
+}
+
+/** Resolves with a warning if the view may have missed deletes, but a new query would lack other rows. @throws OutdatedView */
+export async function checkView(admin: Admin, query: StoredQuery): Promise<string | undefined> {
+  const { followsCommits = false } = query.sink.view!;
+  const topics = await describeExisting(
+    admin,
+    [...query.sources, query.sink].map(({ topic }) => topic),
+  );
+  const grown = followsCommits ? topics.find(({ partitions }) => partitions > 1) : undefined;
+  if (grown) throw new OutdatedView(`topic ${grown.topic} has gained partitions`, false);
+  const inputs = topics.filter(({ topic }) => topic !== query.sink.topic);
+  // Only these topics have the time of the write as their timestamps.
+  const checked = query.sources.filter(
+    ({ topic, changeFormat, view }) =>
+      (changeFormat?.name === "DEBEZIUM" || view) && inputs.some((each) => each.topic === topic),
+  );
+  if (checked.length === 0) return undefined;
+  const policies = await admin.topicConfigValues(
+    inputs.map(({ topic }) => topic),
+    "cleanup.policy",
+  );
+  for (const { topic } of checked) {
+    if (!policies.get(topic)?.includes("compact") || !(await mayHaveMissedDeletes(admin, query, topic))) continue;
+    const reason = `compaction may have removed deletes from ${topic} that it had not read`;
+    const expiring = inputs
+      .filter((each) => policies.get(each.topic) !== "compact")
+      .flatMap((each) => Array.from({ length: each.partitions }, (_, partition) => ({ topic: each.topic, partition })));
+    const starts = expiring.length === 0 ? [] : [...(await admin.listOffsets(expiring, "earliest")).values()];
+    if (starts.every((start) => start === 0)) throw new OutdatedView(reason, followsCommits);
+    return `The view may have surplus rows, because ${reason}. It is not computed again, because retention has deleted other records of its sources.`;
+  }
+  return undefined;
+}
+
+/** Compaction keeps a tombstone for `delete.retention.ms`, so only an unread offset that is older can have been one. */
+async function mayHaveMissedDeletes(
+  admin: Admin,
+  { applicationId, createdMs = 0 }: StoredQuery,
+  topic: string,
+): Promise<boolean> {
+  const keptMs = Number((await admin.topicConfigValues([topic], "delete.retention.ms")).get(topic));
+  const sinceMs = Math.floor(Date.now() - SAFE_SHARE * keptMs);
+  if (!(createdMs < sinceMs)) return false;
+  const read = (await admin.committedOffsets(applicationId)).filter((at) => at.topic === topic && at.offset > 0);
+  if (read.length === 0) return false;
+  const ends = await admin.listOffsets(read, "latest");
+  const recent = await admin.listOffsets(read, sinceMs);
+  // A single offset may be a transaction marker. A delete takes two: its event or its marker, and the tombstone.
+  return read.some(({ partition, offset }) => {
+    const name = `${topic}-${partition}`;
+    return (recent.get(name)! < 0 ? ends : recent).get(name)! - offset > 1;
+  });
+}
