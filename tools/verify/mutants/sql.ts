@@ -31,6 +31,11 @@ const step = (name: string) => `sql/src/views/steps/${name}.ts`;
 /** For `--views --mutants`. */
 const viewFaults: readonly Row[] = [
   ["view-keeps-replaced-row", step("read"), "changesOf(oldValue, -1)", "changesOf(newValue ? null : oldValue, -1)"],
+  ["view-ignores-truncation", step("read"), "row === null && isTruncation(source, key)", "false"],
+  ["view-ignores-truncation-after-repartition", step("read"), "[...Array(partitionCount).keys()]", "0"],
+  ["view-shows-part-of-transaction", step("withheld"), "isLast && next === undefined", "next === undefined"],
+  ["view-forgets-withheld-changes", step("withheld"), "new Map(weightsOf(stored))", "new Map<string, number>()"],
+  ["view-keeps-rows-of-former-query", step("result"), "inherited.length === 0", "true"],
   ["view-joins-nulls", step("join"), "key.includes(null)", "false"],
   ["view-join-ignores-copies", step("join"), "weight * stored.count", "weight"],
   ["view-forgets-partners", step("join"), "rows.put({ ...stored, partners });", ""],

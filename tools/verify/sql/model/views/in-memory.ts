@@ -1,7 +1,15 @@
-// The real planner and tasks without a cluster. The seed decides which partition is read next, and when a task flushes or restarts.
+// The real planner and tasks without a cluster. The seed decides which partition is read next, and when a task flushes or restarts,
+// and which commits the views that follow commits pass through.
 import { partitionOfKey, type SeededRandom } from "@moldau/base";
 import type { Row } from "@moldau/rows";
-import { applyCommand, EMPTY_CATALOG, FunctionRegistry, type Materialization, parseStatement } from "@moldau/sql";
+import {
+  applyCommand,
+  EMPTY_CATALOG,
+  FunctionRegistry,
+  type Materialization,
+  parseStatement,
+  type PersistentQuery,
+} from "@moldau/sql";
 import { memoryPorts, prepare, topologyOf } from "@moldau/sql-engine";
 import { MemoryStore } from "@moldau/state-store";
 import {
@@ -13,8 +21,11 @@ import {
   toBytes,
 } from "@moldau/topology";
 import { type Database, rowsOf } from "./oracle";
-import type { Observed, Subject, Table, Write } from "./subject";
+import type { Observed, Sighting, Subject, Table, TextRows, Write } from "./subject";
 import { rowsOfTopic, textOf } from "./text-rows";
+
+/** By topic, its end at one commit. A view adds its own topic when it has reached that commit. */
+type Cut = Map<string, number>;
 
 interface Worker {
   readonly view: string;
@@ -26,6 +37,9 @@ interface Worker {
   isDirty: boolean;
   /** A slow task lets the later changes of a row overtake it through other tasks. */
   readonly isSlow: boolean;
+  readonly followsCommits: boolean;
+  /** The last cut whose results it has released. */
+  published?: Cut | undefined;
 }
 
 const functions = new FunctionRegistry();
@@ -34,38 +48,64 @@ export class InMemory implements Subject {
   readonly patienceMs = 0;
   /** Changes of tables, and all records including those of changelogs and repartition topics. */
   readonly counts = { changes: 0, records: 0 };
+  readonly unmarkedTables = new Set<string>();
+  private readonly seen: Sighting[] = [];
+  /** The current cut, and the later ones. */
+  private cuts: Cut[] = [];
   private catalog = EMPTY_CATALOG;
   private readonly ports = memoryPorts();
   private readonly logs = new Map<string, InputRecord[][]>();
   private readonly views = new Map<string, { materialization: Materialization; reports: string[] }>();
   private workers: Worker[] = [];
 
-  /** A task takes up to `batchMax` records at a time. */
+  /** A task takes up to `batchMax` records at a time. `isWatched` records every state, which suits only small tables. */
   constructor(
     private readonly database: Database,
     private readonly random: SeededRandom,
     private readonly batchMax = 4,
+    private readonly isWatched = true,
   ) {}
 
   async capture(tables: readonly Table[]): Promise<void> {
+    const mayBeSplit = this.random.chance(0.5);
     for (const table of tables) {
       const { name, key } = table;
       const columns = table.columns.replace(new RegExp(`\\b(?:${key.join("|")}) INT\\b`, "g"), "$& PRIMARY KEY");
-      const partitions = this.random.pick([1, 1, 2]);
+      const partitions = mayBeSplit ? this.random.pick([1, 2]) : 1;
+      if (partitions > 1) this.unmarkedTables.add(name);
       await this.run(
         `CREATE TABLE ${name} (${columns}) WITH (kafka_topic='${name}', partitions=${partitions}, change_format='debezium')`,
       );
       this.addTopic(name, partitions);
       await this.publish(table, "r", `SELECT * FROM ${name}`);
     }
+    this.cuts = [new Map(tables.map(({ name }) => [name, this.logs.get(name)![0]!.length]))];
   }
 
   async create(name: string, select: string, partitions: number | undefined): Promise<void> {
-    const reports: string[] = [];
-    const query = (await this.run(
-      `CREATE VIEW ${name} ${partitions ? `WITH (partitions=${partitions})` : ""} AS ${select}`,
-      reports,
-    ))!;
+    const warnings: string[] = [];
+    const text = `CREATE VIEW ${name} ${partitions ? `WITH (partitions=${partitions})` : ""} AS ${select}`;
+    const query = (await this.run(text, warnings))!;
+    this.addTopic(name, query.sink.partitions);
+    const isJustified = (warning: string) =>
+      !query.sink.view!.followsCommits && warning.includes("a part of a database transaction");
+    await this.launch(
+      query,
+      warnings.filter((warning) => !isJustified(warning)),
+    );
+  }
+
+  async replace(name: string, select: string): Promise<void> {
+    await this.crash();
+    this.drop(name);
+    await this.launch(
+      (await this.run(`CREATE OR REPLACE VIEW ${name} WITH (kafka_topic='${name}') AS ${select}`))!,
+      [],
+    );
+  }
+
+  private async launch(query: PersistentQuery, reports: string[]): Promise<void> {
+    const { name, view } = query.sink;
     const { topology, materialization } = topologyOf(query, {
       functions,
       log: ({ message }) => void reports.push(message),
@@ -74,8 +114,7 @@ export class InMemory implements Subject {
     await Promise.all(plan.prepareSerdes());
     this.views.set(name, { materialization: materialization!, reports });
     const changelogs = plan.subtopologies.flatMap(({ stores }) => stores.map(({ changelog }) => changelog!));
-    for (const topic of [{ name }, ...plan.repartitionTopics, ...changelogs])
-      this.addTopic(topic.name, query.sink.partitions);
+    for (const topic of [...plan.repartitionTopics, ...changelogs]) this.addTopic(topic.name, query.sink.partitions);
     for (const subtopology of plan.subtopologies) {
       const count = Math.max(...subtopology.sourceTopics.map((topic) => this.logs.get(topic)!.length));
       for (let partition = 0; partition < count; partition++)
@@ -85,6 +124,7 @@ export class InMemory implements Subject {
           partition,
           offsets: new Map(),
           isDirty: true,
+          followsCommits: view!.followsCommits === true,
           isSlow: partition > 0 && this.random.chance(0.4),
         });
     }
@@ -97,15 +137,24 @@ export class InMemory implements Subject {
   }
 
   async write(writes: readonly Write[]): Promise<void> {
-    for (const { table, sql } of writes)
-      await this.publish(table, { I: "c", U: "u", D: "d" }[sql[0]!]!, `${sql} RETURNING *`);
+    for (const { table, sql } of writes) {
+      if (sql[0] !== "T") await this.publish(table, { I: "c", U: "u", D: "d" }[sql[0]!]!, `${sql} RETURNING *`);
+      else if (this.unmarkedTables.has(table.name))
+        await this.publish(table, "d", `DELETE FROM ${table.name} RETURNING *`);
+      else {
+        await this.database.query(sql);
+        this.append({ topic: table.name, partition: 0, key: null, value: '{"op":"t"}', timestampMs: 0, headers: [] });
+      }
+    }
+    const tables = [...this.cuts[0]!.keys()].filter((topic) => !this.views.has(topic));
+    this.cuts.push(new Map(tables.map((topic) => [topic, this.logs.get(topic)![0]!.length])));
   }
 
   /** There are no transactions to abort here, so each task commits first. */
   async crash(): Promise<void> {
     for (let rounds = this.random.below(4); rounds > 0; rounds--) this.round();
     for (const worker of this.workers) {
-      worker.task?.flush(0);
+      if (worker.task) this.commit(worker);
       worker.task?.close();
       [worker.task, worker.isDirty] = [undefined, true];
     }
@@ -117,8 +166,18 @@ export class InMemory implements Subject {
 
   async observe(name: string): Promise<Observed> {
     this.catchUp();
+    return { results: this.resultsOf(name), reports: this.views.get(name)!.reports };
+  }
+
+  async sightings(names: readonly string[]): Promise<Sighting[]> {
+    const unseen = names.find((name) => !this.seen.some(({ results }) => name in results));
+    if (unseen) throw new Error(`${unseen} does not follow commits`);
+    return this.seen;
+  }
+
+  private resultsOf(name: string): Record<"topic" | "store", TextRows> {
     const { columns } = this.catalog.sources.get(name)!;
-    const { materialization, reports } = this.views.get(name)!;
+    const { materialization } = this.views.get(name)!;
     const store = this.workers
       .filter(
         ({ view, subtopology }) =>
@@ -126,7 +185,17 @@ export class InMemory implements Subject {
       )
       .flatMap(({ task }) => [...(task!.view(materialization.store) as ReadOnlyKeyValueStore<Row, unknown>).all()])
       .map(({ key, value }) => textOf(columns, materialization.rowOf(key, value, 0)!));
-    return { results: { topic: rowsOfTopic(columns, this.logs.get(name)!.flat()), store }, reports };
+    return { topic: rowsOfTopic(columns, this.logs.get(name)!.flat()), store };
+  }
+
+  /** Readers see a view after each commit of its task, unless the view says that it has no whole result. */
+  private commit({ task, view, followsCommits }: Worker): void {
+    task!.flush(0);
+    if (!followsCommits || !this.isWatched) return;
+    const { store, key } = this.views.get(view)!.materialization.wholeMark!;
+    if ((task!.view(store) as ReadOnlyKeyValueStore<string, string>).get(key) === null) return;
+    for (const [reader, rows] of Object.entries(this.resultsOf(view)))
+      this.seen.push({ reader: `the ${reader} of ${view}`, results: { [view]: rows } });
   }
 
   async close(): Promise<void> {
@@ -136,28 +205,44 @@ export class InMemory implements Subject {
   /** Returns whether any work was left. */
   private round(): boolean {
     const { random } = this;
-    let isBusy = false;
+    const followers = this.workers.filter(({ followsCommits }) => followsCommits);
+    if (this.cuts.length > 1 && followers.every(({ published }) => published === this.cuts[0]))
+      this.cuts.splice(0, Math.min(random.pick([1, 1, 3]), this.cuts.length - 1));
+    const cut = this.cuts[0]!;
+    let isBusy = this.cuts.length > 1;
     for (const worker of this.workers) {
       const task = (worker.task ??= this.start(worker));
+      const isGated = (topic: string) => worker.followsCommits && topic !== worker.view;
+      const isDue = worker.followsCommits && worker.published !== cut;
+      isBusy ||= isDue;
+      if (worker.subtopology.sourceTopics.some((topic) => isGated(topic) && !cut.has(topic))) continue;
+      let isAtCut = true;
       for (const topic of worker.subtopology.sourceTopics) {
         const [log = [], from = 0] = [this.logs.get(topic)![worker.partition], worker.offsets.get(topic)];
-        if (from === log.length) continue;
-        isBusy = true;
+        const end = isGated(topic) ? cut.get(topic)! : log.length;
+        if (from === end) continue;
+        [isBusy, isAtCut] = [true, false];
         if (random.chance(worker.isSlow ? 0.95 : 0.4)) continue;
-        const records = log.slice(from, from + 1 + random.below(this.batchMax));
+        const records = log.slice(from, Math.min(end, from + 1 + random.below(this.batchMax)));
         worker.offsets.set(topic, from + records.length);
         task.add(topic, records);
         while (task.process(records.length, 0) > 0) worker.isDirty = true;
       }
+      if (isDue && isAtCut) {
+        task.process(0, 0);
+        while (task.passBarrier!());
+        worker.published = cut;
+        cut.set(worker.view, this.logs.get(worker.view)![0]!.length);
+      }
       isBusy ||= worker.isDirty;
-      if (!worker.isDirty || random.chance(0.5)) continue;
-      task.flush(0);
+      if (!(isDue && isAtCut) && (!worker.isDirty || random.chance(0.5))) continue;
+      this.commit(worker);
       worker.isDirty = false;
     }
     return isBusy;
   }
 
-  private start({ subtopology, partition }: Worker): Task {
+  private start({ subtopology, partition, followsCommits }: Worker): Task {
     const stores = new Map(subtopology.stores.map(({ name }) => [name, new MemoryStore()]));
     for (const { name, changelog, restore } of subtopology.stores)
       restore(stores.get(name)!, this.logs.get(changelog!.name)![partition]!);
@@ -167,7 +252,12 @@ export class InMemory implements Subject {
       partitionCount: (topic: string) => this.logs.get(topic)!.length,
       wake() {},
     };
-    return subtopology.createTask(partition, host, { cacheBytesMax: 4 << 20, idleMsMax: -1, onFailure: () => "fail" });
+    return subtopology.createTask(partition, host, {
+      cacheBytesMax: 4 << 20,
+      idleMsMax: -1,
+      hasBarriers: followsCommits,
+      onFailure: () => "fail",
+    });
   }
 
   private async run(text: string, warnings: string[] = []) {

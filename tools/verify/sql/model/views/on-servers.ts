@@ -1,9 +1,11 @@
-// The whole path: PostgreSQL, change capture with a converter for each table, a broker, and a SQL server that is killed.
+// The whole path: PostgreSQL, a capture or else a connector with another converter for each table, a broker, and SQL servers that are killed.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { type Admin, createAdmin } from "@moldau/client";
 import { jsonReader } from "@moldau/row-formats";
+import type { Field } from "@moldau/rows";
 import { parseJson, printJson } from "@moldau/schema-codecs";
 import { parseType, resolveType } from "@moldau/sql";
 import { type LocalCluster, startLocalCluster, until } from "../../../../support/cluster";
@@ -12,14 +14,24 @@ import type { PostgresServer } from "../../../../support/connect/postgres-server
 import { readCommitted } from "../../deployment/read-committed";
 import { ServerProcess } from "../../deployment/server-process";
 import { QUICK_CLUSTER } from "../shared-cluster";
-import type { Observed, Subject, Table, Write } from "./subject";
+import type { Observed, Sighting, Subject, Table, TextRows, Write } from "./subject";
 import { rowsOfTopic, textOf } from "./text-rows";
 
 /** Undefined is the worker's default, JSON with schemas. */
 const CONVERTERS = [undefined, "avro.AvroConverter", "protobuf.ProtobufConverter", "json.JsonSchemaConverter"];
 
+/** Without it, the views would skip most commits. */
+const COMMIT_GAP_MS = 60;
+
 export class OnServers implements Subject {
   readonly patienceMs = 90_000;
+  readonly unmarkedTables = new Set<string>();
+  private readonly views: string[] = [];
+  private readonly seen: Sighting[] = [];
+  private reading: Promise<void> | undefined;
+  private isClosed = false;
+  /** It survives the crash, so it takes the tasks over. */
+  private second: ServerProcess | undefined;
   private readonly folder = mkdtempSync(join(tmpdir(), "moldau-sql-views-"));
   private cluster: LocalCluster | undefined;
   private server: ServerProcess | undefined;
@@ -39,8 +51,11 @@ export class OnServers implements Subject {
     const registry = await cluster.serviceUrl("registry");
     const connect = new ConnectApi(await cluster.serviceUrl("connect"));
     const { host, port, user, password } = this.postgres;
-    for (const [index, { name }] of tables.entries()) {
-      const converter = CONVERTERS[(this.seed + index) % CONVERTERS.length];
+    const isCaptured = this.seed % 3 !== 0;
+    const connectorOf = (table: string) => (isCaptured ? "shop" : table);
+    if (!isCaptured) for (const { name } of tables) this.unmarkedTables.add(name);
+    for (const [index, name] of [...new Set(tables.map((table) => connectorOf(table.name)))].entries()) {
+      const converter = isCaptured ? undefined : CONVERTERS[(this.seed + index) % CONVERTERS.length];
       const settingsOf = (part: string) =>
         converter && {
           [`${part}.converter`]: `io.confluent.connect.${converter}`,
@@ -50,30 +65,40 @@ export class OnServers implements Subject {
       await connect.put(name, {
         "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
         ...{ "database.hostname": host, "database.port": port, "database.user": user, "database.password": password },
-        ...{ "database.dbname": "postgres", "topic.prefix": name, "table.include.list": `public.${name}` },
+        ...{ "database.dbname": "postgres", "topic.prefix": name },
+        ...(isCaptured ? { capture: true } : { "table.include.list": `public.${name}`, "skipped.operations": "none" }),
         ...{ "slot.name": `${name}_${this.seed}`, "publication.name": `${name}_${this.seed}` },
         ...settingsOf("key"),
         ...settingsOf("value"),
       });
     }
-    this.server = await ServerProcess.start(cluster.bootstrap, this.folder, {
-      KSQL_KSQL_SCHEMA_REGISTRY_URL: registry,
-    });
+    const start = (name: string) =>
+      ServerProcess.start(cluster.bootstrap, join(this.folder, name), { KSQL_KSQL_SCHEMA_REGISTRY_URL: registry });
+    this.server = await start("first");
+    if (this.seed % 2 === 0) this.second = await start("second");
     for (const { name } of tables) {
-      const topic = `${name}.public.${name}`;
+      const topic = `${connectorOf(name)}.public.${name}`;
       const hasRecords = async () =>
-        (await connect.healthyStatus(name)) && (await readCommitted(admin, topic).catch(() => [])).length > 0;
+        (await connect.healthyStatus(connectorOf(name))) &&
+        (await readCommitted(admin, topic).catch(() => [])).length > 0;
       await until(`${topic} has records`, hasRecords, { intervalMs: 500, timeoutMs: this.patienceMs });
       await this.server.run(`CREATE TABLE ${name} WITH (KAFKA_TOPIC='${topic}', CHANGE_FORMAT='debezium');`);
     }
   }
 
-  create(name: string, select: string, partitions: number | undefined): Promise<void> {
-    return this.server!.run(`CREATE VIEW ${name} ${partitions ? `WITH (partitions=${partitions})` : ""} AS ${select};`);
+  async create(name: string, select: string, partitions: number | undefined): Promise<void> {
+    await this.server!.run(`CREATE VIEW ${name} ${partitions ? `WITH (partitions=${partitions})` : ""} AS ${select};`);
+    this.views.push(name);
+    this.reading ??= this.readContinually();
+  }
+
+  replace(name: string, select: string): Promise<void> {
+    return this.server!.run(`CREATE OR REPLACE VIEW ${name} WITH (kafka_topic='${name}') AS ${select};`);
   }
 
   async write(writes: readonly Write[]): Promise<void> {
-    await this.postgres.query(writes.map(({ sql }) => `BEGIN; ${sql}; COMMIT;`).join("\n"));
+    await this.postgres.query(`BEGIN; ${writes.map(({ sql }) => sql).join(";\n")}; COMMIT;`);
+    await delay(COMMIT_GAP_MS);
   }
 
   async crash(): Promise<void> {
@@ -83,7 +108,45 @@ export class OnServers implements Subject {
   }
 
   async observe(name: string): Promise<Observed> {
-    const response = await fetch(`${this.server!.url}/query-stream`, {
+    const { columns, rows, warning } = await this.select(name, this.server!);
+    return {
+      results: { store: rows, topic: rowsOfTopic(columns, await readCommitted(this.admin!, name)) },
+      reports: warning ? [warning] : [],
+    };
+  }
+
+  /** A transaction marker takes an offset, so a consumer can stop wherever the offsets have a gap. */
+  async sightings(names: readonly string[]): Promise<Sighting[]> {
+    const sightings = this.seen.filter(({ results }) => Object.keys(results).every((name) => names.includes(name)));
+    for (const name of names) {
+      const [{ columns }, records] = [await this.select(name, this.server!), await readCommitted(this.admin!, name)];
+      for (const [index, { offset }] of records.entries()) {
+        if (records[index + 1]?.offset === offset + 1) continue;
+        sightings.push({
+          reader: `the topic of ${name}`,
+          results: { [name]: rowsOfTopic(columns, records.slice(0, index + 1)) },
+        });
+      }
+    }
+    return sightings;
+  }
+
+  /** A request can fail during a crash. Only a view that has not been computed yet, and says so, may have no rows instead. */
+  private async readContinually(): Promise<void> {
+    for (let turn = 0; !this.isClosed; turn++) {
+      await delay(5);
+      const name = this.views[turn % this.views.length]!;
+      const read = await this.select(name, this.second ?? this.server!).catch(() => undefined);
+      if (read && (read.rows.length > 0 || !/still being computed|has not started/.test(read.warning ?? "")))
+        this.seen.push({ reader: `a reader of ${name}`, results: { [name]: read.rows } });
+    }
+  }
+
+  private async select(
+    name: string,
+    { url }: ServerProcess,
+  ): Promise<{ columns: Field[]; rows: TextRows; warning: string | null }> {
+    const response = await fetch(`${url}/query-stream`, {
       method: "POST",
       body: JSON.stringify({ sql: `SELECT * FROM ${name};` }),
     });
@@ -94,21 +157,21 @@ export class OnServers implements Subject {
       name: each,
       type: resolveType(parseType(columnTypes[index]!)),
     }));
-    const store = lines.map((line) =>
+    const rows = lines.map((line) =>
       textOf(
         columns,
         (parseJson(line) as unknown[]).map((json, index) => jsonReader(columns[index]!.type)(printJson(json))),
       ),
     );
-    const warning = response.headers.get("moldau-warning");
-    return {
-      results: { store, topic: rowsOfTopic(columns, await readCommitted(this.admin!, name)) },
-      reports: warning ? [warning] : [],
-    };
+    return { columns, rows, warning: response.headers.get("moldau-warning") };
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.admin?.close(), this.server?.program.stop("SIGKILL"), this.cluster?.stop("SIGKILL")]);
+    this.isClosed = true;
+    const stops = [this.server?.program, this.second?.program, this.cluster].flatMap(
+      (each) => each?.stop("SIGKILL") ?? [],
+    );
+    await Promise.all([this.admin?.close(), this.reading, ...stops]);
     await this.postgres.query("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active");
     rmSync(this.folder, { recursive: true, force: true });
   }

@@ -1,4 +1,4 @@
-import { differenceOf } from "./oracle";
+import { anomalyOf, differenceOf } from "./oracle";
 
 const [A, B] = [
   ["a", "9007199254740993.50"],
@@ -20,4 +20,24 @@ it.each([
 
 it("rejects a warning about a right result", () => {
   expect(differenceOf({ results: { topic: [A] }, reports: ["overflow"] }, [A])).toContain("without a cause");
+});
+
+it.each<[string, Record<string, number>[], string | undefined]>([
+  ["accepts skipped and repeated commits", [{ A: 1, B: 1 }, { A: 1 }, { A: 3, B: 2 }], undefined],
+  ["rejects a state between two commits", [{ A: 4 }], "never had"],
+  ["rejects views at different commits", [{ A: 1, B: 2 }], "never had"],
+  ["rejects a return to an earlier commit", [{ A: 3 }, { A: 2 }], "commit 1 after commit 2"],
+])("the check of the states %s", (_, seen, expected) => {
+  const resultsOf = (values: Record<string, number>) =>
+    Object.fromEntries(Object.entries(values).map(([name, value]) => [name, [[String(value)]]]));
+  const commits = [
+    { A: 1, B: 1 },
+    { A: 2, B: 1 },
+    { A: 3, B: 2 },
+  ].map(resultsOf);
+  const anomaly = anomalyOf(
+    seen.map((values) => ({ reader: "r", results: resultsOf(values) })),
+    commits,
+  );
+  expect(anomaly).toEqual(expected && expect.stringContaining(expected));
 });

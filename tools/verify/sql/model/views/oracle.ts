@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Decimal } from "@moldau/rows";
 import type { PostgresServer } from "../../../../support/connect/postgres-server";
-import type { Observed, Subject, Table, TextRows } from "./subject";
+import type { Observed, Sighting, Subject, Table, TextRows } from "./subject";
 
 export type Database = Awaited<ReturnType<PostgresServer["connect"]>>;
 
@@ -44,6 +44,35 @@ export function differenceOf({ results, reports }: Observed, expected: TextRows)
   }
   const report = reports.find((each) => !ADVICE.test(each));
   return report && `a report without a cause: ${report}`;
+}
+
+/** `commits` has the rows of each view after each commit. Undefined if each reader has seen only these, in their order. */
+export function anomalyOf(sightings: readonly Sighting[], commits: readonly Sighting["results"][]): string | undefined {
+  const textOf = (rows: TextRows) =>
+    rows
+      .map((row) => JSON.stringify(row.map(canonical)))
+      .sort()
+      .join(" ");
+  const textsOf = (results: Sighting["results"]) =>
+    new Map(Object.entries(results).map(([name, rows]) => [name, textOf(rows)]));
+  const states = commits.map(textsOf);
+  const reached = new Map<string, number>();
+  for (const { reader, results } of sightings) {
+    const seen = [...textsOf(results)];
+    const matches = states.flatMap((state, commit) =>
+      seen.every(([name, text]) => state.get(name) === text) ? commit : [],
+    );
+    const commit = matches.find((each) => each >= (reached.get(reader) ?? 0));
+    if (commit === undefined) {
+      const kind =
+        matches.length === 0
+          ? "a state that the database never had"
+          : `commit ${matches.at(-1)} after commit ${reached.get(reader)}`;
+      return `${reader} had ${kind}: ${seen.map(([name, text]) => `${name} = ${text.slice(0, 300)}`).join("; ")}`;
+    }
+    reached.set(reader, commit);
+  }
+  return undefined;
 }
 
 export async function judge(subject: Subject, name: string, expected: TextRows): Promise<string | undefined> {

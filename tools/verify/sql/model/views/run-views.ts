@@ -1,4 +1,5 @@
-// npm run verify -- sql-model --views: random views over captured tables, which must equal PostgreSQL's after each phase of random writes.
+// npm run verify -- sql-model --views: random views over captured tables, which must equal PostgreSQL's after each phase of random
+// transactions, and on the way must have only the states of its commits.
 import { rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -9,8 +10,8 @@ import { bundleMutant } from "../hunt-mutants";
 import { checkExactTypes } from "./exact-types";
 import { InMemory } from "./in-memory";
 import { OnServers } from "./on-servers";
-import { createTables, type Database, judge, rowsOf } from "./oracle";
-import type { Subject } from "./subject";
+import { anomalyOf, createTables, type Database, judge, rowsOf } from "./oracle";
+import type { Sighting, Subject, TextRows, Write } from "./subject";
 import { runTpch } from "./tpch";
 import { drawBurst, drawInsert, drawWrite, TABLES, ViewQueries } from "./workload";
 
@@ -24,42 +25,89 @@ export interface ViewOptions {
   readonly mutants: RegExp | undefined;
 }
 
-const totals = { views: 0, comparisons: 0, rows: 0 };
+const totals = { views: 0, comparisons: 0, rows: 0, states: 0 };
+
+interface View {
+  readonly name: string;
+  readonly text: string;
+  readonly phase: number;
+  readonly partitions: number | undefined;
+}
+
+/** The first view of a phase can be read by later ones. */
+function drawViews(random: SeededRandom): View[] {
+  const queries = new ViewQueries(random);
+  const views: View[] = [];
+  for (const [phase, count] of PHASES.entries()) {
+    for (let created = 0; created < count; created++) {
+      const [name, isRead] = [`V${views.length + 1}`, created === 0];
+      const { text, columns } = queries.draw(isRead ? 0 : random.below(3), !isRead);
+      views.push({ name, text, phase, partitions: random.pick([undefined, undefined, 1, 3]) });
+      if (isRead) queries.relations.push({ text: name, columns });
+    }
+  }
+  return views;
+}
+
+function drawTransactions(random: SeededRandom): Write[][] {
+  const writes = [...Array.from({ length: random.pick([2, 30, 30]) }, () => drawWrite(random)), ...drawBurst(random)];
+  const transactions: Write[][] = [];
+  while (writes.length > 0) transactions.push(writes.splice(0, random.pick([1, 2, 6])));
+  const table = random.pick(TABLES);
+  const reload = [
+    { table, sql: `TRUNCATE ${table.name}` },
+    ...Array.from({ length: 6 }, () => drawInsert(random, table)),
+  ];
+  return random.chance(0.3) ? transactions.toSpliced(random.below(transactions.length), 0, reload) : transactions;
+}
+
+/** The views that the manual promises to change only at commits. */
+function promisedViews(views: readonly View[], unmarkedTables: ReadonlySet<string>): string[] {
+  const excused = new Set(unmarkedTables);
+  for (const { name, text, partitions = 1 } of views)
+    if (partitions > 1 || text.split(/\W+/).some((word) => excused.has(word))) excused.add(name);
+  return views.flatMap(({ name }) => (excused.has(name) ? [] : name));
+}
 
 /** Returns the first failure. */
 async function runSeed(seed: number, database: Database, subject: Subject): Promise<string | undefined> {
   const random = new SeededRandom(seed);
-  const queries = new ViewQueries(random);
-  const views = new Map<string, string>();
+  const views = drawViews(random);
+  const commits: Sighting["results"][] = [];
+  const recordCommit = async (): Promise<void> => {
+    const results: Record<string, TextRows> = {};
+    for (const { name } of views) results[name] = await rowsOf(database, `SELECT * FROM ${name}`);
+    commits.push(results);
+  };
   try {
     await createTables(database, TABLES);
     await database.query(
       TABLES.flatMap((table) => Array.from({ length: 8 }, () => drawInsert(random, table).sql)).join(";"),
     );
+    for (const { name, text } of views) await database.query(`CREATE VIEW ${name} AS ${text}`);
+    await recordCommit();
     await subject.capture(TABLES);
-    for (const [phase, count] of PHASES.entries()) {
-      for (let created = 0; created < count; created++, totals.views++) {
-        const [name, isRead] = [`V${views.size + 1}`, created === 0];
-        const { text, columns } = queries.draw(isRead ? 0 : random.below(3), !isRead);
-        views.set(name, text);
-        await database.query(`CREATE VIEW ${name} AS ${text}`);
-        await subject.create(name, text, random.pick([undefined, undefined, 1, 3]));
-        if (isRead) queries.relations.push({ text: name, columns });
+    for (const phase of PHASES.keys()) {
+      const existing = views.filter((view) => view.phase <= phase);
+      for (const { name, text, partitions } of existing.filter((view) => view.phase === phase)) {
+        await subject.create(name, text, partitions);
+        totals.views++;
       }
-      await subject.write([
-        ...Array.from({ length: random.pick([2, 30, 30]) }, () => drawWrite(random)),
-        ...drawBurst(random),
-      ]);
+      for (const writes of drawTransactions(random)) await subject.write(writes).then(recordCommit);
+      if (phase === 1)
+        for (const { name, text } of [views[0]!, random.pick(existing.slice(1))]) await subject.replace(name, text);
       if (phase === seed % PHASES.length) await subject.crash();
-      for (const [name, text] of views) {
-        const expected = await rowsOf(database, text);
+      for (const { name, text } of existing) {
+        const expected = commits.at(-1)![name]!;
         const difference = await judge(subject, name, expected);
         if (difference) return `${name} after phase ${phase}: ${text}\n    ${difference}`;
         totals.comparisons++;
         totals.rows += expected.length;
       }
     }
-    return undefined;
+    const sightings = await subject.sightings(promisedViews(views, subject.unmarkedTables));
+    totals.states += sightings.length;
+    return anomalyOf(sightings, commits);
   } catch (error) {
     return (error as Error).stack;
   } finally {
@@ -105,7 +153,7 @@ export async function runViews({ seeds, usesServers, isTpch, mutants }: ViewOpti
       process.exitCode = 1;
     }
     console.log(
-      `${seeds.length} seeds, ${totals.views} views, ${totals.comparisons} equal results with ${totals.rows} rows, ${failed} failed`,
+      `${seeds.length} seeds, ${totals.views} views, ${totals.comparisons} equal results with ${totals.rows} rows, ${totals.states} states of commits, ${failed} failed`,
     );
   } finally {
     await database.end();

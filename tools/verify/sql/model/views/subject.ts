@@ -7,7 +7,7 @@ export interface Table {
   readonly key: readonly string[];
 }
 
-/** INSERT, UPDATE or DELETE. An UPDATE keeps the key. */
+/** INSERT, UPDATE, DELETE or TRUNCATE. An UPDATE keeps the key. */
 export interface Write {
   readonly table: Table;
   readonly sql: string;
@@ -23,15 +23,30 @@ export interface Observed {
   readonly reports: readonly string[];
 }
 
+/** What a reader has seen at one moment. */
+export interface Sighting {
+  /** One reader never sees an earlier commit after a later one. */
+  readonly reader: string;
+  /** By view. */
+  readonly results: Readonly<Record<string, TextRows>>;
+}
+
 export interface Subject {
+  /** The tables whose topics do not show the database's commits, because they have several partitions or no capture. */
+  readonly unmarkedTables: ReadonlySet<string>;
   /** How long a result may take to become right. */
   readonly patienceMs: number;
   /** The tables exist in PostgreSQL, and have rows. */
   capture(tables: readonly Table[]): Promise<void>;
   create(name: string, select: string, partitions: number | undefined): Promise<void>;
+  /** Computes the view again, while its readers and dependents remain. */
+  replace(name: string, select: string): Promise<void>;
+  /** One transaction. */
   write(writes: readonly Write[]): Promise<void>;
   /** Loses all local state, in the middle of the work. */
   crash(): Promise<void>;
   observe(name: string): Promise<Observed>;
+  /** All states that these views have had for their readers and in their topics. */
+  sightings(names: readonly string[]): Promise<Sighting[]>;
   close(): Promise<void>;
 }

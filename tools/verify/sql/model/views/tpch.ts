@@ -18,7 +18,7 @@ export async function runTpch(database: Database, queries = TPCH_QUERIES): Promi
     await createTables(database, tables);
     await database.query(["SELECT setseed(0.5)", ...generated.map(({ load }) => load), "ANALYZE"].join(";"));
     const random = new SeededRandom(1);
-    const subject = new InMemory(database, random, BATCH_MAX);
+    const subject = new InMemory(database, random, BATCH_MAX, false);
     await subject.capture(tables);
     // A table changes about as often as it has rows. Nations and regions stay.
     const changing = generated
