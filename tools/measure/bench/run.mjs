@@ -14,6 +14,7 @@
 //   npm run bench -- streams …        streams/run.ts: moldau/streams beside Kafka Streams
 //   npm run bench -- sql …            sql/run.ts: the SQL server beside Flink SQL, and the latency of pull queries
 //   npm run bench -- copy …           connect/copy.ts: copying and verifying a table
+//   npm run bench -- views …          sql/views.ts: the CPU time for building views of a capture, and their delay
 //   npm run bench -- connect …        connect/run.ts: change capture beside Debezium
 //   npm run bench -- queues …         queues/members-run.ts: a share group of Java members, beside Apache Kafka
 //   npm run bench -- worker …         queues/worker-run.ts: the worker of moldau/client beside BullMQ
@@ -49,6 +50,7 @@ const others = {
   sql: "sql/run.ts",
   "--sql": "sql/run.ts",
   copy: "connect/copy.ts",
+  views: "sql/views.ts",
   connect: "connect/run.ts",
   "--connect": "connect/run.ts",
   queues: "queues/members-run.ts",
