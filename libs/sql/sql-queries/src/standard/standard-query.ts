@@ -11,6 +11,7 @@ import {
   type ViewQuery,
 } from "@moldau/sql";
 import type { QueryRequest, Services } from "../prepared-query";
+import { atOneCommit } from "../pull/one-commit";
 import { readRows } from "../pull/pull-query";
 import type { QueryRun, RowSink } from "../running/query-run";
 import { type ExpectedType, expectedTypes } from "./expected-types";
@@ -59,7 +60,11 @@ export class StandardQuery {
     return expectedTypes(this.root, this.context, isOpen);
   }
 
-  async execute(request: QueryRequest, services: Services, run: QueryRun): Promise<void> {
+  execute(request: QueryRequest, services: Services, run: QueryRun): Promise<void> {
+    return atOneCommit(this.sources, request, services, run, (pinned) => this.emitRows(request, pinned, run));
+  }
+
+  private async emitRows(request: QueryRequest, services: Services, run: QueryRun): Promise<void> {
     const scan: Execution["scan"] = (node, condition, visit) => {
       const input = this.inputs.find(({ source }) => source.name === node.source.name)!;
       const positions = positionsOf(node);
