@@ -1,10 +1,12 @@
 // Views of captured tables. The test writes the events and the marks of a capture itself, so that it can stop within a transaction.
 import { eventually } from "@moldau/e2e-support";
+import { Client } from "pg";
 import { Fixture, SqlCaller } from "./testing/fixture";
 
 const fixture = new Fixture({ config: { "log.cleaner.backoff.ms": "100" } });
 let sql: SqlCaller;
 let other: SqlCaller;
+let postgresPorts: number[];
 
 const returns = (query: string, rows: unknown[]) => eventually(async () => expect(await sql.rows(query)).toEqual(rows));
 const warns = (name: string, text: string | undefined) =>
@@ -66,8 +68,9 @@ class Database {
 }
 
 beforeAll(async () => {
-  sql = new SqlCaller((await fixture.start("a")).url);
-  other = new SqlCaller((await fixture.start("b")).url);
+  const postgres = { host: "127.0.0.1", port: 0 };
+  const [a, b] = [await fixture.start("a", { postgres }), await fixture.start("b", { postgres })];
+  [sql, other, postgresPorts] = [new SqlCaller(a.url), new SqlCaller(b.url), [a.postgresPort!, b.postgresPort!]];
 });
 
 describe("with a capture", () => {
@@ -99,6 +102,28 @@ describe("with a capture", () => {
     expect((await recordsOf("TOTAL")).map(([, value]) => value)).toEqual(['{"N":0}', '{"N":600}']);
     const [shown] = await sql.run<{ views: { name: string; followsCommits: boolean }[] }>("SHOW VIEWS;");
     expect(shown!.views.filter(({ followsCommits }) => !followsCommits).map(({ name }) => name)).toEqual(["EAGER"]);
+  });
+
+  it("shows one commit to a query that reads several views, on each server", async () => {
+    const text = "SELECT t.n - s.n - (SELECT COUNT(*) FROM unfilled) AS surplus FROM total t, sizes s";
+    const clients = postgresPorts.map((port) => new Client({ host: "127.0.0.1", port, user: "test" }));
+    const seen = new Set<string | undefined>();
+    for (const client of clients) await client.on("notice", ({ message }) => seen.add(message)).connect();
+    let isWriting = true;
+    const reading = clients.map(async (client) => {
+      do seen.add((await client.query<{ surplus: string }>(text)).rows[0]!.surplus);
+      while (isWriting);
+      await client.end();
+    });
+    for (let step = 1; step <= 10; step++) {
+      const row = (step % 2 === 1 ? [999, 999] : [999]) as [number, number?];
+      for (const table of ["orders", "lines"]) await shop.write(table, row);
+      await shop.commit();
+      await returns("SELECT n FROM sizes;", [[599 + (step % 2)]]);
+    }
+    isWriting = false;
+    await Promise.all(reading);
+    expect([...seen]).toEqual(["0"]);
   });
 
   it("warns exactly the readers that depend on a stale table, and keeps its views at the last commit", async () => {

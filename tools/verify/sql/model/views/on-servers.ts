@@ -8,13 +8,15 @@ import { jsonReader } from "@moldau/row-formats";
 import type { Field } from "@moldau/rows";
 import { parseJson, printJson } from "@moldau/schema-codecs";
 import { parseType, resolveType } from "@moldau/sql";
-import { type LocalCluster, startLocalCluster, until } from "../../../../support/cluster";
+import { Client } from "pg";
+import { freePort, type LocalCluster, startLocalCluster, until } from "../../../../support/cluster";
 import { ConnectApi } from "../../../../support/connect/connect-api";
 import type { PostgresServer } from "../../../../support/connect/postgres-server";
 import { readCommitted } from "../../deployment/read-committed";
 import { ServerProcess } from "../../deployment/server-process";
 import { QUICK_CLUSTER } from "../shared-cluster";
-import type { Observed, Sighting, Subject, Table, TextRows, Write } from "./subject";
+import { rowsOf } from "./oracle";
+import { countOf, type Observed, type Sighting, type Subject, type Table, type TextRows, type Write } from "./subject";
 import { rowsOfTopic, textOf } from "./text-rows";
 
 /** Undefined is the worker's default, JSON with schemas. */
@@ -28,8 +30,11 @@ export class OnServers implements Subject {
   readonly unmarkedTables = new Set<string>();
   private readonly views: string[] = [];
   private readonly seen: Sighting[] = [];
+  private readonly together: Sighting[] = [];
   private reading: Promise<void> | undefined;
   private isClosed = false;
+  /** Of the server that is read continually. */
+  private postgresPort = 0;
   /** It survives the crash, so it takes the tasks over. */
   private second: ServerProcess | undefined;
   private readonly folder = mkdtempSync(join(tmpdir(), "moldau-sql-views-"));
@@ -72,8 +77,11 @@ export class OnServers implements Subject {
         ...settingsOf("value"),
       });
     }
-    const start = (name: string) =>
-      ServerProcess.start(cluster.bootstrap, join(this.folder, name), { KSQL_KSQL_SCHEMA_REGISTRY_URL: registry });
+    const start = async (name: string) =>
+      ServerProcess.start(cluster.bootstrap, join(this.folder, name), {
+        KSQL_KSQL_SCHEMA_REGISTRY_URL: registry,
+        KSQL_MOLDAU_POSTGRES_LISTENER: `127.0.0.1:${(this.postgresPort = await freePort())}`,
+      });
     this.server = await start("first");
     if (this.seed % 2 === 0) this.second = await start("second");
     for (const { name } of tables) {
@@ -128,7 +136,9 @@ export class OnServers implements Subject {
         });
       }
     }
-    return sightings;
+    if (names.length > 1)
+      await until("a query has read several views", () => this.countTogether().then(() => this.together.length > 0));
+    return [...sightings, ...this.together];
   }
 
   /** A request can fail during a crash. Only a view that has not been computed yet, and says so, may have no rows instead. */
@@ -139,6 +149,32 @@ export class OnServers implements Subject {
       const read = await this.select(name, this.second ?? this.server!).catch(() => undefined);
       if (read && (read.rows.length > 0 || !/still being computed|has not started/.test(read.warning ?? "")))
         this.seen.push({ reader: `a reader of ${name}`, results: { [name]: read.rows } });
+      if (turn % 4 === 0) await this.countTogether().catch(() => undefined);
+    }
+  }
+
+  /** One query over all views that claim to follow commits. It may mix commits only if it says so. */
+  private async countTogether(): Promise<void> {
+    const response = await fetch(`${(this.second ?? this.server!).url}/ksql`, {
+      method: "POST",
+      body: '{"ksql":"SHOW VIEWS;"}',
+    });
+    const [{ views }] = (await response.json()) as [{ views: { name: string; followsCommits: boolean }[] }];
+    const names = views.flatMap(({ name, followsCommits }) => (followsCommits ? name : []));
+    if (names.length < 2) return;
+    const client = new Client({ host: "127.0.0.1", port: this.postgresPort, user: "model" }).on("error", () => {});
+    let isExcused = false;
+    client.on("notice", ({ message = "" }) => void (isExcused ||= /may show different commits/.test(message)));
+    try {
+      await client.connect();
+      const rows = await rowsOf(
+        client,
+        names.map((name) => `SELECT '${name}', COUNT(*) FROM ${name}`).join(" UNION ALL "),
+      );
+      const results = Object.fromEntries(rows.map(([name, count]) => [countOf(name!), [[count!]]]));
+      if (!isExcused) this.together.push({ reader: "a query over several views", results });
+    } finally {
+      await client.end();
     }
   }
 

@@ -11,7 +11,7 @@ import { checkExactTypes } from "./exact-types";
 import { InMemory } from "./in-memory";
 import { OnServers } from "./on-servers";
 import { anomalyOf, createTables, type Database, judge, rowsOf } from "./oracle";
-import type { Sighting, Subject, TextRows, Write } from "./subject";
+import { countOf, type Sighting, type Subject, type TextRows, type Write } from "./subject";
 import { runTpch } from "./tpch";
 import { drawBurst, drawInsert, drawWrite, TABLES, ViewQueries } from "./workload";
 
@@ -76,7 +76,10 @@ async function runSeed(seed: number, database: Database, subject: Subject): Prom
   const commits: Sighting["results"][] = [];
   const recordCommit = async (): Promise<void> => {
     const results: Record<string, TextRows> = {};
-    for (const { name } of views) results[name] = await rowsOf(database, `SELECT * FROM ${name}`);
+    for (const { name } of views) {
+      results[name] = await rowsOf(database, `SELECT * FROM ${name}`);
+      results[countOf(name)] = [[String(results[name].length)]];
+    }
     commits.push(results);
   };
   try {

@@ -27,9 +27,11 @@ export interface Observed {
 export interface Sighting {
   /** One reader never sees an earlier commit after a later one. */
   readonly reader: string;
-  /** By view. */
+  /** By view, or by `countOf` a view for its number of rows. */
   readonly results: Readonly<Record<string, TextRows>>;
 }
+
+export const countOf = (view: string): string => `count(${view})`;
 
 export interface Subject {
   /** The tables whose topics do not show the database's commits, because they have several partitions or no capture. */
