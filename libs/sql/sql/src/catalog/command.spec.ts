@@ -1,5 +1,13 @@
 import { Types } from "@moldau/rows";
-import { applyCommand, type Catalog, type CatalogChange, type Command, EMPTY_CATALOG, type Source } from "./index";
+import {
+  applyCommand,
+  type Catalog,
+  type CatalogChange,
+  type Command,
+  COMMAND_VERSION,
+  EMPTY_CATALOG,
+  type Source,
+} from "./index";
 
 const stream = (name: string, statement = `CREATE ${name}`): Source => ({
   ...{ name, kind: "STREAM", topic: name, partitions: 1, replicas: 1, readOnly: false, statement },
@@ -52,5 +60,7 @@ it.each<[string, CatalogChange, CatalogChange]>([
 });
 
 it("rejects a command of a later release", () => {
-  expect(() => applyCommand(EMPTY_CATALOG, { version: 4 } as unknown as Command)).toThrow("Upgrade this server");
+  expect(() => applyCommand(EMPTY_CATALOG, { version: COMMAND_VERSION + 1 } as unknown as Command)).toThrow(
+    "Upgrade this server",
+  );
 });
