@@ -13,6 +13,7 @@ import { dropHeaders, headerFrom, insertHeader } from "./kafka/headers";
 import { extractField, flatten, hoistField, replaceField, setSchemaMetadata, valueToKey } from "./kafka/reshape";
 import { filter, predicates, regexRouter, timestampRouter } from "./kafka/routing";
 import { timestampConverter } from "./kafka/timestamp-converter";
+import { changeRows } from "./moldau/change-rows";
 
 export const plugins: readonly (Transform | Predicate)[] = [
   ...cast,
@@ -46,5 +47,6 @@ export const plugins: readonly (Transform | Predicate)[] = [
   changeTopicCase,
   ...extractTimestamp,
   ...timestampNowField,
+  changeRows,
   ...predicates,
 ];
