@@ -14,3 +14,18 @@ export function topicNameProblem(name: string): string | undefined {
   }
   return undefined;
 }
+
+export const SET_ASIDE_SUFFIX: RegExp = /\.unmirrored-\d+$/;
+
+/** Whether a mirror has created the topic for records that it has set aside, as in a failback. */
+export function isSetAsideTopic(name: string): boolean {
+  return SET_ASIDE_SUFFIX.test(name);
+}
+
+/**
+ * Whether a subscription omits a topic that its pattern matches. Records that were set aside are older than those of the
+ * original topic, and a reader would apply them later. A pattern therefore has to name them.
+ */
+export function isHiddenFromPattern(pattern: string, topic: string): boolean {
+  return isSetAsideTopic(topic) && !pattern.includes("unmirrored");
+}

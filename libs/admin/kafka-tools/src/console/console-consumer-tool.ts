@@ -1,4 +1,5 @@
 // kafka-console-consumer. Source: org.apache.kafka.tools.consumer.ConsoleConsumer of Kafka 4.1.
+import { isHiddenFromPattern } from "@moldau/base";
 import type { Admin, Consumer, ConsumerOptions, IncomingRecord } from "@moldau/client";
 import { parsePairs } from "@moldau/admin-kit";
 import { bootstrapServer, type OptionDefinition, type Options, requireOptions } from "../options";
@@ -192,7 +193,9 @@ async function topicsToRead(options: Options, admin: Admin): Promise<string[]> {
   const topic = options.value("topic");
   if (topic !== undefined) return [topic];
   const pattern = options.required("include");
-  const names = topicNames(await admin.listTopics(), { pattern, excludeInternal: true });
+  const names = topicNames(await admin.listTopics(), { pattern, excludeInternal: true }).filter(
+    (name) => !isHiddenFromPattern(pattern, name),
+  );
   if (names.length === 0) throw new ToolError(`no topic matches ${pattern}`);
   return names;
 }

@@ -1,5 +1,5 @@
 // Builds what a connector's configuration describes. Validation and tasks share this code, so that they cannot disagree.
-import { JavaPattern } from "@moldau/base";
+import { isHiddenFromPattern, JavaPattern } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import { ConfigError } from "@moldau/connect";
 import type { ApplyTransform, ConfigDefinition, ConfigOf, Context, Properties } from "@moldau/connect";
@@ -148,7 +148,8 @@ function warnOfMigrations({ steps }: RecordCodec, findings: Findings): void {
 }
 
 export function readsTopic({ topics, "topics.regex": pattern }: CommonConfig, topic: string): boolean {
-  return pattern === "" ? topics.includes(topic) : new JavaPattern(pattern).matches(topic);
+  if (pattern === "") return topics.includes(topic);
+  return new JavaPattern(pattern).matches(topic) && !isHiddenFromPattern(pattern, topic);
 }
 
 /** The first two messages are Kafka's. */

@@ -1,4 +1,4 @@
-import { PATTERN_PREFIX } from "@moldau/base";
+import { PATTERN_PREFIX, SET_ASIDE_SUFFIX } from "@moldau/base";
 
 /** Requests to the thread that matches expressions. */
 export type MatcherRequest =
@@ -50,7 +50,7 @@ function stopwatch() {
   };
 }
 
-function compile(source) {
+function compile(source, isOfTopics) {
   if (source.length > sourceLengthMax) {
     return { refused: "it has " + source.length + " characters, more than " + sourceLengthMax };
   }
@@ -58,7 +58,12 @@ function compile(source) {
     // A tenant's pattern applies to the names after its prefix.
     const [head = "", prefix = ""] = ${PATTERN_PREFIX.toString()}.exec(source) ?? [];
     const compiled = RE2JS.compile(source.slice(head.length));
-    const pattern = { matches: (name) => name.startsWith(prefix) && compiled.matches(name.slice(prefix.length)) };
+    // The rule of isHiddenFromPattern, which this thread cannot import.
+    const hides = isOfTopics && !source.includes("unmirrored");
+    const pattern = {
+      matches: (name) =>
+        name.startsWith(prefix) && !(hides && ${SET_ASIDE_SUFFIX.toString()}.test(name)) && compiled.matches(name.slice(prefix.length)),
+    };
     const size = compiled.programSize();
     if (size <= programSizeMax) return { pattern };
     return { refused: "it compiles to " + size + " instructions, more than " + programSizeMax };
@@ -69,7 +74,7 @@ function compile(source) {
 }
 
 function match(source, texts) {
-  const { pattern, refused } = compile(source);
+  const { pattern, refused } = compile(source, texts === topics);
   if (refused !== undefined) return { refused };
   const names = [];
   const spentMs = stopwatch();

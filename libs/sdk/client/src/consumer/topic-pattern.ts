@@ -1,4 +1,4 @@
-import { JavaPattern, KafkaError } from "@moldau/base";
+import { isHiddenFromPattern, JavaPattern, KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 
@@ -15,7 +15,7 @@ export class TopicPattern {
   /** @throws KafkaClientError if it is no regular expression */
   constructor(
     private readonly cluster: Pick<Cluster, "metadata" | "retry">,
-    pattern: string,
+    private readonly pattern: string,
   ) {
     try {
       this.expression = new JavaPattern(pattern);
@@ -36,6 +36,7 @@ export class TopicPattern {
         ({ name, isInternal, errorCode }) => errorCode === 0 && !isInternal && this.expression.matches(name ?? ""),
       )
       .map(({ name }) => name!)
+      .filter((name) => !isHiddenFromPattern(this.pattern, name))
       .sort();
   }
 

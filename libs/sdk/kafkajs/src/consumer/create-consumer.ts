@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import { isHiddenFromPattern } from "@moldau/base";
 import { describeGroup } from "../admin/groups";
 import type {
   Consumer,
@@ -64,7 +65,11 @@ export function createConsumer(context: KafkaContext, given: ConsumerConfig): Co
       const wanted = readTopics(subscription);
       const existing = wanted.every(isString) ? [] : await session.use(({ admin }) => admin.listTopics());
       const names = wanted.flatMap((each) =>
-        typeof each === "string" ? each : existing.map(({ name }) => name).filter((name) => name.search(each) >= 0),
+        typeof each === "string"
+          ? each
+          : existing
+              .map(({ name }) => name)
+              .filter((name) => name.search(each) >= 0 && !isHiddenFromPattern(each.source, name)),
       );
       // Programs may call `run` without awaiting this call.
       for (const name of names)

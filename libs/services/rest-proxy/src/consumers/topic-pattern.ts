@@ -1,3 +1,4 @@
+import { isHiddenFromPattern } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { HttpError } from "@moldau/services-kit";
 
@@ -13,7 +14,9 @@ export async function topicsMatching(pattern: string): Promise<FindTopics> {
     const expression = RE2JS.compile(pattern);
     return async (admin) => {
       const topics = await admin.listTopics();
-      return topics.filter(({ name, internal }) => !internal && expression.matches(name)).map(({ name }) => name);
+      return topics
+        .filter(({ name, internal }) => !internal && !isHiddenFromPattern(pattern, name) && expression.matches(name))
+        .map(({ name }) => name);
     };
   } catch (error) {
     throw new HttpError(422, `topic_pattern is not a regular expression of RE2: ${(error as Error).message}`);
